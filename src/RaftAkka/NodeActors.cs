@@ -5,6 +5,7 @@ using RaftAkka.Machine;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Server;
+using RaftAkka.Server.Archiving;
 using RaftAkka.Server.State;
 using RaftAkka.Sessions;
 using RaftAkka.Settings;
@@ -18,6 +19,7 @@ internal sealed class NodeActors(IActorContext node, SnapshotStore snapshots)
     private readonly ServerProducer _server = new();
     private Lazy<MachineFeatures>? _features;
     private GroupMemory? _memory;
+    private BackupActors? _backups;
     private IStateMachine? _usedMachine;
 
     public SnapshotStore Snapshots { get; private set; } = snapshots;
@@ -29,6 +31,8 @@ internal sealed class NodeActors(IActorContext node, SnapshotStore snapshots)
     public IActorRef Sessions { get; private set; } = ActorRefs.Nobody;
 
     public IActorRef Links { get; private set; } = ActorRefs.Nobody;
+
+    public IActorRef LogShipper => _backups?.Shipper ?? ActorRefs.Nobody;
 
     public bool HasStateOnDisk => _features is { IsValueCreated: true, Value.Disk: not null };
 
@@ -61,8 +65,9 @@ internal sealed class NodeActors(IActorContext node, SnapshotStore snapshots)
             Meter = parts.Meter,
             Memory = memory,
         };
+        _backups = parts.BackupTarget is { } target ? new BackupActors(node, settings, target()) : null;
         _server.Run(
-            RaftServer.Props(settings, ofServer),
+            RaftServer.Props(settings, ofServer, _backups?.Health),
             start: props => Start(
                 props.WithDispatcher(CallerRunsDispatcher.Name), MemberAddresses.ServerName));
 
@@ -72,6 +77,7 @@ internal sealed class NodeActors(IActorContext node, SnapshotStore snapshots)
         if (parts.Links is { } links) Links = Start(links(settings), "links");
         if (parts.Scrubs && settings.ScrubInterval > TimeSpan.Zero)
             Start(Scrubber.Props(store, log, Server, settings), "scrub");
+        _backups?.Start(Start, Server, log, store);
         return node.GetChildren().Count();
     }
 
@@ -105,6 +111,8 @@ internal sealed class NodeActors(IActorContext node, SnapshotStore snapshots)
     {
         _memory?.Release();
         Snapshots.Dispose();
+        _backups?.Dispose();
+        _backups = null;
     }
 
     /// <summary>Gives the next actors a new store in place of the closed one.</summary>

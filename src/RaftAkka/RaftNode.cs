@@ -271,6 +271,7 @@ public sealed class RaftNode : UntypedActor
         _actors.Machine.Tell(new LeaderKnown(changed.View.Leader is not null));
         _actors.Sessions.Tell(changed);
         _actors.Links.Tell(changed);
+        _actors.LogShipper.Tell(changed);
     }
 
     private void Publish(ClusterView view)

@@ -14,6 +14,7 @@ using RaftAkka.Server.State;
 using RaftAkka.Sessions;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
+using RaftAkka.Targets;
 
 namespace RaftAkka;
 
@@ -91,6 +92,9 @@ internal sealed record RaftNodeParts
     /// <summary>Whether the node scrubs its files if its settings say so.</summary>
     public bool Scrubs { get; init; }
 
+    /// <summary>Opens the target of the backups, which the caller disposes; null without backups.</summary>
+    public Func<IBackupTarget>? BackupTarget { get; init; }
+
     /// <summary>Gets the node's events. On the event stream they are mixed with those of other groups.</summary>
     public IActorRef? Listener { get; init; }
 
@@ -106,6 +110,7 @@ internal sealed record RaftNodeParts
     {
         Meter = meter,
         Scrubs = true,
+        BackupTarget = settings.BackupTarget is { } target ? () => BackupTargets.At(target) : null,
         Log = DurableLog.Props(
             () => FileDisk.At(settings.DataDirectory),
             new LogSettings

@@ -8,6 +8,7 @@ using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.Archiving;
 using RaftAkka.Server.Healing;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.Messages;
@@ -32,11 +33,13 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
     private readonly ServerReading _reading;
     private readonly Purges _purges;
     private readonly JoinAnswers _joins;
+    private readonly BackupHealth? _backups;
     private Role _role;
     private ICancelable _timer = Cancelable.CreateCanceled();
 
-    public RaftServer(RaftNodeSettings settings, ServerParts parts)
+    public RaftServer(RaftNodeSettings settings, ServerParts parts, BackupHealth? backups)
     {
+        _backups = backups;
         var scheduler = Context.System.Scheduler;
         var events = new ServerEvents(
             Context.GetLogger(), settings.Server, () => (_role!.Name, State.Term), () => scheduler.MonotonicClock);
@@ -44,15 +47,15 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
         var metrics = new ServerMetrics(settings.Cluster.Value, settings.Group.Value, settings.Server.Value);
         _context = new RoleContext(new ServerContext(settings, parts, events, metrics, Self, scheduler), trusted, this);
         _admission = new PeerAdmission(_context.Server, _context.Members, _context.Identity, trusted);
-        _reading = new ServerReading(_context, () => _role!);
+        _reading = new ServerReading(_context, () => _role!, backups);
         _purges = new Purges(_context.Server, _context.Applier, _context.Snapshots);
         _joins = new JoinAnswers(_context.Server, _context.Members, _context.Applicant);
         _role = new Recovering(_context);
         Become(_role.Receive);
     }
 
-    public static Props Props(RaftNodeSettings settings, ServerParts parts) =>
-        Akka.Actor.Props.Create(() => new RaftServer(settings, parts));
+    public static Props Props(RaftNodeSettings settings, ServerParts parts, BackupHealth? backups = null) =>
+        Akka.Actor.Props.Create(() => new RaftServer(settings, parts, backups));
 
     IActorRef IRoleFrame.Sender => Sender;
 
@@ -277,14 +280,15 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
             case VerifyReplicas: return true;   // The client repeats it to the next leader.
             case RequestBackupSnapshot: _context.Snapshots.OnBackupRequest(Sender); return true;
             case AskStatus ask:
-                var status = ServerReports.Status(_context, _role);
+                var status = ServerReports.Status(_context, _role, _backups);
                 if (ask.EndpointWarning is { } warning)
                     status = status with { Problems = [.. status.Problems, warning] };
                 Sender.Tell(status with { Clients = ask.Clients, EndpointUrl = ask.EndpointUrl });
                 return true;
             case AskProblems ask:
-                Sender.Tell(ServerReports.ForHealth(_context, _role, isOwn: ask == AskProblems.Own));
+                Sender.Tell(ServerReports.ForHealth(_context, _role, _backups, isOwn: ask == AskProblems.Own));
                 return true;
+            case AskCommitState: Sender.Tell(ServerReports.ForBackups(_context, _role)); return true;
             case AskHealingStep: Sender.Tell(ServerReports.Healing(_context)); return true;
             case AskMembers: Sender.Tell(ServerReports.Members(_context, _role)); return true;
             default: return false;

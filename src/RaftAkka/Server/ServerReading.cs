@@ -1,4 +1,5 @@
 using RaftAkka.Protocol;
+using RaftAkka.Server.Archiving;
 using RaftAkka.Server.Roles;
 using RaftAkka.Telemetry;
 
@@ -9,7 +10,7 @@ namespace RaftAkka.Server;
 /// publish anything for it. So this class only reads single numbers and references, which are atomic on 64-bit machines,
 /// and arrays that are replaced but never changed. Two values of one sample can be of different moments.
 /// </summary>
-internal sealed class ServerReading(RoleContext context, Func<Role> role) : IObservedServer
+internal sealed class ServerReading(RoleContext context, Func<Role> role, BackupHealth? backups) : IObservedServer
 {
     public KeyValuePair<string, object?>[] Tags => context.Server.Metrics.Tags;
 
@@ -35,6 +36,7 @@ internal sealed class ServerReading(RoleContext context, Func<Role> role) : IObs
                 ? journal.LastOffset
                 : null,
             DataDirectory = server.Settings.DataDirectory,
+            BackupAge = (long?)backups?.Age.TotalSeconds,
             FailuresTolerated = current.Tolerance?.LastFailures,
             Rejoins = current.Name == ServerRole.Recovering ? null : Generations.Split(server.Id).Generation - 1,
             Healing = TaggedValues.OneOf(TelemetryNames.HealingStep, ServerReports.Healing(context)),

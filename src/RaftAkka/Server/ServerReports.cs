@@ -1,6 +1,7 @@
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Server.Archiving;
 using RaftAkka.Server.Roles;
 using RaftAkka.Server.State;
 using RaftAkka.Telemetry;
@@ -10,7 +11,7 @@ namespace RaftAkka.Server;
 /// <summary>Creates a server's status reports.</summary>
 internal static class ServerReports
 {
-    public static ServerStatus Status(RoleContext context, Role role)
+    public static ServerStatus Status(RoleContext context, Role role, BackupHealth? backups)
     {
         var (server, state) = (context.Server, context.Server.State);
         return new ServerStatus(
@@ -34,7 +35,7 @@ internal static class ServerReports
                 .Select(member => member.Server)],
             IsSpare = server.Settings.IsSpare && context.Members.Current.Find(server.Id)?.Role == MemberRole.Replica,
             Address = server.Settings.OwnAddress ?? "",
-            Problems = [.. Problems(context, role)],
+            Problems = [.. Problems(context, role), .. Problems(context, backups)],
         };
     }
 
@@ -54,13 +55,35 @@ internal static class ServerReports
     }
 
     // The status has a field for the failures that the cluster can take.
-    public static string[] ForHealth(RoleContext context, Role role, bool isOwn)
+    public static string[] ForHealth(RoleContext context, Role role, BackupHealth? backups, bool isOwn)
     {
         var seats = context.Members.Current.Members.Count(member => member.Role != MemberRole.Replica);
         string[] strength = !isOwn && role.Tolerance?.LastFailures is { } left && left < (seats - 1) / 2
             ? [ServerProblems.FailuresLeft(left)]
             : [];
-        return [.. Problems(context, role, ofFollowers: !isOwn), .. strength];
+        return [.. Problems(context, role, ofFollowers: !isOwn), .. Problems(context, backups), .. strength];
+    }
+
+    public static CommitState ForBackups(RoleContext context, Role role)
+    {
+        var (server, state) = (context.Server, context.Server.State);
+        var commit = state.CommitIndex > state.Log.Base.Index ? state.Log.IdAt(state.CommitIndex) : state.Log.Base;
+        var leads = role.Name == ServerRole.Leader && state.HasCommittedInTerm;
+        return new CommitState(leads ? state.Term : null, server.View.Founding, state.Log.Base, commit)
+        {
+            Addresses = [.. context.Members.Current.Members.Select(member => member.Address)],
+            IsDisplaced = context.Members.IsDisplaced,
+            Replaceable = context.Snapshots.Replaceable,
+        };
+    }
+
+    // Without a leader there are no writes to lose, and the cluster has a more urgent problem.
+    private static IEnumerable<string> Problems(RoleContext context, BackupHealth? backups)
+    {
+        if (backups is null) yield break;
+
+        foreach (var failure in backups.Failures) yield return failure;
+        if (context.Server.View.Current.Leader is not null && backups.Lag is { } lag) yield return lag;
     }
 
     public static IEnumerable<string> Problems(RoleContext context, Role role, bool ofFollowers = true)

@@ -13,9 +13,8 @@ namespace RaftAkka.Server.Leadership;
 /// </summary>
 internal sealed class SnapshotInstalls(ServerContext server, SnapshotKeeper snapshots)
 {
-    /// <summary>The last entry that a snapshot can replace if the log fails to read it.</summary>
-    public LogIndex Replaceable =>
-        server.Settings.Heals && snapshots.Obstacle is null ? snapshots.Applier.AppliedIndex : LogIndex.Zero;
+    /// <inheritdoc cref="SnapshotKeeper.Replaceable"/>
+    public LogIndex Replaceable => snapshots.Replaceable;
 
     public void Begin(PeerProgress follower)
     {

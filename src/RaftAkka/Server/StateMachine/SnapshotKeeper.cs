@@ -47,6 +47,9 @@ internal sealed class SnapshotKeeper(
         : _restoring > 0 ? "it is still restoring its state"
         : null;
 
+    /// <summary>The last entry that a snapshot can replace if the log fails to read it.</summary>
+    public LogIndex Replaceable => server.Settings.Heals && Obstacle is null ? applier.AppliedIndex : LogIndex.Zero;
+
     /// <summary>Whether the leader's snapshot advances the log, or replaces a state that is wrong.</summary>
     public bool Needs(EntryId snapshot) =>
         server.Rules.Install(snapshot, replica.IsOutvoted ? applier.DispatchedIndex : server.State.CommitIndex);

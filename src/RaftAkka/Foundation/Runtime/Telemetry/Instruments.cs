@@ -78,6 +78,9 @@ internal static class Instruments
             "raft.disk.free", "By", "The free space of the file system with the server's data.",
             sample => sample.DataDirectory is { } directory ? DiskSpace.FreeBytesIn(directory) : null);
         Observe(
+            "raft.backup.age", "s", "The age of the last restorable moment that the server knows of.",
+            sample => sample.BackupAge);
+        Observe(
             "raft.failures.tolerated", "{failure}",
             "On the leader, how many servers may stop, if the followers hear each other.",
             sample => sample.FailuresTolerated);

@@ -77,6 +77,10 @@ internal enum LogId
     SnapshotUnusable = 607, // The newest snapshot is damaged, and the server replaces it.
     BackupStarted = 608, // The server sends a backup.
     BackupFailed = 609, // A backup ended early.
+    BackupHistoryBegun = 610, // The leader begins a new history in the backup target, with a full backup.
+    FullBackupVerified = 611, // The leader has read a full backup back from the target.
+    BackupsFailing = 612, // The backup target fails, or belongs to another cluster. The server retries.
+    BackupsWorking = 613, // That failure has ended.
 
     Busy = 700, // The server refuses requests as busy.
     MachineSuspended = 701, // The state machine does not know a committed command.

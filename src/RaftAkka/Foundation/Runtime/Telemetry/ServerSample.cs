@@ -33,6 +33,9 @@ internal sealed record ServerSample
 
     public string? DataDirectory { get; init; }
 
+    /// <summary>The age of the last restorable moment, in seconds; null without backups.</summary>
+    public long? BackupAge { get; init; }
+
     /// <summary>Null unless the server leads.</summary>
     public int? FailuresTolerated { get; init; }
 

@@ -1,0 +1,54 @@
+using Akka.Actor;
+using Akka.Event;
+using RaftAkka.Protocol;
+using RaftAkka.Settings;
+using RaftAkka.Targets;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Server.Archiving;
+
+/// <summary>What the actors that write a server's backups share.</summary>
+/// <param name="Settings">The server's settings.</param>
+/// <param name="Target">The target. Its calls block.</param>
+/// <param name="Health">Gets the results.</param>
+/// <param name="Server">The server's actor.</param>
+/// <param name="Log">The logger.</param>
+/// <param name="Stopping">Ends the target's calls when the node stops.</param>
+internal sealed record ArchivingContext(
+    RaftNodeSettings Settings, IBackupTarget Target, BackupHealth Health, IActorRef Server, ILoggingAdapter Log,
+    CancellationToken Stopping)
+{
+    /// <summary>The time between two pieces. The other half of the loss is for storing one.</summary>
+    public TimeSpan PieceInterval => Settings.BackupLossMax / 2;
+
+    /// <summary>Runs a step of a job. No failure of a target or of its library may stop a server.</summary>
+    /// <returns>Whether the step succeeded.</returns>
+    public bool Attempt(BackupJob job, Action step)
+    {
+        try
+        {
+            step();
+            return true;
+        }
+        catch (Exception e) when (e is not InvariantBrokenException)
+        {
+            if (!Stopping.IsCancellationRequested) Fail(job, e.Message);
+            return false;
+        }
+    }
+
+    /// <summary>Reports a failure. Only the first one after a success is logged.</summary>
+    public void Fail(BackupJob job, string facts)
+    {
+        var isNews = Health.FailureOf(job) is null;
+        Health.OnFailed(job, facts);
+        if (isNews) Log.Warning(LogId.BackupsFailing, "raft {0}: {1}", Settings.Server, Health.FailureOf(job));
+    }
+
+    public void Succeed(BackupJob job)
+    {
+        if (Health.FailureOf(job) is not null)
+            Log.Info(LogId.BackupsWorking, "raft {0}: {1} works again", Settings.Server, BackupHealth.NameOf(job));
+        Health.Forget(job);
+    }
+}

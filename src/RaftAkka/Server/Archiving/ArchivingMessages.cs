@@ -1,0 +1,48 @@
+using Akka.Actor;
+using RaftAkka.Backups;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
+
+namespace RaftAkka.Server.Archiving;
+
+/// <summary>Asks the server, in any role, for its <see cref="CommitState"/>.</summary>
+internal sealed record AskCommitState : INoSerializationVerificationNeeded;
+
+/// <summary>What backups need to know of their server.</summary>
+/// <param name="Leads">The server's term if it leads; otherwise null.</param>
+/// <param name="Founding">The cluster; none if it has no id yet.</param>
+/// <param name="Base">The entry after which the log starts.</param>
+/// <param name="Commit">The last entry that the server knows to be committed.</param>
+internal sealed record CommitState(Term? Leads, FoundingId Founding, EntryId Base, EntryId Commit)
+    : INoSerializationVerificationNeeded
+{
+    /// <summary>The members' addresses in the log.</summary>
+    public required IReadOnlyList<string> Addresses { get; init; }
+
+    /// <summary>Whether the server runs at another address than its log says, and so may be a copy.</summary>
+    public bool IsDisplaced { get; init; }
+
+    /// <summary>The last entry that a snapshot can replace if the log fails to read it.</summary>
+    public LogIndex Replaceable { get; init; }
+}
+
+/// <summary>The <see cref="LogShipper"/> has stored a piece, as the leader of a term.</summary>
+internal sealed record Shipped(Term Term, PieceName Piece) : INoSerializationVerificationNeeded;
+
+/// <summary>The <see cref="LogShipper"/> no longer writes the history of its last piece.</summary>
+internal sealed record ShippingEnded : INoSerializationVerificationNeeded;
+
+/// <summary>A full backup has its snapshot, and waits for a piece of the log that reaches it.</summary>
+internal sealed record ShipNow : INoSerializationVerificationNeeded;
+
+/// <summary>Another writer has been in the target, so the shipper chooses its history again.</summary>
+internal sealed record ChooseAgain : INoSerializationVerificationNeeded;
+
+/// <summary>Asks for a verified full backup. Answered with <see cref="FullBackupEnded"/>.</summary>
+internal sealed record TakeFullBackup(HistoryId History) : INoSerializationVerificationNeeded;
+
+/// <summary>Asks to read a full backup back. Answered with <see cref="FullBackupEnded"/>.</summary>
+internal sealed record VerifyFullBackup(FullBackupName Name) : INoSerializationVerificationNeeded;
+
+/// <summary>The work on a full backup is done, has failed, or was given up with the leadership.</summary>
+internal sealed record FullBackupEnded(bool HasFailed) : INoSerializationVerificationNeeded;

@@ -1,0 +1,88 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using RaftAkka.Backups;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Server.Archiving;
+
+/// <summary>The jobs that fail independently of each other.</summary>
+internal enum BackupJob
+{
+    Listing,
+    Log,
+    FullBackup,
+    Retention,
+}
+
+/// <summary>
+/// What one server knows of its cluster's backups. Any thread may read it, so that a status never waits for
+/// the target. Followers list the target, too, and so notice one that only the leader sees.
+/// </summary>
+internal sealed class BackupHealth(RaftNodeSettings settings, string location, ITimeProvider clock)
+{
+    private readonly DateTimeOffset _started = clock.Now;
+    private readonly ConcurrentDictionary<BackupJob, string> _failures = new();
+    private volatile PieceName? _listed;
+    private volatile PieceName? _shipped;
+
+    /// <summary>The usual time between two listings.</summary>
+    public TimeSpan ListingInterval => 6 * settings.BackupLossMax;
+
+    /// <summary>The last moment to which the cluster can be restored; null if none is known.</summary>
+    public DateTimeOffset? LastRestorable =>
+        (_listed, _shipped) is ({ } listed, { } shipped) && listed.History == shipped.History
+            ? shipped.Time
+            : _listed?.Time;
+
+    /// <summary>The age of that moment; without one, the time since the server's start.</summary>
+    public TimeSpan Age => TimeSpan.FromTicks(Math.Max(0, (clock.Now - (LastRestorable ?? _started)).Ticks));
+
+    public IEnumerable<string> Failures => Enum.GetValues<BackupJob>().Select(FailureOf).OfType<string>();
+
+    /// <summary>Says that the last restorable moment is too old; null if it is not.</summary>
+    public string? Lag
+    {
+        get
+        {
+            // A server that does not write learns of new pieces only with its next listing.
+            var isWriter = _shipped is not null;
+            var limit = (3 * settings.BackupLossMax) + (isWriter ? TimeSpan.Zero : ListingInterval);
+            if (Age <= limit || clock.Now - _started <= limit) return null;
+
+            var facts = LastRestorable is { } last
+                ? $"The last restorable moment that this server finds in {location} is {Catalogue.Text(last)}, "
+                    + $"{(long)Age.TotalSeconds} s ago. The loss of all volumes would cost the writes since then."
+                : $"This server finds no restorable backup of its cluster in {location}.";
+            return isWriter || !_failures.IsEmpty
+                ? facts
+                : $"{facts} If the leader reports no problem, check that it runs 0.4.0 or later with the same "
+                    + "raft.backup.target, and that all servers share a folder.";
+        }
+    }
+
+    public static string NameOf(BackupJob job) => job switch
+    {
+        BackupJob.Listing => "listing the backups",
+        BackupJob.Log => "the backup of the log",
+        BackupJob.FullBackup => "the full backup",
+        _ => "deleting old backups",
+    };
+
+    /// <summary>Why a job's last attempt failed, in sentences; null if it did not.</summary>
+    public string? FailureOf(BackupJob job) => _failures.GetValueOrDefault(job);
+
+    public void OnFailed(BackupJob job, string facts) =>
+        _failures[job] = $"In {location}, {NameOf(job)} fails, and is retried. {facts.TrimEnd('.')}.";
+
+    public void Forget(BackupJob job) => _failures.TryRemove(job, out _);
+
+    /// <param name="end">The last piece that follows a full backup of this cluster; null if there is none.</param>
+    public void OnListed(PieceName? end) => _listed = end;
+
+    /// <param name="piece">The piece that this server has just stored; null if it no longer writes.</param>
+    public void OnShipped(PieceName? piece)
+    {
+        if (piece is null && _shipped is { } last && _listed?.History == last.History) _listed = last;
+        _shipped = piece;
+    }
+}

@@ -1,0 +1,69 @@
+using System.Buffers.Binary;
+using RaftAkka.Backups;
+using RaftAkka.Log;
+using RaftAkka.Protocol.Entries;
+using RaftAkka.Snapshots;
+using RaftAkka.Targets;
+
+namespace RaftAkka.Server.Archiving;
+
+/// <summary>
+/// Writes and verifies one full backup in a target. Both take short steps, between which their caller can
+/// give up. A snapshot file ends with the CRC-32C of all bytes before.
+/// </summary>
+internal sealed class FullBackupFile(ArchivingContext context, FullBackupName name)
+{
+    private const int StepBytes = 1024 * 1024;
+    private const int ChecksumBytes = SnapshotFileBlocks.ChecksumBytes;
+
+    /// <exception cref="DiskException">The snapshot cannot be read, or is damaged.</exception>
+    public IEnumerable<long> Upload(IOutgoingSnapshot source)
+    {
+        StoredSnapshot? snapshot;
+        while ((snapshot = source.Measure()) is null) yield return 0;
+
+        using var upload = context.Target.Begin(name.Path, context.Stopping);
+        var (buffer, checksum) = (new byte[Math.Min(StepBytes, snapshot.Bytes)], 0u);
+        for (var offset = 0L; offset < snapshot.Bytes; offset += buffer.Length)
+        {
+            var chunk = buffer.AsSpan(0, (int)Math.Min(buffer.Length, snapshot.Bytes - offset));
+            source.ReadExactly(offset, chunk);
+            var summed = (int)Math.Clamp(snapshot.Bytes - ChecksumBytes - offset, 0, chunk.Length);
+            checksum = Crc32C.Continue(checksum, chunk[..summed]);
+            upload.Write(chunk);
+            yield return offset;
+        }
+
+        if (checksum != snapshot.Checksum)
+            throw new DiskException($"The {snapshot} is damaged on this server's disk", DiskFailure.Broken);
+        upload.Commit();
+    }
+
+    /// <summary>Reads the object back, and marks it as verified.</summary>
+    /// <exception cref="UnusableBackupException">The object was damaged, and is deleted.</exception>
+    public IEnumerable<long> Verify()
+    {
+        // The last bytes of each read stay in the buffer, because they may be the file's checksum.
+        var (buffer, held, checksum, length) = (new byte[StepBytes], 0, 0u, 0L);
+        using (var content = context.Target.Open(name.Path, context.Stopping))
+        {
+            while (content.Read(buffer.AsSpan(held)) is > 0 and var count)
+            {
+                length += count;
+                var summed = Math.Max(0, held + count - ChecksumBytes);
+                checksum = Crc32C.Continue(checksum, buffer.AsSpan(0, summed));
+                held += count - summed;
+                buffer.AsSpan(summed, held).CopyTo(buffer);
+                yield return length;
+            }
+        }
+
+        if (length < SnapshotFileHeader.FixedBytes || BinaryPrimitives.ReadUInt32LittleEndian(buffer) != checksum)
+        {
+            context.Target.Delete(name.Path, context.Stopping);
+            throw new UnusableBackupException($"The object {name} was read back damaged, and deleted.");
+        }
+
+        context.Target.Put(name.Verified.Path, [], context.Stopping);
+    }
+}

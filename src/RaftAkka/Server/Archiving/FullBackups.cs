@@ -1,0 +1,186 @@
+using Akka.Actor;
+using RaftAkka.Backups;
+using RaftAkka.Dispatch;
+using RaftAkka.Log;
+using RaftAkka.Machine;
+using RaftAkka.Server.Messages;
+using RaftAkka.Snapshots;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Server.Archiving;
+
+/// <summary>
+/// Takes and verifies one full backup at a time, on its own thread, so that the log is shipped meanwhile. The
+/// steps: a linearizable read, so that the snapshot is within the history; the snapshot; a piece of the log
+/// that reaches it, so that no full backup is ever ahead of the log; the upload; reading it back.
+/// </summary>
+internal sealed class FullBackups(ArchivingContext context, SnapshotStore store) : UntypedActor
+{
+    private IActorRef _shipper = ActorRefs.Nobody;
+    private HistoryId? _shippedTo;
+    private Job? _job;
+
+    public static Props Props(ArchivingContext context, SnapshotStore store) =>
+        Akka.Actor.Props.Create(() => new FullBackups(context, store)).WithDispatcher(SnapshotWriter.Dispatcher);
+
+    private static IScheduler Scheduler => Context.System.Scheduler;
+
+    protected override void PostStop() => _job?.Dispose();
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case TakeFullBackup take:
+                _job = new Job(Sender, take.History);
+                context.Server.Tell(ValidatedQueries.Barrier);
+                break;
+            case VerifyFullBackup(var name):
+                _job = new Job(Sender, name.History) { Name = name };
+                Run(_job, new FullBackupFile(context, name).Verify());
+                break;
+            case QueriesAnswered: context.Server.Tell(RequestBackupSnapshot.Instance); break;
+            case ProposalRefused refused when refused.Facts.Length > 0: Fail(refused.Facts); break;
+            case ProposalRefused: End(hasFailed: false); break;   // The server no longer leads.
+            case BackupSnapshotFailed failed: Fail($"This server has no snapshot: {failed.Problem}"); break;
+            case BackupSnapshot found: Attempt(_job!, () => OnSnapshot(_job!, found.Snapshot)); break;
+            case Shipped shipped: OnShipped(shipped.Piece); break;
+            case ShippingEnded: OnShippingEnded(); break;
+            case Step(var job) when job == _job: Attempt(job, () => OnStep(job)); break;
+            case LogOverdue(var job) when job == _job && job.Steps is null:
+                Fail("The backup of the log has not reached its snapshot in time");
+                break;
+            case Step or LogOverdue: break;
+            default: Unhandled(message); break;
+        }
+    }
+
+    private void OnSnapshot(Job job, StoredSnapshot snapshot)
+    {
+        if (job.History != _shippedTo)
+        {
+            End(hasFailed: false);
+            return;
+        }
+
+        job.Snapshot = snapshot;
+        job.Source = store.Export(snapshot);
+        job.Name = new FullBackupName(
+            context.Settings.Group, job.History, snapshot.Last, BackupName.Truncate(Scheduler.Now));
+
+        // The open snapshot takes disk space, so it does not wait for ever.
+        job.Timer = Scheduler.TellAfter(context.Health.ListingInterval, Self, new LogOverdue(job));
+        _shipper.Tell(new ShipNow());
+    }
+
+    private void OnShipped(PieceName piece)
+    {
+        (_shipper, _shippedTo) = (Sender, piece.History);
+        if (_job is { Steps: null, Name: { } name } job
+            && piece.Last.Index >= name.Last.Index && piece.Time >= name.Time)
+            Run(job, UploadAndVerify(job, new FullBackupFile(context, name)));
+    }
+
+    // A job without a name waits for the server's answer, which must not reach the next job.
+    private void OnShippingEnded()
+    {
+        _shippedTo = null;
+        context.Health.Forget(BackupJob.FullBackup);
+        if (_job?.Name is not null) End(hasFailed: false);
+    }
+
+    private static IEnumerable<long> UploadAndVerify(Job job, FullBackupFile file)
+    {
+        foreach (var step in file.Upload(job.Source!)) yield return step;
+        job.ReleaseSnapshot();
+        foreach (var step in file.Verify()) yield return step;
+    }
+
+    private void Run(Job job, IEnumerable<long> steps)
+    {
+        job.Steps = steps.GetEnumerator();
+        Self.Tell(new Step(job));
+    }
+
+    private void OnStep(Job job)
+    {
+        if (job.Steps!.MoveNext())
+        {
+            job.Bytes = job.Steps.Current;
+            Self.Tell(new Step(job));
+            return;
+        }
+
+        context.Log.Info(
+            LogId.FullBackupVerified, "raft {0}: the full backup {1} in {2} is verified ({3} bytes)",
+            context.Settings.Server, job.Name, context.Target.Location, job.Bytes);
+        context.Succeed(BackupJob.FullBackup);
+        End(hasFailed: false);
+    }
+
+    private void Attempt(Job job, Action step)
+    {
+        var hasSucceeded = context.Attempt(BackupJob.FullBackup, () =>
+        {
+            try
+            {
+                step();
+            }
+            catch (DiskException e) when (job.Snapshot is { } snapshot)
+            {
+                context.Server.Tell(new SnapshotNotSent(snapshot, To: null, e.Message));   // It takes a new one.
+                throw;
+            }
+        });
+        if (!hasSucceeded) End(hasFailed: true);
+    }
+
+    private void Fail(string facts)
+    {
+        context.Fail(BackupJob.FullBackup, facts);
+        End(hasFailed: true);
+    }
+
+    private void End(bool hasFailed)
+    {
+        _job!.Dispose();
+        _job.Requester.Tell(new FullBackupEnded(hasFailed));
+        _job = null;
+    }
+
+    private sealed record Step(Job Job) : INoSerializationVerificationNeeded;
+
+    private sealed record LogOverdue(Job Job) : INoSerializationVerificationNeeded;
+
+    private sealed class Job(IActorRef requester, HistoryId history) : IDisposable
+    {
+        public IActorRef Requester => requester;
+
+        public HistoryId History => history;
+
+        public StoredSnapshot? Snapshot { get; set; }
+
+        public IOutgoingSnapshot? Source { get; set; }
+
+        public FullBackupName? Name { get; set; }
+
+        public ICancelable? Timer { get; set; }
+
+        public IEnumerator<long>? Steps { get; set; }
+
+        public long Bytes { get; set; }
+
+        public void ReleaseSnapshot()
+        {
+            Source?.Dispose();
+            Source = null;
+        }
+
+        public void Dispose()
+        {
+            Timer?.Cancel();
+            Steps?.Dispose();
+            ReleaseSnapshot();
+        }
+    }
+}
