@@ -36,6 +36,14 @@ public sealed class RaftClusterOptions
     /// <summary>A HOCON file with a section <c>raft</c>, for TLS and other settings. Default: none.</summary>
     public string? ConfigFile { get; set; }
 
+    /// <summary>
+    /// Turns backups on for all groups: a folder that all servers share, or <c>s3://bucket/prefix</c>. Default: none.
+    /// </summary>
+    public string? BackupTarget { get; set; }
+
+    /// <summary>See <see cref="RaftNodeSettings.BackupRestore"/>. Default: no restore.</summary>
+    public string? BackupRestore { get; set; }
+
     /// <summary>Whether servers that are all empty begin a new journal. Default true.</summary>
     public bool? AutoInitialize { get; set; }
 
@@ -46,6 +54,8 @@ public sealed class RaftClusterOptions
     {
         var values = new SettingValues();
         values.AddIfSet("data-directory", nameof(DataDirectory), DataDirectory);
+        values.AddIfSet("backup.target", nameof(BackupTarget), BackupTarget);
+        values.AddIfSet("backup.restore", nameof(BackupRestore), BackupRestore);
         values.AddIfSet("servers", nameof(Servers), Servers);
         values.AddIfSet("address", nameof(Address), Address);
         values.AddIfSet("listen", nameof(Listen), Listen);

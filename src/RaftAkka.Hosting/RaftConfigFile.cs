@@ -90,6 +90,7 @@ public sealed class RaftConfigFile
     internal RaftNodeSettings AsWritten(ServerId? server, string? dataDirectory)
     {
         var settings = RaftConfiguration.AsWritten(Config, Path, server, dataDirectory);
+        settings = settings with { BackupTarget = PathRules.TargetFrom(_home, settings.BackupTarget) };
         if (dataDirectory is not null) return settings;
 
         const string Key = "raft.data-directory";

@@ -50,6 +50,14 @@ public sealed class RaftOptions
     /// </summary>
     public string DataDirectory { get; set; } = "";
 
+    /// <summary>
+    /// Turns backups on: a folder that all servers share, or <c>s3://bucket/prefix</c>. Default: none.
+    /// </summary>
+    public string? BackupTarget { get; set; }
+
+    /// <summary>See <see cref="RaftNodeSettings.BackupRestore"/>. Default: no restore.</summary>
+    public string? BackupRestore { get; set; }
+
     /// <summary>Creates a new, empty state machine. Required, unless you call <see cref="UseStateMachine{TMachine}"/>.</summary>
     public Func<IStateMachine>? StateMachine { get; set; }
 
@@ -117,6 +125,8 @@ public sealed class RaftOptions
         if (Server is { Length: > 0 }) configured.Server = Server;
         if (Listen is { Length: > 0 }) configured.Listen = Listen;
         if (DataDirectory is { Length: > 0 }) configured.DataDirectory = DataDirectory;
+        if (BackupTarget is { Length: > 0 }) configured.BackupTarget = BackupTarget;
+        if (BackupRestore is { Length: > 0 }) configured.BackupRestore = BackupRestore;
         if (ConfigFile is { Length: > 0 }) configured.ConfigFile = ConfigFile;
         foreach (var member in Members) configured.Members.Add(member);
         foreach (var server in Servers) configured.Servers.Add(server);
@@ -139,6 +149,8 @@ public sealed class RaftOptions
         values.AddIfSet("address", nameof(Address), Address);
         values.AddIfSet("listen", nameof(Listen), Listen);
         values.AddIfSet("data-directory", nameof(DataDirectory), DataDirectory);
+        values.AddIfSet("backup.target", nameof(BackupTarget), BackupTarget);
+        values.AddIfSet("backup.restore", nameof(BackupRestore), BackupRestore);
         if (ScheduleCollections is { } isOn)
             values.Add("schedule-collections", nameof(ScheduleCollections), isOn ? "on" : "off");
         return values;

@@ -67,6 +67,11 @@ internal sealed record ServerPlan(
             mistakes.Add($"The data directory \"{path}\" {mistake}");
         else if (home.Length > 0)
             settings = settings with { DataDirectory = Path.GetFullPath(settings.DataDirectory, home) };
+        if (layers.IsFromFile("backup.target") && options.ConfigFile is { Length: > 0 } configFile)
+            settings = settings with
+            {
+                BackupTarget = PathRules.TargetFrom(RaftConfigFile.HomeOf(configFile), settings.BackupTarget),
+            };
 
         if (options.Machine is null) mistakes.Add("StateMachine is missing: say what the cluster replicates.");
         try

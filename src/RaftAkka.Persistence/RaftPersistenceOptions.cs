@@ -81,6 +81,14 @@ public sealed class RaftPersistenceOptions
     /// </summary>
     public bool? AutoInitialize { get; set; }
 
+    /// <summary>
+    /// Turns backups on: a folder that all servers share, or <c>s3://bucket/prefix</c>. Default: none.
+    /// </summary>
+    public string? BackupTarget { get; set; }
+
+    /// <summary>See <see cref="RaftNodeSettings.BackupRestore"/>. Default: no restore.</summary>
+    public string? BackupRestore { get; set; }
+
     /// <summary>The last word in the paths of the three plugins. Default <c>raft</c>.</summary>
     public string Identifier { get; set; } = "raft";
 
@@ -104,6 +112,8 @@ public sealed class RaftPersistenceOptions
     {
         var values = new SettingValues();
         values.AddIfSet("data-directory", nameof(DataDirectory), DataDirectory);
+        values.AddIfSet("backup.target", nameof(BackupTarget), BackupTarget);
+        values.AddIfSet("backup.restore", nameof(BackupRestore), BackupRestore);
         values.AddIfSet("cluster-id", nameof(Cluster), Cluster);
         values.AddIfSet("group", nameof(Group), Group);
         values.AddIfSet("id", nameof(Server), Server);

@@ -92,7 +92,9 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
         SettingRules.Require(owner, mistakes);
 
         var isEmbedded = directory is not null && !hasPeers;
-        var server = directory is null ? null : ReadServer(config, directory, isEmbedded, mistakes);
+        var server = directory is null
+            ? null
+            : ReadServer(config, directory, TargetOf(own, raft), isEmbedded, mistakes);
         SettingRules.Require(owner, mistakes);
 
         if (!raft.Has("client.seeds"))
@@ -104,11 +106,19 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
         return new(server, client! with { File = file }, isEmbedded);
     }
 
+    // A relative path in config-file starts at that file's directory.
+    private static string? TargetOf(SettingReader section, SettingReader merged) =>
+        !section.Has("backup.target") && section.Text("config-file") is { } file
+            ? PathRules.TargetFrom(RaftConfigFile.HomeOf(file), merged.Text("backup.target"))
+            : null;
+
     private static ServerPlan? ReadServer(
-        Config config, string directory, bool isEmbedded, List<string> mistakes)
+        Config config, string directory, string? target, bool isEmbedded, List<string> mistakes)
     {
-        var options =
-            new RaftOptions { DataDirectory = directory, StateMachine = () => new JournalMachine() };
+        var options = new RaftOptions
+        {
+            DataDirectory = directory, BackupTarget = target, StateMachine = () => new JournalMachine(),
+        };
         if (isEmbedded)
             (options.Server, options.Members[EmbeddedId]) = (EmbeddedId, EmbeddedAddress.Placeholder);
         return ServerPlan.ForOwnSystem(options, "raft", mistakes, config);

@@ -1,5 +1,6 @@
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
+using RaftAkka.Targets;
 using RaftAkka.Wire;
 
 namespace RaftAkka.Settings;
@@ -31,7 +32,18 @@ internal static class SettingRules
     // The value is not shown, because an address may have a password in it.
     public static IEnumerable<string> BackupTarget(string? target, string name)
     {
-        if (target is not null && PathRules.Mistake(target) is { } mistake) yield return $"{name} {mistake}";
+        if (target is null) return [];
+        if (PathRules.Mistake(target) is { } mistake) return [$"{name} {mistake}"];
+
+        try
+        {
+            BackupTargets.At(target).Dispose();
+            return [];
+        }
+        catch (BackupTargetException e)
+        {
+            return [$"{name}: {e.Message}"];
+        }
     }
 
     public static IEnumerable<string> Bytes(int bytes, int min, int max, string name) => If(
