@@ -306,6 +306,7 @@ internal sealed class SimulatedServer
             },
             Discover = settings.Heals ? () => Task.FromResult(_world.Discovered) : null,
             Founding = _world.Founding,
+            BackupTarget = _world.Settings.BackupTarget is { } target ? () => target(this) : null,
             ReadFounding = () => NotedFounding,
             Sessions = ClientSessions.Props,
             Incarnation = _dice.Below(int.MaxValue) * ((1L << 20) + 1),

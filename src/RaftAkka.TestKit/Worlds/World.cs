@@ -120,7 +120,7 @@ internal sealed class World
     /// The founding id of every cluster of a world without healing, whose clients therefore go on with a new
     /// cluster, as those of earlier releases do. Otherwise null.
     /// </summary>
-    public FoundingId? Founding => Settings.Node.Heals ? null : new FoundingId(1);
+    public FoundingId? Founding => Settings.Node.Heals ? null : Settings.Founding;
 
     /// <summary>The addresses that discovery finds.</summary>
     public IReadOnlyList<string> Discovered => [.. Members.Select(member => member.Address)];

@@ -1,5 +1,7 @@
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
+using RaftAkka.Targets;
 
 namespace RaftAkka.TestKit.Worlds;
 
@@ -29,6 +31,12 @@ internal sealed record WorldSettings
         SnapshotKeepEntries = 10,
         Heals = false,
     };
+
+    /// <summary>The backup target that a server sees; null without backups.</summary>
+    public Func<SimulatedServer, IBackupTarget>? BackupTarget { get; init; }
+
+    /// <summary>The founding id of a cluster that does not heal.</summary>
+    public FoundingId Founding { get; init; } = new(1);
 
     /// <summary>The bytes of a snapshot that go in one message: few, so that it takes several.</summary>
     public int SnapshotChunkBytes { get; init; } = 500;

@@ -10,6 +10,8 @@ internal static class AllBreaks
     private static readonly SortedDictionary<string, Func<Breakage>> ByName = new(StringComparer.Ordinal)
     {
         ["ack-before-fsync"] = () => new AckBeforeFsync(),
+        ["backup-of-uncommitted"] = () => new BackupOfUncommitted(),
+        ["backup-without-quorum"] = () => new BackupWithoutQuorum(),
         ["bytes-are-silence"] = () => new BytesAreSilence(),
         ["client-keeps-term"] = () => new ClientKeepsTerm(),
         ["compact-before-durable"] = () => new CompactBeforeDurable(),
@@ -75,6 +77,8 @@ internal static class AllBreaks
     // For bugs that are caught by another workload than the default.
     private static readonly Dictionary<string, string> WorkloadByName = new()
     {
+        ["backup-of-uncommitted"] = "backups",
+        ["backup-without-quorum"] = "backups",
         ["bytes-are-silence"] = "slow",
         ["compaction-eats-delete"] = "store",
         ["compare-sees-own-writes"] = "store",

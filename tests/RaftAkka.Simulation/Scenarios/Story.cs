@@ -17,9 +17,13 @@ internal sealed class Story
 
     public Story(
         int servers, ulong seed = 1, Breakage? breakage = null, RaftNodeSettings? node = null,
-        RaftClientSettings? client = null, MachineKind? machine = null, bool discovers = false)
+        RaftClientSettings? client = null, MachineKind? machine = null, bool discovers = false,
+        WorldSettings? usual = null)
     {
-        var settings = new WorldSettings { Seed = seed, Servers = servers, Discovers = discovers, Break = breakage ?? Breakage.None };
+        var settings = (usual ?? new()) with
+        {
+            Seed = seed, Servers = servers, Discovers = discovers, Break = breakage ?? Breakage.None,
+        };
         World = new World(
             machine ?? RegisterWorkload.Store, settings with { Node = node ?? settings.Node, Client = client ?? settings.Client });
         History = new KeyValueHistory(World);

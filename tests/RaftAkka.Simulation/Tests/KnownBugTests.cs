@@ -46,6 +46,8 @@ public sealed class KnownBugTests(ITestOutputHelper testOutput)
     // A bug of the store, or one that the operator meets, has to break the promise that it is meant to test.
     private static readonly Dictionary<string, string> Promises = new()
     {
+        ["backup-of-uncommitted"] = BackupChecks.OnlyCommitted,
+        ["backup-without-quorum"] = BackupChecks.NothingMissing,
         ["compaction-eats-delete"] = ModeledStore.WatchGuarantees,
         ["compare-sees-own-writes"] = ModeledStore.MatchesModel,
         ["contradiction-untold"] = OperatorPromises.ContradictionIsNamed,

@@ -13,6 +13,7 @@ internal static class AllWorkloads
 
     private static readonly SortedDictionary<string, Func<IWorkload>> ByName = new(StringComparer.Ordinal)
     {
+        ["backups"] = () => new BackupWorkload(),
         ["counters"] = Simulator.WorkloadOf(() => new KeyValueMachine(), SharedCounter.SetUp),
         ["disk"] = Simulator.WorkloadOf(() => new DiskLedger { CatchesFailures = true }, DiskLedger.SetUp),
         ["healing"] = () => new HealingWorkload(),
