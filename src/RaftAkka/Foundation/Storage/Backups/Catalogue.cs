@@ -108,7 +108,11 @@ internal sealed class Catalogue
             || head.Objects.Any(name => name.Last.Index > range.Run.Last.Index))
             throw new UnusableBackupException(
                 $"The end of {Describe(head)} cannot be restored: {DescribeGap(head)}. {DescribeRanges()}");
-        if (Histories.FirstOrDefault(history => history.LastWritten > head.LastWritten) is { } later)
+
+        // Within one cluster, a later time only shows that the clocks of two leaders differ.
+        var later = Histories.FirstOrDefault(
+            history => history.Id.Founding != head.Id.Founding && history.LastWritten > head.LastWritten);
+        if (later is not null)
             throw new UnusableBackupException(
                 $"{Describe(head)} succeeds {Describe(later)}, but that has a later time. Two clusters have "
                 + $"written to the target, or a clock was wrong. {DescribeRanges()}");
