@@ -71,8 +71,7 @@ internal sealed class TargetRestore
             var identity = new LogIdentity(Cluster ?? backup.Cluster, _catalogue.Group, server);
             Restoration.WriteState(backup, snapshots, identity);
             snapshots.Delete(DownloadName);
-            var entries = BackupLog.Read(_target, plan, cancellation).Select(WithoutMembers);
-            var last = Restoration.WriteLog(log, identity, plan.Full.Last, entries, Settings);
+            var last = WriteLog(log, identity, plan, cancellation);
 
             var predecessor = identity.Cluster == backup.Cluster ? plan.Full.History.Founding : FoundingId.None;
             var earlier = _catalogue.Histories.Select(history => history.Id.Founding).Distinct();
@@ -89,6 +88,29 @@ internal sealed class TargetRestore
     // and some tokens are log indexes.
     private static LogEntry WithoutMembers(LogEntry entry) =>
         entry.Kind == EntryKind.Configuration ? LogEntry.Create(entry.Id, EntryKind.NoOp, []) : entry;
+
+    private EntryId WriteLog(IDisk log, LogIdentity identity, RestorePlan plan, CancellationToken cancellation)
+    {
+        // A restore to a time reads up to the first later entry, so that one must be sound, too.
+        var (sound, latest) = (default(DateTimeOffset?), plan.Full.Time);
+        var entries = BackupLog.Read(_target, plan, cancellation).Select(entry =>
+        {
+            if (entry.Time > latest) (sound, latest) = (latest, entry.Time.Value);
+            return WithoutMembers(entry);
+        });
+        try
+        {
+            return Restoration.WriteLog(log, identity, plan.Full.Last, entries, Settings);
+        }
+        catch (UnusableBackupException damage)
+        {
+            throw new UnusableBackupException(
+                $"{damage.Message} To do without it and all later writes, restore to "
+                + (sound is { } time
+                    ? $"{Catalogue.Text(time)} or earlier."
+                    : $"a time before {Catalogue.Text(plan.Full.Time)}."));
+        }
+    }
 
     private Backup? Fetch(
         FullBackupName full, IDisk snapshots, List<string> damages, CancellationToken cancellation)

@@ -1,0 +1,73 @@
+using RaftAkka.Client;
+using RaftAkka.KeyValue;
+using RaftAkka.Operations;
+using RaftAkka.Protocol;
+using RaftAkka.Targets;
+
+namespace RaftAkka.Hosting.Tests.Restoring;
+
+/// <summary>Servers that have lost their directories, beside their backups.</summary>
+public sealed class LostVolumesTests
+{
+    private const string Restored = "It has restored group raft of cluster shop";
+
+    [Fact]
+    public async Task Empty_servers_refuse_to_found_and_come_back_with_one_setting_that_can_stay_on()
+    {
+        await using var cluster = new BackedUpCluster(3);
+        await cluster.FoundAsync();
+        await cluster.Store().PutAsync("early", "1");
+        await cluster.BackedUpAsync();
+        await cluster.Store().PutAsync("late", "2");
+        var token = (await cluster.Store().GetAsync("late"))!.ModRevision;
+        await cluster.BackedUpAsync();
+
+        await cluster.LoseAsync(0, 1, 2);
+        var refusal = await Assert.ThrowsAnyAsync<RaftClientException>(cluster.FoundAsync);
+        Assert.Contains("set backup.restore = latest", refusal.Message);
+
+        await cluster.StopAllAsync();
+        cluster.Restore = "latest";
+        await cluster.StartAllAsync();
+        await cluster.Store().PutAsync("new", "3");
+        Assert.Equal(token, (await cluster.Store(1).GetAsync("late"))!.ModRevision);
+        Assert.True((await cluster.Store(2).GetAsync("new"))!.ModRevision > token + 1_000_000);
+        await cluster.LogsAsync(0, Restored);
+
+        // The new cluster continues the target.
+        await cluster.BackedUpAsync();
+        Assert.True(cluster.Backups.Histories.Count > 1);
+
+        await cluster.LoseAsync(0);
+        await cluster.StartAsync(0);
+        await cluster.LogsAsync(0, "has admitted this server");
+        Assert.NotNull(await cluster.Store().GetAsync("new"));
+        Assert.DoesNotContain(Restored, cluster.Log(0));
+    }
+
+    [Fact]
+    public async Task One_server_that_is_restored_to_a_time_ignores_the_old_cluster_and_then_replaces_it()
+    {
+        await using var cluster = new BackedUpCluster(3, listsMembers: true);
+        await cluster.FoundAsync();
+        await cluster.Store().PutAsync("good", "1");
+        var beforeDeploy = await cluster.BackedUpAsync();
+        await cluster.Store().PutAsync("bad", "2");
+        await cluster.BackedUpAsync();
+
+        await cluster.LoseAsync(2);
+        new DirectoryRestore(new FolderTarget(cluster.Target)) { Time = beforeDeploy }
+            .Run(cluster.DirectoryOf(2), new ServerId("n2"), default);
+        await cluster.StartAsync(2);
+        await cluster.LogsAsync(2, "still runs the cluster of those backups");
+
+        // The setting of the others must not overrule the operator's restore.
+        await cluster.StopAsync(2);
+        await cluster.LoseAsync(0, 1);
+        cluster.Restore = "latest";
+        await cluster.StartAllAsync();
+
+        Assert.NotNull(await cluster.Store().GetAsync("good"));
+        Assert.Null(await cluster.Store().GetAsync("bad"));
+    }
+}

@@ -1,0 +1,127 @@
+using RaftAkka.Log;
+using RaftAkka.Operations;
+using RaftAkka.Settings;
+using RaftAkka.Targets;
+using RaftAkka.Testing.Disks;
+using static RaftAkka.Testing.Disks.SampleBackups;
+
+namespace RaftAkka.Tests.Operations;
+
+/// <summary>A prepared restore replaces an empty log, and nothing else.</summary>
+public sealed class RestoreAtStartTests : IDisposable
+{
+    private static readonly LogIdentity Server = new(Cluster, new GroupName("raft"), new ServerId("n1"));
+
+    private readonly TempFolder _folder = new();
+    private readonly MemoryTarget _target = new();
+
+    public RestoreAtStartTests() => new SampleBackups(_target).WriteAll();
+
+    private string Data => _folder["n1"];
+
+    [Fact]
+    public async Task The_next_start_has_the_adopted_data_and_no_leftovers()
+    {
+        var node = Node();
+        Start(node);
+        await node.PrepareAsync(Server);
+
+        node.Adopt();
+
+        Assert.Equal(Id(40), Start(node));
+        Assert.Equal(DataVerdict.Valid, DataDirectory.Inspect(Data).Verdict);
+        Assert.Empty(Directory.GetDirectories(Data, RestoreAtStart.StagingName, SearchOption.AllDirectories));
+    }
+
+    [Fact]
+    public async Task A_log_that_has_got_an_entry_meanwhile_stays()
+    {
+        var node = Node();
+        await node.PrepareAsync(Server);
+        Start(node, append: Entry(1));
+
+        await node.PrepareAsync(Server);
+        node.Adopt();
+
+        Assert.Equal(Id(1), Start(node));
+    }
+
+    [Fact]
+    public async Task After_a_crash_before_the_adoption_the_server_is_empty()
+    {
+        Start(Node());
+        await Node().PrepareAsync(Server);
+
+        Assert.Equal(EntryId.Zero, Start(Node()));
+        Assert.Empty(Directory.GetDirectories(Data, RestoreAtStart.StagingName, SearchOption.AllDirectories));
+    }
+
+    [Fact]
+    public void An_interrupted_restore_stops_a_node_unless_that_restores_by_itself()
+    {
+        _target.Fails = (step, name) => step == TargetStep.Open && name.Contains("log-", StringComparison.Ordinal);
+        Assert.Throws<BackupTargetException>(() => new DirectoryRestore(_target).Run(Data, Server.Server, default));
+
+        Assert.Contains("incomplete", Assert.Throws<UnusableLogException>(() => Start(Node(restore: null))).Message);
+
+        Assert.Equal(EntryId.Zero, Start(Node()));
+        Assert.Empty(DataDirectory.Inspect(Data).Snapshots);
+    }
+
+    [Fact]
+    public void A_torn_marker_is_no_reason_to_delete_entries()
+    {
+        Start(Node(), append: Entry(1));
+        File.WriteAllText(Path.Combine(Data, SegmentedLog.RestoreMarker), "");
+
+        Assert.Throws<UnusableLogException>(() => Start(Node()));
+
+        File.Delete(Path.Combine(Data, SegmentedLog.RestoreMarker));
+        Assert.Equal(Id(1), Start(Node()));
+    }
+
+    [Theory]
+    [InlineData("yesterday", "127.0.0.1:1", "expected off, latest, or a time")]
+    [InlineData("2026-03-01T12:00:00", "127.0.0.1:1", "a time with its zone")]
+    [InlineData("latest", "dns:localhost:1", "only a part of a living cluster")]
+    public void A_setting_that_cannot_work_is_refused(string restore, string servers, string expected)
+    {
+        var settings = Settings(restore) with { Members = [], Servers = [servers] };
+
+        Assert.Contains(expected, Assert.Throws<RaftConfigurationException>(settings.Validate).Message);
+    }
+
+    public void Dispose()
+    {
+        _folder.Dispose();
+        _target.Dispose();
+    }
+
+    // Opens the log as a node does, and returns its last entry.
+    private static EntryId Start(RestoreAtStart node, LogEntry? append = null)
+    {
+        using var disk = node.OpenLog();
+        using var log = SegmentedLog.Open(disk, Server, new LogSettings(), new DiskId(7));
+        if (append is not null)
+        {
+            log.Append(new HardState(append.Term, Vote: null));
+            log.Append(append);
+            log.Sync();
+        }
+
+        log.Finish();
+        return log.Contents.Last;
+    }
+
+    private RestoreAtStart Node(string? restore = "latest") => new(Settings(restore), () => _target);
+
+    private RaftNodeSettings Settings(string? restore) => new()
+    {
+        Cluster = Cluster,
+        Server = Server.Server,
+        Members = [new(Server.Server, "127.0.0.1:1")],
+        DataDirectory = Data,
+        BackupTarget = _folder["backups"],
+        BackupRestore = restore,
+    };
+}

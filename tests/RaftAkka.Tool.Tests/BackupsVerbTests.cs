@@ -1,0 +1,167 @@
+using System.Text.Json;
+using RaftAkka.Log;
+using RaftAkka.Operations;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Targets;
+using RaftAkka.Testing.Disks;
+using static RaftAkka.Testing.Disks.SampleBackups;
+
+namespace RaftAkka.Tool.Tests;
+
+/// <summary><c>backups</c>, and <c>restore</c> from a target, over real folders.</summary>
+public sealed class BackupsVerbTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("raftakka-").FullName;
+    private readonly Calling _call = new();
+    private readonly SampleBackups _journal;
+
+    public BackupsVerbTests() => _journal = Write("journal");
+
+    private string Target => Path.Combine(_folder, "backups");
+
+    private string Data => Path.Combine(_folder, "data");
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public void A_single_group_gets_the_directory_and_keeps_its_name()
+    {
+        var called = Restore();
+
+        Assert.Equal((0, ""), (called.Status, called.Out));
+        Assert.StartsWith(
+            $"ok, {Data} contains group journal of cluster shop as of 2026-03-01T12:00:40.000Z, up to index 40\n",
+            called.Error);
+        Assert.Equal(0, _call.With("inspect", Data).Status);
+    }
+
+    [Fact]
+    public void Several_groups_get_a_folder_each_and_are_cut_at_one_time()
+    {
+        Write("leases");
+
+        Assert.Equal(0, Restore("--to", "2026-03-01T13:00:33+01:00", "--cluster", "rehearsal").Status);
+
+        Assert.All(
+            ((string[])["journal", "leases"]).Select(group => DataDirectory.Inspect(Path.Combine(Data, group))),
+            report => Assert.Equal(("rehearsal", Id(33)), (report.Identity!.Cluster.Value, report.LogLast)));
+    }
+
+    [Fact]
+    public void If_one_group_fails_no_node_starts_with_any_and_the_command_can_be_repeated()
+    {
+        var leases = Write("leases");
+        leases.Damage(leases.Piece(after: 30));
+
+        var failed = Restore();
+
+        Assert.Equal(1, failed.Status);
+        Assert.Contains($"{leases.Piece(after: 30)} is damaged", failed.Error);
+        Assert.Contains("is incomplete", _call.With("inspect", Path.Combine(Data, "journal")).Out);
+        Assert.Equal(0, Restore("--to", "2026-03-01T12:00:29Z").Status);
+    }
+
+    [Fact]
+    public void The_directory_of_a_server_that_has_started_empty_is_empty_once_it_has_stopped()
+    {
+        using (var disk = FileDisk.At(Data))
+        {
+            var identity = new LogIdentity(SampleBackups.Cluster, new GroupName("journal"), new ServerId("n1"));
+            SegmentedLog.Open(disk, identity, new LogSettings(), new DiskId(7)).Dispose();
+
+            Assert.Contains("in use by another node", Restore().Error);
+        }
+
+        Assert.Equal(0, Restore().Status);
+    }
+
+    [Fact]
+    public void Entries_and_foreign_files_are_never_replaced()
+    {
+        Restore();
+
+        Assert.Equal(2, Restore("--to", "2026-03-01T12:00:15Z").Status);
+        Assert.Equal(2, _call.With("restore", Target, "--data", _folder, "--id", "n1").Status);
+        Assert.Equal(Id(40), DataDirectory.Inspect(Data).LogLast);
+    }
+
+    [Theory]
+    [InlineData(1, "are restorable: 2026-03-01T12:00:10.000Z to 2026-03-01T12:00:40", "--to", "2026-03-01T12:01Z")]
+    [InlineData(2, "a time with its zone", "--to", "2026-03-01T12:00:30")]
+    [InlineData(1, "no backups of group raft, only of journal", "--group", "raft")]
+    public void What_the_target_lacks_is_refused_before_anything_is_written(
+        int status, string expected, string option, string value)
+    {
+        var called = Restore(option, value);
+
+        Assert.Equal(status, called.Status);
+        Assert.Contains(expected, called.Error);
+        Assert.False(Directory.Exists(Data));
+    }
+
+    [Fact]
+    public void The_list_has_the_restorable_times()
+    {
+        var (text, json) = (_call.With("backups", "list", Target), _call.With("backups", "list", Target, "--json"));
+
+        Assert.Equal(0, text.Status);
+        Assert.Matches("journal +2026-03-01T12:00:10.000Z +2026-03-01T12:00:40.000Z", text.Out);
+        using var document = JsonDocument.Parse(json.Out);
+        var range = document.RootElement.GetProperty("groups")[0].GetProperty("ranges")[0];
+        Assert.Equal("2026-03-01T12:00:40.000Z", range.GetProperty("until").GetString());
+    }
+
+    [Fact]
+    public void A_gap_is_named_and_the_end_before_it_is_not_taken_for_the_latest()
+    {
+        File.Delete(Path.Combine(Target, _journal.Piece(after: 20)));
+
+        var (listed, restored) = (_call.With("backups", "list", Target), Restore());
+
+        Assert.Equal((1, 1), (listed.Status, restored.Status));
+        Assert.Matches("12:00:10.000Z +2026-03-01T12:00:20.000Z", listed.Out);
+        Assert.Contains("the entries 21 to 30 are missing", restored.Error);
+    }
+
+    [Fact]
+    public void Two_unrelated_histories_are_named_and_neither_is_restored()
+    {
+        using var target = new FolderTarget(Target);
+        new SampleBackups(target, "journal") { History = new(1, new FoundingId(0x99_0000_0001), new Term(1)) }
+            .WriteAll();
+
+        var called = Restore();
+
+        Assert.Equal(1, called.Status);
+        Assert.Contains("two histories", called.Error);
+    }
+
+    [Fact]
+    public void A_check_fails_for_damage_even_if_an_older_backup_helps()
+    {
+        Assert.Equal(0, _call.With("backups", "check", Target).Status);
+
+        _journal.Damage(_journal.Full(20));
+        var called = _call.With("backups", "check", Target);
+
+        Assert.Equal(1, called.Status);
+        Assert.StartsWith("restorable: group journal", called.Out);
+        Assert.Contains($"{_journal.Full(20)} is damaged", called.Error);
+    }
+
+    [Fact]
+    public void A_wrong_target_is_named()
+    {
+        var password = _call.With("backups", "list", "s3://key:hunter2@backups");
+
+        Assert.Equal(2, password.Status);
+        Assert.DoesNotContain("hunter2", password.Error);
+        Assert.Equal(2, _call.With("backups", "list", Data).Status);
+        Assert.Contains("no backups in", _call.With("backups", "check", Path.Combine(Target, "journal")).Error);
+    }
+
+    private SampleBackups Write(string group) => new SampleBackups(new FolderTarget(Target), group).WriteAll();
+
+    private Called Restore(params string[] options) =>
+        _call.With(["restore", Target, "--data", Data, "--id", "n1", .. options]);
+}
