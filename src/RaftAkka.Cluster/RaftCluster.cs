@@ -57,6 +57,7 @@ public sealed class RaftCluster : IExtension
         _journal.Overrides = plan.JournalOverridesAt(RaftPersistence.JournalPluginId, system.Settings.Config);
         system.Settings.InjectTopLevelFallback(plan.JournalAt(RaftPersistence.JournalPluginId));
         var journal = RaftPersistence.Get(system).GetClient();
+        if (!plan.IsEmbedded || !LoneNode.IsInDevelopment(system)) MissingBackups.Warn(_journal.Server, log);
 
         _store = new GroupNode(system, store, () => new KeyValueMachine());
         _journalHost = _journal.TakeOverStop();

@@ -34,18 +34,20 @@ internal static class LoneNode
     public static void Prepare(ActorSystem system, ILoggingAdapter log)
     {
         LeaseDuration.Of(system).Minimum = TimeToLive;
-        var environment = EnvironmentOf(system);
-        if (!environment.Equals(Environments.Development, StringComparison.OrdinalIgnoreCase))
+        if (!IsInDevelopment(system))
             log.Warning(
                 "This node has no list of servers, and its environment is {0}. Each copy that starts like "
                 + "this is a cluster of its own, with its own journal. Give WithRaftCluster or {1}.servers "
                 + "the list, even if it has only this node. For development, set DOTNET_ENVIRONMENT={2}.",
-                environment, ClusterPlan.Section, Environments.Development);
+                EnvironmentOf(system), ClusterPlan.Section, Environments.Development);
 
         // These defaults would hide the values of a file.
         else if (string.IsNullOrEmpty(system.Settings.Config.GetString($"{ClusterPlan.Section}.config-file")))
             system.Settings.InjectTopLevelFallback(DevelopmentSettings);
     }
+
+    public static bool IsInDevelopment(ActorSystem system) =>
+        EnvironmentOf(system).Equals(Environments.Development, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>
     /// Revokes the leases that a killed lone node has left in a store that now has servers with ports. Their
