@@ -12,16 +12,17 @@ internal sealed class Copy(ActorSystem system)
 {
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(2);
 
-    public static async Task RunAsync(string dataDirectory, string servers, string address)
+    public static async Task<int> RunAsync(Action<IServiceCollection> setUp)
     {
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
-        ShopSetup.Add(builder.Services, dataDirectory, servers, address);
+        setUp(builder.Services);
         using var host = builder.Build();
         await host.StartAsync();
 
         var copy = new Copy(host.Services.GetRequiredService<ActorSystem>());
         await Task.WhenAny(Task.Run(copy.ServeAsync), host.WaitForShutdownAsync()).Unwrap();
         await host.StopAsync();
+        return Environment.ExitCode;
     }
 
     private async Task ServeAsync()

@@ -1,10 +1,14 @@
 using Samples;
 using Shop;
 
-if (args is ["copy", var directory, var list, var own])
+switch (args)
 {
-    await Copy.RunAsync(directory, list, own);
-    return Environment.ExitCode;
+    case ["copy", var directory, var list, var own]:
+        return await Copy.RunAsync(services => ShopSetup.Add(services, directory, list, own));
+    case ["copy", var directory, var list, var own, var target]:
+        return await Copy.RunAsync(services => LostVolumes.Add(services, directory, list, own, target));
+    case ["lost-volumes", var target]:
+        return await new LostVolumes(target).RunAsync();
 }
 
 var data = Directory.CreateTempSubdirectory("shop-");
