@@ -15,7 +15,8 @@ internal sealed class BackupOfUncommitted : Breakage
     public override bool Filter(SimulatedServer server, IActorRef receiver, ref Envelope envelope)
     {
         if (envelope.Message is CommitState state)
-            envelope = new(state with { Commit = _world.Protocol[server.Id].Submitted.Last }, envelope.Sender);
+            envelope =
+                new(state with { Commit = _world.Protocol[server.Id].Submitted.Last }, envelope.Sender);
         return true;
     }
 }

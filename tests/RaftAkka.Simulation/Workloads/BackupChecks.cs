@@ -29,7 +29,8 @@ internal sealed class BackupChecks
     private readonly World _world;
     private readonly MemoryTarget _target;
     private readonly List<(LogEntry Entry, TimeSpan At)> _committed = [];
-    private readonly SortedList<LogIndex, string> _states = new() { [LogIndex.Zero] = new KeyValueMachine().Digest() };
+    private readonly SortedList<LogIndex, string> _states =
+        new() { [LogIndex.Zero] = new KeyValueMachine().Digest() };
     private readonly List<LogPiece> _pieces = [];
     private bool _hasSkew;
 
@@ -37,7 +38,8 @@ internal sealed class BackupChecks
     {
         (_world, _target) = (world, target);
         world.Protocol.Committed += (_, entry, _) => _committed.Add((entry, world.Loop.Now));
-        world.Machines.FirstApplied += (server, step, _) => _states[step.Command.Index] = world[server].Digest;
+        world.Machines.FirstApplied +=
+            (server, step, _) => _states[step.Command.Index] = world[server].Digest;
     }
 
     public Catalogue Catalogue => CatalogueOf(_target.Names);
@@ -65,22 +67,27 @@ internal sealed class BackupChecks
             $"{path} is deleted");
     }
 
-    /// <summary>Runs the world until the latest moment has all that is committed now, and restores it.</summary>
+    /// <summary>
+    /// Runs the world until the latest moment has all that is committed now, and restores it.
+    /// </summary>
     public void AwaitLatest()
     {
         var committed = _world.Protocol.CommittedIndex;
         Await(
             () => Catalogue is { Head: { Runs: [.., { FullBackups: [.., var full] } run] } head }
-                && head.IsVerified(full) && run.Last.Index >= committed && Catalogue.Ranges.Last().Run.Last == run.Last,
+                && head.IsVerified(full) && run.Last.Index >= committed
+                && Catalogue.Ranges.Last().Run.Last == run.Last,
             CatchesUp);
         foreach (var entry in _pieces.SelectMany(piece => piece.Entries))
             _world.Violations.Require(
-                entry.Index <= _world.Protocol.CommittedIndex && LogPosition.Of(entry) == LogPosition.Of(At(entry.Index)),
+                entry.Index <= _world.Protocol.CommittedIndex
+                    && LogPosition.Of(entry) == LogPosition.Of(At(entry.Index)),
                 OnlyCommitted, $"a piece has {entry}");
         if (_world.Violations.Any) return;
 
         var restored = Restore(Catalogue.PlansForLatest());
-        _world.Violations.Require(restored >= committed, NothingMissing, $"the latest moment ends at {restored}");
+        _world.Violations.Require(
+            restored >= committed, NothingMissing, $"the latest moment ends at {restored}");
     }
 
     public void RestoreRandomMoment(Dice dice)
@@ -90,18 +97,22 @@ internal sealed class BackupChecks
         if (Restore(Catalogue.PlansFor(moment)) is not { } restored || _hasSkew) return;
 
         var due = CommittedBefore(moment - SimulatedClock.Epoch);
-        var tooLate = _committed.Take((int)restored.Value).FirstOrDefault(one => one.Entry.Time > moment).Entry;
+        var tooLate =
+            _committed.Take((int)restored.Value).FirstOrDefault(one => one.Entry.Time > moment).Entry;
         _world.Violations.Require(
             restored >= due && tooLate is null, SameState,
-            $"a restore to {Catalogue.Text(moment)} ends at {restored}; {due} was committed, {tooLate} is later");
+            $"{Catalogue.Text(moment)} ends at {restored}; committed {due}, too late {tooLate}");
     }
 
-    /// <summary>Runs the world until no entry or state is left of the present, unless that takes long.</summary>
+    /// <summary>
+    /// Runs the world until no entry or state is left of the present, unless that takes long.
+    /// </summary>
     public void AwaitExpiry()
     {
         if (_world.Settings.Node.BackupRetention > Patience || _hasSkew) return;
 
-        var present = Catalogue.Histories.SelectMany(history => history.Objects).Select(name => name.Path).ToArray();
+        var present =
+            Catalogue.Histories.SelectMany(history => history.Objects).Select(name => name.Path).ToArray();
         Await(() => !_target.Names.Intersect(present).Any(), Expires);
     }
 
@@ -113,7 +124,8 @@ internal sealed class BackupChecks
 
     private LogEntry At(LogIndex index) => _committed[(int)index.Value - 1].Entry;
 
-    private LogIndex CommittedBefore(TimeSpan time) => new(_committed.FindLastIndex(one => one.At < time) + 1);
+    private LogIndex CommittedBefore(TimeSpan time) =>
+        new(_committed.FindLastIndex(one => one.At < time) + 1);
 
     // A catalogue after every event would take most of the run's time.
     private void Await(Func<bool> condition, string promise)
@@ -122,10 +134,13 @@ internal sealed class BackupChecks
         while (!condition() && _world.Loop.Now < end && !_world.Violations.Any)
             _world.Run(TimeSpan.FromMilliseconds(200));
         _world.Violations.Require(
-            _world.Violations.Any || condition(), promise, $"the target has {string.Join(' ', _target.Names)}");
+            _world.Violations.Any || condition(), promise,
+            $"the target has {string.Join(' ', _target.Names)}");
     }
 
-    /// <returns>The last restored entry; null if the only full backups were damaged, and never verified.</returns>
+    /// <returns>
+    /// The last restored entry; null if the only full backups were damaged, and never verified.
+    /// </returns>
     private LogIndex? Restore(IEnumerable<RestorePlan> plans)
     {
         foreach (var plan in plans)
@@ -151,7 +166,8 @@ internal sealed class BackupChecks
         var backup = Backup.Open(disk, "full");
 
         // These checks also compare each command and result with the cluster's.
-        var machine = new CheckedMachine(_world.Machines, new("restored"), new CorruptibleMachine(store), _ => { });
+        var machine =
+            new CheckedMachine(_world.Machines, new("restored"), new CorruptibleMachine(store), _ => { });
         var applier = new EntryApplier(new MachineFeatures(machine), ActorRefs.Nobody);
         using (var reader = backup.Read())
         {

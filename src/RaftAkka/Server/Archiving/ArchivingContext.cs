@@ -15,8 +15,8 @@ namespace RaftAkka.Server.Archiving;
 /// <param name="Log">The logger.</param>
 /// <param name="Stopping">Ends the target's calls when the node stops.</param>
 internal sealed record ArchivingContext(
-    RaftNodeSettings Settings, IBackupTarget Target, BackupHealth Health, IActorRef Server, ILoggingAdapter Log,
-    CancellationToken Stopping)
+    RaftNodeSettings Settings, IBackupTarget Target, BackupHealth Health, IActorRef Server,
+    ILoggingAdapter Log, CancellationToken Stopping)
 {
     /// <summary>The time between two pieces. The other half of the loss is for storing one.</summary>
     public TimeSpan PieceInterval => Settings.BackupLossMax / 2;
@@ -42,13 +42,15 @@ internal sealed record ArchivingContext(
     {
         var isNews = Health.FailureOf(job) is null;
         Health.OnFailed(job, facts);
-        if (isNews) Log.Warning(LogId.BackupsFailing, "raft {0}: {1}", Settings.Server, Health.FailureOf(job));
+        if (isNews)
+            Log.Warning(LogId.BackupsFailing, "raft {0}: {1}", Settings.Server, Health.FailureOf(job));
     }
 
     public void Succeed(BackupJob job)
     {
         if (Health.FailureOf(job) is not null)
-            Log.Info(LogId.BackupsWorking, "raft {0}: {1} works again", Settings.Server, BackupHealth.NameOf(job));
+            Log.Info(
+                LogId.BackupsWorking, "raft {0}: {1} works again", Settings.Server, BackupHealth.NameOf(job));
         Health.Forget(job);
     }
 }

@@ -21,9 +21,11 @@ internal sealed class BackupActors(IActorContext node, RaftNodeSettings settings
     /// <param name="server">The server's actor.</param>
     /// <param name="log">The log's actor.</param>
     /// <param name="store">The server's snapshots.</param>
-    public void Start(Func<Props, string, IActorRef> start, IActorRef server, IActorRef log, SnapshotStore store)
+    public void Start(
+        Func<Props, string, IActorRef> start, IActorRef server, IActorRef log, SnapshotStore store)
     {
-        var context = new ArchivingContext(settings, target, Health, server, node.GetLogger(), _stopping.Token);
+        var context =
+            new ArchivingContext(settings, target, Health, server, node.GetLogger(), _stopping.Token);
         var stopping = _stopping;
         start(Props.Create(() => new StopSignal(stopping)), "backup-stop");
         var full = start(FullBackups.Props(context, store), "backup-full");
@@ -38,7 +40,9 @@ internal sealed class BackupActors(IActorContext node, RaftNodeSettings settings
         _stopping.Dispose();
     }
 
-    /// <summary>An actor that waits for the target cannot stop, so this one stops first and ends the call.</summary>
+    /// <summary>
+    /// An actor that waits for the target cannot stop, so this one stops first and ends the call.
+    /// </summary>
     private sealed class StopSignal(CancellationTokenSource stopping) : UntypedActor
     {
         protected override void PostStop() => stopping.Cancel();

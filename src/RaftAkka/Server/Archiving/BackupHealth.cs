@@ -45,18 +45,19 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
         get
         {
             // A server that does not write learns of new pieces only with its next listing.
-            var isWriter = _shipped is not null;
+            var isWriter = _shipped is not null || _failures.ContainsKey(BackupJob.Log);
             var limit = (3 * settings.BackupLossMax) + (isWriter ? TimeSpan.Zero : ListingInterval);
             if (Age <= limit || clock.Now - _started <= limit) return null;
 
             var facts = LastRestorable is { } last
-                ? $"The last restorable moment that this server finds in {location} is {Catalogue.Text(last)}, "
-                    + $"{(long)Age.TotalSeconds} s ago. The loss of all volumes would cost the writes since then."
+                ? $"The last restorable moment that this server finds in {location} is "
+                    + $"{Catalogue.Text(last)}, {(long)Age.TotalSeconds} s ago. The loss of all volumes "
+                    + "would cost the writes since then."
                 : $"This server finds no restorable backup of its cluster in {location}.";
             return isWriter || !_failures.IsEmpty
                 ? facts
-                : $"{facts} If the leader reports no problem, check that it runs 0.4.0 or later with the same "
-                    + "raft.backup.target, and that all servers share a folder.";
+                : $"{facts} If the leader reports no problem, check that it runs 0.4.0 or later with "
+                    + "the same raft.backup.target, and that all servers share a folder.";
         }
     }
 
@@ -76,7 +77,9 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
 
     public void Forget(BackupJob job) => _failures.TryRemove(job, out _);
 
-    /// <param name="end">The last piece that follows a full backup of this cluster; null if there is none.</param>
+    /// <param name="end">
+    /// The last piece that follows a full backup of this cluster; null if there is none.
+    /// </param>
     public void OnListed(PieceName? end) => _listed = end;
 
     /// <param name="piece">The piece that this server has just stored; null if it no longer writes.</param>

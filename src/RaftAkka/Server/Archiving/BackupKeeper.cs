@@ -7,8 +7,8 @@ namespace RaftAkka.Server.Archiving;
 
 /// <summary>
 /// Lists the backup target regularly, on its own thread, and learns from it what is restorable. While its
-/// server writes there, it also asks for the full backups that are due, and deletes what has expired. It keeps
-/// nothing that a listing does not tell, so the next leader continues the same schedule.
+/// server writes there, it also asks for the full backups that are due, and deletes what has expired. It
+/// keeps nothing that a listing does not tell, so the next leader continues the same schedule.
 /// </summary>
 internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBackups) : UntypedActor
 {
@@ -80,13 +80,15 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
             return;
         }
 
-        if (!_awaitsFullBackup && Scheduler.MonotonicClock >= _pausesUntil && WorkOn(head, run) is { } request)
+        if (!_awaitsFullBackup && Scheduler.MonotonicClock >= _pausesUntil
+            && WorkOn(head, run) is { } request)
         {
             _awaitsFullBackup = true;
             fullBackups.Tell(request);
         }
 
-        if (context.Attempt(BackupJob.Retention, () => Prune(catalogue))) context.Succeed(BackupJob.Retention);
+        if (context.Attempt(BackupJob.Retention, () => Prune(catalogue)))
+            context.Succeed(BackupJob.Retention);
     }
 
     // A leader may have stopped between an upload and its verification.
@@ -116,7 +118,8 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
     {
         _awaitsFullBackup = false;
         _failures = hasFailed ? _failures + 1 : 0;
-        _pausesUntil = Scheduler.MonotonicClock + (context.PieceInterval * (1 << Math.Min(_failures, DoublingsMax)));
+        _pausesUntil =
+            Scheduler.MonotonicClock + (context.PieceInterval * (1 << Math.Min(_failures, DoublingsMax)));
         ListAfter(TimeSpan.Zero);
     }
 

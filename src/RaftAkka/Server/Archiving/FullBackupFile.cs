@@ -58,7 +58,8 @@ internal sealed class FullBackupFile(ArchivingContext context, FullBackupName na
             }
         }
 
-        if (length < SnapshotFileHeader.FixedBytes || BinaryPrimitives.ReadUInt32LittleEndian(buffer) != checksum)
+        if (length < SnapshotFileHeader.FixedBytes
+            || BinaryPrimitives.ReadUInt32LittleEndian(buffer) != checksum)
         {
             context.Target.Delete(name.Path, context.Stopping);
             throw new UnusableBackupException($"The object {name} was read back damaged, and deleted.");

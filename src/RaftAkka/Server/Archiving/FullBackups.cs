@@ -21,7 +21,8 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store)
     private Job? _job;
 
     public static Props Props(ArchivingContext context, SnapshotStore store) =>
-        Akka.Actor.Props.Create(() => new FullBackups(context, store)).WithDispatcher(SnapshotWriter.Dispatcher);
+        Akka.Actor.Props.Create(() => new FullBackups(context, store))
+            .WithDispatcher(SnapshotWriter.Dispatcher);
 
     private static IScheduler Scheduler => Context.System.Scheduler;
 
@@ -128,7 +129,8 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store)
             }
             catch (DiskException e) when (job.Snapshot is { } snapshot)
             {
-                context.Server.Tell(new SnapshotNotSent(snapshot, To: null, e.Message));   // It takes a new one.
+                // The server replaces a damaged snapshot.
+                context.Server.Tell(new SnapshotNotSent(snapshot, To: null, e.Message));
                 throw;
             }
         });

@@ -20,11 +20,12 @@ namespace RaftAkka.Server.Archiving;
 /// <param name="context">The server and the target.</param>
 /// <param name="log">The log's actor.</param>
 /// <param name="listeners">The actors that get <see cref="Shipped"/> and <see cref="ShippingEnded"/>.</param>
-internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActorRef[] listeners) : UntypedActor
+internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActorRef[] listeners)
+    : UntypedActor
 {
     // Writes wait while the log's thread reads.
     private const int ReadBytesMax = 256 * 1024;
-    private const int PieceBytesMax = 8 * 1024 * 1024;
+    private const int PieceBytesMax = 4 * 1024 * 1024;
 
     private readonly Succession _succession = new(context);
     private ICancelable? _timer;
@@ -48,7 +49,8 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
         switch (message)
         {
             case ViewChanged { View: var view }:
-                if (view.Leader == context.Settings.Server ? view.Term != _term : _term is not null) BeginRound();
+                if (view.Leader == context.Settings.Server ? view.Term != _term : _term is not null)
+                    BeginRound();
                 break;
             case RoundDue: BeginRound(); break;
             case ShipNow:
@@ -125,7 +127,9 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
     }
 
     /// <param name="state">The server's state.</param>
-    /// <param name="lost">The history that this leader has written, and whose next entries it has compacted.</param>
+    /// <param name="lost">
+    /// The history that this leader has written, and whose next entries it has compacted.
+    /// </param>
     private void ChooseHistory(CommitState state, HistoryId? lost)
     {
         var (head, piece) = _succession.Read(state);
@@ -171,7 +175,8 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
         {
             Store(state, entries, _roundBegan!.Value);
         }
-        else if (bytes >= PieceBytesMax && entries.FindLast(entry => entry.Time is not null)?.Time is { } time)
+        else if (bytes >= PieceBytesMax
+            && entries.FindLast(entry => entry.Time is not null)?.Time is { } time)
         {
             // The rest was acknowledged after the last of these entries was created.
             _isWanted = true;
@@ -207,7 +212,10 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
     private void Read(CommitState state, LogIndex from, LogIndex to, Action<LogSlice> then)
     {
         _onRead = then;
-        log.Tell(new ReadLog(from, to, ReadBytesMax, Token: nameof(LogShipper)) { Replaceable = state.Replaceable });
+        log.Tell(new ReadLog(from, to, ReadBytesMax, Token: nameof(LogShipper))
+        {
+            Replaceable = state.Replaceable,
+        });
     }
 
     private sealed record RoundDue : INoSerializationVerificationNeeded;

@@ -26,8 +26,11 @@ internal sealed class PieceWriter(ArchivingContext context, HistoryId history, L
     /// <summary>Keeps earlier entries out of later pieces, so that retention can delete them.</summary>
     public void Seal() => _recent.Clear();
 
-    /// <summary>Stores the entries after <see cref="End"/>, and reads them back. A failure changes nothing.</summary>
-    public PieceName Append(IReadOnlyList<LogEntry> entries, DateTimeOffset time, IReadOnlyList<string> addresses)
+    /// <summary>
+    /// Stores the entries after <see cref="End"/>, and reads them back. A failure changes nothing.
+    /// </summary>
+    public PieceName Append(
+        IReadOnlyList<LogEntry> entries, DateTimeOffset time, IReadOnlyList<string> addresses)
     {
         var bytes = entries.Sum(entry => entry.Record.Length);
         var isFull = bytes + _recent.Sum(one => one.Piece.Entries.RecordBytes) >= MergedBytesMax;

@@ -7,7 +7,8 @@ internal static class Retention
 {
     /// <summary>
     /// The objects that only moments before a time need, in an order that leaves no gap if the deletion is
-    /// interrupted. The latest verified full backup and its log stay, however old they are.
+    /// interrupted. The latest verified full backup and its log stay, however old they are, and so does
+    /// the end of the latest history.
     /// </summary>
     public static IEnumerable<BackupName> Expired(Catalogue catalogue, DateTimeOffset before)
     {
@@ -17,14 +18,17 @@ internal static class Retention
 
         foreach (var history in catalogue.Histories)
         {
-            var inRuns = history.Runs.SelectMany(run => ObjectsOf(history, run.FullBackups, run.Pieces)).ToHashSet();
+            var inRuns =
+                history.Runs.SelectMany(run => ObjectsOf(history, run.FullBackups, run.Pieces)).ToHashSet();
             foreach (var name in history.Objects.Where(name => name.Time < before && !inRuns.Contains(name)))
                 yield return name;
 
             foreach (var run in history.Runs)
             {
-                var isOver = run.Until < before && !ReferenceEquals(run, lastGood);
-                var expired = isOver ? ObjectsOf(history, run.FullBackups, run.Pieces) : StartOf(history, run, before);
+                var isOver = run.Until < before && !ReferenceEquals(run, lastGood)
+                    && run.Pieces[^1] != catalogue.Head!.LastPiece;
+                var expired =
+                    isOver ? ObjectsOf(history, run.FullBackups, run.Pieces) : StartOf(history, run, before);
                 foreach (var name in expired) yield return name;
             }
         }

@@ -17,7 +17,8 @@ internal sealed class Succession(ArchivingContext context)
 {
     // Deposed leaders may each finish one upload. Only another cluster keeps writing.
     private const int LateUploadsMax = 2;
-    private const string OwnTarget = "Nothing was written there. Give this cluster a raft.backup.target of its own";
+    private const string OwnTarget =
+        "Nothing was written there. Give this cluster a raft.backup.target of its own";
 
     private (HistoryId History, DateTimeOffset LastWritten, TimeSpan Since)? _watched;
     private int _changes;
@@ -32,25 +33,30 @@ internal sealed class Succession(ArchivingContext context)
         var catalogue = Catalogue.Read(context.Target, context.Settings.Group, context.Stopping);
         if (catalogue.Head is not { } head) return new TargetEnd(null, null);
 
-        if (catalogue.Histories.FirstOrDefault(one => !one.Id.Founding.IsRelatedTo(state.Founding)) is { } other)
+        var other = catalogue.Histories.FirstOrDefault(one => !one.Id.Founding.IsRelatedTo(state.Founding));
+        if (other is not null)
             throw new UnusableBackupException(
-                $"Its history {catalogue.Group}/{other.Id} is another cluster's: this one has the founding id "
-                + $"{state.Founding}, and was not restored from there under the same name. {OwnTarget}.");
+                $"Its history {catalogue.Group}/{other.Id} is another cluster's: this one has the "
+                + $"founding id {state.Founding}, and was not restored from there under the same name. "
+                + $"{OwnTarget}.");
 
         var piece = LastSoundPiece(head);
 
         // An embedded server has no address, and may become the first server of a cluster.
-        if (piece is { Addresses: not [Addresses.Placeholder] } && !piece.Addresses.Intersect(state.Addresses).Any())
+        if (piece is { Addresses: not [Addresses.Placeholder] }
+            && !piece.Addresses.Intersect(state.Addresses).Any())
             throw new UnusableBackupException(
-                $"It has the backups of the servers at {string.Join(", ", piece.Addresses)}. This cluster has "
-                + $"none of these addresses, so it may be a rehearsal or a copy. {OwnTarget}.");
+                $"It has the backups of the servers at {string.Join(", ", piece.Addresses)}. This cluster "
+                + $"has none of these addresses, so it may be a rehearsal or a copy. {OwnTarget}.");
 
         var isWhole = piece is not null && piece.Name == head.LastPiece && catalogue.Ambiguity is null
             && head.Objects.All(name => name.Last.Index <= piece.Name.Last.Index);
         return new TargetEnd(head, isWhole && head.Id.Founding == state.Founding ? piece : null);
     }
 
-    /// <summary>Call with each listing until it returns true: whether nobody writes a history any more.</summary>
+    /// <summary>
+    /// Call with each listing until it returns true: whether a history is no longer written.
+    /// </summary>
     public bool HasEnded(History head, TimeSpan now)
     {
         if (_watched is var (history, lastWritten, since))
@@ -72,11 +78,12 @@ internal sealed class Succession(ArchivingContext context)
         if (_rival is { } rival)
             throw new UnusableBackupException(
                 $"Another cluster kept writing its history {context.Settings.Group}/{rival} while this one "
-                + $"ran. {OwnTarget}. If this cluster replaces the other, stop that, and restart this server.");
+                + $"ran. {OwnTarget}. If this cluster replaces the other, stop that, and restart this "
+                + "server.");
         if (state.IsDisplaced)
             throw new UnusableBackupException(
-                "This server is at another address than in its log, so it may be a copy. If it has moved, run "
-                + "'raftakka member update ID HOST:PORT'.");
+                "This server is at another address than in its log, so it may be a copy. If it has moved, "
+                + "run 'raftakka member update ID HOST:PORT'.");
         if (state.Founding == FoundingId.None)
             throw new UnusableBackupException(
                 "The cluster has no founding id yet. It gets one when all members run 0.3.0 or later.");

@@ -33,7 +33,9 @@ internal static partial class PathRules
         _ => null,
     };
 
-    /// <summary>A backup target from a settings file, where a relative path starts at that file's directory.</summary>
+    /// <summary>
+    /// A backup target from a settings file, where a relative path starts at that file's directory.
+    /// </summary>
     public static string? TargetFrom(string home, string? target) =>
         target is null || BackupTargets.IsAddress(target) || Mistake(target, home) is not null
             ? target

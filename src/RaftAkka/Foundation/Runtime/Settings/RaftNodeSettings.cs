@@ -217,10 +217,10 @@ public sealed record RaftNodeSettings
     /// <summary>The writes that the loss of all volumes may cost while the target works. Default 10 s.</summary>
     public TimeSpan BackupLossMax { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>The time between two full backups. Default 1 d.</summary>
+    /// <summary>The time between two full backups. Default 24 h.</summary>
     public TimeSpan BackupInterval { get; init; } = TimeSpan.FromDays(1);
 
-    /// <summary>How far back a restore can go. Default 7 d.</summary>
+    /// <summary>How far back a restore can go. Default 168 h.</summary>
     public TimeSpan BackupRetention { get; init; } = TimeSpan.FromDays(7);
 
     /// <summary>

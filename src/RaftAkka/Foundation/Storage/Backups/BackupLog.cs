@@ -7,7 +7,9 @@ namespace RaftAkka.Backups;
 /// <summary>Reads the log in a backup target, and verifies that its pieces fit each other.</summary>
 internal static class BackupLog
 {
-    /// <summary>The entries after a plan's full backup, up to its cut. One piece is in memory at a time.</summary>
+    /// <summary>
+    /// The entries after a plan's full backup, up to its cut. One piece is in memory at a time.
+    /// </summary>
     /// <exception cref="UnusableBackupException">A piece is damaged, missing, or of another log.</exception>
     /// <exception cref="BackupTargetException">The target failed.</exception>
     public static IEnumerable<LogEntry> Read(
@@ -50,7 +52,8 @@ internal static class BackupLog
                 .SelectMany(run => run.Pieces)
                 .LastOrDefault(piece => piece.After <= after && after < piece.Last.Index && piece != name);
             return successor is null
-                ? throw new UnusableBackupException($"The object {name} has been deleted since it was listed.")
+                ? throw new UnusableBackupException(
+                    $"The object {name} has been deleted since it was listed.")
                 : ReadPiece(target, successor, cancellation);
         }
     }
@@ -62,7 +65,7 @@ internal static class BackupLog
         return same.Matches(reached)
             ? piece.Entries.From(known)
             : throw new UnusableBackupException(
-                $"The object {piece.Name} has another entry {reached.Id.Index} than the object before it, so two "
-                + "clusters have written to this history.");
+                $"The object {piece.Name} has another entry {reached.Id.Index} than the object before it, "
+                + "so two clusters have written to this history.");
     }
 }

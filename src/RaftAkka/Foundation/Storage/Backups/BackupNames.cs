@@ -58,7 +58,8 @@ internal abstract record BackupName(GroupName Group, HistoryId History, EntryId 
     /// <inheritdoc/>
     public sealed override string ToString() => Path;
 
-    protected static string Digits(LogIndex index) => index.Value.ToString("D19", CultureInfo.InvariantCulture);
+    protected static string Digits(LogIndex index) =>
+        index.Value.ToString("D19", CultureInfo.InvariantCulture);
 
     protected string PathOf(string start, string extension) => string.Create(
         CultureInfo.InvariantCulture,
@@ -69,7 +70,9 @@ internal abstract record BackupName(GroupName Group, HistoryId History, EntryId 
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 }
 
-/// <summary>A full backup. Its state has no write from after its time, and may lack some from before.</summary>
+/// <summary>
+/// A full backup. Its state has no write from after its time, and may lack some from before.
+/// </summary>
 internal sealed record FullBackupName(GroupName Group, HistoryId History, EntryId Last, DateTimeOffset Time)
     : BackupName(Group, History, Last, Time)
 {
@@ -87,7 +90,8 @@ internal sealed record VerifiedName(GroupName Group, HistoryId History, EntryId 
 
 /// <summary>
 /// A piece of the log, with the committed entries after one index and up to another. The log up to its last
-/// entry has every write that was acknowledged before its time. An idle cluster writes pieces without entries.
+/// entry has every write that was acknowledged before its time. An idle cluster writes pieces without
+/// entries.
 /// </summary>
 internal sealed record PieceName(
     GroupName Group, HistoryId History, LogIndex After, EntryId Last, DateTimeOffset Time)

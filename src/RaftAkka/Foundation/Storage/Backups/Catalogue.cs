@@ -5,9 +5,12 @@ using RaftAkka.Targets;
 namespace RaftAkka.Backups;
 
 /// <summary>A span of time to which a group can be restored, including both ends.</summary>
-internal sealed record RestorableRange(HistoryId History, LogRun Run, DateTimeOffset From, DateTimeOffset Until);
+internal sealed record RestorableRange(
+    HistoryId History, LogRun Run, DateTimeOffset From, DateTimeOffset Until);
 
-/// <summary>The objects that have the state of one moment. <see cref="BackupLog"/> reads the entries.</summary>
+/// <summary>
+/// The objects that have the state of one moment. <see cref="BackupLog"/> reads the entries.
+/// </summary>
 /// <param name="Full">The full backup to begin with.</param>
 /// <param name="Pieces">All pieces that follow it, also those after the moment.</param>
 /// <param name="Moment">Every write that was acknowledged before this time is restored.</param>
@@ -38,7 +41,9 @@ internal sealed class Catalogue
     /// <summary>The histories, each after those that it succeeds.</summary>
     public IReadOnlyList<History> Histories { get; }
 
-    /// <summary>The latest history, which may have no full backup yet; null if the target has nothing.</summary>
+    /// <summary>
+    /// The latest history, which may have no full backup yet; null if the target has nothing.
+    /// </summary>
     public History? Head => Histories.Count > 0 ? Histories[^1] : null;
 
     /// <summary>The restorable times, in the order of their histories.</summary>
@@ -49,7 +54,9 @@ internal sealed class Catalogue
         where run.From <= run.Until
         select new RestorableRange(history.Id, run, run.From!.Value, run.Until);
 
-    /// <summary>Why nobody can tell which history is the cluster's, in sentences; null if that is clear.</summary>
+    /// <summary>
+    /// Why it is unclear which history is the cluster's, in sentences; null if it is clear.
+    /// </summary>
     public string? Ambiguity
     {
         get
@@ -59,7 +66,8 @@ internal sealed class Catalogue
                 return $"Two clusters have written to one history: {one} contradicts {other}.";
 
             var rival = Histories.FirstOrDefault(history => history.Id.Founding != head.Id.Founding
-                && (history.Id.Number == head.Id.Number || !history.Id.Founding.IsRelatedTo(head.Id.Founding)));
+                && (history.Id.Number == head.Id.Number
+                    || !history.Id.Founding.IsRelatedTo(head.Id.Founding)));
             return rival is null
                 ? null
                 : $"The target has two histories of group {Group}, of which neither succeeds the other: "
@@ -86,7 +94,9 @@ internal sealed class Catalogue
     /// The ways to restore a moment, best first. All have the same state, so a later one helps if a full
     /// backup is damaged. Of two histories that have the moment, the later one counts.
     /// </summary>
-    /// <exception cref="UnusableBackupException">The moment is not restorable, or the target is ambiguous.</exception>
+    /// <exception cref="UnusableBackupException">
+    /// The moment is not restorable, or the target is ambiguous.
+    /// </exception>
     public IReadOnlyList<RestorePlan> PlansFor(DateTimeOffset moment)
     {
         if (Ambiguity is { } ambiguity) throw new UnusableBackupException(ambiguity);

@@ -27,7 +27,9 @@ internal sealed class History
     /// <summary>The log, in order. Between two runs, objects are missing.</summary>
     public IReadOnlyList<LogRun> Runs { get; }
 
-    /// <summary>Two objects that cannot be of one log, because two clusters have written; null if none.</summary>
+    /// <summary>
+    /// Two objects that cannot be of one log, because two clusters have written; null if none.
+    /// </summary>
     public (BackupName One, BackupName Other)? Contradiction { get; }
 
     /// <summary>The latest time in a name, whether it is restorable or not.</summary>
@@ -55,7 +57,8 @@ internal sealed class History
     // In one log, terms never fall, and an index has one term.
     private static (BackupName, BackupName)? FindContradiction(IEnumerable<BackupName> objects)
     {
-        var ordered = objects.OrderBy(name => name.Last.Index).ThenByDescending(name => name.Last.Term).ToArray();
+        var ordered =
+            objects.OrderBy(name => name.Last.Index).ThenByDescending(name => name.Last.Term).ToArray();
         foreach (var (earlier, later) in ordered.Zip(ordered.Skip(1)))
             if (later.Last.Term < earlier.Last.Term) return (earlier, later);
         return null;
@@ -78,7 +81,10 @@ internal sealed class History
         if (run.Count > 0) yield return RunOf(run);
     }
 
-    private LogRun RunOf(List<PieceName> pieces) => new(
-        pieces,
-        [.. FullBackups.Where(full => pieces[0].After <= full.Last.Index && full.Last.Index <= pieces[^1].Last.Index)]);
+    private LogRun RunOf(List<PieceName> pieces)
+    {
+        var (after, last) = (pieces[0].After, pieces[^1].Last.Index);
+        var within = FullBackups.Where(full => after <= full.Last.Index && full.Last.Index <= last);
+        return new LogRun(pieces, [.. within]);
+    }
 }

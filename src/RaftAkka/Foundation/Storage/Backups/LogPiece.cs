@@ -37,7 +37,9 @@ internal readonly record struct LogPosition(EntryId Id, uint Checksum)
 /// </summary>
 /// <param name="Name">The object's name.</param>
 /// <param name="After">The entry before the first one.</param>
-/// <param name="Addresses">Where the cluster's members were. A copy at other addresses is no successor.</param>
+/// <param name="Addresses">
+/// Where the cluster's members were. A copy at other addresses is no successor.
+/// </param>
 /// <param name="Entries">The entries; may be empty.</param>
 internal sealed record LogPiece(
     PieceName Name, LogPosition After, IReadOnlyList<string> Addresses, LogSlice Entries)
@@ -54,8 +56,9 @@ internal sealed record LogPiece(
         var end = bytes.Length - sizeof(uint);
         if (end < Magic.Length + sizeof(uint) || !bytes.AsSpan().StartsWith(Magic))
             throw Damaged(name, "it does not begin as a piece of a log");
-        if (Crc32C.Compute(bytes.AsSpan(0, end)) != BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(end)))
-            throw Damaged(name, "its checksum is wrong");
+
+        var stated = BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(end));
+        if (Crc32C.Compute(bytes.AsSpan(0, end)) != stated) throw Damaged(name, "its checksum is wrong");
 
         using var reader = new BinaryReader(new MemoryStream(bytes, 0, end) { Position = Magic.Length });
         if (reader.ReadUInt32() is not Version and var version)
@@ -100,7 +103,8 @@ internal sealed record LogPiece(
         if (reader.ReadString() is var written && written != name.Path)
             throw Damaged(name, $"it was written as {written}");
 
-        var after = new LogPosition(new EntryId(new Term(reader.ReadInt64()), name.After), reader.ReadUInt32());
+        var after =
+            new LogPosition(new EntryId(new Term(reader.ReadInt64()), name.After), reader.ReadUInt32());
         var addresses = new string[reader.ReadByte()];
         for (var i = 0; i < addresses.Length; i++) addresses[i] = reader.ReadString();
         if (!LogSlice.TryDecode(bytes[(int)reader.BaseStream.Position..], out var entries))
