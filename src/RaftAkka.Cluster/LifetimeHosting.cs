@@ -43,9 +43,15 @@ internal static class LifetimeHosting
     {
         var problem = await Readiness.Of(system).FindProblemAsync(FindServerProblemAsync)
             .ConfigureAwait(false);
-        return problem is null
-            ? HealthCheckResult.Healthy("This node is a member of the Akka cluster.")
-            : HealthCheckResult.Unhealthy(problem);
+        if (problem is not null) return HealthCheckResult.Unhealthy(problem);
+
+        // Only degraded, because the node serves as well without backups.
+        var backups = system.HasExtension<RaftCluster>()
+            ? await RaftCluster.Get(system).BackupProblemsAsync(stop).ConfigureAwait(false)
+            : [];
+        return new HealthCheckResult(
+            backups.Length > 0 ? HealthStatus.Degraded : HealthStatus.Healthy,
+            string.Join(' ', backups.Prepend("This node is a member of the Akka cluster.")));
 
         Task<string?> FindServerProblemAsync() => system.HasExtension<RaftCluster>()
             ? RaftCluster.Get(system).FindProblemAsync(stop)

@@ -80,6 +80,9 @@ public sealed class RaftCluster : IExtension
 
     internal bool IsEmbedded => _store.IsEmbedded;
 
+    private IEnumerable<HostedGroup> Servers =>
+        ((object?[])[_store.Server, _journal.Server]).OfType<HostedGroup>();
+
     /// <summary>
     /// The defaults of all parts, which also start this extension. Make them the fallback of your own
     /// settings before you create the actor system.
@@ -97,7 +100,7 @@ public sealed class RaftCluster : IExtension
     /// <summary>Why a server in this process is not ready; null if all are. A rollout must wait.</summary>
     internal async Task<string?> FindProblemAsync(CancellationToken stop)
     {
-        foreach (var server in ((object?[])[_store.Server, _journal.Server]).OfType<HostedGroup>())
+        foreach (var server in Servers)
         {
             var local =
                 new LocalServer(server.System.ActorSelection($"/user/{server.Settings.Group}/server"));
@@ -112,6 +115,14 @@ public sealed class RaftCluster : IExtension
         }
 
         return null;
+    }
+
+    /// <summary>The problems of both groups' backups, as the servers in this process see them.</summary>
+    internal async Task<string[]> BackupProblemsAsync(CancellationToken stop)
+    {
+        var problems = await Task.WhenAll(Servers.Select(server => server.BackupProblemsAsync(stop)))
+            .ConfigureAwait(false);
+        return [.. problems.SelectMany(ofGroup => ofGroup).Distinct()];
     }
 
     private static void RequireSettings(ActorSystem system)

@@ -37,7 +37,8 @@ public sealed class RaftClusterOptions
     public string? ConfigFile { get; set; }
 
     /// <summary>
-    /// Turns backups on for all groups: a folder that all servers share, or <c>s3://bucket/prefix</c>. Default: none.
+    /// Turns backups on for all groups: a folder that all servers share, or <c>s3://bucket/prefix</c>.
+    /// Default: none.
     /// </summary>
     public string? BackupTarget { get; set; }
 

@@ -100,7 +100,7 @@ public sealed class RaftPersistenceOptions
     /// <summary>Adds event adapters and a health check to the journal. Default: none.</summary>
     /// <remarks>
     /// The health check sends a write that changes nothing; without the role <c>write</c>, a read. It is
-    /// degraded once the server in this process has failed.
+    /// degraded once the server in this process has failed, and while its backups fail.
     /// </remarks>
     public Action<AkkaPersistenceJournalBuilder>? Journal { get; set; }
 

@@ -33,6 +33,18 @@ public sealed class StatusVerbTests
     }
 
     [Fact]
+    public void The_last_restorable_moment_is_the_leaders()
+    {
+        var leader = Leader with { State = Leader.State! with { LastRestorable = "2030-01-01T12:00:05.000Z" } };
+        var follower = Follower with { State = Follower.State! with { LastRestorable = "2030-01-01T11:59:00.000Z" } };
+        var report = new ClusterReport("n1", 3, true, [follower, leader]);
+
+        Assert.EndsWith(
+            "\nbackups: restorable until 2030-01-01T12:00:05.000Z\n", Status(report).Out, StringComparison.Ordinal);
+        Assert.Equal("2030-01-01T12:00:05.000Z", (string?)StatusJson.Of(report)["lastRestorable"]);
+    }
+
+    [Fact]
     public void The_table_shows_every_server_even_unreachable_ones()
     {
         var called = Status(new ClusterReport("n1", 3, true, [Leader, Follower, Gone]));
@@ -155,7 +167,7 @@ public sealed class StatusVerbTests
 
         Assert.Equal(
             "{\"leader\":\"n1\",\"term\":3,\"quorum\":true,\"quorumKnown\":true,\"stateLost\":false,"
-            + "\"failuresTolerated\":null,\"foundingId\":null,"
+            + "\"failuresTolerated\":null,\"foundingId\":null,\"lastRestorable\":null,"
             + "\"servers\":[{\"id\":\"n1\",\"address\":\"127.0.0.1:4051\","
             + "\"role\":\"leader\",\"term\":3,\"lastIndex\":9,\"commitIndex\":9,\"appliedIndex\":9,"
             + "\"snapshotIndex\":0,\"firstIndex\":1,\"reachable\":true,"

@@ -70,6 +70,13 @@ internal sealed class HostedGroup : IRaftServer
     /// <summary>The server's term, leader and members.</summary>
     public ClusterView View => _host.Groups[Settings.Group.Value].View;
 
+    /// <summary>The problems of the server's backups, quickly enough for a probe.</summary>
+    public Task<string[]> BackupProblemsAsync(CancellationToken cancellationToken) =>
+        Settings.BackupTarget is null || IsStopped
+            ? Task.FromResult<string[]>([])
+            : new LocalServer(System.ActorSelection($"/user/{Settings.Group}/server"))
+                .BackupProblemsAsync(TimeSpan.FromMilliseconds(200), cancellationToken);
+
     /// <summary>
     /// Ends when the server takes part in its group, after its latest start; a stop cancels it.
     /// </summary>

@@ -30,6 +30,10 @@ internal sealed class LocalServer(ICanTell server) : ILeadershipProof
     public async Task<string[]> ProblemsAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
         await AskAsync(AskProblems.Instance, timeout, cancellationToken).ConfigureAwait(false) as string[] ?? [];
 
+    /// <summary>The problems of its backups; none if it does not answer.</summary>
+    public async Task<string[]> BackupProblemsAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
+        await AskAsync(new AskBackupProblems(), timeout, cancellationToken).ConfigureAwait(false) as string[] ?? [];
+
     /// <summary>Whether it has a problem besides those of its followers, or does not answer.</summary>
     public async Task<bool> HasOwnProblemAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
         await AskAsync(AskProblems.Own, timeout, cancellationToken).ConfigureAwait(false) is not string[] { Length: 0 };

@@ -117,7 +117,9 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
     {
         var options = new RaftOptions
         {
-            DataDirectory = directory, BackupTarget = target, StateMachine = () => new JournalMachine(),
+            DataDirectory = directory,
+            BackupTarget = target,
+            StateMachine = () => new JournalMachine(),
         };
         if (isEmbedded)
             (options.Server, options.Members[EmbeddedId]) = (EmbeddedId, EmbeddedAddress.Placeholder);

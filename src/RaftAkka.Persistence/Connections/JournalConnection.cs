@@ -118,10 +118,17 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         {
             var host = Start().Host;
             var finding = await ProbeAsync(host.Client, token).ConfigureAwait(false);
-            return host.Failure is { } cause
-                ? new(PersistenceHealthStatus.Degraded,
-                    $"The server in this process has failed: {cause.Message}", cause)
-                : new(PersistenceHealthStatus.Healthy, finding);
+            if (host.Failure is { } cause)
+                return new(
+                    PersistenceHealthStatus.Degraded,
+                    $"The server in this process has failed: {cause.Message}", cause);
+
+            var backups = host.Server is { } server
+                ? await server.BackupProblemsAsync(token).ConfigureAwait(false)
+                : [];
+            return new(
+                backups.Length > 0 ? PersistenceHealthStatus.Degraded : PersistenceHealthStatus.Healthy,
+                string.Join(' ', backups.Prepend(finding)));
         }
         catch (Exception e)
         {

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using RaftAkka.Backups;
 using RaftAkka.Client;
 #pragma warning disable IDE0005 // The simulator also compiles this file, and has a global using.
 using RaftAkka.Protocol;
@@ -68,6 +69,9 @@ internal sealed record ClusterReport(
     public static string? NameOf(HealingStep step) =>
         step == HealingStep.None ? null : JsonNamingPolicy.KebabCaseLower.ConvertName(step.ToString());
 
+    /// <summary>The last restorable moment according to the leader; null if it knows none.</summary>
+    public string? LastRestorable => Servers.FirstOrDefault(server => server.Id == Leader)?.State?.LastRestorable;
+
     /// <summary>How many entries of the leader's log a server does not have; null if there is no leader.</summary>
     public long? LagOf(ServerReport server) =>
         server.State is { } state && Servers.FirstOrDefault(other => other.Id == Leader && Leader is not null)?.State is { } leader
@@ -83,6 +87,7 @@ internal sealed record ClusterReport(
         Healing = NameOf(status.Healing),
         IsSpare = status.IsSpare,
         IsContradicted = status.IsContradicted,
+        LastRestorable = status.LastRestorable is { } moment ? Catalogue.Text(moment) : null,
         IsStateUnusable = status.Replica == ReplicaState.Outvoted,
         Version = status.Version is { Length: > 0 } version ? MessageText.Line(version) : null,
         Problems = [.. status.Problems.Select(MessageText.Line)],
@@ -146,6 +151,9 @@ internal sealed record ServerState(
 
     /// <inheritdoc cref="ServerStatus.IsContradicted"/>
     public bool IsContradicted { get; init; }
+
+    /// <inheritdoc cref="ServerStatus.LastRestorable"/>
+    public string? LastRestorable { get; init; }
 
     /// <summary>Whether its state is lost or outvoted.</summary>
     public bool IsStateUnusable { get; init; }

@@ -14,6 +14,7 @@ internal static class StatusJson
         ["stateLost"] = report.IsStateLost,
         ["failuresTolerated"] = report.FailuresTolerated,
         ["foundingId"] = report.FoundingId,
+        ["lastRestorable"] = report.LastRestorable,
         ["servers"] = report.Servers.ToJson(server => Of(server, report)),
         ["nonMembers"] = report.Outsiders.ToJson(server => Of(server, report)),
     };

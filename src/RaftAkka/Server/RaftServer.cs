@@ -288,6 +288,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
             case AskProblems ask:
                 Sender.Tell(ServerReports.ForHealth(_context, _role, _backups, isOwn: ask == AskProblems.Own));
                 return true;
+            case AskBackupProblems: Sender.Tell(ServerReports.BackupProblems(_context, _backups).ToArray()); return true;
             case AskCommitState: Sender.Tell(ServerReports.ForBackups(_context, _role)); return true;
             case AskHealingStep: Sender.Tell(ServerReports.Healing(_context)); return true;
             case AskMembers: Sender.Tell(ServerReports.Members(_context, _role)); return true;

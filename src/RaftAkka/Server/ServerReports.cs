@@ -28,6 +28,7 @@ internal static class ServerReports
             CommitDuration = server.Times.CommitDuration,
             Progress = role.Progress,
             Healing = Healing(context),
+            LastRestorable = backups?.LastRestorable,
             IsContradicted = context.Identity.Contradiction.Problem is not null,
             FailuresTolerated = state.HasCommittedInTerm ? role.Tolerance?.Failures : null,
             Unheard = [.. server.View.Current.Members
@@ -35,7 +36,7 @@ internal static class ServerReports
                 .Select(member => member.Server)],
             IsSpare = server.Settings.IsSpare && context.Members.Current.Find(server.Id)?.Role == MemberRole.Replica,
             Address = server.Settings.OwnAddress ?? "",
-            Problems = [.. Problems(context, role), .. Problems(context, backups)],
+            Problems = [.. Problems(context, role), .. BackupProblems(context, backups)],
         };
     }
 
@@ -61,7 +62,7 @@ internal static class ServerReports
         string[] strength = !isOwn && role.Tolerance?.LastFailures is { } left && left < (seats - 1) / 2
             ? [ServerProblems.FailuresLeft(left)]
             : [];
-        return [.. Problems(context, role, ofFollowers: !isOwn), .. Problems(context, backups), .. strength];
+        return [.. Problems(context, role, ofFollowers: !isOwn), .. BackupProblems(context, backups), .. strength];
     }
 
     public static CommitState ForBackups(RoleContext context, Role role)
@@ -78,7 +79,7 @@ internal static class ServerReports
     }
 
     // Without a leader there are no writes to lose, and the cluster has a more urgent problem.
-    private static IEnumerable<string> Problems(RoleContext context, BackupHealth? backups)
+    public static IEnumerable<string> BackupProblems(RoleContext context, BackupHealth? backups)
     {
         if (backups is null) yield break;
 

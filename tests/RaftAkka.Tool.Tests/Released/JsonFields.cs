@@ -80,6 +80,7 @@ internal static class JsonFields
             Disk = "",
             Healing = "",
             Version = "",
+            LastRestorable = "",
             Problems = [""],
         };
         var server = new ServerReport("n1", "n1:1", state, Problem: "") { SnapshotPercent = 1 };

@@ -91,6 +91,12 @@ public sealed record ServerStatus(
     /// </summary>
     public int? FailuresTolerated { get; init; }
 
+    /// <summary>
+    /// The last moment to which the cluster's backups can restore it, as far as the server knows. Null without
+    /// such a moment, or without a backup target. A follower learns of it later than the leader.
+    /// </summary>
+    public DateTimeOffset? LastRestorable { get; init; }
+
     /// <summary>Whether the server is a replica that may take over from a silent voter.</summary>
     public bool IsSpare { get; init; }
 

@@ -57,6 +57,9 @@ internal sealed class AskProblems : INoSerializationVerificationNeeded
     public static readonly AskProblems Own = new();
 }
 
+/// <summary>A health check asks for the problems of the backups alone. Answered with their array.</summary>
+internal sealed record AskBackupProblems : INoSerializationVerificationNeeded;
+
 /// <summary>A health check asks for the server's <see cref="HealingStep"/>.</summary>
 internal sealed record AskHealingStep : INoSerializationVerificationNeeded;
 

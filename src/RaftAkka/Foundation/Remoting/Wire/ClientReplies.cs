@@ -132,6 +132,7 @@ internal static class ClientReplies
         Healing = (uint)message.Healing,
         IsSpare = message.IsSpare,
         IsContradicted = message.IsContradicted,
+        LastRestorable = message.LastRestorable?.ToUnixTimeMilliseconds() ?? 0,
         Address = message.Address,
         Unheard = { message.Unheard.Select(server => server.Value) },
     };
@@ -163,6 +164,7 @@ internal static class ClientReplies
             : null,
         IsSpare = proto.IsSpare,
         IsContradicted = proto.IsContradicted,
+        LastRestorable = Fields.Time(manifest, "the last restorable moment", proto.LastRestorable),
         Address = Fields.Text(manifest, "the address", proto.Address),
         Unheard = [.. Fields.Texts(manifest, "a server", "servers", proto.Unheard, 2 * Configuration.MembersMax)
             .Select(server => Fields.Server(manifest, "an unheard server", server))],

@@ -23,6 +23,12 @@ internal static class Fields
     public static int Count(string manifest, string field, int value) =>
         value >= 0 ? value : throw new WireFormatException(manifest, $"{field} is negative");
 
+    /// <summary>Reads milliseconds since 1970, of which 0 is no time.</summary>
+    public static DateTimeOffset? Time(string manifest, string field, long value) =>
+        Number(manifest, field, value) > DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
+            ? throw new WireFormatException(manifest, $"{field} is beyond the calendar")
+            : value == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(value);
+
     public static Term Term(string manifest, string field, long value) => new(Number(manifest, field, value));
 
     public static LogIndex Index(string manifest, string field, long value) => new(Number(manifest, field, value));
