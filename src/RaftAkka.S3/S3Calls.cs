@@ -19,17 +19,22 @@ internal sealed class S3Calls(S3Address address, Func<IAmazonS3> connect) : IDis
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(2);
 
     /// <summary>A client with the SDK's usual sources of credentials, region and endpoint.</summary>
-    public static IAmazonS3 DefaultClient() => new AmazonS3Client(Configure(new AmazonS3Config()));
+    public static IAmazonS3 DefaultClient()
+    {
+        // Asked of another object: a configuration that has told its endpoint loses it to the region when a
+        // client takes it, and the backups would go to Amazon.
+        var hasOwnEndpoint = new AmazonS3Config().ServiceURL is not null;
+        return new AmazonS3Client(Configuration(hasOwnEndpoint));
+    }
 
-    /// <summary>Adds the settings with which servers other than Amazon's work, too.</summary>
-    public static AmazonS3Config Configure(AmazonS3Config config)
+    /// <summary>The settings with which servers other than Amazon's work, too.</summary>
+    public static AmazonS3Config Configuration(bool hasOwnEndpoint) => new()
     {
         // Such a server rarely has a DNS name for each bucket, and many lack the newer checksums.
-        config.ForcePathStyle |= config.ServiceURL is not null;
-        config.RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED;
-        config.ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED;
-        return config;
-    }
+        ForcePathStyle = hasOwnEndpoint,
+        RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
+        ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
+    };
 
     /// <param name="what">The operation and its object, for the message.</param>
     /// <param name="call">Makes the request.</param>

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The sample's shop loses all three volumes under load, and comes back from S3. Then its backups are checked.
-# Needs curl, and SeaweedFS's weed on the PATH. Everything stays on loopback. Takes about two minutes.
+# Needs curl, iproute2, SeaweedFS's weed on the PATH, and root or unprivileged user namespaces. Takes two minutes.
 set -eu -o pipefail
 cd "$(dirname "$0")/../.."
 command -v weed >/dev/null || { echo "There is no weed on the PATH. Install SeaweedFS." >&2; exit 2; }
@@ -9,11 +9,15 @@ if [ -z "${BUILT:-}" ]; then
   dotnet build docs/samples/Shop -c Release --nologo -v q
   dotnet build src/RaftAkka.Tool -c Release --nologo -v q
 fi
+
+# A network with only loopback, so that no mistake can reach a real S3.
+if [ "${1:-}" != isolated ]; then BUILT=1 exec unshare --map-root-user --net tests/operations/lost-volumes.sh isolated; fi
+ip link set lo up
 raftakka=src/RaftAkka.Tool/bin/Release/net10.0/raftakka
 
 work=$(mktemp -d)
 trap 'kill -9 $(jobs -p) 2>/dev/null; wait 2>/dev/null; rm -rf "$work"' EXIT
-port=$((10000 + RANDOM % 4000))
+port=9000
 unset AWS_PROFILE AWS_SESSION_TOKEN AWS_ENDPOINT_URL_S3 AWS_IGNORE_CONFIGURED_ENDPOINT_URLS
 export AWS_ACCESS_KEY_ID=shop AWS_SECRET_ACCESS_KEY=secret-$RANDOM AWS_REGION=us-east-1
 export AWS_ENDPOINT_URL=http://127.0.0.1:$port AWS_EC2_METADATA_DISABLED=true no_proxy=127.0.0.1

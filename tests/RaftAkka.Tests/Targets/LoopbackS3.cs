@@ -14,14 +14,12 @@ internal static class LoopbackS3
     public static AmazonS3Client Client(int port, string secret = Secret)
     {
         Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
-        var config = new AmazonS3Config
-        {
-            ServiceURL = $"http://127.0.0.1:{port}",
-            AuthenticationRegion = "us-east-1",
-            MaxErrorRetry = 0,
-            HttpClientFactory = new WithoutProxy(),
-        };
-        return new AmazonS3Client(new BasicAWSCredentials(AccessKey, secret), S3Calls.Configure(config));
+        var config = S3Calls.Configuration(hasOwnEndpoint: true);
+        config.ServiceURL = $"http://127.0.0.1:{port}";
+        config.AuthenticationRegion = "us-east-1";
+        config.MaxErrorRetry = 0;
+        config.HttpClientFactory = new WithoutProxy();
+        return new AmazonS3Client(new BasicAWSCredentials(AccessKey, secret), config);
     }
 
     public static S3Target Target(int port, string location, string secret = Secret)

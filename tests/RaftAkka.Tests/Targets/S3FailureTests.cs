@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Amazon.Runtime;
+using Amazon.S3.Model;
 using RaftAkka.S3;
 using RaftAkka.Targets;
 using RaftAkka.Tool.Up;
@@ -28,6 +29,22 @@ public sealed class S3FailureTests : IDisposable
         using var target = BackupTargets.At("s3://backups/shop/");
 
         Assert.Equal(Location, Assert.IsType<S3Target>(target).Location);
+    }
+
+    // It only computes the address, and sends nothing.
+    [Fact]
+    public void The_endpoint_in_the_environment_is_used_in_place_of_the_region()
+    {
+        Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
+        Environment.SetEnvironmentVariable("AWS_ENDPOINT_URL_S3", $"http://localhost:{Port}");
+        Environment.SetEnvironmentVariable("AWS_REGION", "eu-west-1");
+        Environment.SetEnvironmentVariable("AWS_ACCESS_KEY_ID", LoopbackS3.AccessKey);
+        Environment.SetEnvironmentVariable("AWS_SECRET_ACCESS_KEY", LoopbackS3.Secret);
+
+        using var client = S3Calls.DefaultClient();
+
+        var endpoint = client.DetermineServiceOperationEndpoint(new ListObjectsV2Request { BucketName = "backups" });
+        Assert.Equal($"http://localhost:{Port}/backups/", endpoint.URL);
     }
 
     [Theory]
