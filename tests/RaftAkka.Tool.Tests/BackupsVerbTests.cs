@@ -15,7 +15,7 @@ public sealed class BackupsVerbTests : IDisposable
     private readonly Calling _call = new();
     private readonly SampleBackups _journal;
 
-    public BackupsVerbTests() => _journal = Write("journal");
+    public BackupsVerbTests() => _journal = Write("raft");
 
     private string Target => Path.Combine(_folder, "backups");
 
@@ -30,7 +30,7 @@ public sealed class BackupsVerbTests : IDisposable
 
         Assert.Equal((0, ""), (called.Status, called.Out));
         Assert.StartsWith(
-            $"ok, {Data} contains group journal of cluster shop as of 2026-03-01T12:00:40.000Z, up to index 40\n",
+            $"ok, {Data} contains group raft of cluster shop as of 2026-03-01T12:00:40.000Z, up to index 40\n",
             called.Error);
         Assert.Equal(0, _call.With("inspect", Data).Status);
     }
@@ -66,7 +66,7 @@ public sealed class BackupsVerbTests : IDisposable
     {
         using (var disk = FileDisk.At(Data))
         {
-            var identity = new LogIdentity(SampleBackups.Cluster, new GroupName("journal"), new ServerId("n1"));
+            var identity = new LogIdentity(SampleBackups.Cluster, new GroupName("raft"), new ServerId("n1"));
             SegmentedLog.Open(disk, identity, new LogSettings(), new DiskId(7)).Dispose();
 
             Assert.Contains("in use by another node", Restore().Error);
@@ -88,7 +88,7 @@ public sealed class BackupsVerbTests : IDisposable
     [Theory]
     [InlineData(1, "are restorable: 2026-03-01T12:00:10.000Z to 2026-03-01T12:00:40", "--to", "2026-03-01T12:01Z")]
     [InlineData(2, "a time with its zone", "--to", "2026-03-01T12:00:30")]
-    [InlineData(1, "no backups of group raft, only of journal", "--group", "raft")]
+    [InlineData(1, "no backups of group other, only of raft", "--group", "other")]
     public void What_the_target_lacks_is_refused_before_anything_is_written(
         int status, string expected, string option, string value)
     {
@@ -105,7 +105,7 @@ public sealed class BackupsVerbTests : IDisposable
         var (text, json) = (_call.With("backups", "list", Target), _call.With("backups", "list", Target, "--json"));
 
         Assert.Equal(0, text.Status);
-        Assert.Matches("journal +2026-03-01T12:00:10.000Z +2026-03-01T12:00:40.000Z", text.Out);
+        Assert.Matches("raft +2026-03-01T12:00:10.000Z +2026-03-01T12:00:40.000Z", text.Out);
         using var document = JsonDocument.Parse(json.Out);
         var range = document.RootElement.GetProperty("groups")[0].GetProperty("ranges")[0];
         Assert.Equal("2026-03-01T12:00:40.000Z", range.GetProperty("until").GetString());
@@ -127,7 +127,7 @@ public sealed class BackupsVerbTests : IDisposable
     public void Two_unrelated_histories_are_named_and_neither_is_restored()
     {
         using var target = new FolderTarget(Target);
-        new SampleBackups(target, "journal") { History = new(1, new FoundingId(0x99_0000_0001), new Term(1)) }
+        new SampleBackups(target) { History = new(1, new FoundingId(0x99_0000_0001), new Term(1)) }
             .WriteAll();
 
         var called = Restore();
@@ -145,7 +145,7 @@ public sealed class BackupsVerbTests : IDisposable
         var called = _call.With("backups", "check", Target);
 
         Assert.Equal(1, called.Status);
-        Assert.StartsWith("restorable: group journal", called.Out);
+        Assert.StartsWith("restorable: group raft", called.Out);
         Assert.Contains($"{_journal.Full(20)} is damaged", called.Error);
     }
 
@@ -157,7 +157,7 @@ public sealed class BackupsVerbTests : IDisposable
         Assert.Equal(2, password.Status);
         Assert.DoesNotContain("hunter2", password.Error);
         Assert.Equal(2, _call.With("backups", "list", Data).Status);
-        Assert.Contains("no backups in", _call.With("backups", "check", Path.Combine(Target, "journal")).Error);
+        Assert.Contains("no backups in", _call.With("backups", "check", Path.Combine(Target, "raft")).Error);
     }
 
     private SampleBackups Write(string group) => new SampleBackups(new FolderTarget(Target), group).WriteAll();

@@ -111,7 +111,7 @@ internal sealed class LostVolumes(string target)
         foreach (var (number, (order, paidAt)) in _paid.Index())
         {
             if (await copies[number % copies.Length].AskAsync($"status {order}") == "paid") restored++;
-            else if (lostAt - paidAt > loss) loss = lostAt - paidAt.Value;
+            else if (paidAt is { } at && lostAt - at > loss) loss = lostAt - at;
         }
 
         Require(loss <= LossMax, $"the loss of {loss.TotalSeconds:F1} s is at most {LossMax.TotalSeconds} s");

@@ -1,3 +1,4 @@
+using Akka.Hosting;
 using RaftAkka.Backups;
 using RaftAkka.Cluster.Tests.Groups;
 using RaftAkka.Operations;
@@ -66,7 +67,7 @@ public sealed class RestoreTests : IDisposable
     private Task<int> AddAndBackUpAsync(Action<RaftClusterOptions> configure) => AddAsync(configure, async () =>
     {
         var now = DateTimeOffset.UtcNow;
-        await Within.Eventually("both groups are backed up", () => ((string[])["journal", "leases"]).All(group =>
+        await Within.Eventually("both groups are backed up", () => ((string[])["raft", "leases"]).All(group =>
             Catalogue.Read(new FolderTarget(Target), new(group), default).Ranges.Any(range => range.Until > now)));
     });
 
@@ -74,7 +75,7 @@ public sealed class RestoreTests : IDisposable
     private async Task<int> AddAsync(Action<RaftClusterOptions> configure, Func<Task>? beforeStop = null)
     {
         using var host = await CountingEntity.StartAsync(akka => akka
-            .AddHocon("akka.raft-cluster.backup.loss-max = 1 s", Akka.Hosting.HoconAddMode.Prepend)
+            .AddHocon("akka.raft-cluster.backup.loss-max = 1 s", HoconAddMode.Prepend)
             .WithRaftCluster(options =>
             {
                 options.BackupTarget = Target;

@@ -7,11 +7,15 @@ namespace RaftAkka.Operations;
 
 /// <summary>
 /// Restores the groups of a backup target into a stopped server's directory. A single group gets the
-/// directory itself. Several get a folder each, as <c>WithRaftCluster</c> has them.
+/// directory itself. Several get a folder each.
 /// </summary>
 /// <param name="target">The target, which is only read.</param>
 internal sealed class DirectoryRestore(IBackupTarget target)
 {
+    // WithRaftCluster has these two folders, whatever its journal's group is called.
+    private const string StoreGroup = "leases";
+    private const string JournalFolder = "journal";
+
     /// <summary>The moment to restore; null for each group's latest.</summary>
     public DateTimeOffset? Time { get; init; }
 
@@ -57,8 +61,8 @@ internal sealed class DirectoryRestore(IBackupTarget target)
         try
         {
             if (catalogues.Count > 1) RefuseOneGroupsDirectory(directory, catalogues);
-            foreach (var group in catalogues)
-                logs.Add(FileDisk.At(catalogues.Count == 1 ? directory : Path.Combine(directory, $"{group.Group}")));
+            foreach (var folder in FoldersOf([.. catalogues.Select(group => group.Group.Value)]))
+                logs.Add(FileDisk.At(Path.Combine(directory, folder)));
 
             var places = logs.ConvertAll(log => new RestoreDirectory(log));
             foreach (var place in places) place.RequireEmpty();
@@ -76,6 +80,14 @@ internal sealed class DirectoryRestore(IBackupTarget target)
             foreach (var disk in snapshots.Concat(logs)) disk.Dispose();
         }
     }
+
+    private static string[] FoldersOf(string[] groups) => groups switch
+    {
+        [_] => [""],
+        [StoreGroup, _] => [StoreGroup, JournalFolder],
+        [_, StoreGroup] => [JournalFolder, StoreGroup],
+        _ => groups,
+    };
 
     // Its server would start empty beside the folders.
     private void RefuseOneGroupsDirectory(string directory, IEnumerable<Catalogue> catalogues)
