@@ -1,10 +1,7 @@
-using Akka.Actor;
 using RaftAkka.Backups;
 using RaftAkka.KeyValue;
-using RaftAkka.Machine;
+using RaftAkka.Log;
 using RaftAkka.Operations;
-using RaftAkka.Protocol.Sessions;
-using RaftAkka.Snapshots;
 using RaftAkka.Targets;
 using RaftAkka.TestKit.Checks;
 using RaftAkka.TestKit.Disks;
@@ -33,6 +30,7 @@ internal sealed class BackupChecks
         new() { [LogIndex.Zero] = new KeyValueMachine().Digest() };
     private readonly List<LogPiece> _pieces = [];
     private bool _hasSkew;
+    private int _restores;
 
     public BackupChecks(World world, MemoryTarget target)
     {
@@ -42,7 +40,7 @@ internal sealed class BackupChecks
             (server, step, _) => _states[step.Command.Index] = world[server].Digest;
     }
 
-    public Catalogue Catalogue => CatalogueOf(_target.Names);
+    public BackupCatalogue Catalogue => CatalogueOf(_target.Names);
 
     /// <summary>Call when a server has stored an object.</summary>
     public void OnStored(string path, Host host)
@@ -85,7 +83,7 @@ internal sealed class BackupChecks
                 OnlyCommitted, $"a piece has {entry}");
         if (_world.Violations.Any) return;
 
-        var restored = Restore(Catalogue.PlansForLatest());
+        var restored = Restore(moment: null);
         _world.Violations.Require(
             restored >= committed, NothingMissing, $"the latest moment ends at {restored}");
     }
@@ -94,14 +92,14 @@ internal sealed class BackupChecks
     {
         var range = dice.Pick([.. Catalogue.Ranges]);
         var moment = range.From + ((range.Until - range.From) * (dice.Below(1001) / 1000.0));
-        if (Restore(Catalogue.PlansFor(moment)) is not { } restored || _hasSkew) return;
+        if (Restore(moment) is not { } restored || _hasSkew) return;
 
         var due = CommittedBefore(moment - SimulatedClock.Epoch);
         var tooLate =
             _committed.Take((int)restored.Value).FirstOrDefault(one => one.Entry.Time > moment).Entry;
         _world.Violations.Require(
             restored >= due && tooLate is null, SameState,
-            $"{Catalogue.Text(moment)} ends at {restored}; committed {due}, too late {tooLate}");
+            $"{BackupCatalogue.Text(moment)} ends at {restored}; committed {due}, too late {tooLate}");
     }
 
     /// <summary>
@@ -116,10 +114,10 @@ internal sealed class BackupChecks
         Await(() => !_target.Names.Intersect(present).Any(), Expires);
     }
 
-    private static bool HasGoodBackup(Catalogue catalogue) => catalogue.Histories.Any(
+    private static bool HasGoodBackup(BackupCatalogue catalogue) => catalogue.Histories.Any(
         history => history.Runs.Any(run => run.FullBackups.Any(history.IsVerified)));
 
-    private Catalogue CatalogueOf(IEnumerable<string> names) =>
+    private BackupCatalogue CatalogueOf(IEnumerable<string> names) =>
         new(_world.Group, names.Select(name => new TargetObject(name, 0)));
 
     private LogEntry At(LogIndex index) => _committed[(int)index.Value - 1].Entry;
@@ -138,50 +136,61 @@ internal sealed class BackupChecks
             $"the target has {string.Join(' ', _target.Names)}");
     }
 
-    /// <returns>
-    /// The last restored entry; null if the only full backups were damaged, and never verified.
-    /// </returns>
-    private LogIndex? Restore(IEnumerable<RestorePlan> plans)
+    /// <summary>Restores a moment, or the latest, and starts a server that replays the log.</summary>
+    /// <returns>The last restored entry; null if the moment's only full backups are damaged.</returns>
+    private LogIndex? Restore(DateTimeOffset? moment)
     {
-        foreach (var plan in plans)
+        var (catalogue, server) = (Catalogue, _world[1]);
+        var (host, dice) =
+            (new Host(_world.Loop, $"restored{++_restores}"), _world.Loop.Dice.Fork("restore"));
+        var (log, snapshots) = (new SimulatedDisk("log", dice), new SimulatedDisk("snapshots", dice));
+        RestoredGroup restored;
+        try
         {
-            try
+            var restore = new TargetRestore(_target, catalogue, moment)
             {
-                return Restore(plan);
-            }
-            catch (Exception e) when (e is DamagedSnapshotException or Log.UnusableLogException
-                && !Catalogue.Find(plan.Full.History)!.IsVerified(plan.Full))
-            {
-                // An earlier full backup has the same moment.
-            }
+                Settings = new() { SegmentBytes = _world.Settings.Node.SegmentBytes },
+            };
+            using var logDisk = log.Mount(host);
+            using var snapshotDisk = snapshots.Mount(host);
+            restored = restore.WriteTo(logDisk, snapshotDisk, server.Id, CancellationToken.None);
+        }
+        catch (Exception e) when (e is UnusableBackupException or UnusableLogException && moment is { } time
+            && !catalogue.PlansFor(time).Any(
+                plan => catalogue.Find(plan.Full.History)!.IsVerified(plan.Full)))
+        {
+            host.Kill();
+            return null;
         }
 
-        return null;
+        var store = new StateAtLoss(new KeyValueMachine());
+        var unwatched = new MachineChecks(new Violations(new EventLog(_world.Loop, Describe.Message)));
+        var parts = _world.TwinParts(server, host, log, snapshots, dice) with
+        {
+            Machine = () => new CheckedMachine(unwatched, server.Id, new CorruptibleMachine(store), _ => { }),
+        };
+        MemberAddress[] alone = [new(server.Id, World.AddressAt(host.Name))];
+        var settings = _world.SettingsOf(server.Id) with { Members = alone, Joins = false };
+        host.Run(() => host.System.ActorOf(RaftNode.Props(settings, parts), _world.Group.Value));
+        _world.RunUntil(() => store.Digest is not null, Patience);
+        host.Kill();
+
+        _world.Violations.Require(
+            _world.Violations.Any
+                || store.Digest == _states.Last(one => one.Key <= restored.Last.Index).Value,
+            SameState, $"the restored {restored} has the state '{store.Digest}'");
+        return restored.Last.Index;
     }
 
-    private LogIndex Restore(RestorePlan plan)
+    /// <summary>Notes the state before the mark of the loss changes the revision.</summary>
+    private sealed class StateAtLoss(KeyValueMachine store) : MachineDecorator(store)
     {
-        var (disk, store) = (new MemoryDisk(), new KeyValueMachine());
-        disk.Put("full", _target[plan.Full.Path]);
-        var backup = Backup.Open(disk, "full");
+        public string? Digest { get; private set; }
 
-        // These checks also compare each command and result with the cluster's.
-        var machine =
-            new CheckedMachine(_world.Machines, new("restored"), new CorruptibleMachine(store), _ => { });
-        var applier = new EntryApplier(new MachineFeatures(machine), ActorRefs.Nobody);
-        using (var reader = backup.Read())
+        public override ReadOnlyMemory<byte> Apply(in CommittedCommand command)
         {
-            var sessions = SessionTable.Restore(reader.Open(SnapshotSection.Sessions));
-            machine.Restore(reader.Open(SnapshotSection.Machine));
-            applier.ResumeFrom(backup.Snapshot.Head, sessions);
+            if (command.LossTime is not null) Digest ??= store.Digest();
+            return base.Apply(command);
         }
-
-        var entries = LogSlice.Of([.. BackupLog.Read(_target, plan, CancellationToken.None)]);
-        applier.Apply(new ApplyEntries(entries, []), ActorRefs.Nobody);
-        var last = applier.Last.Index;
-        _world.Violations.Require(
-            store.Digest() == _states.Last(state => state.Key <= last).Value, SameState,
-            $"{plan.Full} and the log up to {last} give another state");
-        return last;
     }
 }
