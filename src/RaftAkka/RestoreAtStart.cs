@@ -39,7 +39,7 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
     public Task<bool> HasBackupsAsync() => InBackground(() =>
     {
         using var target = openTarget();
-        return Catalogue.Read(target, settings.Group, CancellationToken.None).Histories.Count > 0;
+        return BackupCatalogue.Read(target, settings.Group, CancellationToken.None).Histories.Count > 0;
     });
 
     /// <inheritdoc/>
@@ -106,7 +106,7 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
     {
         _ = RestoreTimes.TryParse(settings.BackupRestore!, out var time);
         using var target = openTarget();
-        var restore = new TargetRestore(target, Catalogue.Read(target, settings.Group, cancellation), time)
+        var restore = new TargetRestore(target, BackupCatalogue.Read(target, settings.Group, cancellation), time)
         {
             Cluster = identity.Cluster,
             Settings = new LogSettings { SegmentBytes = settings.SegmentBytes },

@@ -25,7 +25,8 @@ public sealed partial class FolderTests
             """,
         ["RaftAkka"] = """
             .                   : Server Sessions Server.Healing Server.State Server.Messages Machine Snapshots Peers
-                                  Log Settings Dispatch Memory Telemetry Hosts Operations
+                                  Log Settings Dispatch Memory Telemetry Hosts Operations Backups Targets
+                                  Server.Archiving
             Sessions            : Client Server.Messages Machine Snapshots Peers Log UserCode Settings Dispatch Telemetry
                                   Hosts Wire
             Actors              : Typed Client
@@ -37,7 +38,10 @@ public sealed partial class FolderTests
             Tcp                 : Hosts Tls Inbound Access Dispatch Telemetry Wire Settings Platform
             Server              : Server.Roles Server.Healing Server.StateMachine Server.Membership Server.State
                                   Server.Messages Machine Snapshots Peers Log Digests Settings Dispatch Telemetry
-            Operations          : Snapshots Log
+                                  Server.Archiving
+            Server.Archiving    : Server.Messages Backups Targets Machine Snapshots Peers Log Settings Dispatch
+                                  Telemetry
+            Operations          : Snapshots Log Backups Targets
             Client.Connections  : UserCode Settings Dispatch Telemetry Wire
             Inbound             : Hosts Access Settings Wire Telemetry
             Server.Roles        : Server.Healing Server.Leadership Server.StateMachine Server.Reads Server.Membership
@@ -59,7 +63,7 @@ public sealed partial class FolderTests
             Hosts               : Tls Access Memory Settings Telemetry Wire
             Tls                 : Access Settings Telemetry Hocon Platform
             Access              : Hocon
-            Settings            : Log Wire Hocon
+            Settings            : Log Wire Hocon Targets
             Backups             : Targets
             Targets             : Log Platform
             Log                 : Dispatch Telemetry Platform
@@ -190,6 +194,7 @@ public sealed partial class FolderTests
             Snapshots           : Log Support
             Log                 :
             Targets             :
+            Backups             :
             Tcp                 : Tls Wire Support
             Telemetry           :
             Tls                 : Support

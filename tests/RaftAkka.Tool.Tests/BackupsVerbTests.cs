@@ -43,7 +43,8 @@ public sealed class BackupsVerbTests : IDisposable
         Assert.Equal(0, Restore("--to", "2026-03-01T13:00:33+01:00", "--cluster", "rehearsal").Status);
 
         Assert.All(
-            ((string[])["journal", "leases"]).Select(group => DataDirectory.Inspect(Path.Combine(Data, group))),
+            ((string[])["journal", "leases"]).Select(
+                group => DataDirectory.Inspect(Path.Combine(Data, group))),
             report => Assert.Equal(("rehearsal", Id(33)), (report.Identity!.Cluster.Value, report.LogLast)));
     }
 
@@ -66,7 +67,8 @@ public sealed class BackupsVerbTests : IDisposable
     {
         using (var disk = FileDisk.At(Data))
         {
-            var identity = new LogIdentity(SampleBackups.Cluster, new GroupName("journal"), new ServerId("n1"));
+            var identity =
+                new LogIdentity(SampleBackups.Cluster, new GroupName("journal"), new ServerId("n1"));
             SegmentedLog.Open(disk, identity, new LogSettings(), new DiskId(7)).Dispose();
 
             Assert.Contains("in use by another node", Restore().Error);
@@ -102,7 +104,8 @@ public sealed class BackupsVerbTests : IDisposable
     [Fact]
     public void The_list_has_the_restorable_times()
     {
-        var (text, json) = (_call.With("backups", "list", Target), _call.With("backups", "list", Target, "--json"));
+        var (text, json) =
+            (_call.With("backups", "list", Target), _call.With("backups", "list", Target, "--json"));
 
         Assert.Equal(0, text.Status);
         Assert.Matches("journal +2026-03-01T12:00:10.000Z +2026-03-01T12:00:40.000Z", text.Out);
@@ -157,10 +160,12 @@ public sealed class BackupsVerbTests : IDisposable
         Assert.Equal(2, password.Status);
         Assert.DoesNotContain("hunter2", password.Error);
         Assert.Equal(2, _call.With("backups", "list", Data).Status);
-        Assert.Contains("no backups in", _call.With("backups", "check", Path.Combine(Target, "journal")).Error);
+        Assert.Contains(
+            "no backups in", _call.With("backups", "check", Path.Combine(Target, "journal")).Error);
     }
 
-    private SampleBackups Write(string group) => new SampleBackups(new FolderTarget(Target), group).WriteAll();
+    private SampleBackups Write(string group) =>
+        new SampleBackups(new FolderTarget(Target), group).WriteAll();
 
     private Called Restore(params string[] options) =>
         _call.With(["restore", Target, "--data", Data, "--id", "n1", .. options]);

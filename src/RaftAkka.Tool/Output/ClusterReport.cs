@@ -87,7 +87,7 @@ internal sealed record ClusterReport(
         Healing = NameOf(status.Healing),
         IsSpare = status.IsSpare,
         IsContradicted = status.IsContradicted,
-        LastRestorable = status.LastRestorable is { } moment ? Catalogue.Text(moment) : null,
+        LastRestorable = status.LastRestorable is { } moment ? BackupCatalogue.Text(moment) : null,
         IsStateUnusable = status.Replica == ReplicaState.Outvoted,
         Version = status.Version is { Length: > 0 } version ? MessageText.Line(version) : null,
         Problems = [.. status.Problems.Select(MessageText.Line)],

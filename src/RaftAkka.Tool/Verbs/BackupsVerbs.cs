@@ -136,7 +136,7 @@ internal static class BackupsVerbs
         return time;
     }
 
-    private static string? ProblemOfLatest(Catalogue group)
+    private static string? ProblemOfLatest(BackupCatalogue group)
     {
         try
         {
@@ -149,18 +149,18 @@ internal static class BackupsVerbs
         }
     }
 
-    private static void WriteTable(IEnumerable<Catalogue> groups, ToolConsole console)
+    private static void WriteTable(IEnumerable<BackupCatalogue> groups, ToolConsole console)
     {
         var table = new Table("group", "from", "until", "history");
         foreach (var group in groups)
             foreach (var range in group.Ranges)
                 table.Add(
-                    colour: null, $"{group.Group}", Catalogue.Text(range.From), Catalogue.Text(range.Until),
+                    colour: null, $"{group.Group}", BackupCatalogue.Text(range.From), BackupCatalogue.Text(range.Until),
                     $"{range.History}");
         table.Write(console.Out, console.UsesColour);
     }
 
-    private static void WriteJson(IEnumerable<Catalogue> groups, ToolConsole console) =>
+    private static void WriteJson(IEnumerable<BackupCatalogue> groups, ToolConsole console) =>
         console.WriteBytes(JsonLine.Of(new JsonObject
         {
             ["groups"] = groups.ToJson(group => new JsonObject
@@ -168,8 +168,8 @@ internal static class BackupsVerbs
                 ["group"] = $"{group.Group}",
                 ["ranges"] = group.Ranges.ToJson(range => new JsonObject
                 {
-                    ["from"] = Catalogue.Text(range.From),
-                    ["until"] = Catalogue.Text(range.Until),
+                    ["from"] = BackupCatalogue.Text(range.From),
+                    ["until"] = BackupCatalogue.Text(range.Until),
                     ["history"] = $"{range.History}",
                 }),
             }),

@@ -45,8 +45,8 @@ public sealed class ClusterBackupTests : IDisposable
         await host.StopAsync();
     }
 
-    private static Catalogue Read(FolderTarget target, GroupName group) =>
-        Catalogue.Read(target, group, CancellationToken.None);
+    private static BackupCatalogue Read(FolderTarget target, GroupName group) =>
+        BackupCatalogue.Read(target, group, CancellationToken.None);
 
     private static Task<HealthReport> AwaitHealthAsync(IHost host, HealthStatus status) => Within.Eventually(
         $"both checks are {status}",

@@ -67,7 +67,7 @@ public sealed class RestoreTests : IDisposable
     {
         var now = DateTimeOffset.UtcNow;
         await Within.Eventually("both groups are backed up", () => ((string[])["journal", "leases"]).All(group =>
-            Catalogue.Read(new FolderTarget(Target), new(group), default).Ranges.Any(range => range.Until > now)));
+            BackupCatalogue.Read(new FolderTarget(Target), new(group), default).Ranges.Any(range => range.Until > now)));
     });
 
     // Runs the application for one event, and returns the number of events.

@@ -25,7 +25,7 @@ internal sealed class BackedUpCluster(int size, bool listsMembers = false) : IAs
     /// <summary>The setting for the next starts.</summary>
     public string? Restore { get; set; }
 
-    public Catalogue Backups => Catalogue.Read(new FolderTarget(Target), new("raft"), default);
+    public BackupCatalogue Backups => BackupCatalogue.Read(new FolderTarget(Target), new("raft"), default);
 
     private int[] All => [.. Enumerable.Range(0, size)];
 

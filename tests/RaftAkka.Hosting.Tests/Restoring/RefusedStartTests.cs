@@ -29,7 +29,7 @@ public sealed class RefusedStartTests
     {
         await using var cluster = new BackedUpCluster(1, listsMembers: true);
         await cluster.FoundAsync();
-        cluster.Restore = Catalogue.Text(await cluster.BackedUpAsync());
+        cluster.Restore = BackupCatalogue.Text(await cluster.BackedUpAsync());
         await cluster.Store().PutAsync("bad", "1");
         await cluster.BackedUpAsync();
 

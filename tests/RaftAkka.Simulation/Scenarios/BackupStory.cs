@@ -42,7 +42,7 @@ internal sealed class BackupStory
 
     public BackupChecks Checks { get; }
 
-    public Catalogue Catalogue => Checks.Catalogue;
+    public BackupCatalogue Catalogue => Checks.Catalogue;
 
     public string LeadersProblems => ProblemsOf(Story.Leader);
 

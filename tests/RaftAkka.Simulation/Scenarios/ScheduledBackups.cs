@@ -148,7 +148,8 @@ public sealed class ScheduledBackups
 
         first.Kill("for good");
         cluster.Story.Puts("ann", "a", times: 2, pause: 2 * Story.Second);
-        var own = Catalogue.Read(cluster.OwnTargets[cluster.Story.Leader.Name], cluster.World.Group, default);
+        var own =
+            BackupCatalogue.Read(cluster.OwnTargets[cluster.Story.Leader.Name], cluster.World.Group, default);
         Assert.Equal(cluster.World.Protocol.CommittedIndex, own.PlansForLatest()[0].Pieces[^1].Last.Index);
     }
 }

@@ -7,7 +7,7 @@ public sealed class CatalogueTests
 {
     private readonly SampleTarget _sample = new();
 
-    private Catalogue Catalogue => _sample.Catalogue;
+    private BackupCatalogue Catalogue => _sample.Catalogue;
 
     [Fact]
     public void A_moment_is_its_last_full_backup_and_each_entry_up_to_it_once()

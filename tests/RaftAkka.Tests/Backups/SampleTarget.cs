@@ -21,7 +21,7 @@ internal sealed class SampleTarget
     /// <summary>The payload of the next objects' entries.</summary>
     public byte Payload { get; set; }
 
-    public Catalogue Catalogue => Catalogue.Read(Target, Group, CancellationToken.None);
+    public BackupCatalogue Catalogue => BackupCatalogue.Read(Target, Group, CancellationToken.None);
 
     public static DateTimeOffset At(int second) =>
         new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero).AddSeconds(second);

@@ -106,7 +106,7 @@ public sealed class TargetRestoreTests : IDisposable
         var failure = Assert.Throws<UnusableBackupException>(() => Restore());
 
         Assert.Contains(_backups.Piece(after: 30), failure.Message);
-        Assert.Contains($"restore to {Catalogue.Text(At(29))} or earlier", failure.Message);
+        Assert.Contains($"restore to {BackupCatalogue.Text(At(29))} or earlier", failure.Message);
         Assert.Equal(Id(29), Plan(At(29)).WriteTo(new MemoryDisk(), new MemoryDisk(), new("n1"), default).Last);
     }
 
@@ -129,7 +129,7 @@ public sealed class TargetRestoreTests : IDisposable
     }
 
     private TargetRestore Plan(DateTimeOffset? time, ClusterId? cluster = null) =>
-        new(_target, Catalogue.Read(_target, new GroupName("raft"), default), time)
+        new(_target, BackupCatalogue.Read(_target, new GroupName("raft"), default), time)
         {
             Cluster = cluster,
             Settings = new LogSettings { SegmentBytes = 4096 },

@@ -51,7 +51,7 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
 
             var facts = LastRestorable is { } last
                 ? $"The last restorable moment that this server finds in {location} is "
-                    + $"{Catalogue.Text(last)}, {(long)Age.TotalSeconds} s ago. The loss of all volumes "
+                    + $"{BackupCatalogue.Text(last)}, {(long)Age.TotalSeconds} s ago. The loss of all volumes "
                     + "would cost the writes since then."
                 : $"This server finds no restorable backup of its cluster in {location}.";
             return isWriter || !_failures.IsEmpty

@@ -57,7 +57,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
     {
         var isListed = context.Attempt(BackupJob.Listing, () =>
         {
-            var catalogue = Catalogue.Read(context.Target, context.Settings.Group, context.Stopping);
+            var catalogue = BackupCatalogue.Read(context.Target, context.Settings.Group, context.Stopping);
             context.Succeed(BackupJob.Listing);
             var own = catalogue.Ranges.LastOrDefault(range => range.History.Founding == state.Founding);
             context.Health.OnListed(own?.Run.Pieces[^1]);
@@ -71,7 +71,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         ListAfter(pause < settings.BackupInterval ? pause : settings.BackupInterval);
     }
 
-    private void Maintain(Catalogue catalogue, Shipped shipped)
+    private void Maintain(BackupCatalogue catalogue, Shipped shipped)
     {
         if (catalogue.Head is not { Runs: [.., var run] } head || head.Id != shipped.Piece.History
             || catalogue.Ambiguity is not null || run.Last.Term > shipped.Term)
@@ -92,7 +92,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
     }
 
     // A leader may have stopped between an upload and its verification.
-    private object? WorkOn(History head, LogRun run) => run.FullBackups switch
+    private object? WorkOn(BackupHistory head, LogRun run) => run.FullBackups switch
     {
         [.., var last] when !head.IsVerified(last) => new VerifyFullBackup(last),
         [.., var last] when (Scheduler.Now - last.Time).Duration() < context.Settings.BackupInterval => null,
@@ -100,7 +100,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
     };
 
     // A listing is not atomic. If a covered piece went at once, a listing could miss it and its successor.
-    private void Prune(Catalogue catalogue)
+    private void Prune(BackupCatalogue catalogue)
     {
         var before = _covered;
         _covered = [.. Retention.Covered(catalogue)];

@@ -27,7 +27,7 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
     private const int ReadBytesMax = 256 * 1024;
     private const int PieceBytesMax = 4 * 1024 * 1024;
 
-    private readonly Succession _succession = new(context);
+    private readonly TargetSuccession _succession = new(context);
     private ICancelable? _timer;
     private Term? _term;
     private PieceWriter? _writer;
@@ -145,7 +145,7 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
             });
     }
 
-    private void BeginHistory(CommitState state, History? head, HistoryId? lost)
+    private void BeginHistory(CommitState state, BackupHistory? head, HistoryId? lost)
     {
         if (head is not null && head.Id != lost && !_succession.HasEnded(head, Scheduler.MonotonicClock))
         {

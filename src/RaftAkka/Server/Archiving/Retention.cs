@@ -10,7 +10,7 @@ internal static class Retention
     /// interrupted. The latest verified full backup and its log stay, however old they are, and so does
     /// the end of the latest history.
     /// </summary>
-    public static IEnumerable<BackupName> Expired(Catalogue catalogue, DateTimeOffset before)
+    public static IEnumerable<BackupName> Expired(BackupCatalogue catalogue, DateTimeOffset before)
     {
         var lastGood = catalogue.Ranges.LastOrDefault(
             range => range.Run.FullBackups.Any(catalogue.Find(range.History)!.IsVerified))?.Run;
@@ -35,14 +35,14 @@ internal static class Retention
     }
 
     /// <summary>The pieces whose entries and time another piece has, too.</summary>
-    public static IEnumerable<PieceName> Covered(Catalogue catalogue) =>
+    public static IEnumerable<PieceName> Covered(BackupCatalogue catalogue) =>
         from history in catalogue.Histories
         where history.Contradiction is null
         from piece in history.Objects.OfType<PieceName>().Except(history.Runs.SelectMany(run => run.Pieces))
         select piece;
 
     // All that precedes the full backup from which the oldest wanted moment is restored.
-    private static BackupName[] StartOf(History history, LogRun run, DateTimeOffset before)
+    private static BackupName[] StartOf(BackupHistory history, LogRun run, DateTimeOffset before)
     {
         var first = run.FullBackups.LastOrDefault(full => full.Time <= before && history.IsVerified(full));
         if (first is null) return [];
@@ -54,6 +54,6 @@ internal static class Retention
     }
 
     private static BackupName[] ObjectsOf(
-        History history, IReadOnlyList<FullBackupName> fullBackups, IEnumerable<PieceName> pieces) =>
+        BackupHistory history, IReadOnlyList<FullBackupName> fullBackups, IEnumerable<PieceName> pieces) =>
         [.. fullBackups.Where(history.IsVerified).Select(full => full.Verified), .. fullBackups, .. pieces];
 }

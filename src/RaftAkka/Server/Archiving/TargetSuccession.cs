@@ -6,14 +6,14 @@ namespace RaftAkka.Server.Archiving;
 /// <summary>How a target ends.</summary>
 /// <param name="Head">Its latest history; null if it is empty.</param>
 /// <param name="Piece">The piece after which this cluster may continue if its log has that end.</param>
-internal sealed record TargetEnd(History? Head, LogPiece? Piece);
+internal sealed record TargetEnd(BackupHistory? Head, LogPiece? Piece);
 
 /// <summary>
 /// Decides whether a leader may write to a target. It keeps out other clusters, and copies and rehearsals of
 /// the cluster whose backups are there. A successor descends from that cluster, has a member at one of its
 /// addresses, and finds that it has stopped writing.
 /// </summary>
-internal sealed class Succession(ArchivingContext context)
+internal sealed class TargetSuccession(ArchivingContext context)
 {
     // Deposed leaders may each finish one upload. Only another cluster keeps writing.
     private const int LateUploadsMax = 2;
@@ -30,7 +30,7 @@ internal sealed class Succession(ArchivingContext context)
     public TargetEnd Read(CommitState state)
     {
         RefuseUnfit(state);
-        var catalogue = Catalogue.Read(context.Target, context.Settings.Group, context.Stopping);
+        var catalogue = BackupCatalogue.Read(context.Target, context.Settings.Group, context.Stopping);
         if (catalogue.Head is not { } head) return new TargetEnd(null, null);
 
         var other = catalogue.Histories.FirstOrDefault(one => !one.Id.Founding.IsRelatedTo(state.Founding));
@@ -57,7 +57,7 @@ internal sealed class Succession(ArchivingContext context)
     /// <summary>
     /// Call with each listing until it returns true: whether a history is no longer written.
     /// </summary>
-    public bool HasEnded(History head, TimeSpan now)
+    public bool HasEnded(BackupHistory head, TimeSpan now)
     {
         if (_watched is var (history, lastWritten, since))
         {
@@ -89,7 +89,7 @@ internal sealed class Succession(ArchivingContext context)
                 "The cluster has no founding id yet. It gets one when all members run 0.3.0 or later.");
     }
 
-    private LogPiece? LastSoundPiece(History head)
+    private LogPiece? LastSoundPiece(BackupHistory head)
     {
         foreach (var name in head.Runs.SelectMany(run => run.Pieces).Reverse())
         {

@@ -19,11 +19,11 @@ internal sealed record RestorePlan(
     FullBackupName Full, IReadOnlyList<PieceName> Pieces, DateTimeOffset Moment, DateTimeOffset? Cut);
 
 /// <summary>What a target has of one group, according to a listing.</summary>
-internal sealed class Catalogue
+internal sealed class BackupCatalogue
 {
     /// <param name="group">The group.</param>
     /// <param name="listing">The objects; those of other groups are ignored.</param>
-    public Catalogue(GroupName group, IEnumerable<TargetObject> listing)
+    public BackupCatalogue(GroupName group, IEnumerable<TargetObject> listing)
     {
         Group = group;
         Histories =
@@ -32,19 +32,19 @@ internal sealed class Catalogue
                where name is not null && name.Group == @group
                group name by name.History into objects
                orderby objects.Key.Number, objects.Key.Term, objects.Key.Founding.Value
-               select new History(objects.Key, [.. objects]),
+               select new BackupHistory(objects.Key, [.. objects]),
         ];
     }
 
     public GroupName Group { get; }
 
     /// <summary>The histories, each after those that it succeeds.</summary>
-    public IReadOnlyList<History> Histories { get; }
+    public IReadOnlyList<BackupHistory> Histories { get; }
 
     /// <summary>
     /// The latest history, which may have no full backup yet; null if the target has nothing.
     /// </summary>
-    public History? Head => Histories.Count > 0 ? Histories[^1] : null;
+    public BackupHistory? Head => Histories.Count > 0 ? Histories[^1] : null;
 
     /// <summary>The restorable times, in the order of their histories.</summary>
     public IEnumerable<RestorableRange> Ranges =>
@@ -76,7 +76,8 @@ internal sealed class Catalogue
     }
 
     /// <exception cref="BackupTargetException">The target failed.</exception>
-    public static Catalogue Read(IBackupTarget target, GroupName group, CancellationToken cancellation) =>
+    public static BackupCatalogue Read(
+        IBackupTarget target, GroupName group, CancellationToken cancellation) =>
         new(group, target.List(BackupName.FolderOf(group), cancellation));
 
     /// <summary>The groups that have an object in a listing of a whole target.</summary>
@@ -88,7 +89,7 @@ internal sealed class Catalogue
     public static string Text(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
-    public History? Find(HistoryId id) => Histories.FirstOrDefault(history => history.Id == id);
+    public BackupHistory? Find(HistoryId id) => Histories.FirstOrDefault(history => history.Id == id);
 
     /// <summary>
     /// The ways to restore a moment, best first. All have the same state, so a later one helps if a full
@@ -136,7 +137,7 @@ internal sealed class Catalogue
            select new RestorePlan(full, run.PiecesAfter(full), moment, cut),
     ];
 
-    private static string DescribeGap(History history) => history.Runs switch
+    private static string DescribeGap(BackupHistory history) => history.Runs switch
     {
         [.., var before, { FullBackups: [] } last] =>
             $"the entries {before.Last.Index.Next} to {last.After} are missing",
@@ -144,7 +145,7 @@ internal sealed class Catalogue
         _ => "the log after its last full backup is missing",
     };
 
-    private string Describe(History history) =>
+    private string Describe(BackupHistory history) =>
         $"{Group}/{history.Id} (last written {Text(history.LastWritten)})";
 
     private string DescribeRanges() => Ranges.Any()

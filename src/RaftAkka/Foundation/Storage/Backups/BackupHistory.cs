@@ -1,13 +1,13 @@
 namespace RaftAkka.Backups;
 
 /// <summary>The objects of one history in a listing.</summary>
-internal sealed class History
+internal sealed class BackupHistory
 {
     private readonly HashSet<VerifiedName> _verified;
 
     /// <param name="id">The history.</param>
     /// <param name="objects">Its objects; at least one.</param>
-    public History(HistoryId id, IReadOnlyList<BackupName> objects)
+    public BackupHistory(HistoryId id, IReadOnlyList<BackupName> objects)
     {
         (Id, Objects) = (id, objects);
         _verified = [.. objects.OfType<VerifiedName>()];

@@ -48,7 +48,7 @@ internal static class BackupLog
         }
         catch (BackupTargetException missing) when (missing.IsNotFound)
         {
-            var successor = Catalogue.Read(target, name.Group, cancellation).Find(name.History)?.Runs
+            var successor = BackupCatalogue.Read(target, name.Group, cancellation).Find(name.History)?.Runs
                 .SelectMany(run => run.Pieces)
                 .LastOrDefault(piece => piece.After <= after && after < piece.Last.Index && piece != name);
             return successor is null

@@ -24,11 +24,11 @@ internal sealed class DirectoryRestore(IBackupTarget target)
     /// <summary>What a target has of each group, or of one.</summary>
     /// <exception cref="UnusableBackupException">It has nothing.</exception>
     /// <exception cref="BackupTargetException">The target failed.</exception>
-    public static IReadOnlyList<Catalogue> CataloguesOf(
+    public static IReadOnlyList<BackupCatalogue> CataloguesOf(
         IBackupTarget target, GroupName? only, CancellationToken cancellation)
     {
         var listing = target.List("", cancellation);
-        var groups = Catalogue.GroupsIn(listing);
+        var groups = BackupCatalogue.GroupsIn(listing);
         if (groups.Count == 0)
             throw new UnusableBackupException(
                 $"There are no backups in {target.Location}. Name the backup target as the servers' settings "
@@ -37,7 +37,7 @@ internal sealed class DirectoryRestore(IBackupTarget target)
             throw new UnusableBackupException(
                 $"{target.Location} has no backups of group {group}, only of {string.Join(" and ", groups)}.");
 
-        return [.. (only is { } one ? [one] : groups).Select(name => new Catalogue(name, listing))];
+        return [.. (only is { } one ? [one] : groups).Select(name => new BackupCatalogue(name, listing))];
     }
 
     /// <summary>No node uses any of the groups until all are written.</summary>
@@ -78,7 +78,7 @@ internal sealed class DirectoryRestore(IBackupTarget target)
     }
 
     // Its server would start empty beside the folders.
-    private void RefuseOneGroupsDirectory(string directory, IEnumerable<Catalogue> catalogues)
+    private void RefuseOneGroupsDirectory(string directory, IEnumerable<BackupCatalogue> catalogues)
     {
         if (ReadOnlyDisk.NamesIn(directory).Any(SetAside.IsOfLog))
             throw new OperationRefusedException(

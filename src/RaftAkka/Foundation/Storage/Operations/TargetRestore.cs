@@ -17,7 +17,7 @@ internal sealed record RestoredGroup(
     LogIdentity Identity, RestorePlan Plan, EntryId Last, IReadOnlyList<string> Damages)
 {
     public override string ToString() =>
-        $"group {Identity.Group} of cluster {Identity.Cluster} as of {Catalogue.Text(Plan.Moment)}, "
+        $"group {Identity.Group} of cluster {Identity.Cluster} as of {BackupCatalogue.Text(Plan.Moment)}, "
         + $"up to index {Last.Index}";
 }
 
@@ -34,14 +34,14 @@ internal sealed class TargetRestore
     private const long SyncEveryBytes = 8 * 1024 * 1024;
 
     private readonly IBackupTarget _target;
-    private readonly Catalogue _catalogue;
+    private readonly BackupCatalogue _catalogue;
     private readonly IReadOnlyList<RestorePlan> _plans;
 
     /// <param name="target">The target.</param>
     /// <param name="catalogue">What it has of the group.</param>
     /// <param name="time">The moment to restore; null for the latest.</param>
     /// <exception cref="UnusableBackupException">The target lacks that moment.</exception>
-    public TargetRestore(IBackupTarget target, Catalogue catalogue, DateTimeOffset? time)
+    public TargetRestore(IBackupTarget target, BackupCatalogue catalogue, DateTimeOffset? time)
     {
         (_target, _catalogue) = (target, catalogue);
         _plans = time is { } moment ? catalogue.PlansFor(moment) : catalogue.PlansForLatest();
@@ -107,8 +107,8 @@ internal sealed class TargetRestore
             throw new UnusableBackupException(
                 $"{damage.Message} To do without it and all later writes, restore to "
                 + (sound is { } time
-                    ? $"{Catalogue.Text(time)} or earlier."
-                    : $"a time before {Catalogue.Text(plan.Full.Time)}."));
+                    ? $"{BackupCatalogue.Text(time)} or earlier."
+                    : $"a time before {BackupCatalogue.Text(plan.Full.Time)}."));
         }
     }
 
