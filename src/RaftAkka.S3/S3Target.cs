@@ -31,7 +31,7 @@ internal sealed class S3Target(S3Address address, S3Calls calls) : IBackupTarget
                 from item in page.S3Objects ?? []
                 let name = item.Key[address.Prefix.Length..]
                 where ObjectNames.IsValid(name)
-                select new TargetObject(name, item.Size ?? 0));
+                select new TargetObject(name));
             request.ContinuationToken = page.IsTruncated == true ? page.NextContinuationToken : null;
         }
         while (request.ContinuationToken is not null);
@@ -41,13 +41,8 @@ internal sealed class S3Target(S3Address address, S3Calls calls) : IBackupTarget
     }
 
     /// <inheritdoc/>
-    public Stream Open(string name, CancellationToken cancellation)
-    {
-        var (key, what) = (KeyOf(name), $"read {name}");
-        var response =
-            calls.Run(what, (s3, token) => s3.GetObjectAsync(address.Bucket, key, token), cancellation);
-        return new Content(response, calls, what, cancellation);
-    }
+    public Stream Open(string name, CancellationToken cancellation) =>
+        new S3Download(calls, address.Bucket, KeyOf(name), cancellation);
 
     /// <inheritdoc/>
     public IUpload Begin(string name, CancellationToken cancellation) =>
@@ -106,26 +101,4 @@ internal sealed class S3Target(S3Address address, S3Calls calls) : IBackupTarget
     private string KeyOf(string name) => address.Prefix + ObjectNames.Checked(name);
 
     private string PrefixOf(string folder) => address.Prefix + ObjectNames.CheckedFolder(folder);
-
-    private sealed class Content(
-        GetObjectResponse response, S3Calls calls, string what, CancellationToken cancellation) : ObjectStream
-    {
-        // Only an asynchronous read can be cancelled, and that takes no span.
-        private readonly byte[] _chunk = new byte[64 * 1024];
-
-        public override int Read(Span<byte> buffer)
-        {
-            var chunk = _chunk.AsMemory(0, Math.Min(_chunk.Length, buffer.Length));
-            var count = calls.Run(
-                what, (_, token) => response.ResponseStream.ReadAsync(chunk, token).AsTask(), cancellation);
-            chunk.Span[..count].CopyTo(buffer);
-            return count;
-        }
-
-        protected override void Dispose(bool disposing)
-        {
-            if (disposing) response.Dispose();
-            base.Dispose(disposing);
-        }
-    }
 }

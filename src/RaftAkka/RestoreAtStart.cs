@@ -1,6 +1,7 @@
 // It moves files between directories and waits for a network, which only real nodes do.
 #pragma warning disable RS0030
 
+using System.Diagnostics;
 using RaftAkka.Backups;
 using RaftAkka.Log;
 using RaftAkka.Operations;
@@ -24,6 +25,11 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
 {
     public const string StagingName = "restoring";
 
+    // A leader writes twice in the longest loss.
+    private const double SilentLosses = 1.25;
+
+    private static readonly TimeSpan ClockErrorMax = TimeSpan.FromMinutes(5);
+
     private readonly Lock _staging = new();
     private volatile CancellationTokenSource? _preparation;
     private volatile bool _isAdopted;
@@ -39,6 +45,13 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
     public Task<bool> HasBackupsAsync() => InBackground(() =>
     {
         using var target = openTarget();
+
+        // A share that is not mounted must not look like a first start.
+        var isFolder = !BackupTargets.IsAddress(settings.BackupTarget!);
+        if (settings.BackupRestore is not null && isFolder && !Directory.Exists(target.Location))
+            throw new BackupTargetException(
+                $"There is no folder {target.Location}. Mount it, or create it for a cluster's first start.");
+
         return BackupCatalogue.Read(target, settings.Group, CancellationToken.None).Histories.Count > 0;
     });
 
@@ -106,7 +119,9 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
     {
         _ = RestoreTimes.TryParse(settings.BackupRestore!, out var time);
         using var target = openTarget();
-        var restore = new TargetRestore(target, BackupCatalogue.Read(target, settings.Group, cancellation), time)
+        var catalogue = BackupCatalogue.Read(target, settings.Group, cancellation);
+        var listed = Stopwatch.StartNew();
+        var restore = new TargetRestore(target, catalogue, time)
         {
             Cluster = identity.Cluster,
             Settings = new LogSettings { SegmentBytes = settings.SegmentBytes },
@@ -122,7 +137,22 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
         using var log = FileDisk.At(StagedLog);
         using var snapshots = FileDisk.At(StagedSnapshots);
         var restored = restore.WriteTo(log, snapshots, identity.Server, cancellation);
+        if (restored.KeepsName) RequireSilence(target, catalogue.Head!.LastWritten, listed, cancellation);
         return string.Join(' ', [$"It has restored {restored}, from {target.Location}.", .. restored.Damages]);
+    }
+
+    // The cluster may live where this server's settings or network do not lead. Then it writes even when idle.
+    private void RequireSilence(
+        IBackupTarget target, DateTimeOffset lastWritten, Stopwatch listed, CancellationToken cancellation)
+    {
+        var rest = (SilentLosses * settings.BackupLossMax) - listed.Elapsed;
+        var isLongAgo = DateTimeOffset.UtcNow - lastWritten > settings.BackupLossMax + ClockErrorMax;
+        if (rest > TimeSpan.Zero && !isLongAgo) cancellation.WaitHandle.WaitOne(rest);
+
+        if (BackupCatalogue.Read(target, settings.Group, cancellation).Head?.LastWritten != lastWritten)
+            throw new UnusableBackupException(
+                $"A cluster has written to {target.Location} during the restore, so it may still run. Let this "
+                + "server reach that cluster, or stop it. For a rehearsal, set another cluster-id.");
     }
 
     private void Install(IDisk log)

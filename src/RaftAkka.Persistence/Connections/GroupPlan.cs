@@ -84,11 +84,13 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
         var snapshotStore = plugin.Replace(".journal.", ".snapshot-store.", StringComparison.Ordinal);
         var mayBegin = own.Boolean("auto-initialize", true)
             && application.GetBoolean($"{snapshotStore}.auto-initialize", true);
-        if (directory is not null && !mayBegin && !raft.Boolean("join", false) && !raft.Has("servers")
+        var mustNotBegin = !mayBegin && !raft.Boolean("join", false) && !raft.Has("servers");
+        if (directory is not null && mustNotBegin && raft.Text("backup.restore") is null or "off"
             && !ReadOnlyDisk.NamesIn(directory).Any(name => SegmentHeader.TryParseName(name, out _)))
             mistakes.Add(
                 $"auto-initialize is off, and {Path.GetFullPath(directory)} has no journal. Check the path "
-                + "and its volume, or set auto-initialize = on to begin an empty journal.");
+                + "and its volume. If all volumes are lost, set backup.restore = latest, or set "
+                + "auto-initialize = on to begin an empty journal.");
         SettingRules.Require(owner, mistakes);
 
         var isEmbedded = directory is not null && !hasPeers;
@@ -96,6 +98,8 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
             ? null
             : ReadServer(config, directory, TargetOf(own, raft), isEmbedded, mistakes);
         SettingRules.Require(owner, mistakes);
+        if (server is not null && mustNotBegin && server.Settings.BackupRestore is not null)
+            server = server with { Settings = server.Settings with { IsFoundedByRestoreOnly = true } };
 
         if (!raft.Has("client.seeds"))
             foreach (var member in members) options.Seeds.Add(member.Address);

@@ -30,32 +30,31 @@ internal static class BackupsVerbs
         CustomParser = ParseTime,
     };
 
-    /// <summary>Opens a target. A wrong location is a mistake of usage.</summary>
-    public static IBackupTarget Open(string location)
+    public static int Restore(
+        string location, string directory, ServerId server, ToolConsole console,
+        Func<IBackupTarget, DirectoryRestore> restoreFrom)
     {
-        if (!IsTarget(location))
-            throw ToolException.Usage($"'{location}' is neither a folder nor s3://bucket/prefix.");
-
-        try
-        {
-            return BackupTargets.At(location);
-        }
-        catch (BackupTargetException invalid)
-        {
-            throw ToolException.Usage(invalid.Message);
-        }
-    }
-
-    public static int Restore(DirectoryRestore restore, string directory, ServerId server, ToolConsole console)
-    {
-        foreach (var (place, group) in restore.Run(directory, server, CancellationToken.None))
+        if (!BackupTargets.IsAddress(location)) EtcdSetup.RefuseData(location);
+        using var target = Open(location);
+        foreach (var (place, group) in restoreFrom(target).Run(directory, server, CancellationToken.None))
         {
             console.Warn(group.Damages);
             console.Error.WriteLine($"ok, {place} contains {group}");
         }
 
-        console.Error.WriteLine("Start this server, and the others with empty directories.");
+        console.Error.WriteLine(
+            "Start this server, and the others with empty directories. If raft.servers has dns:, then run "
+            + "'raftakka init'. Restart the clients.");
         return ExitCode.Done;
+    }
+
+    /// <summary>Checks the options of a restore whose source is no target.</summary>
+    public static void RequireOptionsOfFile(ClusterId? cluster, DateTimeOffset? time)
+    {
+        if (time is not null)
+            throw ToolException.Usage("--to needs a backup target: a folder, or s3://bucket/prefix.");
+        if (cluster is null)
+            throw ToolException.Usage("Option '--cluster' is required unless FILE is a folder or s3://.");
     }
 
     private static Verb List(ToolConsole console)
@@ -123,6 +122,22 @@ internal static class BackupsVerbs
         finally
         {
             copy.Delete(recursive: true);
+        }
+    }
+
+    /// <summary>Opens a target. A wrong location is a mistake of usage.</summary>
+    private static IBackupTarget Open(string location)
+    {
+        if (!IsTarget(location))
+            throw ToolException.Usage($"'{location}' is neither a folder nor s3://bucket/prefix.");
+
+        try
+        {
+            return BackupTargets.At(location);
+        }
+        catch (BackupTargetException invalid)
+        {
+            throw ToolException.Usage(invalid.Message);
         }
     }
 

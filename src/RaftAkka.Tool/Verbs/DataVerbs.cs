@@ -11,6 +11,20 @@ namespace RaftAkka.Tool.Verbs;
 /// <summary>The verbs that work on files, without a cluster: <c>inspect</c> and <c>restore</c>.</summary>
 internal static class DataVerbs
 {
+    private const string RestoreDescription =
+        "Creates the data directory of one server of a new cluster from a backup. FILE may be a backup target: a folder "
+        + "or s3://bucket/prefix. Then run it for one server, and start the others empty. Several groups get a folder "
+        + "each. With a file, run it for each server, "
+        + "with the same FILE and NAME and with the server's own id and directory. Then start the servers as "
+        + "usual, with the new name in their files. They start with the state of the backup and with its client "
+        + "sessions, so a command that was applied before is not applied again. The members are those of the servers' "
+        + "files; with raft.servers, 'raftakka init' then founds the cluster. "
+        + "A file is verified before anything is written, and a directory that is not empty is "
+        + "refused. After an interrupted restore, no node starts with the directory: run the restore again. "
+        + "Keys keep their revisions; the store's own revision jumps ahead, so that fencing tokens do not repeat. "
+        + "A journal's offsets jump likewise, and readers beyond the last restored offset fail. "
+        + "Exit status 0: done; 1: the backup is damaged, or a disk error; 2: wrong usage, nothing was changed.";
+
     public static Verb Inspect(ToolConsole console)
     {
         var directory = new Argument<string>("DIR") { Description = "A server's data directory." };
@@ -78,18 +92,7 @@ internal static class DataVerbs
         var time = BackupsVerbs.TimeOption();
         var verb = new Verb(
             "restore",
-            "Creates the data directory of one server of a new cluster from a backup. FILE may be a backup target: a folder "
-                + "or s3://bucket/prefix. Then run it for one server, and start the others empty. Several groups get a folder "
-                + "each. With a file, run it for each server of the new "
-                + "cluster, with the same FILE and NAME and with the server's own id and directory. Then start the servers as "
-                + "usual, with the new name in their files. They start with the state of the backup and with its client "
-                + "sessions, so a command that was applied before is not applied again. The members are those of the servers' "
-                + "files; with raft.servers, 'raftakka init' then founds the cluster. "
-                + "The whole backup is verified before anything is written, and a directory that is not empty is "
-                + "refused. After an interrupted restore, no node starts with the directory: run the restore again. "
-                + "Keys keep their revisions; the store's own revision jumps ahead, so that fencing tokens do not repeat. "
-                + "A journal's offsets jump likewise, and readers beyond the printed last offset fail. "
-                + "Exit status 0: done; 1: the backup is damaged, or a disk error; 2: wrong usage, nothing was changed.",
+            RestoreDescription,
             "raftakka restore s3://backups/orders --data /var/lib/raft/n1 --id n1 --to 2026-03-01T12:00:00Z",
             "raftakka restore friday.backup --data /var/lib/raft/n1 --cluster orders-2 --id n1",
             "raftakka restore friday.backup --data /var/lib/raft/n2 --cluster orders-2 --id n2")
@@ -99,21 +102,11 @@ internal static class DataVerbs
         verb.SetAction(result =>
         {
             if (BackupsVerbs.IsTarget(result.GetRequiredValue(file)))
-            {
-                using var target = BackupsVerbs.Open(result.GetRequiredValue(file));
-                var restore = new DirectoryRestore(target)
-                {
-                    Time = result.GetValue(time), Group = result.GetValue(group), Cluster = result.GetValue(cluster),
-                };
-                return BackupsVerbs.Restore(restore, result.GetRequiredValue(data), result.GetRequiredValue(id)!.Value, console);
-            }
+                return BackupsVerbs.Restore(
+                    result.GetRequiredValue(file), result.GetRequiredValue(data), result.GetRequiredValue(id)!.Value, console,
+                    target => new(target) { Time = result.GetValue(time), Group = result.GetValue(group), Cluster = result.GetValue(cluster) });
 
-            if (result.GetValue(cluster) is null)
-                throw ToolException.Usage(
-                    $"Option '--cluster' is required, because {result.GetRequiredValue(file)} is no folder with backups.");
-            if (result.GetValue(time) is not null)
-                throw ToolException.Usage("--to needs a backup target. A backup file has only one moment.");
-
+            BackupsVerbs.RequireOptionsOfFile(result.GetValue(cluster), result.GetValue(time));
             var (name, server) = (result.GetRequiredValue(cluster)!.Value, result.GetRequiredValue(id)!.Value);
             EtcdSetup.RefuseData(result.GetRequiredValue(file));
             var restored = Restoration.Run(

@@ -29,8 +29,22 @@ public sealed class RestoreTests : IDisposable
             () => AddAsync(options => options.DataDirectory = _folder["new"]));
         Assert.Contains("set backup.restore = latest", refusal.ToString());
 
-        Assert.Equal(
-            2, await AddAsync(options => (options.DataDirectory, options.BackupRestore) = (_folder["new"], "latest")));
+        var count = await AddAsync(options =>
+            (options.DataDirectory, options.BackupRestore, options.AutoInitialize) =
+            (_folder["new"], "latest", false));
+        Assert.Equal(2, count);
+    }
+
+    [Fact]
+    public async Task Without_auto_initialize_an_empty_target_is_no_first_start()
+    {
+        Directory.CreateDirectory(Target);
+
+        var refusal = await Assert.ThrowsAnyAsync<Exception>(() => AddAsync(options =>
+            (options.DataDirectory, options.BackupRestore, options.AutoInitialize) =
+            (_folder["new"], "latest", false)));
+
+        Assert.Contains("has no restorable backup", refusal.ToString());
     }
 
     [Fact]

@@ -1,5 +1,7 @@
 using RaftAkka.Backups;
 using RaftAkka.KeyValue;
+using RaftAkka.Operations;
+using RaftAkka.Snapshots;
 using RaftAkka.Targets;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
@@ -42,6 +44,22 @@ public sealed class RefusedStartTests
         await cluster.StartAsync(0);
         await cluster.LogsAsync(0, "the node stops: It could not restore the backups");
         Assert.Contains("have later writes", cluster.Log(0));
+    }
+
+    // A follower has such a directory while a restored leader sends it the log.
+    [Fact]
+    public async Task A_part_of_a_restored_state_founds_no_cluster()
+    {
+        await using var cluster = new BackedUpCluster(1, listsMembers: true);
+        await cluster.FoundAsync();
+        await cluster.BackedUpAsync();
+        await cluster.LoseAsync(0);
+        new DirectoryRestore(new FolderTarget(cluster.Target)).Run(cluster.DirectoryOf(0), new("n0"), default);
+        File.Delete(Path.Combine(cluster.DirectoryOf(0), SnapshotFileNames.Directory, RestoreNote.Name));
+
+        await cluster.StartAsync(0);
+
+        await cluster.LogsAsync(0, "its data was not restored from there");
     }
 
     [Fact]

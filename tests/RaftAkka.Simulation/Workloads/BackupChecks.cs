@@ -118,7 +118,7 @@ internal sealed class BackupChecks
         history => history.Runs.Any(run => run.FullBackups.Any(history.IsVerified)));
 
     private BackupCatalogue CatalogueOf(IEnumerable<string> names) =>
-        new(_world.Group, names.Select(name => new TargetObject(name, 0)));
+        new(_world.Group, names.Select(name => new TargetObject(name)));
 
     private LogEntry At(LogIndex index) => _committed[(int)index.Value - 1].Entry;
 

@@ -54,7 +54,7 @@ internal sealed class MemoryTarget : IBackupTarget
         Pass(TargetStep.List, ObjectNames.CheckedFolder(folder), cancellation);
         lock (_objects)
             return [.. _objects.Where(item => item.Key.StartsWith(folder, StringComparison.Ordinal))
-                .Select(item => new TargetObject(item.Key, item.Value.Length))];
+                .Select(item => new TargetObject(item.Key))];
     }
 
     public Stream Open(string name, CancellationToken cancellation)

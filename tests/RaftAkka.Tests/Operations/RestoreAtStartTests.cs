@@ -1,3 +1,4 @@
+using RaftAkka.Backups;
 using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Settings;
@@ -80,6 +81,31 @@ public sealed class RestoreAtStartTests : IDisposable
         Assert.Equal(Id(1), Start(Node()));
     }
 
+    [Fact]
+    public async Task A_cluster_that_still_writes_is_not_restored_a_second_time()
+    {
+        var later = new PieceName(Server.Group, new SampleBackups(_target).History, Id(40).Index, Id(40), At(45));
+        _target.Fails = (step, _) =>
+        {
+            if (step == TargetStep.Open) _target[later.Path] = [];
+            return false;
+        };
+
+        var refusal = await Assert.ThrowsAsync<UnusableBackupException>(() => Node().PrepareAsync(Server));
+
+        Assert.Contains("may still run", refusal.Message);
+    }
+
+    [Fact]
+    public async Task A_missing_folder_is_only_empty_for_a_server_that_would_not_restore_it()
+    {
+        var folder = new FolderTarget(_folder["backups"]);
+
+        Assert.False(await new RestoreAtStart(Settings(restore: null), () => folder).HasBackupsAsync());
+        await Assert.ThrowsAsync<BackupTargetException>(
+            new RestoreAtStart(Settings("latest"), () => folder).HasBackupsAsync);
+    }
+
     [Theory]
     [InlineData("yesterday", "127.0.0.1:1", "expected off, latest, or a time")]
     [InlineData("2026-03-01T12:00:00", "127.0.0.1:1", "a time with its zone")]
@@ -123,5 +149,6 @@ public sealed class RestoreAtStartTests : IDisposable
         DataDirectory = Data,
         BackupTarget = _folder["backups"],
         BackupRestore = restore,
+        BackupLossMax = TimeSpan.FromSeconds(1),
     };
 }

@@ -111,13 +111,14 @@ public sealed class TargetRestoreTests : IDisposable
     }
 
     [Fact]
-    public void A_time_is_superseded_once_a_restored_cluster_has_written()
+    public void A_time_is_superseded_once_a_restored_cluster_can_be_restored()
     {
+        var (group, founding) = (new GroupName("raft"), _backups.History.Founding.Successor(5));
+        var successor = new HistoryId(2, founding, new Term(3));
+        _target[new PieceName(group, successor, new LogIndex(50), Id(50), At(50)).Path] = [];
         Assert.False(Plan(At(15)).IsSuperseded);
 
-        var successor = new HistoryId(2, _backups.History.Founding.Successor(5), new Term(3));
-        _target[new PieceName(new GroupName("raft"), successor, new LogIndex(50), Id(50), At(50)).Path] = [];
-
+        _target[new FullBackupName(group, successor, Id(50), At(50)).Path] = [];
         Assert.True(Plan(At(15)).IsSuperseded);
     }
 

@@ -5,6 +5,7 @@ using Amazon.Runtime;
 using Amazon.S3.Model;
 using RaftAkka.S3;
 using RaftAkka.Targets;
+using RaftAkka.Testing;
 using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Tests.Targets;
@@ -91,13 +92,29 @@ public sealed class S3FailureTests : IDisposable
     }
 
     [Fact]
-    public async Task A_download_that_breaks_is_an_error_and_no_shorter_object()
+    public async Task A_download_that_breaks_continues_with_the_rest_of_the_same_object()
     {
-        var answering = AnswerAsync("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nhalf");
         using var target = LoopbackS3.Target(Port, Location);
+        var reading = Task.Run(() => target.Get("raft/a", Never));
 
-        Assert.Throws<BackupTargetException>(() => target.Get("raft/a", Never));
+        await AnswerAsync("HTTP/1.1 200 OK\r\nETag: \"v-1\"\r\nContent-Length: 9\r\n\r\nhalf");
+        var second = await AnswerAsync("HTTP/1.1 206 Partial Content\r\nContent-Length: 5\r\n\r\n rest");
+
+        Assert.Equal("half rest", Encoding.ASCII.GetString(await reading));
+        Assert.Contains("Range: bytes=4-8", second);
+        Assert.Contains("If-Match: \"v-1\"", second);
+    }
+
+    [Fact]
+    public async Task A_download_that_cannot_continue_is_an_error_and_no_shorter_object()
+    {
+        using var target = LoopbackS3.Target(Port, Location);
+        var answering = AnswerAsync("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nhalf");
+        using var content = target.Open("raft/a", Never);
         await answering;
+        _server.Stop();
+
+        Assert.Throws<BackupTargetException>(() => content.CopyTo(Stream.Null));
     }
 
     [Fact]
@@ -117,15 +134,16 @@ public sealed class S3FailureTests : IDisposable
 
     public void Dispose() => _server.Dispose();
 
-    private Task AnswerAsync(string answer) => Task.Run(async () =>
+    // Returns the request's head.
+    private Task<List<string>> AnswerAsync(string answer) => Task.Run(async () =>
     {
-        using var client = await _server.AcceptTcpClientAsync();
+        using var client = await _server.AcceptTcpClientAsync().WaitAsync(Within.Deadline);
         var stream = client.GetStream();
         using var request = new StreamReader(stream);
-        string? line;
-        do line = await request.ReadLineAsync();
-        while (!string.IsNullOrEmpty(line));
+        List<string> head = [];
+        while (await request.ReadLineAsync() is { Length: > 0 } line) head.Add(line);
 
         await stream.WriteAsync(Encoding.ASCII.GetBytes(answer));
+        return head;
     });
 }

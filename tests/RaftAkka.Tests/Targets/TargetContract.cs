@@ -11,14 +11,14 @@ public abstract class TargetContract
     private protected abstract IBackupTarget Target { get; }
 
     [SkippableFact]
-    public void A_listing_has_the_objects_below_a_folder_in_order_with_their_sizes()
+    public void A_listing_has_the_objects_below_a_folder_in_order()
     {
         Target.Put("raft/b/2", [1, 2], Never);
         Target.Put("raft/a", [], Never);
         Target.Put("raft/b-1", [1], Never);
         Target.Put("raft-2/a", [1, 2, 3], Never);
 
-        Assert.Equal([new("raft/a", 0), new("raft/b-1", 1), new("raft/b/2", 2)], Target.List("raft/", Never));
+        Assert.Equal([new("raft/a"), new("raft/b-1"), new("raft/b/2")], Target.List("raft/", Never));
         Assert.Equal(4, Target.List("", Never).Count);
         Assert.Empty(Target.List("journal/", Never));
     }

@@ -46,7 +46,7 @@ internal sealed class JoinAnswers(ServerContext server, Members members, Applica
             Seat = seat?.Id,
             WasRemoved = members.Current.Removed.Contains(ask.Header.Sender),
             IsSpare = server.Settings.IsSpare,
-            IsRestored = members.Index == LogIndex.Zero && server.State.Log.Base.Index > LogIndex.Zero,
+            IsRestored = applicant.Founding.Restored.IsAwaitingCluster,
         };
         if (leads) answer = answer with { Obstacle = autopilot!.Admit(ask, seat) };
         server.Parts.Peers.Answer(from, answer, server.Self);

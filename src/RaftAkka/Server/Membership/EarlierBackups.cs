@@ -17,9 +17,10 @@ namespace RaftAkka.Server.Membership;
 /// <remarks>
 /// Only the server with the first id restores, and only while all others answer as empty. It then has the
 /// longest log, wins the first election, and sends its state to the others. So there is one state, whatever
-/// each server sees in the target.
+/// each server sees in the target. A server to which it has sent only a part has a log, but no restore's
+/// note, and founds nothing either.
 /// </remarks>
-internal sealed class EarlierBackups(ServerContext server, Survey survey)
+internal sealed class EarlierBackups(ServerContext server, Members members, Survey survey)
 {
     private static readonly TimeSpan ListEvery = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RestoreDelayMax = TimeSpan.FromMinutes(10);
@@ -32,15 +33,17 @@ internal sealed class EarlierBackups(ServerContext server, Survey survey)
     private TimeSpan _restoreDelay = ListEvery;
 
     /// <summary>Whether this server neither campaigns nor votes for another empty one.</summary>
-    public bool ForbidEmptyCluster => Source is not null && IsEmpty && _exist != false;
+    public bool ForbidEmptyCluster =>
+        Source is not null && members.AwaitsBootstrap && server.State.Restored is null && _exist != false;
 
     /// <summary>Whether only an operator can end that.</summary>
-    public bool NeedOperator => Problem is not null && _exist == true && Moment is null;
+    public bool NeedOperator => Problem is not null && _exist == true && !MayRestore;
 
     /// <summary>Why this server founds no cluster, in sentences; null if the backups are no obstacle.</summary>
     public string? Problem =>
         !ForbidEmptyCluster || IsAnotherRestored ? null
         : _exist is null ? RestoreTexts.AreUnknown(_failure)
+        : !IsEmpty ? RestoreTexts.HasOtherData(Target)
         : Moment is null ? RestoreTexts.AreNotRestored(Target)
         : _failure is not null ? RestoreTexts.Failed(_failure)
         : _restore is { IsCompleted: false } ? RestoreTexts.Restores(Target)
@@ -52,7 +55,9 @@ internal sealed class EarlierBackups(ServerContext server, Survey survey)
 
     private string? Moment => server.Settings.BackupRestore;
 
-    private bool IsEmpty => server.State.Log.Last.Index == LogIndex.Zero && server.Parts.Start.Damage is null;
+    private bool IsEmpty => server.State.Log.Last.Index == LogIndex.Zero;
+
+    private bool MayRestore => Moment is not null && IsEmpty;
 
     private IEnumerable<JoinAnswer?> Answers => (survey.Discovered ?? []).Select(survey.AnswerOf);
 
@@ -79,8 +84,8 @@ internal sealed class EarlierBackups(ServerContext server, Survey survey)
         if (_exist is null || (Moment is null && !knowsCluster)) List();
         if (_exist != true || knowsCluster || IsAnotherRestored) return;
 
-        if (Moment is not null && hasListened) Restore();
-        if (IsAlone && (Moment is null || _failure is not null)) throw new InvalidOperationException(Problem);
+        if (MayRestore && hasListened) Restore();
+        if (IsAlone && (!MayRestore || _failure is not null)) throw new InvalidOperationException(Problem);
     }
 
     public void Stop()
@@ -96,12 +101,14 @@ internal sealed class EarlierBackups(ServerContext server, Survey survey)
 
         _listing = null;
         _failure = listing.Exception?.InnerException!.Message;
-        if (_failure is null) _exist = listing.Result || NamesTime;
+        if (_failure is null) _exist = listing.Result || AreRequired;
+        if (_exist == false && Moment is not null) server.Events.AwaitsCluster(RestoreTexts.AreMissing(Target));
         if (_failure is not null || Moment is null) _nextAttempt = server.Now + ListEvery;
     }
 
     // Only "latest" can be left on from a cluster's first start. With a time, an empty target is a mistake.
-    private bool NamesTime => Moment is not null && RestoreTimes.TryParse(Moment, out var time) && time is not null;
+    private bool AreRequired => server.Settings.IsFoundedByRestoreOnly
+        || (Moment is not null && RestoreTimes.TryParse(Moment, out var time) && time is not null);
 
     private void Restore()
     {

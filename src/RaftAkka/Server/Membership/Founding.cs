@@ -25,7 +25,7 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
     private bool _isForbidden;
     private string? _heardFrom;   // The latest sender that has written on behalf of a cluster.
 
-    public EarlierBackups Backups { get; } = new(server, survey);
+    public EarlierBackups Backups { get; } = new(server, members, survey);
 
     public RestoredStart Restored { get; } = new(server, members);
 

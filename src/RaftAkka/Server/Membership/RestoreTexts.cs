@@ -7,7 +7,7 @@ internal static class RestoreTexts
         "It has restored a backup, and founds the cluster once all other servers answer with empty directories.";
 
     public static string AreUnknown(string? failure) =>
-        "Its data directory is empty. It founds no cluster until it knows that its backup target has no "
+        "It founds no cluster until it knows that its backup target has no "
         + $"backups of an earlier one. {failure ?? "The target has not answered yet."}";
 
     public static string AreNotRestored(string target) =>
@@ -15,6 +15,15 @@ internal static class RestoreTexts
         + "their data. If a volume is not mounted, mount it. If all servers have lost their data, set "
         + $"backup.restore = latest beside backup.target, or run 'raftakka restore {target}' for one server. "
         + "To begin an empty cluster, give it another target.";
+
+    public static string HasOtherData(string target) =>
+        $"It founds no cluster beside the backups in {target}, because its data was not restored from there. "
+        + "If it is a restored file, give the cluster another target. If it is a part of what a restored server "
+        + "has sent, start that server, or empty this directory and restore again.";
+
+    public static string AreMissing(string target) =>
+        $"backup.restore is set, but {target} has no backups of this group, so a new cluster begins empty. "
+        + "Unless this is the first start, stop all servers, and check the target.";
 
     public static string AwaitAllServers(string target) =>
         "Its data directory is empty. Once all servers answer with empty directories, the one with the first "

@@ -30,7 +30,8 @@ internal sealed class RestoredStart(ServerContext server, Members members)
             ? RestoreTexts.OldClusterRuns(address)
             : null;
 
-    private bool IsAwaitingCluster => server.State.Restored is not null && members.Index == LogIndex.Zero;
+    /// <summary>Whether the server has a whole restore, with which no cluster was founded yet.</summary>
+    public bool IsAwaitingCluster => server.State.Restored is not null && members.Index == LogIndex.Zero;
 
     /// <summary>Whether a message is of an old cluster. Later, the new founding id keeps such messages out.</summary>
     public bool Ignores(MessageHeader header, IActorRef from)

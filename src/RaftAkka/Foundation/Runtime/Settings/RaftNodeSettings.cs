@@ -51,6 +51,9 @@ public sealed record RaftNodeSettings
     /// <summary>Whether the server's application founds the cluster in an operator's place.</summary>
     internal bool IsFoundedByApplication { get; init; }
 
+    /// <summary>Whether the application forbids an empty cluster, even if the target has no backups.</summary>
+    internal bool IsFoundedByRestoreOnly { get; init; }
+
     /// <summary>The seeds of a client in this server's process.</summary>
     internal IReadOnlyList<string> Seeds =>
         [.. Members.Select(member => member.Address).Union(new ServerList(Servers).Seeds)];

@@ -16,6 +16,9 @@ namespace RaftAkka.Operations;
 internal sealed record RestoredGroup(
     LogIdentity Identity, RestorePlan Plan, EntryId Last, IReadOnlyList<string> Damages)
 {
+    /// <summary>Whether the new cluster replaces the one that wrote the backups.</summary>
+    public bool KeepsName { get; init; }
+
     public override string ToString() =>
         $"group {Identity.Group} of cluster {Identity.Cluster} as of {BackupCatalogue.Text(Plan.Moment)}, "
         + $"up to index {Last.Index}";
@@ -53,8 +56,8 @@ internal sealed class TargetRestore
     /// <summary>The settings of the new log.</summary>
     public LogSettings Settings { get; init; } = new();
 
-    /// <summary>Whether a restored cluster has already succeeded the one that had the moment.</summary>
-    public bool IsSuperseded => _catalogue.Head!.Id.Founding != _plans[0].Full.History.Founding;
+    /// <summary>Whether a restored cluster has restorable backups after the one with the moment.</summary>
+    public bool IsSuperseded => _catalogue.Ranges.Last().History.Founding != _plans[0].Full.History.Founding;
 
     /// <summary>Writes a server's data to empty disks. After a failure they have a part of it.</summary>
     /// <exception cref="UnusableBackupException">An object is damaged or missing.</exception>
@@ -73,11 +76,12 @@ internal sealed class TargetRestore
             snapshots.Delete(DownloadName);
             var last = WriteLog(log, identity, plan, cancellation);
 
-            var predecessor = identity.Cluster == backup.Cluster ? plan.Full.History.Founding : FoundingId.None;
+            var keepsName = identity.Cluster == backup.Cluster;
+            var predecessor = keepsName ? plan.Full.History.Founding : FoundingId.None;
             var earlier = _catalogue.Histories.Select(history => history.Id.Founding).Distinct();
             new RestoreNote(last, predecessor, [.. earlier]).WriteTo(snapshots);
             snapshots.SyncDirectory();
-            return new RestoredGroup(identity, plan, last, damages);
+            return new RestoredGroup(identity, plan, last, damages) { KeepsName = keepsName };
         }
 
         throw new UnusableBackupException(

@@ -16,10 +16,9 @@ internal sealed class FolderTarget(string path) : IBackupTarget
     public IReadOnlyList<TargetObject> List(string folder, CancellationToken cancellation)
     {
         List<TargetObject> found = [];
-        Walk(ObjectNames.CheckedFolder(folder), cancellation, (directory, prefix, name) =>
+        Walk(ObjectNames.CheckedFolder(folder), cancellation, (_, prefix, name) =>
         {
-            if (ObjectNames.IsValid(name) && LengthOf(directory, name) is { } bytes)
-                found.Add(new TargetObject(prefix + name, bytes));
+            if (ObjectNames.IsValid(name)) found.Add(new TargetObject(prefix + name));
         });
         return [.. found.OrderBy(item => item.Name, StringComparer.Ordinal)];
     }
@@ -127,20 +126,6 @@ internal sealed class FolderTarget(string path) : IBackupTarget
         try
         {
             return DirectoryHandle.Open(folder);
-        }
-        catch (DiskException failure) when (failure.Failure == DiskFailure.NotFound)
-        {
-            return null;
-        }
-    }
-
-    // Null if the file was deleted after the listing.
-    private static long? LengthOf(DirectoryHandle directory, string name)
-    {
-        try
-        {
-            using var file = directory.OpenFile("open", name, OpenFlags.Read);
-            return file.Length;
         }
         catch (DiskException failure) when (failure.Failure == DiskFailure.NotFound)
         {

@@ -47,7 +47,7 @@ internal interface IUpload : IDisposable
 }
 
 /// <summary>An entry of a listing.</summary>
-internal readonly record struct TargetObject(string Name, long Bytes);
+internal readonly record struct TargetObject(string Name);
 
 /// <summary>An operation on a backup target failed.</summary>
 /// <param name="message">The operation, the object and the reason, in sentences and without secrets.</param>
