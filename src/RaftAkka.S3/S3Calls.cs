@@ -9,7 +9,9 @@ namespace RaftAkka.S3;
 /// Makes the SDK's calls blocking, limits their time, and turns their failures into messages without secrets.
 /// </summary>
 /// <param name="address">The target, for messages.</param>
-/// <param name="connect">Creates the client. That may look for credentials, so the first call does it.</param>
+/// <param name="connect">
+/// Creates the client. That may look for credentials, so the first call does it.
+/// </param>
 internal sealed class S3Calls(S3Address address, Func<IAmazonS3> connect) : IDisposable
 {
     private readonly Lock _connecting = new();

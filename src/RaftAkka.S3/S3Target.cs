@@ -60,7 +60,8 @@ internal sealed class S3Target(S3Address address, S3Calls calls) : IBackupTarget
     public void DeleteAbandoned(string folder, CancellationToken cancellation)
     {
         // One page has a thousand uploads, and the next call takes any others.
-        var request = new ListMultipartUploadsRequest { BucketName = address.Bucket, Prefix = PrefixOf(folder) };
+        var request =
+            new ListMultipartUploadsRequest { BucketName = address.Bucket, Prefix = PrefixOf(folder) };
         var page = calls.Run(
             "list uploads", (s3, token) => s3.ListMultipartUploadsAsync(request, token), cancellation);
         var limit = DateTime.UtcNow - AbandonedAfter;

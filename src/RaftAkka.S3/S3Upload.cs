@@ -53,7 +53,8 @@ internal sealed class S3Upload(S3Calls calls, string bucket, string key, Cancell
             UploadId = _uploadId,
             PartETags = _sent,
         };
-        calls.Run($"complete {key}", (s3, token) => s3.CompleteMultipartUploadAsync(request, token), cancellation);
+        calls.Run(
+            $"complete {key}", (s3, token) => s3.CompleteMultipartUploadAsync(request, token), cancellation);
         _uploadId = null;
     }
 
@@ -68,7 +69,8 @@ internal sealed class S3Upload(S3Calls calls, string bucket, string key, Cancell
         try
         {
             calls.Run(
-                $"abort {key}", (s3, token) => s3.AbortMultipartUploadAsync(bucket, key, id, token), limit.Token);
+                $"abort {key}", (s3, token) => s3.AbortMultipartUploadAsync(bucket, key, id, token),
+                limit.Token);
         }
         catch (Exception e) when (e is BackupTargetException or OperationCanceledException)
         {

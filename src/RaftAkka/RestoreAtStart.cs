@@ -20,7 +20,8 @@ namespace RaftAkka;
 /// <param name="settings">The node's settings.</param>
 /// <param name="openTarget">Opens its backup target.</param>
 #pragma warning disable CA1001 // The token's source has no timer, and so nothing to free.
-internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarget> openTarget) : IRestoreSource
+internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarget> openTarget)
+    : IRestoreSource
 #pragma warning restore CA1001
 {
     public const string StagingName = "restoring";
@@ -131,17 +132,18 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
         if (restore.IsSuperseded)
             throw new UnusableBackupException(
                 $"The backups have been restored since {settings.BackupRestore}, and have later writes. Set "
-                + "backup.restore = latest. To go back to that time all the same, use 'raftakka restore --to'.");
+                + "backup.restore = latest. To go back to that time anyway, use 'raftakka restore --to'.");
 
         DeleteStaged();
         using var log = FileDisk.At(StagedLog);
         using var snapshots = FileDisk.At(StagedSnapshots);
         var restored = restore.WriteTo(log, snapshots, identity.Server, cancellation);
         if (restored.KeepsName) RequireSilence(target, catalogue.Head!.LastWritten, listed, cancellation);
-        return string.Join(' ', [$"It has restored {restored}, from {target.Location}.", .. restored.Damages]);
+        return string.Join(
+            ' ', [$"It has restored {restored}, from {target.Location}.", .. restored.Damages]);
     }
 
-    // The cluster may live where this server's settings or network do not lead. Then it writes even when idle.
+    // The cluster may live where this server's settings or network do not lead. It writes even when idle.
     private void RequireSilence(
         IBackupTarget target, DateTimeOffset lastWritten, Stopwatch listed, CancellationToken cancellation)
     {
@@ -151,8 +153,8 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
 
         if (BackupCatalogue.Read(target, settings.Group, cancellation).Head?.LastWritten != lastWritten)
             throw new UnusableBackupException(
-                $"A cluster has written to {target.Location} during the restore, so it may still run. Let this "
-                + "server reach that cluster, or stop it. For a rehearsal, set another cluster-id.");
+                $"A cluster has written to {target.Location} during the restore, so it may still run. Let "
+                + "this server reach that cluster, or stop it. For a rehearsal, set another cluster-id.");
     }
 
     private void Install(IDisk log)

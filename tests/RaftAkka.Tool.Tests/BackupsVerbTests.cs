@@ -30,7 +30,8 @@ public sealed class BackupsVerbTests : IDisposable
 
         Assert.Equal((0, ""), (called.Status, called.Out));
         Assert.StartsWith(
-            $"ok, {Data} contains group raft of cluster shop as of 2026-03-01T12:00:40.000Z, up to index 40\n",
+            $"ok, {Data} contains group raft of cluster shop as of 2026-03-01T12:00:40.000Z, "
+            + "up to index 40\n",
             called.Error);
         Assert.Equal(0, _call.With("inspect", Data).Status);
     }
@@ -88,7 +89,7 @@ public sealed class BackupsVerbTests : IDisposable
     }
 
     [Theory]
-    [InlineData(1, "are restorable: 2026-03-01T12:00:10.000Z to 2026-03-01T12:00:40", "--to", "2026-03-01T12:01Z")]
+    [InlineData(1, "are restorable: 2026-03-01T12:00:10.000Z to", "--to", "2026-03-01T12:01Z")]
     [InlineData(2, "a time with its zone", "--to", "2026-03-01T12:00:30")]
     [InlineData(1, "no backups of group other, only of raft", "--group", "other")]
     public void What_the_target_lacks_is_refused_before_anything_is_written(

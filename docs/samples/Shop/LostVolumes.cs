@@ -66,7 +66,8 @@ internal sealed class LostVolumes(string target)
         ChildProcess[] copies =
         [
             .. _addresses.Select((address, number) => new ChildProcess(
-                "copy", Path.Combine(data.FullName, $"{number}"), string.Join(',', _addresses), address, target)),
+                "copy", Path.Combine(data.FullName, $"{number}"), string.Join(',', _addresses), address,
+                target)),
         ];
         try
         {
@@ -115,11 +116,12 @@ internal sealed class LostVolumes(string target)
         }
 
         Require(loss <= LossMax, $"the loss of {loss.TotalSeconds:F1} s is at most {LossMax.TotalSeconds} s");
-        Require(await copies[1].AskAsync("revenue") == $"{restored}", $"the revenue is that of {restored} orders");
+        var revenue = await copies[1].AskAsync("revenue");
+        Require(revenue == $"{restored}", $"the revenue is that of {restored} orders");
 
         using var limit = new CancellationTokenSource(ChildProcess.Timeout);
         while (await copies[2].AskAsync("status unpaid") == "open") await Task.Delay(200, limit.Token);
-        Require(await copies[2].AskAsync("status unpaid") == "expired", "a reminder from before the loss fires");
+        Require(await copies[2].AskAsync("status unpaid") == "expired", "an earlier reminder fires");
 
         await copies[0].AskAsync("place new 1 600");
         await copies[1].AskAsync("pay new");

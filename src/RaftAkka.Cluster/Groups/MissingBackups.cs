@@ -3,7 +3,9 @@ using RaftAkka.Hosting.Systems;
 
 namespace RaftAkka.Cluster.Groups;
 
-/// <summary>A team that has left a managed database may not notice that it has also left its backups.</summary>
+/// <summary>
+/// A team that has left a managed database may not notice that it has also left its backups.
+/// </summary>
 internal static class MissingBackups
 {
     /// <summary>Warns if this node hosts a journal without backups. Call it once.</summary>

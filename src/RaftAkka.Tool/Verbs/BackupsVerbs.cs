@@ -15,7 +15,7 @@ namespace RaftAkka.Tool.Verbs;
 internal static class BackupsVerbs
 {
     public static Command Make(ToolConsole console) =>
-        new("backups", "Shows and checks the backups that a cluster has taken by itself. Changes none of them.")
+        new("backups", "Shows and checks the backups that a cluster has taken by itself. Changes nothing.")
         {
             List(console), Check(console),
         };
@@ -63,8 +63,8 @@ internal static class BackupsVerbs
         var json = new Option<bool>("--json") { Description = "Write one JSON document to standard output." };
         var verb = new Verb(
             "list",
-            "Lists the times to which each group can be restored, in UTC. Exit status 0: the latest moment of "
-            + "each group is among them; 1: it is not, and standard error says why.",
+            "Lists the times to which each group can be restored, in UTC. Exit status 0: the latest moment "
+            + "of each group is among them; 1: it is not, and standard error says why.",
             "raftakka backups list s3://backups/shop")
         {
             location, json,
@@ -77,7 +77,8 @@ internal static class BackupsVerbs
             else WriteTable(groups, console);
 
             var problems = groups.Select(ProblemOfLatest).OfType<string>().ToList();
-            return problems.Count == 0 ? ExitCode.Done : throw ToolException.Failed(string.Join('\n', problems));
+            if (problems.Count > 0) throw ToolException.Failed(string.Join('\n', problems));
+            return ExitCode.Done;
         });
         return verb;
     }
@@ -88,8 +89,8 @@ internal static class BackupsVerbs
         var verb = new Verb(
             "check",
             "Restores all groups into a temporary directory, reads that as a start would, and deletes it. It "
-            + "verifies every byte, but runs no state machine. TMPDIR needs room for twice the full backup, and "
-            + "for the log. Exit status 0: all is sound; 1: an object is damaged or missing.",
+            + "verifies every byte, but runs no state machine. TMPDIR needs room for twice the full backup, "
+            + "and for the log. Exit status 0: all is sound; 1: an object is damaged or missing.",
             "raftakka backups check s3://backups/shop",
             "raftakka backups check /mnt/backups --to 2026-03-01T12:00:00Z")
         {
@@ -117,7 +118,8 @@ internal static class BackupsVerbs
                 if (report.Verdict == DataVerdict.Valid) console.Out.WriteLine($"restorable: {group}");
             }
 
-            return damages.Count == 0 ? ExitCode.Done : throw ToolException.Failed(string.Join('\n', damages));
+            if (damages.Count > 0) throw ToolException.Failed(string.Join('\n', damages));
+            return ExitCode.Done;
         }
         finally
         {
@@ -170,7 +172,8 @@ internal static class BackupsVerbs
         foreach (var group in groups)
             foreach (var range in group.Ranges)
                 table.Add(
-                    colour: null, $"{group.Group}", BackupCatalogue.Text(range.From), BackupCatalogue.Text(range.Until),
+                    colour: null, $"{group.Group}", BackupCatalogue.Text(range.From),
+                    BackupCatalogue.Text(range.Until),
                     $"{range.History}");
         table.Write(console.Out, console.UsesColour);
     }

@@ -66,24 +66,29 @@ public sealed class RestoreTests : IDisposable
         Assert.Equal(before, target.List("", default));
     }
 
-    [Theory, InlineData("Production", false, 1), InlineData("Production", true, 0), InlineData("Development", false, 0)]
+    [Theory, InlineData("Production", false, 1), InlineData("Production", true, 0)]
+    [InlineData("Development", false, 0)]
     public async Task A_node_without_backups_warns_once_except_alone_in_development(
         string environment, bool hasBackups, int warnings)
     {
         await using var node = await HostedNode.StartAsync(
             akka => akka.WithRaftCluster(options =>
-                (options.DataDirectory, options.BackupTarget) = (_folder["data"], hasBackups ? Target : null)),
+                (options.DataDirectory, options.BackupTarget) =
+                    (_folder["data"], hasBackups ? Target : null)),
             environment);
 
         Assert.Equal(warnings, (await node.ReadLogAsync()).Split(Warning).Length - 1);
     }
 
-    private Task<int> AddAndBackUpAsync(Action<RaftClusterOptions> configure) => AddAsync(configure, async () =>
-    {
-        var now = DateTimeOffset.UtcNow;
-        await Within.Eventually("both groups are backed up", () => ((string[])["raft", "leases"]).All(group =>
-            BackupCatalogue.Read(new FolderTarget(Target), new(group), default).Ranges.Any(range => range.Until > now)));
-    });
+    private Task<int> AddAndBackUpAsync(Action<RaftClusterOptions> configure) =>
+        AddAsync(configure, beforeStop: () =>
+        {
+            var now = DateTimeOffset.UtcNow;
+            return Within.Eventually("both are backed up", () => Reach("raft", now) && Reach("leases", now));
+        });
+
+    private bool Reach(string group, DateTimeOffset time) => BackupCatalogue
+        .Read(new FolderTarget(Target), new(group), default).Ranges.Any(range => range.Until > time);
 
     // Runs the application for one event, and returns the number of events.
     private async Task<int> AddAsync(Action<RaftClusterOptions> configure, Func<Task>? beforeStop = null)

@@ -12,7 +12,9 @@ using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Hosting.Tests.Restoring;
 
-/// <summary>The servers n0, n1 and so on of a key-value store in this process, with backups in a folder.</summary>
+/// <summary>
+/// The servers n0, n1 and so on of a key-value store in this process, with backups in a folder.
+/// </summary>
 internal sealed class BackedUpCluster(int size, bool listsMembers = false) : IAsyncDisposable
 {
     private readonly TempFolder _folder = new();
@@ -48,13 +50,17 @@ internal sealed class BackedUpCluster(int size, bool listsMembers = false) : IAs
         await new RaftAdminClient(Client(0)).InitAsync(timeout: Within.Deadline);
     }
 
-    /// <returns>A moment between all earlier writes and all later ones, once the target can restore it.</returns>
+    /// <returns>
+    /// A moment between all earlier writes and all later ones, once the target can restore it.
+    /// </returns>
     public async Task<DateTimeOffset> BackedUpAsync()
     {
         var now = DateTimeOffset.UtcNow;
-        await Within.Eventually("the backups reach now", () => Backups.Ranges.Any(range => range.Until > now));
+        await Within.Eventually(
+            "the backups reach now", () => Backups.Ranges.Any(range => range.Until > now));
         var moment = Backups.Ranges.Last().Until;
-        await Within.Eventually("the clock has passed it", () => DateTimeOffset.UtcNow > moment.AddMilliseconds(1));
+        await Within.Eventually(
+            "the clock has passed it", () => DateTimeOffset.UtcNow > moment.AddMilliseconds(1));
         return moment;
     }
 
@@ -91,10 +97,12 @@ internal sealed class BackedUpCluster(int size, bool listsMembers = false) : IAs
 
     private void Configure(RaftOptions options, int server, string target)
     {
-        (options.Cluster, options.Server, options.DataDirectory) = ("shop", $"n{server}", DirectoryOf(server));
+        (options.Cluster, options.Server, options.DataDirectory) =
+            ("shop", $"n{server}", DirectoryOf(server));
         (options.BackupTarget, options.BackupRestore) = (target, Restore);
         options.StateMachine = () => new KeyValueMachine();
-        options.Tune = settings => settings with { BackupLossMax = TimeSpan.FromSeconds(1), ReplacesEmpty = true };
+        options.Tune = settings =>
+            settings with { BackupLossMax = TimeSpan.FromSeconds(1), ReplacesEmpty = true };
         if (!listsMembers) options.Address = _addresses[server];
         foreach (var member in All)
         {

@@ -17,12 +17,14 @@ public sealed class RefusedStartTests
         await using var cluster = new BackedUpCluster(2, listsMembers: true);
         new SampleBackups(new FolderTarget(cluster.Target)).WriteAll();
 
-        await Task.WhenAll(cluster.StartAsync(0, target: $"{cluster.Target}-unshared"), cluster.StartAsync(1));
+        await Task.WhenAll(
+            cluster.StartAsync(0, target: $"{cluster.Target}-unshared"), cluster.StartAsync(1));
 
         await cluster.LogsAsync(1, "has backups, so it founds no new cluster");
         await Within.Eventually(
             "n0 is refused",
-            async () => string.Join(' ', (await cluster.Client(0).StatusAsync()).Servers.SelectMany(one => one.Problems)),
+            async () => string.Join(
+                ' ', (await cluster.Client(0).StatusAsync()).Servers.SelectMany(one => one.Problems)),
             problems => problems.Contains("which refuses", StringComparison.Ordinal));
     }
 
@@ -54,7 +56,8 @@ public sealed class RefusedStartTests
         await cluster.FoundAsync();
         await cluster.BackedUpAsync();
         await cluster.LoseAsync(0);
-        new DirectoryRestore(new FolderTarget(cluster.Target)).Run(cluster.DirectoryOf(0), new("n0"), default);
+        new DirectoryRestore(new FolderTarget(cluster.Target)).Run(
+            cluster.DirectoryOf(0), new("n0"), default);
         File.Delete(Path.Combine(cluster.DirectoryOf(0), SnapshotFileNames.Directory, RestoreNote.Name));
 
         await cluster.StartAsync(0);

@@ -16,7 +16,9 @@ internal enum TargetStep
     Delete,
 }
 
-/// <summary>A backup target in memory, which fails where a test says so. Disposing it keeps its objects.</summary>
+/// <summary>
+/// A backup target in memory, which fails where a test says so. Disposing it keeps its objects.
+/// </summary>
 internal sealed class MemoryTarget : IBackupTarget
 {
     private readonly SortedDictionary<string, byte[]> _objects = new(StringComparer.Ordinal);

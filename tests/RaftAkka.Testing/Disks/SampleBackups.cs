@@ -22,7 +22,8 @@ internal sealed class SampleBackups(IBackupTarget target, string group = "raft")
     public static DateTimeOffset At(int second) =>
         new DateTimeOffset(2026, 3, 1, 12, 0, 0, TimeSpan.Zero).AddSeconds(second);
 
-    public static EntryId Id(int index) => new(new Term(index < ConfigurationIndex ? 1 : 2), new LogIndex(index));
+    public static EntryId Id(int index) =>
+        new(new Term(index < ConfigurationIndex ? 1 : 2), new LogIndex(index));
 
     public static LogEntry Entry(int index) => index == ConfigurationIndex
         ? LogEntry.Create(Id(index), EntryKind.Configuration, OldMembers())
@@ -35,14 +36,16 @@ internal sealed class SampleBackups(IBackupTarget target, string group = "raft")
         foreach (var after in (int[])[0, 10, 20, 30])
         {
             var entries = LogSlice.Of([.. Enumerable.Range(after + 1, 10).Select(Entry)]);
-            var piece = new LogPiece(PieceAfter(after), new LogPosition(Id(after), 0), ["127.0.0.1:1"], entries);
+            var piece =
+                new LogPiece(PieceAfter(after), new LogPosition(Id(after), 0), ["127.0.0.1:1"], entries);
             target.Put(piece.Name.Path, piece.Encode(), default);
         }
 
         return this;
     }
 
-    public string Full(int index) => new FullBackupName(new GroupName(group), History, Id(index), At(index)).Path;
+    public string Full(int index) =>
+        new FullBackupName(new GroupName(group), History, Id(index), At(index)).Path;
 
     public string Piece(int after) => PieceAfter(after).Path;
 
@@ -64,7 +67,8 @@ internal sealed class SampleBackups(IBackupTarget target, string group = "raft")
     {
         using var bytes = new MemoryStream();
         var head = new SnapshotHead(Id(index), OldMembers());
-        var encoder = new SnapshotEncoder(new SnapshotFileHeader(Cluster, new GroupName(group), head), bytes.Write);
+        var encoder =
+            new SnapshotEncoder(new SnapshotFileHeader(Cluster, new GroupName(group), head), bytes.Write);
         using (var sessions = encoder.Begin(SnapshotSection.Sessions)) sessions.Write([1, 2, 3]);
         using (var machine = encoder.Begin(SnapshotSection.Machine)) machine.Write(new byte[100_000]);
         encoder.Finish();

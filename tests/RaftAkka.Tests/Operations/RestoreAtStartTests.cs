@@ -60,10 +60,13 @@ public sealed class RestoreAtStartTests : IDisposable
     [Fact]
     public void An_interrupted_restore_stops_a_node_unless_that_restores_by_itself()
     {
-        _target.Fails = (step, name) => step == TargetStep.Open && name.Contains("log-", StringComparison.Ordinal);
-        Assert.Throws<BackupTargetException>(() => new DirectoryRestore(_target).Run(Data, Server.Server, default));
+        _target.Fails = (step, name) =>
+            step == TargetStep.Open && name.Contains("log-", StringComparison.Ordinal);
+        Assert.Throws<BackupTargetException>(
+            () => new DirectoryRestore(_target).Run(Data, Server.Server, default));
 
-        Assert.Contains("incomplete", Assert.Throws<UnusableLogException>(() => Start(Node(restore: null))).Message);
+        Assert.Contains(
+            "incomplete", Assert.Throws<UnusableLogException>(() => Start(Node(restore: null))).Message);
 
         Assert.Equal(EntryId.Zero, Start(Node()));
         Assert.Empty(DataDirectory.Inspect(Data).Snapshots);
@@ -84,7 +87,8 @@ public sealed class RestoreAtStartTests : IDisposable
     [Fact]
     public async Task A_cluster_that_still_writes_is_not_restored_a_second_time()
     {
-        var later = new PieceName(Server.Group, new SampleBackups(_target).History, Id(40).Index, Id(40), At(45));
+        var later =
+            new PieceName(Server.Group, new SampleBackups(_target).History, Id(40).Index, Id(40), At(45));
         _target.Fails = (step, _) =>
         {
             if (step == TargetStep.Open) _target[later.Path] = [];

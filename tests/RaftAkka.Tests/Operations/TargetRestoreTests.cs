@@ -26,7 +26,8 @@ public sealed class TargetRestoreTests : IDisposable
         var (log, snapshots) = (_log.AfterPowerLoss(), _snapshots.AfterPowerLoss());
         var report = DataDirectory.Inspect(log.AfterKill(), snapshots.AfterKill());
         Assert.Equal((DataVerdict.Valid, Id(20), Id(40)), (report.Verdict, report.Base, report.LogLast));
-        Assert.Equal((Cluster, new HardState(new Term(2), Vote: null)), (report.Identity!.Cluster, report.HardState));
+        Assert.Equal(
+            (Cluster, new HardState(new Term(2), Vote: null)), (report.Identity!.Cluster, report.HardState));
         Assert.Null(report.Members);
         Assert.DoesNotContain(TargetRestore.DownloadName, snapshots.List());
 
@@ -107,7 +108,8 @@ public sealed class TargetRestoreTests : IDisposable
 
         Assert.Contains(_backups.Piece(after: 30), failure.Message);
         Assert.Contains($"restore to {BackupCatalogue.Text(At(29))} or earlier", failure.Message);
-        Assert.Equal(Id(29), Plan(At(29)).WriteTo(new MemoryDisk(), new MemoryDisk(), new("n1"), default).Last);
+        Assert.Equal(
+            Id(29), Plan(At(29)).WriteTo(new MemoryDisk(), new MemoryDisk(), new("n1"), default).Last);
     }
 
     [Fact]

@@ -44,13 +44,15 @@ public sealed class S3FailureTests : IDisposable
 
         using var client = S3Calls.DefaultClient();
 
-        var endpoint = client.DetermineServiceOperationEndpoint(new ListObjectsV2Request { BucketName = "backups" });
+        var endpoint =
+            client.DetermineServiceOperationEndpoint(new ListObjectsV2Request { BucketName = "backups" });
         Assert.Equal($"http://localhost:{Port}/backups/", endpoint.URL);
     }
 
     [Theory]
     [InlineData("s3://key:hunter2@backups/shop"), InlineData("s3://backups/shop?secret=hunter2")]
-    [InlineData("https://key:hunter2@127.0.0.1/backups"), InlineData("s3://"), InlineData("s3://backups//shop")]
+    [InlineData("https://key:hunter2@127.0.0.1/backups")]
+    [InlineData("s3://"), InlineData("s3://backups//shop")]
     public void An_invalid_address_is_refused_and_not_repeated(string location) =>
         Assert.DoesNotContain(
             "hunter2", Assert.Throws<BackupTargetException>(() => BackupTargets.At(location)).Message);
@@ -69,7 +71,8 @@ public sealed class S3FailureTests : IDisposable
     [Fact]
     public void A_server_that_never_answers_fails_the_call()
     {
-        var calls = new S3Calls(Address, () => LoopbackS3.Client(Port)) { Timeout = TimeSpan.FromSeconds(0.1) };
+        var calls =
+            new S3Calls(Address, () => LoopbackS3.Client(Port)) { Timeout = TimeSpan.FromSeconds(0.1) };
         using var target = new S3Target(Address, calls);
 
         var failure = Assert.Throws<BackupTargetException>(() => target.List("", Never));
@@ -81,7 +84,8 @@ public sealed class S3FailureTests : IDisposable
     public async Task An_answer_that_quotes_a_secret_is_left_out()
     {
         const string body = "<Error><Code>InvalidToken</Code><Message>bad token hunter2</Message></Error>";
-        var answering = AnswerAsync($"HTTP/1.1 400 Bad Request\r\nContent-Length: {body.Length}\r\n\r\n{body}");
+        var answering =
+            AnswerAsync($"HTTP/1.1 400 Bad Request\r\nContent-Length: {body.Length}\r\n\r\n{body}");
         using var target = LoopbackS3.Target(Port, Location);
 
         var failure = Assert.Throws<BackupTargetException>(() => target.Get("raft/a", Never));

@@ -216,7 +216,8 @@ internal sealed class Applicant
             return (HealingStep.Searching, HealingTexts.WillRejoin(sender));
 
         if (Founding.RestoreStep is { } restore)
-            return (Founding.Backups.NeedOperator ? HealingStep.Blocked : HealingStep.Searching, WithUnanswered(restore));
+            return (Founding.Backups.NeedOperator ? HealingStep.Blocked : HealingStep.Searching,
+                WithUnanswered(restore));
 
         // The bootstrap and the refusals have their own problems.
         if (Damage is null && (!Discovers || _wasRefused)) return null;

@@ -39,7 +39,9 @@ internal sealed class EarlierBackups(ServerContext server, Members members, Surv
     /// <summary>Whether only an operator can end that.</summary>
     public bool NeedOperator => Problem is not null && _exist == true && !MayRestore;
 
-    /// <summary>Why this server founds no cluster, in sentences; null if the backups are no obstacle.</summary>
+    /// <summary>
+    /// Why this server founds no cluster, in sentences; null if the backups are no obstacle.
+    /// </summary>
     public string? Problem =>
         !ForbidEmptyCluster || IsAnotherRestored ? null
         : _exist is null ? RestoreTexts.AreUnknown(_failure)
@@ -102,7 +104,8 @@ internal sealed class EarlierBackups(ServerContext server, Members members, Surv
         _listing = null;
         _failure = listing.Exception?.InnerException!.Message;
         if (_failure is null) _exist = listing.Result || AreRequired;
-        if (_exist == false && Moment is not null) server.Events.AwaitsCluster(RestoreTexts.AreMissing(Target));
+        if (_exist == false && Moment is not null)
+            server.Events.AwaitsCluster(RestoreTexts.AreMissing(Target));
         if (_failure is not null || Moment is null) _nextAttempt = server.Now + ListEvery;
     }
 

@@ -29,7 +29,9 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
 
     public RestoredStart Restored { get; } = new(server, members);
 
-    /// <summary>What a restore or the backups make this server wait for, in sentences; null if nothing.</summary>
+    /// <summary>
+    /// What a restore or the backups make this server wait for, in sentences; null if nothing.
+    /// </summary>
     public string? RestoreStep => Restored.Problem ?? (
         !IsPossible ? null
         : Restored.FoundsByItself && members.Current.IsEmpty ? RestoreTexts.AwaitsFounders
@@ -44,7 +46,8 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
 
     /// <summary>Whether this server must not elect itself, although it needs no other vote.</summary>
     public bool HoldsBack =>
-        Backups.ForbidEmptyCluster || (IsLoneFounder && (server.Now < _listensUntil || _heardFrom is not null));
+        Backups.ForbidEmptyCluster
+            || (IsLoneFounder && (server.Now < _listensUntil || _heardFrom is not null));
 
     /// <summary>The server for whose cluster a lone founder founds none; null if there is none.</summary>
     public string? YieldsTo => IsLoneFounder ? _heardFrom : null;

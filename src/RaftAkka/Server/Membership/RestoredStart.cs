@@ -23,7 +23,9 @@ internal sealed class RestoredStart(ServerContext server, Members members)
     public bool FoundsByItself => IsAwaitingCluster && server.Settings.Servers.Count > 0
         && new ServerList(server.Settings.Servers).DnsNames.Count == 0;
 
-    /// <summary>The server of the old cluster that is in the way, in sentences; null if there is none.</summary>
+    /// <summary>
+    /// The server of the old cluster that is in the way, in sentences; null if there is none.
+    /// </summary>
     public string? Problem =>
         IsAwaitingCluster && _oldServer is var (address, at)
         && server.Now - at < 10 * server.Settings.ElectionTimeoutMax
@@ -33,11 +35,14 @@ internal sealed class RestoredStart(ServerContext server, Members members)
     /// <summary>Whether the server has a whole restore, with which no cluster was founded yet.</summary>
     public bool IsAwaitingCluster => server.State.Restored is not null && members.Index == LogIndex.Zero;
 
-    /// <summary>Whether a message is of an old cluster. Later, the new founding id keeps such messages out.</summary>
+    /// <summary>
+    /// Whether a message is of an old cluster. Later, the new founding id keeps such messages out.
+    /// </summary>
     public bool Ignores(MessageHeader header, IActorRef from)
     {
         if (server.State.Restored is not { } note || server.View.Founding != FoundingId.None) return false;
-        if (header.Cluster != server.Settings.Cluster || !note.Earlier.Contains(header.Founding)) return false;
+        if (header.Cluster != server.Settings.Cluster || !note.Earlier.Contains(header.Founding))
+            return false;
 
         _oldServer = (ServerEvents.Printable(from.Path.Address), server.Now);
         return true;

@@ -9,7 +9,9 @@ internal static class RestoreTimes
 
     private static readonly string[] Formats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz", "yyyy-MM-dd'T'HH:mmzzz"];
 
-    /// <param name="text">The text. A time without a zone is invalid: servers and operators differ in it.</param>
+    /// <param name="text">
+    /// The text. A time without a zone is invalid: servers and operators differ in it.
+    /// </param>
     /// <param name="time">The time; null for the latest moment.</param>
     public static bool TryParse(string text, out DateTimeOffset? time)
     {

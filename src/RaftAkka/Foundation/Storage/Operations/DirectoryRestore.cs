@@ -39,7 +39,8 @@ internal sealed class DirectoryRestore(IBackupTarget target)
                 + "have it, without the folder of a group.");
         if (only is { } group && !groups.Contains(group))
             throw new UnusableBackupException(
-                $"{target.Location} has no backups of group {group}, only of {string.Join(" and ", groups)}.");
+                $"{target.Location} has no backups of group {group}, only of "
+                + $"{string.Join(" and ", groups)}.");
 
         return [.. (only is { } one ? [one] : groups).Select(name => new BackupCatalogue(name, listing))];
     }
@@ -54,8 +55,8 @@ internal sealed class DirectoryRestore(IBackupTarget target)
         string directory, ServerId server, CancellationToken cancellation)
     {
         var catalogues = CataloguesOf(target, Group, cancellation);
-        var restores = catalogues.Select(group => new TargetRestore(target, group, Time) { Cluster = Cluster })
-            .ToList();
+        var restores = catalogues
+            .Select(group => new TargetRestore(target, group, Time) { Cluster = Cluster }).ToList();
         List<IDisk> logs = [];
         List<IDisk> snapshots = [];
         try
@@ -70,7 +71,8 @@ internal sealed class DirectoryRestore(IBackupTarget target)
 
             List<(string, RestoredGroup)> restored = [];
             for (var i = 0; i < restores.Count; i++)
-                restored.Add((logs[i].Location, restores[i].WriteTo(logs[i], snapshots[i], server, cancellation)));
+                restored.Add(
+                    (logs[i].Location, restores[i].WriteTo(logs[i], snapshots[i], server, cancellation)));
 
             foreach (var place in places) place.End();
             return restored;
@@ -94,8 +96,9 @@ internal sealed class DirectoryRestore(IBackupTarget target)
     {
         if (ReadOnlyDisk.NamesIn(directory).Any(SetAside.IsOfLog))
             throw new OperationRefusedException(
-                $"The directory {Path.GetFullPath(directory)} has the log of one group, but {target.Location} "
-                + $"has the groups {string.Join(" and ", catalogues.Select(group => group.Group))}. Choose one "
+                $"The directory {Path.GetFullPath(directory)} has the log of one group, but "
+                + $"{target.Location} has the groups "
+                + $"{string.Join(" and ", catalogues.Select(group => group.Group))}. Choose one "
                 + "with --group, or name the directory that has a folder for each. Nothing was changed.");
 
         DirectoryHandle.Create(directory);   // For its owner only, which a missing parent would not be.

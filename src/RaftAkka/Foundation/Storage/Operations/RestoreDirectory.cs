@@ -13,7 +13,8 @@ namespace RaftAkka.Operations;
 /// <param name="log">The directory, which the caller has locked.</param>
 internal sealed class RestoreDirectory(IDisk log)
 {
-    private const string MarkerText = "A restore from a backup target was begun and not ended. Run it again.\n";
+    private const string MarkerText =
+        "A restore from a backup target was begun and not ended. Run it again.\n";
 
     public bool IsMarked => log.List().Contains(SegmentedLog.RestoreMarker);
 
@@ -25,7 +26,8 @@ internal sealed class RestoreDirectory(IDisk log)
             // A crash may have torn the marker. Then nothing else has changed yet.
             var marker = IsMarked ? Restoration.MarkIn(log) : "";
             if (marker == MarkerText) return null;
-            if (!MarkerText.StartsWith(marker, StringComparison.Ordinal)) return "an unfinished restore of a file";
+            if (!MarkerText.StartsWith(marker, StringComparison.Ordinal))
+                return "an unfinished restore of a file";
 
             var names = ReadOnlyDisk.NamesIn(log.Location)
                 .Where(name => name is not ("lost+found" or SegmentedLog.RestoreMarker)).ToList();
@@ -33,7 +35,8 @@ internal sealed class RestoreDirectory(IDisk log)
             if (report.Verdict == DataVerdict.NotData)
                 return names.FirstOrDefault(name => name != SnapshotFileNames.Directory);
 
-            var isEmpty = report is { Verdict: DataVerdict.Valid, Snapshots: [] } && report.LogLast == EntryId.Zero
+            var isEmpty = report is { Verdict: DataVerdict.Valid, Snapshots: [] }
+                && report.LogLast == EntryId.Zero
                 && DamagedDirectory.OldDataOf(log.Location).Find() is null;
             return isEmpty ? null : "a server's data";
         }
@@ -48,7 +51,9 @@ internal sealed class RestoreDirectory(IDisk log)
                 + "server's data and replaces nothing. Use an empty directory. Nothing was changed.");
     }
 
-    /// <summary>Marks the directory, and deletes the files of an empty server or an earlier attempt.</summary>
+    /// <summary>
+    /// Marks the directory, and deletes the files of an empty server or an earlier attempt.
+    /// </summary>
     /// <returns>The disk of the snapshots, which the caller disposes.</returns>
     /// <exception cref="OperationRefusedException">The directory has something that must stay.</exception>
     public FileDisk Begin()

@@ -50,7 +50,9 @@ internal sealed class TargetRestore
         _plans = time is { } moment ? catalogue.PlansFor(moment) : catalogue.PlansForLatest();
     }
 
-    /// <summary>The new cluster's name; null to keep that of the backup, and so to replace its cluster.</summary>
+    /// <summary>
+    /// The new cluster's name; null to keep that of the backup, and so to replace its cluster.
+    /// </summary>
     public ClusterId? Cluster { get; init; }
 
     /// <summary>The settings of the new log.</summary>
@@ -85,7 +87,8 @@ internal sealed class TargetRestore
         }
 
         throw new UnusableBackupException(
-            $"Group {_catalogue.Group} has no usable full backup for this moment. {string.Join(' ', damages)}");
+            $"Group {_catalogue.Group} has no usable full backup for this moment. "
+            + string.Join(' ', damages));
     }
 
     // The old members and their founding id must not come back. The entry keeps its place, because sessions
@@ -93,7 +96,8 @@ internal sealed class TargetRestore
     private static LogEntry WithoutMembers(LogEntry entry) =>
         entry.Kind == EntryKind.Configuration ? LogEntry.Create(entry.Id, EntryKind.NoOp, []) : entry;
 
-    private EntryId WriteLog(IDisk log, LogIdentity identity, RestorePlan plan, CancellationToken cancellation)
+    private EntryId WriteLog(
+        IDisk log, LogIdentity identity, RestorePlan plan, CancellationToken cancellation)
     {
         // A restore to a time reads up to the first later entry, so that one must be sound, too.
         var (sound, latest) = (default(DateTimeOffset?), plan.Full.Time);

@@ -8,7 +8,9 @@ internal static class BackupTargets
 
     /// <summary>Opens the target that a setting names. This neither reads nor writes it.</summary>
     /// <param name="location">A folder's path, or <c>s3://bucket/prefix</c>.</param>
-    /// <exception cref="BackupTargetException">The location is invalid, or its package is missing.</exception>
+    /// <exception cref="BackupTargetException">
+    /// The location is invalid, or its package is missing.
+    /// </exception>
     public static IBackupTarget At(string location)
     {
         if (!IsAddress(location)) return new FolderTarget(location);

@@ -4,8 +4,8 @@ using RaftAkka.Platform;
 namespace RaftAkka.Targets;
 
 /// <summary>
-/// A folder as a backup target. Each object is a file, to which only its owner has access. Several servers may
-/// share the folder. Reading creates nothing, so it works on a read-only mount.
+/// A folder as a backup target. Each object is a file, to which only its owner has access. Several servers
+/// may share the folder. Reading creates nothing, so it works on a read-only mount.
 /// </summary>
 internal sealed class FolderTarget(string path) : IBackupTarget
 {
@@ -93,11 +93,12 @@ internal sealed class FolderTarget(string path) : IBackupTarget
         }
     }
 
-    internal static void Guarded(CancellationToken cancellation, Action operation) => Guarded(cancellation, () =>
-    {
-        operation();
-        return true;
-    });
+    internal static void Guarded(CancellationToken cancellation, Action operation) =>
+        Guarded(cancellation, () =>
+        {
+            operation();
+            return true;
+        });
 
     internal static BackupTargetException Failed(DiskException failure) =>
         new($"The backup target failed: {failure.Message}. {failure.Advice}", failure)
@@ -108,7 +109,8 @@ internal sealed class FolderTarget(string path) : IBackupTarget
     private string PathOf(string name) => Path.Combine([Location, .. ObjectNames.Checked(name).Split('/')]);
 
     // Visits each file with its directory, the folder's name and its own name.
-    private void Walk(string folder, CancellationToken cancellation, Action<DirectoryHandle, string, string> visit) =>
+    private void Walk(
+        string folder, CancellationToken cancellation, Action<DirectoryHandle, string, string> visit) =>
         Guarded(cancellation, () =>
         {
             using var directory = TryOpen(Path.Combine(Location, folder));

@@ -26,7 +26,9 @@ internal interface IBackupTarget : IDisposable
     /// <summary>Opens an object, to read it once from its start.</summary>
     Stream Open(string name, CancellationToken cancellation);
 
-    /// <summary>Begins an object of any size. When it is committed, it replaces one of the same name.</summary>
+    /// <summary>
+    /// Begins an object of any size. When it is committed, it replaces one of the same name.
+    /// </summary>
     IUpload Begin(string name, CancellationToken cancellation);
 
     /// <summary>Deletes an object if it exists.</summary>
@@ -36,13 +38,17 @@ internal interface IBackupTarget : IDisposable
     void DeleteAbandoned(string folder, CancellationToken cancellation);
 }
 
-/// <summary>An object that is being written. Disposing it before the commit discards it, and never throws.</summary>
+/// <summary>
+/// An object that is being written. Disposing it before the commit discards it, and never throws.
+/// </summary>
 internal interface IUpload : IDisposable
 {
     /// <summary>Adds the next bytes.</summary>
     void Write(ReadOnlySpan<byte> bytes);
 
-    /// <summary>Makes the object durable and visible. After a failure, it is either whole or absent.</summary>
+    /// <summary>
+    /// Makes the object durable and visible. After a failure, it is either whole or absent.
+    /// </summary>
     void Commit();
 }
 

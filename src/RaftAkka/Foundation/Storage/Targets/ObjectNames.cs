@@ -5,7 +5,9 @@ internal static class ObjectNames
 {
     private const int PartLengthMax = 200;
 
-    /// <summary>Whether each part has ASCII letters, digits, '.', '-' and '_', and no dot at its start.</summary>
+    /// <summary>
+    /// Whether each part has ASCII letters, digits, '.', '-' and '_', and no dot at its start.
+    /// </summary>
     public static bool IsValid(string name) => name.Split('/').All(part =>
         part.Length is > 0 and <= PartLengthMax && part[0] != '.'
         && part.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_'));
