@@ -9,6 +9,7 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.Archiving;
 using RaftAkka.Server.Healing;
 using RaftAkka.Server.State;
 using RaftAkka.Sessions;
@@ -116,7 +117,7 @@ internal sealed record RaftNodeParts
     {
         Meter = meter,
         Scrubs = true,
-        BackupTarget = settings.BackupTarget is { } target ? () => BackupTargets.At(target) : null,
+        BackupTarget = settings.BackupTarget is { } target ? () => AbandonableTarget.At(target) : null,
         Log = DurableLog.Props(
             () => restore?.OpenLog() ?? FileDisk.At(settings.DataDirectory),
             new LogSettings
