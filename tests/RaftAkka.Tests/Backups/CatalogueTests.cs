@@ -87,15 +87,42 @@ public sealed class CatalogueTests
     }
 
     [Fact]
-    public void Two_logs_in_one_history_are_noticed_by_their_terms()
+    public void Two_logs_in_one_history_are_restorable_up_to_their_fork()
     {
         _sample.Full(2);
-        _sample.Piece(1, 9);
+        _sample.Piece(1, 5);
+        _sample.Piece(5, 9);
         _sample.Term = 3;
         _sample.Piece(5, 7);
 
         Refuses("Two clusters have written to one history", Catalogue.PlansForLatest);
-        Assert.Empty(Catalogue.Ranges);
+        Assert.Equal([3, 4, 5], _sample.Read(Catalogue.PlansFor(At(5))[0]));
+        Refuses("cannot be restored", () => Catalogue.PlansFor(At(6)));
+    }
+
+    [Fact]
+    public void The_moment_before_a_piece_of_a_later_release_is_not_taken_for_the_latest()
+    {
+        _sample.Full(2);
+        _sample.Piece(1, 5);
+        var piece = _sample.Piece(5, 9).Path;
+        _sample.Target.Delete(piece, CancellationToken.None);
+        _sample.Target[piece[..^1] + "2"] = [];
+
+        Refuses("has the format of a later release", Catalogue.PlansForLatest);
+    }
+
+    [Fact]
+    public void A_moment_that_the_log_passes_twice_is_refused()
+    {
+        _sample.Full(2);
+        _sample.Piece(1, 4);
+        _sample.Ahead = [5, 6];
+        _sample.Piece(4, 6, second: 3606);
+        _sample.Piece(6, 30);
+
+        Refuses("A leader's clock was wrong: entry 5", () => _sample.Read(Catalogue.PlansFor(At(20))[0]));
+        Assert.Equal([3, 4], _sample.Read(Catalogue.PlansFor(At(4))[0]));
     }
 
     [Fact]

@@ -21,6 +21,9 @@ internal sealed class SampleTarget
     /// <summary>The payload of the next objects' entries.</summary>
     public byte Payload { get; set; }
 
+    /// <summary>The entries whose time is an hour ahead.</summary>
+    public int[] Ahead { get; set; } = [];
+
     public BackupCatalogue Catalogue => BackupCatalogue.Read(Target, Group, CancellationToken.None);
 
     public static DateTimeOffset At(int second) =>
@@ -45,6 +48,7 @@ internal sealed class SampleTarget
     public long[] Read(RestorePlan plan) =>
         [.. BackupLog.Read(Target, plan, CancellationToken.None).Select(entry => entry.Index.Value)];
 
-    private LogEntry Entry(int index) =>
-        LogEntry.Create(new EntryId(new(Term), new(index)), EntryKind.Commands, [Payload], At(index));
+    private LogEntry Entry(int index) => LogEntry.Create(
+        new EntryId(new(Term), new(index)), EntryKind.Commands, [Payload],
+        At(Ahead.Contains(index) ? index + 3600 : index));
 }

@@ -49,7 +49,6 @@ internal sealed class BackupCatalogue
     /// <summary>The restorable times, in the order of their histories.</summary>
     public IEnumerable<RestorableRange> Ranges =>
         from history in Histories
-        where history.Contradiction is null
         from run in history.Runs
         where run.From <= run.Until
         select new RestorableRange(history.Id, run, run.From!.Value, run.Until);
@@ -62,8 +61,6 @@ internal sealed class BackupCatalogue
         get
         {
             if (Head is not { } head) return null;
-            if (head.Contradiction is var (one, other))
-                return $"Two clusters have written to one history: {one} contradicts {other}.";
 
             var rival = Histories.FirstOrDefault(history => history.Id.Founding != head.Id.Founding
                 && (history.Id.Number == head.Id.Number
@@ -114,6 +111,9 @@ internal sealed class BackupCatalogue
     {
         if (Ambiguity is { } ambiguity) throw new UnusableBackupException(ambiguity);
         if (Head is not { } head) throw new UnusableBackupException(DescribeRanges());
+        if (head.Contradiction is var (one, other))
+            throw new UnusableBackupException(
+                $"Two clusters have written to one history: {one} contradicts {other}. {DescribeRanges()}");
 
         if (Ranges.LastOrDefault() is not { } range || range.History != head.Id
             || head.Objects.Any(name => name.Last.Index > range.Run.Last.Index))
@@ -139,6 +139,8 @@ internal sealed class BackupCatalogue
 
     private static string DescribeGap(BackupHistory history) => history.Runs switch
     {
+        _ when history.Objects.OfType<LaterFormatName>().LastOrDefault() is { } later =>
+            $"{later} has the format of a later release, so restore with that release",
         [.., var before, { FullBackups: [] } last] =>
             $"the entries {before.Last.Index.Next} to {last.After} are missing",
         [{ FullBackups: [] }] => "it has no full backup",

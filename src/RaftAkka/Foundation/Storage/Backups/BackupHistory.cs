@@ -13,8 +13,8 @@ internal sealed class BackupHistory
         _verified = [.. objects.OfType<VerifiedName>()];
         FullBackups =
             [.. objects.OfType<FullBackupName>().OrderBy(full => full.Last.Index).ThenBy(full => full.Time)];
-        Runs = [.. RunsOf(Uncovered(objects.OfType<PieceName>()))];
         Contradiction = FindContradiction(objects);
+        Runs = [.. RunsOf(Uncovered(BeforeFork([.. objects.OfType<PieceName>()])))];
     }
 
     public HistoryId Id { get; }
@@ -24,7 +24,7 @@ internal sealed class BackupHistory
     /// <summary>All full backups, oldest first, including those that no piece continues.</summary>
     public IReadOnlyList<FullBackupName> FullBackups { get; }
 
-    /// <summary>The log, in order. Between two runs, objects are missing.</summary>
+    /// <summary>The log up to a contradiction, in order. Between two runs, objects are missing.</summary>
     public IReadOnlyList<LogRun> Runs { get; }
 
     /// <summary>
@@ -62,6 +62,16 @@ internal sealed class BackupHistory
         foreach (var (earlier, later) in ordered.Zip(ordered.Skip(1)))
             if (later.Last.Term < earlier.Last.Term) return (earlier, later);
         return null;
+    }
+
+    // The cluster with the higher term has found the piece before its first one in its own log.
+    private IEnumerable<PieceName> BeforeFork(PieceName[] pieces)
+    {
+        if (Contradiction is not var (_, lower)) return pieces;
+
+        var shared = Objects.Where(name => name.Last.Term > lower.Last.Term)
+            .Min(name => name is PieceName piece ? piece.After : name.Last.Index.Previous);
+        return pieces.Where(piece => piece.Last.Index <= shared);
     }
 
     private IEnumerable<LogRun> RunsOf(IEnumerable<PieceName> pieces)

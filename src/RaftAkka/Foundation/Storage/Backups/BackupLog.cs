@@ -7,6 +7,9 @@ namespace RaftAkka.Backups;
 /// <summary>Reads the log in a backup target, and verifies that its pieces fit each other.</summary>
 internal static class BackupLog
 {
+    /// <summary>The clocks of two leaders may differ by this much, and a cut is no more exact.</summary>
+    public static readonly TimeSpan ClockErrorMax = TimeSpan.FromSeconds(10);
+
     /// <summary>
     /// The entries after a plan's full backup, up to its cut. One piece is in memory at a time.
     /// </summary>
@@ -24,6 +27,7 @@ internal static class BackupLog
                 var piece = ReadOrSuccessor(target, name, reached.Id.Index, cancellation);
                 foreach (var entry in EntriesAfter(reached, piece))
                 {
+                    if (entry.Time > plan.Cut) RefuseStepBack(plan, piece, entry);
                     if (entry.Time > plan.Cut || entry.Index > end) yield break;
                     yield return entry;
                 }
@@ -37,6 +41,21 @@ internal static class BackupLog
     /// <exception cref="BackupTargetException">The target failed, or lacks the piece.</exception>
     public static LogPiece ReadPiece(IBackupTarget target, PieceName name, CancellationToken cancellation) =>
         LogPiece.Decode(name, target.Get(name.Path, cancellation));
+
+    // If the log passes the moment twice, one of the two times was wrong, and nothing tells which.
+    private static void RefuseStepBack(RestorePlan plan, LogPiece piece, LogEntry firstLater)
+    {
+        var earliest = piece.Entries.Where(entry => entry.Index > firstLater.Index).Select(
+            entry => entry.Time)
+            .Concat(plan.Pieces.Where(name => name.Last.Index >= firstLater.Index)
+                .Select(name => (DateTimeOffset?)name.Time))
+            .Min();
+        if (earliest <= plan.Cut && firstLater.Time - earliest > ClockErrorMax)
+            throw new UnusableBackupException(
+                $"A leader's clock was wrong: entry {firstLater.Index} has the time "
+                + $"{BackupCatalogue.Text(firstLater.Time!.Value)}, and the log after it has "
+                + $"{BackupCatalogue.Text(earliest.Value)}. So the moment has no clear place in the log.");
+    }
 
     // A living cluster replaces small pieces by larger ones, also while its backups are being read.
     private static LogPiece ReadOrSuccessor(

@@ -12,6 +12,7 @@ namespace RaftAkka.Backups;
 /// GROUP/HISTORY/log-AFTER-INDEX-TERM-TIME.v1    a <see cref="LogPiece"/>
 /// </code>
 /// Indexes have 19 digits, and times are UTC, such as <c>20260301T120000123Z</c>. Other names are ignored.
+/// So a later format must end in <c>-INDEX-TERM-TIME.vN</c>: see <see cref="LaterFormatName"/>.
 /// </summary>
 /// <param name="Group">The Raft group.</param>
 /// <param name="History">The history.</param>
@@ -50,6 +51,8 @@ internal abstract record BackupName(GroupName Group, HistoryId History, EntryId 
             ["full", _, _, _, "verified"] => new VerifiedName(group, history, last, time),
             ["log", var afterText, _, _, _, _] when NumberIn(afterText) is { } after && after <= index =>
                 new PieceName(group, history, new LogIndex(after), last, time),
+            [.. var start, _, _, _, ['v', .. var version]] when NumberIn(version) > 1 =>
+                new LaterFormatName(group, history, string.Join('-', start), last, time, parts[^1]),
             _ => null,
         };
         return name?.Path == path ? name : null;
@@ -98,4 +101,15 @@ internal sealed record PieceName(
     : BackupName(Group, History, Last, Time)
 {
     public override string Path => PathOf($"log-{Digits(After)}", "v1");
+}
+
+/// <summary>
+/// An object of a later release. This one cannot read it, but knows how far the history reaches, and so never
+/// takes an earlier moment for the latest.
+/// </summary>
+internal sealed record LaterFormatName(
+    GroupName Group, HistoryId History, string Start, EntryId Last, DateTimeOffset Time, string Extension)
+    : BackupName(Group, History, Last, Time)
+{
+    public override string Path => PathOf(Start, Extension);
 }
