@@ -62,6 +62,9 @@ internal sealed class Host
     /// <summary>The host's monotonic clock.</summary>
     public TimeSpan Clock => Now * ClockRate;
 
+    /// <summary>How far its calendar was set ahead. Timers do not notice that.</summary>
+    public TimeSpan CalendarOffset { get; set; }
+
     /// <summary>The probability that reading the clock is delayed, as by a preempted thread, and the maximum delay.</summary>
     public (double Probability, TimeSpan Max) LateLooks { get; init; }
 

@@ -15,7 +15,7 @@ internal sealed class SimulatedScheduler(Config config, ILoggingAdapter log)
     // Only metrics read this clock. So it draws nothing from the seed: a run is the same with and without them.
     public override TimeSpan HighResMonotonicClock => _host.Clock;
 
-    protected override DateTimeOffset TimeNow => SimulatedClock.Epoch + _host.Clock;
+    protected override DateTimeOffset TimeNow => SimulatedClock.Epoch + _host.Clock + _host.CalendarOffset;
 
     protected override void Schedule(TimeSpan delay, Action action) => _host.SetTimer(delay, action);
 }

@@ -84,7 +84,8 @@ internal static class ServerReports
         if (backups is null) yield break;
 
         foreach (var failure in backups.Failures) yield return failure;
-        if (context.Server.View.Current.Leader is not null && backups.Lag is { } lag) yield return lag;
+        if (context.Server.View.Current.Leader is not null && (backups.Lag ?? backups.Overdue) is { } late)
+            yield return late;
     }
 
     public static IEnumerable<string> Problems(RoleContext context, Role role, bool ofFollowers = true)

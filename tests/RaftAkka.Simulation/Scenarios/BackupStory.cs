@@ -90,10 +90,10 @@ internal sealed class BackupStory
     }
 
     /// <summary>The names that this cluster's servers write or delete from now on.</summary>
-    public List<string> WatchChanges()
+    public List<string> WatchChanges(MemoryTarget? target = null)
     {
         List<string> changed = [];
-        Target.Fails = (step, name) =>
+        (target ?? Target).Fails = (step, name) =>
         {
             if (step is TargetStep.Begin or TargetStep.Delete && Host.RunningOrNull?.Loop == World.Loop)
                 changed.Add(name);

@@ -117,6 +117,91 @@ public sealed class ScheduledBackups
         Assert.Contains("deleting old backups fails", cluster.LeadersProblems, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_full_target_is_pruned_by_a_leader_that_cannot_store_a_piece()
+    {
+        var cluster = new BackupStory(
+            settings: node =>
+                node with { BackupInterval = 2 * Story.Second, BackupRetention = 6 * Story.Second });
+        cluster.Target.Fails = (step, _) => step == TargetStep.Delete;
+        cluster.Started().RunFor(seconds: 12);
+        var oldest = cluster.Catalogue.Head!.FullBackups[0];
+        cluster.Target.Fails = (step, _) =>
+            step == TargetStep.Begin && cluster.Target.Names.Contains(oldest.Path);
+
+        cluster.Story.Leader.Kill("for good");
+        cluster.Story.Puts("ann", "a");
+
+        Assert.DoesNotContain(oldest.Path, cluster.IsBackedUp().Target.Names);
+    }
+
+    [Fact]
+    public void A_slow_upload_is_finished_although_the_log_is_compacted_meanwhile()
+    {
+        var cluster = new BackupStory();
+        var isUploading = false;
+        cluster.Target.Fails = (step, name) =>
+        {
+            var isFull = BackupName.Parse(name) is FullBackupName;
+            if (isFull && step == TargetStep.Write) Host.Running.Stall(10 * Story.Second);
+            isUploading |= isFull;
+            return isUploading && !isFull && step == TargetStep.Begin;
+        };
+        cluster.Started().Story.RunUntil(() => isUploading, "the upload begins");
+
+        cluster.Story.Puts("ann", "a", times: 200);
+        cluster.RunFor(seconds: 11);
+
+        Assert.Single(cluster.Catalogue.Ranges);
+    }
+
+    [Fact]
+    public void A_full_backup_that_cannot_be_read_back_is_followed_by_another()
+    {
+        var cluster = new BackupStory();
+        string? unreadable = null;
+        cluster.Target.Fails = (step, name) =>
+            step == TargetStep.Open && BackupName.Parse(name) is FullBackupName
+                && name == (unreadable ??= name);
+
+        Assert.Equal(2, cluster.Started().IsBackedUp().Catalogue.Head!.FullBackups.Count);
+    }
+
+    [Fact]
+    public void An_upload_that_hangs_shows_in_the_status_although_the_log_is_stored()
+    {
+        var cluster = new BackupStory(settings: node => node with { BackupInterval = Story.Second });
+        cluster.Started().IsBackedUp().Target.Fails = (_, name) =>
+        {
+            if (BackupName.Parse(name) is FullBackupName) Host.RunningOrNull?.Stall(TimeSpan.FromHours(1));
+            return false;
+        };
+
+        cluster.RunFor(seconds: 15);
+
+        Assert.Contains("more than twice", cluster.LeadersProblems, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData(0), InlineData(3)]
+    public void A_clock_that_was_days_ahead_costs_one_full_backup_each_way_and_no_old_one(int writes)
+    {
+        var cluster = new BackupStory().Started().IsBackedUp();
+        var (first, host) = (cluster.Catalogue.Head!.FullBackups.Single(), cluster.Story.Leader.Host!);
+
+        host.CalendarOffset = TimeSpan.FromDays(8);
+        cluster.RunFor(seconds: 7);
+        cluster.Story.Puts("ann", "a", writes, pause: Story.Second);
+        host.CalendarOffset = TimeSpan.Zero;
+        cluster.RunFor(seconds: 14);
+
+        Assert.Equal(first, cluster.Catalogue.Head!.FullBackups[0]);
+        Assert.Equal(3, cluster.Catalogue.Head!.FullBackups.Count);
+        var plan =
+            cluster.Catalogue.PlansFor(SimulatedClock.Epoch + cluster.World.Loop.Now - Story.Second)[0];
+        var end = BackupLog.Read(cluster.Target, plan, default).LastOrDefault()?.Id ?? plan.Full.Last;
+        Assert.Equal(cluster.World.Protocol.CommittedIndex, end.Index);
+    }
+
     [Theory, InlineData("full-"), InlineData("log-"), InlineData("raft/")]
     public void Objects_that_were_lost_lead_to_a_new_full_backup(string lost)
     {

@@ -76,17 +76,30 @@ public sealed class SharedTargets
     }
 
     [Fact]
-    public void An_original_that_returns_leaves_the_target_to_its_living_successor()
+    public void An_original_that_returns_never_supersedes_its_successor_even_while_that_is_down()
     {
-        var restored = new BackupStory(_original.Target, Restored).After(_original).Started();
-        restored.RunFor(seconds: 3);
+        new BackupStory(_original.Target, Restored).After(_original).Started().RunFor(seconds: 3);
+        _original.RunFor(seconds: 7);   // Its next listing shows the successor.
 
-        _original.RunBeside(restored, seconds: 10);
-        var changed = _original.WatchChanges();
-        _original.RunBeside(restored, seconds: 3);
+        ChangesNothing(_original, "A restored cluster has succeeded this one");
+        Assert.Equal(Restored, _original.Catalogue.Head!.Id.Founding);
+    }
+
+    [Fact]
+    public void A_copy_of_an_idle_cluster_at_the_same_addresses_changes_nothing()
+    {
+        // The same seed writes the same log.
+        var copy = new BackupStory();
+        Story.Kills(copy.Started().IsBackedUp().World.Servers, "as a copy");
+        foreach (var server in copy.World.Servers) copy.OwnTargets[server.Name] = _original.Target;
+        var changed = copy.WatchChanges(_original.Target);
+
+        copy.World.StartServers();
+        copy.RunBeside(_original, seconds: 8);
 
         Assert.Empty(changed);
-        Assert.Equal(Restored, restored.Catalogue.PlansForLatest()[0].Full.History.Founding);
+        Assert.Contains("Another cluster kept writing", copy.LeadersProblems, StringComparison.Ordinal);
+        Assert.Empty(_original.IsBackedUp().LeadersProblems);
     }
 
     private void ChangesNothing(BackupStory second, string why)

@@ -51,7 +51,7 @@ internal sealed class BackupChecks
         // The checks learn of a commit when the entry goes to a machine, so the entries are compared later.
         var piece = LogPiece.Decode(name, _target[path]);
         _pieces.Add(piece);
-        var due = CommittedBefore((name.Time - SimulatedClock.Epoch) / host.ClockRate);
+        var due = CommittedBefore((name.Time - SimulatedClock.Epoch - host.CalendarOffset) / host.ClockRate);
         _world.Violations.Require(name.Last.Index >= due, NothingMissing, $"{name} lacks entry {due}");
     }
 
@@ -137,7 +137,7 @@ internal sealed class BackupChecks
     }
 
     /// <summary>Restores a moment, or the latest, and starts a server that replays the log.</summary>
-    /// <returns>The last restored entry; null if the moment's only full backups are damaged.</returns>
+    /// <returns>The last restored entry; null if a wrong clock or damage is rightly named.</returns>
     private LogIndex? Restore(DateTimeOffset? moment)
     {
         var (catalogue, server) = (Catalogue, _world[1]);
@@ -154,6 +154,12 @@ internal sealed class BackupChecks
             using var logDisk = log.Mount(host);
             using var snapshotDisk = snapshots.Mount(host);
             restored = restore.WriteTo(logDisk, snapshotDisk, server.Id, CancellationToken.None);
+        }
+        catch (UnusableBackupException e) when (_hasSkew && moment is not null
+            && e.Message.StartsWith("A leader's clock", StringComparison.Ordinal))
+        {
+            host.Kill();
+            return null;
         }
         catch (Exception e) when (e is UnusableBackupException or UnusableLogException && moment is { } time
             && !catalogue.PlansFor(time).Any(

@@ -1,5 +1,6 @@
 using RaftAkka.Backups;
 using RaftAkka.Server.Archiving;
+using RaftAkka.Settings;
 using static RaftAkka.Tests.Backups.SampleTarget;
 
 namespace RaftAkka.Tests.Backups;
@@ -48,6 +49,19 @@ public sealed class RetentionTests
         var (entries, _) = (_sample.Piece(1, 4), _sample.Piece(4, 4, second: 70));
 
         Assert.Equal([old.Verified, old, entries], ExpiredBefore(60));
+    }
+
+    [Theory, InlineData(45, 15), InlineData(1000, 20)]
+    public void Time_without_full_backups_does_not_count(int now, int start)
+    {
+        foreach (var second in (int[])[10, 20, 30, 40]) _sample.Full(second);
+        var settings = new RaftNodeSettings
+        {
+            Cluster = default, Server = default, Members = [], DataDirectory = "",
+            BackupInterval = TimeSpan.FromSeconds(10), BackupRetention = TimeSpan.FromSeconds(30),
+        };
+
+        Assert.Equal(At(start), Retention.Start(_sample.Catalogue, At(now), settings));
     }
 
     [Fact]

@@ -26,10 +26,13 @@ internal sealed record CommitState(Term? Leads, FoundingId Founding, EntryId Bas
     public LogIndex Replaceable { get; init; }
 }
 
-/// <summary>The <see cref="LogShipper"/> has stored a piece, as the leader of a term.</summary>
-internal sealed record Shipped(Term Term, PieceName Piece) : INoSerializationVerificationNeeded;
+/// <summary>The <see cref="LogShipper"/> may write a history, as the leader of a term.</summary>
+internal sealed record ShippingBegun(Term Term, HistoryId History) : INoSerializationVerificationNeeded;
 
-/// <summary>The <see cref="LogShipper"/> no longer writes the history of its last piece.</summary>
+/// <summary>The <see cref="LogShipper"/> has stored a piece of that history.</summary>
+internal sealed record Shipped(PieceName Piece) : INoSerializationVerificationNeeded;
+
+/// <summary>The <see cref="LogShipper"/> no longer writes that history.</summary>
 internal sealed record ShippingEnded : INoSerializationVerificationNeeded;
 
 /// <summary>A full backup has its snapshot, and waits for a piece of the log that reaches it.</summary>
@@ -44,5 +47,5 @@ internal sealed record TakeFullBackup(HistoryId History) : INoSerializationVerif
 /// <summary>Asks to read a full backup back. Answered with <see cref="FullBackupEnded"/>.</summary>
 internal sealed record VerifyFullBackup(FullBackupName Name) : INoSerializationVerificationNeeded;
 
-/// <summary>The work on a full backup is done, has failed, or was given up with the leadership.</summary>
+/// <summary>The work on a full backup is done, has failed, or was given up before its upload.</summary>
 internal sealed record FullBackupEnded(bool HasFailed) : INoSerializationVerificationNeeded;

@@ -24,6 +24,7 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
     private readonly ConcurrentDictionary<BackupJob, string> _failures = new();
     private volatile PieceName? _listed;
     private volatile PieceName? _shipped;
+    private volatile FullBackupName? _full;
 
     /// <summary>The usual time between two listings.</summary>
     public TimeSpan ListingInterval => 6 * settings.BackupLossMax;
@@ -51,8 +52,8 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
 
             var facts = LastRestorable is { } last
                 ? $"The last restorable moment that this server finds in {location} is "
-                    + $"{BackupCatalogue.Text(last)}, {(long)Age.TotalSeconds} s ago. The loss of all volumes "
-                    + "would cost the writes since then."
+                    + $"{BackupCatalogue.Text(last)}, {(long)Age.TotalSeconds} s ago. The loss of all "
+                    + "volumes would cost the writes since then."
                 : $"This server finds no restorable backup of its cluster in {location}.";
             return isWriter || !_failures.IsEmpty
                 ? facts
@@ -60,6 +61,13 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
                     + "the same raft.backup.target, and that all servers share a folder.";
         }
     }
+
+    /// <summary>Says that full backups have stopped, as they do if an upload hangs; null if not.</summary>
+    public string? Overdue =>
+        _full is { } full && clock.Now - full.Time > 2 * (settings.BackupInterval + ListingInterval)
+            ? $"The last full backup in {location} is from {BackupCatalogue.Text(full.Time)}, more than "
+                + "twice raft.backup.interval ago. Until the next, restores are slower and nothing expires."
+            : null;
 
     public static string NameOf(BackupJob job) => job switch
     {
@@ -77,10 +85,9 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
 
     public void Forget(BackupJob job) => _failures.TryRemove(job, out _);
 
-    /// <param name="end">
-    /// The last piece that follows a full backup of this cluster; null if there is none.
-    /// </param>
-    public void OnListed(PieceName? end) => _listed = end;
+    /// <param name="run">This cluster's last log that has a full backup; null if there is none.</param>
+    public void OnListed(LogRun? run) =>
+        (_listed, _full) = (run?.Pieces[^1], run?.FullBackups.MaxBy(full => full.Time));
 
     /// <param name="piece">The piece that this server has just stored; null if it no longer writes.</param>
     public void OnShipped(PieceName? piece)

@@ -1,7 +1,9 @@
 using Akka.Actor;
 using RaftAkka.Backups;
 using RaftAkka.Dispatch;
+using RaftAkka.Log;
 using RaftAkka.Snapshots;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Server.Archiving;
 
@@ -17,8 +19,10 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
 
     private ICancelable? _timer;
     private IActorRef _shipper = ActorRefs.Nobody;
-    private Shipped? _shipped;
+    private ShippingBegun? _shipping;
+    private bool _hasShipped;
     private HashSet<PieceName> _covered = [];
+    private object? _lastRequest;
     private bool _awaitsFullBackup;
     private int _failures;
     private TimeSpan _pausesUntil;
@@ -40,12 +44,13 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         {
             case ListingDue: context.Server.Tell(new AskCommitState()); break;
             case CommitState state: OnListingDue(state); break;
-            case Shipped shipped:
-                if (_shipped is null) ListAfter(TimeSpan.Zero);
-                (_shipper, _shipped) = (Sender, shipped);
+            case ShippingBegun begun: (_shipper, _shipping, _hasShipped) = (Sender, begun, false); break;
+            case Shipped:
+                if (!_hasShipped) ListAfter(TimeSpan.Zero);
+                _hasShipped = true;
                 break;
             case ShippingEnded:
-                _shipped = null;
+                _shipping = null;
                 context.Health.Forget(BackupJob.Retention);
                 break;
             case FullBackupEnded ended: OnFullBackupEnded(ended.HasFailed); break;
@@ -60,8 +65,8 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
             var catalogue = BackupCatalogue.Read(context.Target, context.Settings.Group, context.Stopping);
             context.Succeed(BackupJob.Listing);
             var own = catalogue.Ranges.LastOrDefault(range => range.History.Founding == state.Founding);
-            context.Health.OnListed(own?.Run.Pieces[^1]);
-            if (_shipped is { } shipped && shipped.Term == state.Leads) Maintain(catalogue, shipped);
+            context.Health.OnListed(own?.Run);
+            if (_shipping is { } shipping && shipping.Term == state.Leads) Maintain(catalogue, shipping);
         });
 
         var (settings, health) = (context.Settings, context.Health);
@@ -71,56 +76,91 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         ListAfter(pause < settings.BackupInterval ? pause : settings.BackupInterval);
     }
 
-    private void Maintain(BackupCatalogue catalogue, Shipped shipped)
+    private void Maintain(BackupCatalogue catalogue, ShippingBegun shipping)
     {
-        if (catalogue.Head is not { Runs: [.., var run] } head || head.Id != shipped.Piece.History
-            || catalogue.Ambiguity is not null || run.Last.Term > shipped.Term)
+        // A full target takes no first piece before it is pruned.
+        var precedesOwn = !_hasShipped && (catalogue.Head?.Id.Number ?? 0) < shipping.History.Number;
+        if (catalogue is { Ambiguity: null, Head: { Contradiction: null, Runs: [.., var run] } head }
+            && head.Id == shipping.History && run.Last.Term <= shipping.Term)
+        {
+            RequestFullBackup(head, run);
+        }
+        else if (!precedesOwn)
         {
             _shipper.Tell(new ChooseAgain());
             return;
-        }
-
-        if (!_awaitsFullBackup && Scheduler.MonotonicClock >= _pausesUntil
-            && WorkOn(head, run) is { } request)
-        {
-            _awaitsFullBackup = true;
-            fullBackups.Tell(request);
         }
 
         if (context.Attempt(BackupJob.Retention, () => Prune(catalogue)))
             context.Succeed(BackupJob.Retention);
     }
 
-    // A leader may have stopped between an upload and its verification.
-    private object? WorkOn(BackupHistory head, LogRun run) => run.FullBackups switch
+    private void RequestFullBackup(BackupHistory head, LogRun run)
     {
-        [.., var last] when !head.IsVerified(last) => new VerifyFullBackup(last),
-        [.., var last] when (Scheduler.Now - last.Time).Duration() < context.Settings.BackupInterval => null,
-        _ => new TakeFullBackup(head.Id),
-    };
+        if (!_hasShipped || _awaitsFullBackup || Scheduler.MonotonicClock < _pausesUntil) return;
+
+        // A leader may have stopped between an upload and its verification. But the object may be unreadable.
+        var check =
+            run.FullBackups is [.., var last] && !head.IsVerified(last) ? new VerifyFullBackup(last) : null;
+        if (check is not null && !check.Equals(_lastRequest)) _lastRequest = check;
+        else if (IsFullBackupDue(head, run)) _lastRequest = new TakeFullBackup(head.Id);
+        else return;
+
+        _awaitsFullBackup = true;
+        fullBackups.Tell(_lastRequest);
+    }
+
+    // A full backup also ends the moments that a clock which was ahead has made ambiguous.
+    private bool IsFullBackupDue(BackupHistory head, LogRun run)
+    {
+        var now = Scheduler.Now;
+        var latest = now + BackupLog.ClockErrorMax;
+        var recent = run.FullBackups.LastOrDefault(full => head.IsVerified(full)
+            && now - context.Settings.BackupInterval < full.Time && full.Time <= latest);
+        return recent is null
+            || head.Objects.Any(name => name.Time > latest && name.Last.Index > recent.Last.Index);
+    }
 
     // A listing is not atomic. If a covered piece went at once, a listing could miss it and its successor.
     private void Prune(BackupCatalogue catalogue)
     {
         var before = _covered;
         _covered = [.. Retention.Covered(catalogue)];
-        var expired = Retention.Expired(catalogue, Scheduler.Now - context.Settings.BackupRetention);
-        foreach (var name in expired.Union(Retention.Covered(catalogue).Where(before.Contains)))
+        var start = Retention.Start(catalogue, Scheduler.Now, context.Settings);
+        var covered = Retention.Covered(catalogue).Where(before.Contains);
+        foreach (var name in Retention.Expired(catalogue, start).Union(covered))
             context.Target.Delete(name.Path, context.Stopping);
 
-        if (Scheduler.MonotonicClock < _sweepsAt) return;
-
-        context.Target.DeleteAbandoned(BackupName.FolderOf(context.Settings.Group), context.Stopping);
-        _sweepsAt = Scheduler.MonotonicClock + (60 * context.Health.ListingInterval);
+        if (Scheduler.MonotonicClock >= _sweepsAt || context.Health.Failures.Any())
+        {
+            _sweepsAt = Scheduler.MonotonicClock + (60 * context.Health.ListingInterval);
+            context.Target.DeleteAbandoned(BackupName.FolderOf(context.Settings.Group), context.Stopping);
+        }
     }
 
     private void OnFullBackupEnded(bool hasFailed)
     {
+        if (!hasFailed && _shipping is not null) context.Attempt(BackupJob.Listing, WarnOfOwnDisk);
         _awaitsFullBackup = false;
         _failures = hasFailed ? _failures + 1 : 0;
         _pausesUntil =
             Scheduler.MonotonicClock + (context.PieceInterval * (1 << Math.Min(_failures, DoublingsMax)));
         ListAfter(TimeSpan.Zero);
+    }
+
+    // No problem in the status, because such backups still undo a wrong command.
+    private void WarnOfOwnDisk()
+    {
+        if (!Path.IsPathRooted(context.Target.Location)) return;
+
+        using var folder = DirectoryHandle.Open(context.Target.Location);
+        using var data = DirectoryHandle.Open(context.Settings.DataDirectory);
+        if (folder.Status is { } status && status.Device == data.Status?.Device)
+            context.Log.Warning(
+                LogId.SettingDoubtful,
+                "raft {0}: the backups in {1} are on the same file system as the data. They take its space, "
+                + "and are lost with it. Check that the target's volume is mounted.",
+                context.Settings.Server, context.Target.Location);
     }
 
     private void ListAfter(TimeSpan delay)

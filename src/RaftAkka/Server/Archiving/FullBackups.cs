@@ -26,7 +26,7 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store)
 
     private static IScheduler Scheduler => Context.System.Scheduler;
 
-    protected override void PostStop() => _job?.Dispose();
+    protected override void PostStop() => _job?.Close();
 
     protected override void OnReceive(object message)
     {
@@ -45,6 +45,7 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store)
             case ProposalRefused: End(hasFailed: false); break;   // The server no longer leads.
             case BackupSnapshotFailed failed: Fail($"This server has no snapshot: {failed.Problem}"); break;
             case BackupSnapshot found: Attempt(_job!, () => OnSnapshot(_job!, found.Snapshot)); break;
+            case ShippingBegun begun: (_shipper, _shippedTo) = (Sender, begun.History); break;
             case Shipped shipped: OnShipped(shipped.Piece); break;
             case ShippingEnded: OnShippingEnded(); break;
             case Step(var job) when job == _job: Attempt(job, () => OnStep(job)); break;
@@ -76,18 +77,18 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store)
 
     private void OnShipped(PieceName piece)
     {
-        (_shipper, _shippedTo) = (Sender, piece.History);
         if (_job is { Steps: null, Name: { } name } job
             && piece.Last.Index >= name.Last.Index && piece.Time >= name.Time)
             Run(job, UploadAndVerify(job, new FullBackupFile(context, name)));
     }
 
-    // A job without a name waits for the server's answer, which must not reach the next job.
+    // A job without a name waits for the server's answer, which must not reach the next job. An upload is
+    // finished, or a slow target and frequent elections would never leave a full backup.
     private void OnShippingEnded()
     {
         _shippedTo = null;
         context.Health.Forget(BackupJob.FullBackup);
-        if (_job?.Name is not null) End(hasFailed: false);
+        if (_job is { Name: not null, Steps: null }) End(hasFailed: false);
     }
 
     private static IEnumerable<long> UploadAndVerify(Job job, FullBackupFile file)
@@ -145,16 +146,17 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store)
 
     private void End(bool hasFailed)
     {
-        _job!.Dispose();
+        _job!.Close();
         _job.Requester.Tell(new FullBackupEnded(hasFailed));
         _job = null;
+        if (_shippedTo is null) context.Health.Forget(BackupJob.FullBackup);   // The next leader tries again.
     }
 
     private sealed record Step(Job Job) : INoSerializationVerificationNeeded;
 
     private sealed record LogOverdue(Job Job) : INoSerializationVerificationNeeded;
 
-    private sealed class Job(IActorRef requester, HistoryId history) : IDisposable
+    private sealed class Job(IActorRef requester, HistoryId history)
     {
         public IActorRef Requester => requester;
 
@@ -178,7 +180,7 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store)
             Source = null;
         }
 
-        public void Dispose()
+        public void Close()
         {
             Timer?.Cancel();
             Steps?.Dispose();

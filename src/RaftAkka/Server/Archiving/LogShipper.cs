@@ -5,6 +5,7 @@ using RaftAkka.Log;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Server.Messages;
 using RaftAkka.Snapshots;
 using RaftAkka.Telemetry;
@@ -19,7 +20,7 @@ namespace RaftAkka.Server.Archiving;
 /// </summary>
 /// <param name="context">The server and the target.</param>
 /// <param name="log">The log's actor.</param>
-/// <param name="listeners">The actors that get <see cref="Shipped"/> and <see cref="ShippingEnded"/>.</param>
+/// <param name="listeners">The actors that learn of its history and its pieces.</param>
 internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActorRef[] listeners)
     : UntypedActor
 {
@@ -30,6 +31,7 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
     private readonly TargetSuccession _succession = new(context);
     private ICancelable? _timer;
     private Term? _term;
+    private Term? _firstTerm;   // Of the first leader that the server has known since its start.
     private PieceWriter? _writer;
     private DateTimeOffset? _roundBegan;   // Null between rounds.
     private bool _isWanted;   // Whether the next round follows at once.
@@ -48,10 +50,7 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
     {
         switch (message)
         {
-            case ViewChanged { View: var view }:
-                if (view.Leader == context.Settings.Server ? view.Term != _term : _term is not null)
-                    BeginRound();
-                break;
+            case ViewChanged changed: OnView(changed.View); break;
             case RoundDue: BeginRound(); break;
             case ShipNow:
                 _writer?.Seal();
@@ -66,12 +65,18 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
         }
     }
 
+    private void OnView(ClusterView view)
+    {
+        if (view.Leader is not null) _firstTerm ??= view.Term;
+        if (view.Leader == context.Settings.Server ? view.Term != _term : _term is not null) BeginRound();
+    }
+
     private void BeginRound()
     {
         _isWanted = _roundBegan is not null;
         if (_isWanted) return;
 
-        SetTimer();
+        SetTimer(context.PieceInterval);
         _roundBegan = BackupName.Truncate(Scheduler.Now);
         context.Server.Tell(ConfirmLeadership.Instance);
     }
@@ -82,22 +87,22 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
         if (_isWanted) BeginRound();
     }
 
-    private void EndRoundAndPause()
+    private void EndRoundAndPause(TimeSpan pause)
     {
         _isWanted = false;
-        SetTimer();
+        SetTimer(pause);
         EndRound();
     }
 
-    private void SetTimer()
+    private void SetTimer(TimeSpan delay)
     {
         _timer?.Cancel();
-        _timer = Scheduler.TellAfter(context.PieceInterval, Self, new RoundDue());
+        _timer = Scheduler.TellAfter(delay, Self, new RoundDue());
     }
 
     private void Attempt(Action step)
     {
-        if (!context.Attempt(BackupJob.Log, step)) EndRoundAndPause();
+        if (!context.Attempt(BackupJob.Log, step)) EndRoundAndPause(context.PieceInterval);
     }
 
     private void OnNotLeading()
@@ -136,35 +141,47 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
         if (piece is not { End: var end } || head!.Id == lost || end.Id.Index > state.Commit.Index)
             BeginHistory(state, head, lost);
         else if (end.Id == state.Base)
-            Continue(state, head.Id, end);
+            Continue(state, head, end);
         else
             Read(state, end.Id.Index, end.Id.Index, own =>
             {
-                if (own is [var entry] && LogPosition.Of(entry).Matches(end)) Continue(state, head.Id, end);
+                if (own is [var entry] && LogPosition.Of(entry).Matches(end)) Continue(state, head, end);
                 else BeginHistory(state, head, lost);
             });
     }
 
+    // The writer of the last piece is gone if this server has followed it, and leads now. But after a start,
+    // this cluster may be a copy of an idle one, whose log is the same.
+    private void Continue(CommitState state, BackupHistory head, LogPosition end)
+    {
+        if (_firstTerm <= end.Id.Term || HasEnded(head, pieces: 1.5)) Write(state, head.Id, end);
+    }
+
+    private bool HasEnded(BackupHistory head, double pieces)
+    {
+        if (_succession.HasEnded(head, Scheduler.MonotonicClock, pieces * context.PieceInterval)) return true;
+
+        EndRoundAndPause(context.PieceInterval / 2);
+        return false;
+    }
+
     private void BeginHistory(CommitState state, BackupHistory? head, HistoryId? lost)
     {
-        if (head is not null && head.Id != lost && !_succession.HasEnded(head, Scheduler.MonotonicClock))
-        {
-            EndRound();
-            return;
-        }
+        if (head is not null && head.Id != lost && !HasEnded(head, pieces: 2.5)) return;
 
         var history = new HistoryId((head?.Id.Number ?? 0) + 1, state.Founding, _term!.Value);
         context.Log.Info(
             LogId.BackupHistoryBegun, "raft {0}: backups go to the new history {1}/{2} in {3}{4}",
             context.Settings.Server, context.Settings.Group, history, context.Target.Location,
             head is null ? "" : $", because this server's log does not continue {head.Id}");
-        Continue(state, history, new LogPosition(state.Commit, Checksum: 0));
+        Write(state, history, new LogPosition(state.Commit, Checksum: 0));
     }
 
-    private void Continue(CommitState state, HistoryId history, LogPosition end)
+    private void Write(CommitState state, HistoryId history, LogPosition end)
     {
         _succession.EndWatch();
         _writer = new PieceWriter(context, history, end);
+        foreach (var listener in listeners) listener.Tell(new ShippingBegun(_term!.Value, history));
         Collect(state, []);
     }
 
@@ -205,7 +222,7 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
         var piece = _writer!.Append(entries, time, state.Addresses);
         context.Succeed(BackupJob.Log);
         context.Health.OnShipped(piece);
-        foreach (var listener in listeners) listener.Tell(new Shipped(_term!.Value, piece));
+        foreach (var listener in listeners) listener.Tell(new Shipped(piece));
         EndRound();
     }
 

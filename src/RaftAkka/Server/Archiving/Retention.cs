@@ -1,10 +1,25 @@
 using RaftAkka.Backups;
+using RaftAkka.Settings;
 
 namespace RaftAkka.Server.Archiving;
 
 /// <summary>Chooses the objects that no restorable moment needs any more.</summary>
 internal static class Retention
 {
+    /// <summary>
+    /// The oldest moment that has to stay restorable. Time counts only as far as full backups were taken in
+    /// it, so that neither a clock that jumps ahead nor a long stop makes all of them expire at once.
+    /// </summary>
+    public static DateTimeOffset Start(
+        BackupCatalogue catalogue, DateTimeOffset now, RaftNodeSettings settings)
+    {
+        var start = now - settings.BackupRetention;
+        var wanted = (int)(settings.BackupRetention / settings.BackupInterval);
+        var kept = catalogue.Histories.SelectMany(history => history.FullBackups.Where(history.IsVerified))
+            .TakeLast(wanted);
+        return kept.Select(full => full.Time).Append(start).Min();
+    }
+
     /// <summary>
     /// The objects that only moments before a time need, in an order that leaves no gap if the deletion is
     /// interrupted. The latest verified full backup and its log stay, however old they are, and so does

@@ -20,10 +20,10 @@ internal sealed class TargetSuccession(ArchivingContext context)
     private const string OwnTarget =
         "Nothing was written there. Give this cluster a raft.backup.target of its own";
 
-    private (HistoryId History, DateTimeOffset LastWritten, TimeSpan Since)? _watched;
+    private (HashSet<PieceName> Pieces, TimeSpan Since)? _watched;
     private int _changes;
 
-    // Final, or a forgotten rehearsal would take over the target on the day that the original is lost.
+    // Lasts until a restart, or a forgotten rehearsal would take over the target when the original is lost.
     private HistoryId? _rival;
 
     /// <exception cref="UnusableBackupException">The target is another cluster's.</exception>
@@ -40,6 +40,12 @@ internal sealed class TargetSuccession(ArchivingContext context)
                 + $"founding id {state.Founding}, and was not restored from there under the same name. "
                 + $"{OwnTarget}.");
 
+        if (head.Id.Founding != state.Founding
+            && catalogue.Histories.Any(one => one.Id.Founding == state.Founding))
+            throw new UnusableBackupException(
+                $"A restored cluster has succeeded this one there, as {catalogue.Group}/{head.Id}. "
+                + $"So this cluster may have outdated data. {OwnTarget}, or move the other's histories out.");
+
         var piece = LastSoundPiece(head);
 
         // An embedded server has no address, and may become the first server of a cluster.
@@ -50,23 +56,25 @@ internal sealed class TargetSuccession(ArchivingContext context)
                 + $"has none of these addresses, so it may be a rehearsal or a copy. {OwnTarget}.");
 
         var isWhole = piece is not null && piece.Name == head.LastPiece && catalogue.Ambiguity is null
+            && head.Contradiction is null
             && head.Objects.All(name => name.Last.Index <= piece.Name.Last.Index);
         return new TargetEnd(head, isWhole && head.Id.Founding == state.Founding ? piece : null);
     }
 
     /// <summary>
-    /// Call with each listing until it returns true: whether a history is no longer written.
+    /// Call with each listing until it returns true: whether no piece has come for a while.
     /// </summary>
-    public bool HasEnded(BackupHistory head, TimeSpan now)
+    public bool HasEnded(BackupHistory head, TimeSpan now, TimeSpan silence)
     {
-        if (_watched is var (history, lastWritten, since))
+        // Names, and not their times, because a clock may have been wrong.
+        HashSet<PieceName> pieces = [.. head.Objects.OfType<PieceName>()];
+        if (_watched is var (known, since))
         {
-            if (history == head.Id && lastWritten == head.LastWritten)
-                return now - since >= 2.5 * context.PieceInterval;
+            if (pieces.IsSubsetOf(known)) return now - since >= silence;
             if (++_changes > LateUploadsMax) _rival = head.Id;
         }
 
-        _watched = (head.Id, head.LastWritten, now);
+        _watched = (pieces, now);
         return false;
     }
 
