@@ -16,23 +16,23 @@ internal sealed class FolderTarget(string path) : IBackupTarget
     public IReadOnlyList<TargetObject> List(string folder, CancellationToken cancellation)
     {
         List<TargetObject> found = [];
-        Walk(ObjectNames.CheckedFolder(folder), cancellation, (_, prefix, name) =>
+        Walk(ObjectNames.CheckedFolder(folder), (_, prefix, name) =>
         {
             if (ObjectNames.IsValid(name)) found.Add(new TargetObject(prefix + name));
-        });
+        }, cancellation);
         return [.. found.OrderBy(item => item.Name, StringComparer.Ordinal)];
     }
 
     /// <inheritdoc/>
-    public Stream Open(string name, CancellationToken cancellation) => Guarded(cancellation, () =>
+    public Stream Open(string name, CancellationToken cancellation) => Guarded(() =>
     {
         var file = PathOf(name);
         using var directory = DirectoryHandle.Open(Path.GetDirectoryName(file)!);
         return new Content(directory.OpenFile("open", Path.GetFileName(file), OpenFlags.Read), cancellation);
-    });
+    }, cancellation);
 
     /// <inheritdoc/>
-    public IUpload Begin(string name, CancellationToken cancellation) => Guarded(cancellation, () =>
+    public IUpload Begin(string name, CancellationToken cancellation) => Guarded(() =>
     {
         var file = PathOf(name);
         var folder = Location;
@@ -44,19 +44,19 @@ internal sealed class FolderTarget(string path) : IBackupTarget
         }
 
         return FolderUpload.Begin(file, cancellation);
-    });
+    }, cancellation);
 
     /// <inheritdoc/>
     public void Delete(string name, CancellationToken cancellation)
     {
         try
         {
-            Guarded(cancellation, () =>
+            Guarded(() =>
             {
                 using var disk = FileDisk.Beside(PathOf(name));
                 disk.Delete(name.Split('/')[^1]);
                 disk.SyncDirectory();
-            });
+            }, cancellation);
         }
         catch (BackupTargetException missing) when (missing.IsNotFound)
         {
@@ -66,13 +66,13 @@ internal sealed class FolderTarget(string path) : IBackupTarget
 
     /// <inheritdoc/>
     public void DeleteAbandoned(string folder, CancellationToken cancellation) =>
-        Walk(ObjectNames.CheckedFolder(folder), cancellation, (directory, _, name) =>
+        Walk(ObjectNames.CheckedFolder(folder), (directory, _, name) =>
         {
             if (!name.StartsWith(FolderUpload.Prefix, StringComparison.Ordinal)) return;
 
             using var disk = FileDisk.Beside(Path.Combine(directory.Location, name));
             disk.DeleteAbandoned(name);
-        });
+        }, cancellation);
 
     /// <inheritdoc/>
     public void Dispose()
@@ -80,7 +80,7 @@ internal sealed class FolderTarget(string path) : IBackupTarget
     }
 
     /// <summary>Runs file operations, and reports their failure as the target's.</summary>
-    internal static T Guarded<T>(CancellationToken cancellation, Func<T> operation)
+    internal static T Guarded<T>(Func<T> operation, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
         try
@@ -93,12 +93,12 @@ internal sealed class FolderTarget(string path) : IBackupTarget
         }
     }
 
-    internal static void Guarded(CancellationToken cancellation, Action operation) =>
-        Guarded(cancellation, () =>
+    internal static void Guarded(Action operation, CancellationToken cancellation) =>
+        Guarded(() =>
         {
             operation();
             return true;
-        });
+        }, cancellation);
 
     internal static BackupTargetException Failed(DiskException failure) =>
         new($"The backup target failed: {failure.Message}. {failure.Advice}", failure)
@@ -110,8 +110,8 @@ internal sealed class FolderTarget(string path) : IBackupTarget
 
     // Visits each file with its directory, the folder's name and its own name.
     private void Walk(
-        string folder, CancellationToken cancellation, Action<DirectoryHandle, string, string> visit) =>
-        Guarded(cancellation, () =>
+        string folder, Action<DirectoryHandle, string, string> visit, CancellationToken cancellation) =>
+        Guarded(() =>
         {
             using var directory = TryOpen(Path.Combine(Location, folder));
             if (directory is null) return;
@@ -120,8 +120,8 @@ internal sealed class FolderTarget(string path) : IBackupTarget
             foreach (var name in files) visit(directory, folder, name);
             foreach (var name in directory.Names().Except(files))
                 if (ObjectNames.IsValid(name) && directory.HasDirectory(name))
-                    Walk($"{folder}{name}/", cancellation, visit);
-        });
+                    Walk($"{folder}{name}/", visit, cancellation);
+        }, cancellation);
 
     private static DirectoryHandle? TryOpen(string folder)
     {

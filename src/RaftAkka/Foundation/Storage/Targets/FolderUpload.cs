@@ -64,13 +64,13 @@ internal sealed class FolderUpload : IUpload
     }
 
     /// <inheritdoc/>
-    public void Commit() => FolderTarget.Guarded(_cancellation, () =>
+    public void Commit() => FolderTarget.Guarded(() =>
     {
         _file.Sync();
         _disk.Rename(_temporaryName, _name);
         _isRenamed = true;
         _disk.SyncDirectory();
-    });
+    }, _cancellation);
 
     /// <inheritdoc/>
     public void Dispose()
