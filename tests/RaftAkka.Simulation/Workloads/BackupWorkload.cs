@@ -13,8 +13,8 @@ internal sealed class BackupWorkload : IWorkload
 
     // Backups take many rounds, and busy users would spend all steps within the first.
     private readonly RegisterWorkload _registers = new() { ThinkMilliseconds = [20, 100, 400] };
-    private readonly MemoryTarget _target = new();
     private readonly SortedDictionary<string, long> _counts = new(StringComparer.Ordinal);
+    private MemoryTarget _target = null!;
     private World _world = null!;
     private Dice _dice = null!;
     private BackupChecks _checks = null!;
@@ -30,11 +30,13 @@ internal sealed class BackupWorkload : IWorkload
 
     public WorldSettings Adjust(WorldSettings drawn)
     {
+        var target = new MemoryTarget();
+        _target = target;
         _dice = new Dice(drawn.Seed).Fork("backups");
         _faultRate = _dice.Pick([0, 0.01, 0.05]);
         return drawn with
         {
-            BackupTarget = _ => _target,
+            BackupTarget = _ => target,
             Node = drawn.Node with
             {
                 BackupLossMax = TimeSpan.FromMilliseconds(_dice.Pick([60, 200])),
