@@ -1,6 +1,7 @@
 // It moves files between directories and waits for a network, which only real nodes do.
 #pragma warning disable RS0030
 
+using System.Diagnostics;
 using RaftAkka.Backups;
 using RaftAkka.Log;
 using RaftAkka.Operations;
@@ -19,10 +20,16 @@ namespace RaftAkka;
 /// <param name="settings">The node's settings.</param>
 /// <param name="openTarget">Opens its backup target.</param>
 #pragma warning disable CA1001 // The token's source has no timer, and so nothing to free.
-internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarget> openTarget) : IRestoreSource
+internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarget> openTarget)
+    : IRestoreSource
 #pragma warning restore CA1001
 {
     public const string StagingName = "restoring";
+
+    // A leader writes twice in the longest loss.
+    private const double SilentLosses = 1.25;
+
+    private static readonly TimeSpan ClockErrorMax = TimeSpan.FromMinutes(5);
 
     private readonly Lock _staging = new();
     private volatile CancellationTokenSource? _preparation;
@@ -39,6 +46,13 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
     public Task<bool> HasBackupsAsync() => InBackground(() =>
     {
         using var target = openTarget();
+
+        // A share that is not mounted must not look like a first start.
+        var isFolder = !BackupTargets.IsAddress(settings.BackupTarget!);
+        if (settings.BackupRestore is not null && isFolder && !Directory.Exists(target.Location))
+            throw new BackupTargetException(
+                $"There is no folder {target.Location}. Mount it, or create it for a cluster's first start.");
+
         return BackupCatalogue.Read(target, settings.Group, CancellationToken.None).Histories.Count > 0;
     });
 
@@ -106,7 +120,9 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
     {
         _ = RestoreTimes.TryParse(settings.BackupRestore!, out var time);
         using var target = openTarget();
-        var restore = new TargetRestore(target, BackupCatalogue.Read(target, settings.Group, cancellation), time)
+        var catalogue = BackupCatalogue.Read(target, settings.Group, cancellation);
+        var listed = Stopwatch.StartNew();
+        var restore = new TargetRestore(target, catalogue, time)
         {
             Cluster = identity.Cluster,
             Settings = new LogSettings { SegmentBytes = settings.SegmentBytes },
@@ -116,13 +132,29 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
         if (restore.IsSuperseded)
             throw new UnusableBackupException(
                 $"The backups have been restored since {settings.BackupRestore}, and have later writes. Set "
-                + "backup.restore = latest. To go back to that time all the same, use 'raftakka restore --to'.");
+                + "backup.restore = latest. To go back to that time anyway, use 'raftakka restore --to'.");
 
         DeleteStaged();
         using var log = FileDisk.At(StagedLog);
         using var snapshots = FileDisk.At(StagedSnapshots);
         var restored = restore.WriteTo(log, snapshots, identity.Server, cancellation);
-        return string.Join(' ', [$"It has restored {restored}, from {target.Location}.", .. restored.Damages]);
+        if (restored.KeepsName) RequireSilence(target, catalogue.Head!.LastWritten, listed, cancellation);
+        return string.Join(
+            ' ', [$"It has restored {restored}, from {target.Location}.", .. restored.Damages]);
+    }
+
+    // The cluster may live where this server's settings or network do not lead. It writes even when idle.
+    private void RequireSilence(
+        IBackupTarget target, DateTimeOffset lastWritten, Stopwatch listed, CancellationToken cancellation)
+    {
+        var rest = (SilentLosses * settings.BackupLossMax) - listed.Elapsed;
+        var isLongAgo = DateTimeOffset.UtcNow - lastWritten > settings.BackupLossMax + ClockErrorMax;
+        if (rest > TimeSpan.Zero && !isLongAgo) cancellation.WaitHandle.WaitOne(rest);
+
+        if (BackupCatalogue.Read(target, settings.Group, cancellation).Head?.LastWritten != lastWritten)
+            throw new UnusableBackupException(
+                $"A cluster has written to {target.Location} during the restore, so it may still run. Let "
+                + "this server reach that cluster, or stop it. For a rehearsal, set another cluster-id.");
     }
 
     private void Install(IDisk log)

@@ -1,5 +1,7 @@
 using RaftAkka.Backups;
 using RaftAkka.KeyValue;
+using RaftAkka.Operations;
+using RaftAkka.Snapshots;
 using RaftAkka.Targets;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
@@ -15,12 +17,14 @@ public sealed class RefusedStartTests
         await using var cluster = new BackedUpCluster(2, listsMembers: true);
         new SampleBackups(new FolderTarget(cluster.Target)).WriteAll();
 
-        await Task.WhenAll(cluster.StartAsync(0, target: $"{cluster.Target}-unshared"), cluster.StartAsync(1));
+        await Task.WhenAll(
+            cluster.StartAsync(0, target: $"{cluster.Target}-unshared"), cluster.StartAsync(1));
 
         await cluster.LogsAsync(1, "has backups, so it founds no new cluster");
         await Within.Eventually(
             "n0 is refused",
-            async () => string.Join(' ', (await cluster.Client(0).StatusAsync()).Servers.SelectMany(one => one.Problems)),
+            async () => string.Join(
+                ' ', (await cluster.Client(0).StatusAsync()).Servers.SelectMany(one => one.Problems)),
             problems => problems.Contains("which refuses", StringComparison.Ordinal));
     }
 
@@ -42,6 +46,23 @@ public sealed class RefusedStartTests
         await cluster.StartAsync(0);
         await cluster.LogsAsync(0, "the node stops: It could not restore the backups");
         Assert.Contains("have later writes", cluster.Log(0));
+    }
+
+    // A follower has such a directory while a restored leader sends it the log.
+    [Fact]
+    public async Task A_part_of_a_restored_state_founds_no_cluster()
+    {
+        await using var cluster = new BackedUpCluster(1, listsMembers: true);
+        await cluster.FoundAsync();
+        await cluster.BackedUpAsync();
+        await cluster.LoseAsync(0);
+        new DirectoryRestore(new FolderTarget(cluster.Target)).Run(
+            cluster.DirectoryOf(0), new("n0"), default);
+        File.Delete(Path.Combine(cluster.DirectoryOf(0), SnapshotFileNames.Directory, RestoreNote.Name));
+
+        await cluster.StartAsync(0);
+
+        await cluster.LogsAsync(0, "its data was not restored from there");
     }
 
     [Fact]

@@ -16,7 +16,9 @@ internal enum TargetStep
     Delete,
 }
 
-/// <summary>A backup target in memory, which fails where a test says so. Disposing it keeps its objects.</summary>
+/// <summary>
+/// A backup target in memory, which fails where a test says so. Disposing it keeps its objects.
+/// </summary>
 internal sealed class MemoryTarget : IBackupTarget
 {
     private readonly SortedDictionary<string, byte[]> _objects = new(StringComparer.Ordinal);
@@ -54,7 +56,7 @@ internal sealed class MemoryTarget : IBackupTarget
         Pass(TargetStep.List, ObjectNames.CheckedFolder(folder), cancellation);
         lock (_objects)
             return [.. _objects.Where(item => item.Key.StartsWith(folder, StringComparison.Ordinal))
-                .Select(item => new TargetObject(item.Key, item.Value.Length))];
+                .Select(item => new TargetObject(item.Key))];
     }
 
     public Stream Open(string name, CancellationToken cancellation)

@@ -1,3 +1,4 @@
+using RaftAkka.Backups;
 using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Settings;
@@ -59,10 +60,13 @@ public sealed class RestoreAtStartTests : IDisposable
     [Fact]
     public void An_interrupted_restore_stops_a_node_unless_that_restores_by_itself()
     {
-        _target.Fails = (step, name) => step == TargetStep.Open && name.Contains("log-", StringComparison.Ordinal);
-        Assert.Throws<BackupTargetException>(() => new DirectoryRestore(_target).Run(Data, Server.Server, default));
+        _target.Fails = (step, name) =>
+            step == TargetStep.Open && name.Contains("log-", StringComparison.Ordinal);
+        Assert.Throws<BackupTargetException>(
+            () => new DirectoryRestore(_target).Run(Data, Server.Server, default));
 
-        Assert.Contains("incomplete", Assert.Throws<UnusableLogException>(() => Start(Node(restore: null))).Message);
+        Assert.Contains(
+            "incomplete", Assert.Throws<UnusableLogException>(() => Start(Node(restore: null))).Message);
 
         Assert.Equal(EntryId.Zero, Start(Node()));
         Assert.Empty(DataDirectory.Inspect(Data).Snapshots);
@@ -78,6 +82,32 @@ public sealed class RestoreAtStartTests : IDisposable
 
         File.Delete(Path.Combine(Data, SegmentedLog.RestoreMarker));
         Assert.Equal(Id(1), Start(Node()));
+    }
+
+    [Fact]
+    public async Task A_cluster_that_still_writes_is_not_restored_a_second_time()
+    {
+        var later =
+            new PieceName(Server.Group, new SampleBackups(_target).History, Id(40).Index, Id(40), At(45));
+        _target.Fails = (step, _) =>
+        {
+            if (step == TargetStep.Open) _target[later.Path] = [];
+            return false;
+        };
+
+        var refusal = await Assert.ThrowsAsync<UnusableBackupException>(() => Node().PrepareAsync(Server));
+
+        Assert.Contains("may still run", refusal.Message);
+    }
+
+    [Fact]
+    public async Task A_missing_folder_is_only_empty_for_a_server_that_would_not_restore_it()
+    {
+        var folder = new FolderTarget(_folder["backups"]);
+
+        Assert.False(await new RestoreAtStart(Settings(restore: null), () => folder).HasBackupsAsync());
+        await Assert.ThrowsAsync<BackupTargetException>(
+            new RestoreAtStart(Settings("latest"), () => folder).HasBackupsAsync);
     }
 
     [Theory]
@@ -123,5 +153,6 @@ public sealed class RestoreAtStartTests : IDisposable
         DataDirectory = Data,
         BackupTarget = _folder["backups"],
         BackupRestore = restore,
+        BackupLossMax = TimeSpan.FromSeconds(1),
     };
 }

@@ -26,7 +26,8 @@ public sealed class TargetRestoreTests : IDisposable
         var (log, snapshots) = (_log.AfterPowerLoss(), _snapshots.AfterPowerLoss());
         var report = DataDirectory.Inspect(log.AfterKill(), snapshots.AfterKill());
         Assert.Equal((DataVerdict.Valid, Id(20), Id(40)), (report.Verdict, report.Base, report.LogLast));
-        Assert.Equal((Cluster, new HardState(new Term(2), Vote: null)), (report.Identity!.Cluster, report.HardState));
+        Assert.Equal(
+            (Cluster, new HardState(new Term(2), Vote: null)), (report.Identity!.Cluster, report.HardState));
         Assert.Null(report.Members);
         Assert.DoesNotContain(TargetRestore.DownloadName, snapshots.List());
 
@@ -107,17 +108,19 @@ public sealed class TargetRestoreTests : IDisposable
 
         Assert.Contains(_backups.Piece(after: 30), failure.Message);
         Assert.Contains($"restore to {BackupCatalogue.Text(At(29))} or earlier", failure.Message);
-        Assert.Equal(Id(29), Plan(At(29)).WriteTo(new MemoryDisk(), new MemoryDisk(), new("n1"), default).Last);
+        Assert.Equal(
+            Id(29), Plan(At(29)).WriteTo(new MemoryDisk(), new MemoryDisk(), new("n1"), default).Last);
     }
 
     [Fact]
-    public void A_time_is_superseded_once_a_restored_cluster_has_written()
+    public void A_time_is_superseded_once_a_restored_cluster_can_be_restored()
     {
+        var (group, founding) = (new GroupName("raft"), _backups.History.Founding.Successor(5));
+        var successor = new HistoryId(2, founding, new Term(3));
+        _target[new PieceName(group, successor, new LogIndex(50), Id(50), At(50)).Path] = [];
         Assert.False(Plan(At(15)).IsSuperseded);
 
-        var successor = new HistoryId(2, _backups.History.Founding.Successor(5), new Term(3));
-        _target[new PieceName(new GroupName("raft"), successor, new LogIndex(50), Id(50), At(50)).Path] = [];
-
+        _target[new FullBackupName(group, successor, Id(50), At(50)).Path] = [];
         Assert.True(Plan(At(15)).IsSuperseded);
     }
 

@@ -5,6 +5,7 @@ using Amazon.Runtime;
 using Amazon.S3.Model;
 using RaftAkka.S3;
 using RaftAkka.Targets;
+using RaftAkka.Testing;
 using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Tests.Targets;
@@ -43,13 +44,15 @@ public sealed class S3FailureTests : IDisposable
 
         using var client = S3Calls.DefaultClient();
 
-        var endpoint = client.DetermineServiceOperationEndpoint(new ListObjectsV2Request { BucketName = "backups" });
+        var endpoint =
+            client.DetermineServiceOperationEndpoint(new ListObjectsV2Request { BucketName = "backups" });
         Assert.Equal($"http://localhost:{Port}/backups/", endpoint.URL);
     }
 
     [Theory]
     [InlineData("s3://key:hunter2@backups/shop"), InlineData("s3://backups/shop?secret=hunter2")]
-    [InlineData("https://key:hunter2@127.0.0.1/backups"), InlineData("s3://"), InlineData("s3://backups//shop")]
+    [InlineData("https://key:hunter2@127.0.0.1/backups")]
+    [InlineData("s3://"), InlineData("s3://backups//shop")]
     public void An_invalid_address_is_refused_and_not_repeated(string location) =>
         Assert.DoesNotContain(
             "hunter2", Assert.Throws<BackupTargetException>(() => BackupTargets.At(location)).Message);
@@ -68,7 +71,8 @@ public sealed class S3FailureTests : IDisposable
     [Fact]
     public void A_server_that_never_answers_fails_the_call()
     {
-        var calls = new S3Calls(Address, () => LoopbackS3.Client(Port)) { Timeout = TimeSpan.FromSeconds(0.1) };
+        var calls =
+            new S3Calls(Address, () => LoopbackS3.Client(Port)) { Timeout = TimeSpan.FromSeconds(0.1) };
         using var target = new S3Target(Address, calls);
 
         var failure = Assert.Throws<BackupTargetException>(() => target.List("", Never));
@@ -80,7 +84,8 @@ public sealed class S3FailureTests : IDisposable
     public async Task An_answer_that_quotes_a_secret_is_left_out()
     {
         const string body = "<Error><Code>InvalidToken</Code><Message>bad token hunter2</Message></Error>";
-        var answering = AnswerAsync($"HTTP/1.1 400 Bad Request\r\nContent-Length: {body.Length}\r\n\r\n{body}");
+        var answering =
+            AnswerAsync($"HTTP/1.1 400 Bad Request\r\nContent-Length: {body.Length}\r\n\r\n{body}");
         using var target = LoopbackS3.Target(Port, Location);
 
         var failure = Assert.Throws<BackupTargetException>(() => target.Get("raft/a", Never));
@@ -91,13 +96,29 @@ public sealed class S3FailureTests : IDisposable
     }
 
     [Fact]
-    public async Task A_download_that_breaks_is_an_error_and_no_shorter_object()
+    public async Task A_download_that_breaks_continues_with_the_rest_of_the_same_object()
     {
-        var answering = AnswerAsync("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nhalf");
         using var target = LoopbackS3.Target(Port, Location);
+        var reading = Task.Run(() => target.Get("raft/a", Never));
 
-        Assert.Throws<BackupTargetException>(() => target.Get("raft/a", Never));
+        await AnswerAsync("HTTP/1.1 200 OK\r\nETag: \"v-1\"\r\nContent-Length: 9\r\n\r\nhalf");
+        var second = await AnswerAsync("HTTP/1.1 206 Partial Content\r\nContent-Length: 5\r\n\r\n rest");
+
+        Assert.Equal("half rest", Encoding.ASCII.GetString(await reading));
+        Assert.Contains("Range: bytes=4-8", second);
+        Assert.Contains("If-Match: \"v-1\"", second);
+    }
+
+    [Fact]
+    public async Task A_download_that_cannot_continue_is_an_error_and_no_shorter_object()
+    {
+        using var target = LoopbackS3.Target(Port, Location);
+        var answering = AnswerAsync("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nhalf");
+        using var content = target.Open("raft/a", Never);
         await answering;
+        _server.Stop();
+
+        Assert.Throws<BackupTargetException>(() => content.CopyTo(Stream.Null));
     }
 
     [Fact]
@@ -117,15 +138,16 @@ public sealed class S3FailureTests : IDisposable
 
     public void Dispose() => _server.Dispose();
 
-    private Task AnswerAsync(string answer) => Task.Run(async () =>
+    // Returns the request's head.
+    private Task<List<string>> AnswerAsync(string answer) => Task.Run(async () =>
     {
-        using var client = await _server.AcceptTcpClientAsync();
+        using var client = await _server.AcceptTcpClientAsync().WaitAsync(Within.Deadline);
         var stream = client.GetStream();
         using var request = new StreamReader(stream);
-        string? line;
-        do line = await request.ReadLineAsync();
-        while (!string.IsNullOrEmpty(line));
+        List<string> head = [];
+        while (await request.ReadLineAsync() is { Length: > 0 } line) head.Add(line);
 
         await stream.WriteAsync(Encoding.ASCII.GetBytes(answer));
+        return head;
     });
 }

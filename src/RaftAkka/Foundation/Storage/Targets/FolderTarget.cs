@@ -4,8 +4,8 @@ using RaftAkka.Platform;
 namespace RaftAkka.Targets;
 
 /// <summary>
-/// A folder as a backup target. Each object is a file, to which only its owner has access. Several servers may
-/// share the folder. Reading creates nothing, so it works on a read-only mount.
+/// A folder as a backup target. Each object is a file, to which only its owner has access. Several servers
+/// may share the folder. Reading creates nothing, so it works on a read-only mount.
 /// </summary>
 internal sealed class FolderTarget(string path) : IBackupTarget
 {
@@ -16,10 +16,9 @@ internal sealed class FolderTarget(string path) : IBackupTarget
     public IReadOnlyList<TargetObject> List(string folder, CancellationToken cancellation)
     {
         List<TargetObject> found = [];
-        Walk(ObjectNames.CheckedFolder(folder), cancellation, (directory, prefix, name) =>
+        Walk(ObjectNames.CheckedFolder(folder), cancellation, (_, prefix, name) =>
         {
-            if (ObjectNames.IsValid(name) && LengthOf(directory, name) is { } bytes)
-                found.Add(new TargetObject(prefix + name, bytes));
+            if (ObjectNames.IsValid(name)) found.Add(new TargetObject(prefix + name));
         });
         return [.. found.OrderBy(item => item.Name, StringComparer.Ordinal)];
     }
@@ -94,11 +93,12 @@ internal sealed class FolderTarget(string path) : IBackupTarget
         }
     }
 
-    internal static void Guarded(CancellationToken cancellation, Action operation) => Guarded(cancellation, () =>
-    {
-        operation();
-        return true;
-    });
+    internal static void Guarded(CancellationToken cancellation, Action operation) =>
+        Guarded(cancellation, () =>
+        {
+            operation();
+            return true;
+        });
 
     internal static BackupTargetException Failed(DiskException failure) =>
         new($"The backup target failed: {failure.Message}. {failure.Advice}", failure)
@@ -109,7 +109,8 @@ internal sealed class FolderTarget(string path) : IBackupTarget
     private string PathOf(string name) => Path.Combine([Location, .. ObjectNames.Checked(name).Split('/')]);
 
     // Visits each file with its directory, the folder's name and its own name.
-    private void Walk(string folder, CancellationToken cancellation, Action<DirectoryHandle, string, string> visit) =>
+    private void Walk(
+        string folder, CancellationToken cancellation, Action<DirectoryHandle, string, string> visit) =>
         Guarded(cancellation, () =>
         {
             using var directory = TryOpen(Path.Combine(Location, folder));
@@ -127,20 +128,6 @@ internal sealed class FolderTarget(string path) : IBackupTarget
         try
         {
             return DirectoryHandle.Open(folder);
-        }
-        catch (DiskException failure) when (failure.Failure == DiskFailure.NotFound)
-        {
-            return null;
-        }
-    }
-
-    // Null if the file was deleted after the listing.
-    private static long? LengthOf(DirectoryHandle directory, string name)
-    {
-        try
-        {
-            using var file = directory.OpenFile("open", name, OpenFlags.Read);
-            return file.Length;
         }
         catch (DiskException failure) when (failure.Failure == DiskFailure.NotFound)
         {
