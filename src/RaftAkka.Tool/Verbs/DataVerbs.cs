@@ -104,7 +104,11 @@ internal static class DataVerbs
             if (BackupsVerbs.IsTarget(result.GetRequiredValue(file)))
                 return BackupsVerbs.Restore(
                     result.GetRequiredValue(file), result.GetRequiredValue(data), result.GetRequiredValue(id)!.Value, console,
-                    target => new(target) { Time = result.GetValue(time), Group = result.GetValue(group), Cluster = result.GetValue(cluster) });
+                    target => new(target)
+                    {
+                        Time = result.GetValue(time), Group = result.GetValue(group), Cluster = result.GetValue(cluster),
+                        FoldersOf = GroupFolders.Of,
+                    });
 
             BackupsVerbs.RequireOptionsOfFile(result.GetValue(cluster), result.GetValue(time));
             var (name, server) = (result.GetRequiredValue(cluster)!.Value, result.GetRequiredValue(id)!.Value);

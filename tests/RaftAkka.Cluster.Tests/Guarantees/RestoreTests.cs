@@ -6,6 +6,7 @@ using RaftAkka.Targets;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Up;
+using RaftAkka.Tool.Verbs;
 
 namespace RaftAkka.Cluster.Tests.Guarantees;
 
@@ -54,7 +55,8 @@ public sealed class RestoreTests : IDisposable
         using var target = new FolderTarget(Target);
         var before = target.List("", default);
 
-        new DirectoryRestore(target) { Cluster = new("rehearsal") }.Run(_folder["copy"], new("n1"), default);
+        new DirectoryRestore(target) { Cluster = new("rehearsal"), FoldersOf = GroupFolders.Of }
+            .Run(_folder["copy"], new("n1"), default);
 
         var count = await AddAsync(options =>
         {

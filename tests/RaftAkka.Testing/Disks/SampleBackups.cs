@@ -1,3 +1,4 @@
+#pragma warning disable IDE0005 // The tool's tests compile this file, too, and have global using lines.
 using RaftAkka.Backups;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;

@@ -12,9 +12,8 @@ namespace RaftAkka.Operations;
 /// <param name="target">The target, which is only read.</param>
 internal sealed class DirectoryRestore(IBackupTarget target)
 {
-    // WithRaftCluster has these two folders, whatever its journal's group is called.
-    private const string StoreGroup = "leases";
-    private const string JournalFolder = "journal";
+    /// <summary>Names the folder of each of several groups. Default: the group's name.</summary>
+    public Func<string[], string[]> FoldersOf { get; init; } = groups => groups;
 
     /// <summary>The moment to restore; null for each group's latest.</summary>
     public DateTimeOffset? Time { get; init; }
@@ -62,7 +61,8 @@ internal sealed class DirectoryRestore(IBackupTarget target)
         try
         {
             if (catalogues.Count > 1) RefuseOneGroupsDirectory(directory, catalogues);
-            foreach (var folder in FoldersOf([.. catalogues.Select(group => group.Group.Value)]))
+            string[] groups = [.. catalogues.Select(group => group.Group.Value)];
+            foreach (var folder in groups.Length == 1 ? [""] : FoldersOf(groups))
                 logs.Add(FileDisk.At(Path.Combine(directory, folder)));
 
             var places = logs.ConvertAll(log => new RestoreDirectory(log));
@@ -82,14 +82,6 @@ internal sealed class DirectoryRestore(IBackupTarget target)
             foreach (var disk in snapshots.Concat(logs)) disk.Dispose();
         }
     }
-
-    private static string[] FoldersOf(string[] groups) => groups switch
-    {
-        [_] => [""],
-        [StoreGroup, _] => [StoreGroup, JournalFolder],
-        [_, StoreGroup] => [JournalFolder, StoreGroup],
-        _ => groups,
-    };
 
     // Its server would start empty beside the folders.
     private void RefuseOneGroupsDirectory(string directory, IEnumerable<BackupCatalogue> catalogues)
