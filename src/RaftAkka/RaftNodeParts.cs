@@ -9,11 +9,13 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.Archiving;
 using RaftAkka.Server.Healing;
 using RaftAkka.Server.State;
 using RaftAkka.Sessions;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
+using RaftAkka.Targets;
 
 namespace RaftAkka;
 
@@ -57,6 +59,9 @@ internal sealed record RaftNodeParts
     /// <inheritdoc cref="ServerStart.Discover"/>
     public Func<Task<IReadOnlyList<string>>>? Discover { get; init; }
 
+    /// <inheritdoc cref="ServerStart.Backups"/>
+    public IRestoreSource? EarlierBackups { get; init; }
+
     /// <summary>Remembers where the members are; null if there is no place for that.</summary>
     public AddressBook? Addresses { get; init; }
 
@@ -91,6 +96,9 @@ internal sealed record RaftNodeParts
     /// <summary>Whether the node scrubs its files if its settings say so.</summary>
     public bool Scrubs { get; init; }
 
+    /// <summary>Opens the target of the backups, which the caller disposes; null without backups.</summary>
+    public Func<IBackupTarget>? BackupTarget { get; init; }
+
     /// <summary>Gets the node's events. On the event stream they are mixed with those of other groups.</summary>
     public IActorRef? Listener { get; init; }
 
@@ -100,14 +108,18 @@ internal sealed record RaftNodeParts
     public NodeIdentity IdentityOf(RaftNodeSettings settings) => new(settings, Discover, Addresses, Rules);
 
     public static RaftNodeParts OfProduction(RaftNodeSettings settings, Func<IStateMachine> machine) =>
-        OfProduction(settings, machine, new(settings.DataDirectory, StateStorage.DirectoryIn(settings.DataDirectory)));
+        OfProduction(
+            settings, machine, new(settings.DataDirectory, StateStorage.DirectoryIn(settings.DataDirectory)),
+            settings.BackupTarget is { } location ? new(settings, () => BackupTargets.At(location)) : null);
 
-    private static RaftNodeParts OfProduction(RaftNodeSettings settings, Func<IStateMachine> machine, DiskMeter meter) => new()
+    private static RaftNodeParts OfProduction(
+        RaftNodeSettings settings, Func<IStateMachine> machine, DiskMeter meter, RestoreAtStart? restore) => new()
     {
         Meter = meter,
         Scrubs = true,
+        BackupTarget = settings.BackupTarget is { } target ? () => AbandonableTarget.At(target) : null,
         Log = DurableLog.Props(
-            () => FileDisk.At(settings.DataDirectory),
+            () => restore?.OpenLog() ?? FileDisk.At(settings.DataDirectory),
             new LogSettings
             {
                 SegmentBytes = settings.SegmentBytes, TailBytesMax = settings.CacheBytesMax, Meter = meter,
@@ -118,6 +130,7 @@ internal sealed record RaftNodeParts
         Snapshots = () => new SnapshotStore(
             () => FileDisk.Below(settings.DataDirectory, SnapshotFileNames.Directory), StateStorage.DirectoryIn(settings.DataDirectory)),
         Machine = machine,
+        EarlierBackups = restore,
         Engine = disk => disk.CreateEngine(StateStorage.DirectoryIn(settings.DataDirectory)),
         Capacity = MemoryPlan.Process.StateBytesMax,
         Memory = MemoryPlan.Process,

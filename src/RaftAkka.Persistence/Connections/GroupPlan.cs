@@ -84,16 +84,22 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
         var snapshotStore = plugin.Replace(".journal.", ".snapshot-store.", StringComparison.Ordinal);
         var mayBegin = own.Boolean("auto-initialize", true)
             && application.GetBoolean($"{snapshotStore}.auto-initialize", true);
-        if (directory is not null && !mayBegin && !raft.Boolean("join", false) && !raft.Has("servers")
+        var mustNotBegin = !mayBegin && !raft.Boolean("join", false) && !raft.Has("servers");
+        if (directory is not null && mustNotBegin && raft.Text("backup.restore") is null or "off"
             && !ReadOnlyDisk.NamesIn(directory).Any(name => SegmentHeader.TryParseName(name, out _)))
             mistakes.Add(
                 $"auto-initialize is off, and {Path.GetFullPath(directory)} has no journal. Check the path "
-                + "and its volume, or set auto-initialize = on to begin an empty journal.");
+                + "and its volume. If all volumes are lost, set backup.restore = latest, or set "
+                + "auto-initialize = on to begin an empty journal.");
         SettingRules.Require(owner, mistakes);
 
         var isEmbedded = directory is not null && !hasPeers;
-        var server = directory is null ? null : ReadServer(config, directory, isEmbedded, mistakes);
+        var server = directory is null
+            ? null
+            : ReadServer(config, directory, TargetOf(own, raft), isEmbedded, mistakes);
         SettingRules.Require(owner, mistakes);
+        if (server is not null && mustNotBegin && server.Settings.BackupRestore is not null)
+            server = server with { Settings = server.Settings with { IsFoundedByRestoreOnly = true } };
 
         if (!raft.Has("client.seeds"))
             foreach (var member in members) options.Seeds.Add(member.Address);
@@ -104,11 +110,21 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
         return new(server, client! with { File = file }, isEmbedded);
     }
 
+    // A relative path in config-file starts at that file's directory.
+    private static string? TargetOf(SettingReader section, SettingReader merged) =>
+        !section.Has("backup.target") && section.Text("config-file") is { } file
+            ? PathRules.TargetFrom(RaftConfigFile.HomeOf(file), merged.Text("backup.target"))
+            : null;
+
     private static ServerPlan? ReadServer(
-        Config config, string directory, bool isEmbedded, List<string> mistakes)
+        Config config, string directory, string? target, bool isEmbedded, List<string> mistakes)
     {
-        var options =
-            new RaftOptions { DataDirectory = directory, StateMachine = () => new JournalMachine() };
+        var options = new RaftOptions
+        {
+            DataDirectory = directory,
+            BackupTarget = target,
+            StateMachine = () => new JournalMachine(),
+        };
         if (isEmbedded)
             (options.Server, options.Members[EmbeddedId]) = (EmbeddedId, EmbeddedAddress.Placeholder);
         return ServerPlan.ForOwnSystem(options, "raft", mistakes, config);

@@ -1,0 +1,173 @@
+using Akka.Actor;
+using RaftAkka.Backups;
+using RaftAkka.Dispatch;
+using RaftAkka.Log;
+using RaftAkka.Snapshots;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Server.Archiving;
+
+/// <summary>
+/// Lists the backup target regularly, on its own thread, and learns from it what is restorable. While its
+/// server writes there, it also asks for the full backups that are due, and deletes what has expired. It
+/// keeps nothing that a listing does not tell, so the next leader continues the same schedule.
+/// </summary>
+internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBackups) : UntypedActor
+{
+    // Each attempt may cost a snapshot and a whole upload, so each failure doubles the pause before the next.
+    private const int DoublingsMax = 7;
+
+    private ICancelable? _timer;
+    private IActorRef _shipper = ActorRefs.Nobody;
+    private ShippingBegun? _shipping;
+    private bool _hasShipped;
+    private HashSet<PieceName> _covered = [];
+    private object? _lastRequest;
+    private bool _awaitsFullBackup;
+    private int _failures;
+    private TimeSpan _pausesUntil;
+    private TimeSpan _sweepsAt;
+
+    public static Props Props(ArchivingContext context, IActorRef fullBackups) =>
+        Akka.Actor.Props.Create(() => new BackupKeeper(context, fullBackups))
+            .WithDispatcher(SnapshotWriter.Dispatcher);
+
+    private static IScheduler Scheduler => Context.System.Scheduler;
+
+    protected override void PreStart() => ListAfter(context.PieceInterval);
+
+    protected override void PostStop() => _timer?.Cancel();
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case ListingDue: context.Server.Tell(new AskCommitState()); break;
+            case CommitState state: OnListingDue(state); break;
+            case ShippingBegun begun: (_shipper, _shipping, _hasShipped) = (Sender, begun, false); break;
+            case Shipped:
+                if (!_hasShipped) ListAfter(TimeSpan.Zero);
+                _hasShipped = true;
+                break;
+            case ShippingEnded:
+                _shipping = null;
+                context.Health.Forget(BackupJob.Retention);
+                break;
+            case FullBackupEnded ended: OnFullBackupEnded(ended.HasFailed); break;
+            default: Unhandled(message); break;
+        }
+    }
+
+    private void OnListingDue(CommitState state)
+    {
+        var isListed = context.Attempt(BackupJob.Listing, () =>
+        {
+            var catalogue = BackupCatalogue.Read(context.Target, context.Settings.Group, context.Stopping);
+            context.Succeed(BackupJob.Listing);
+            var own = catalogue.Ranges.LastOrDefault(range => range.History.Founding == state.Founding);
+            context.Health.OnListed(own?.Run);
+            if (_shipping is { } shipping && shipping.Term == state.Leads) Maintain(catalogue, shipping);
+        });
+
+        var (settings, health) = (context.Settings, context.Health);
+        var isWell = isListed && _failures == 0 && health.LastRestorable is not null
+            && health.Age <= 3 * settings.BackupLossMax;
+        var pause = isWell ? health.ListingInterval : settings.BackupLossMax;
+        ListAfter(pause < settings.BackupInterval ? pause : settings.BackupInterval);
+    }
+
+    private void Maintain(BackupCatalogue catalogue, ShippingBegun shipping)
+    {
+        // A full target takes no first piece before it is pruned.
+        var precedesOwn = !_hasShipped && (catalogue.Head?.Id.Number ?? 0) < shipping.History.Number;
+        if (catalogue is { Ambiguity: null, Head: { Contradiction: null, Runs: [.., var run] } head }
+            && head.Id == shipping.History && run.Last.Term <= shipping.Term)
+        {
+            RequestFullBackup(head, run);
+        }
+        else if (!precedesOwn)
+        {
+            _shipper.Tell(new ChooseAgain());
+            return;
+        }
+
+        if (context.Attempt(BackupJob.Retention, () => Prune(catalogue)))
+            context.Succeed(BackupJob.Retention);
+    }
+
+    private void RequestFullBackup(BackupHistory head, LogRun run)
+    {
+        if (!_hasShipped || _awaitsFullBackup || Scheduler.MonotonicClock < _pausesUntil) return;
+
+        // A leader may have stopped between an upload and its verification. But the object may be unreadable.
+        var check =
+            run.FullBackups is [.., var last] && !head.IsVerified(last) ? new VerifyFullBackup(last) : null;
+        if (check is not null && !check.Equals(_lastRequest)) _lastRequest = check;
+        else if (IsFullBackupDue(head, run)) _lastRequest = new TakeFullBackup(head.Id);
+        else return;
+
+        _awaitsFullBackup = true;
+        fullBackups.Tell(_lastRequest);
+    }
+
+    // A full backup also ends the moments that a clock which was ahead has made ambiguous.
+    private bool IsFullBackupDue(BackupHistory head, LogRun run)
+    {
+        var now = Scheduler.Now;
+        var latest = now + BackupLog.ClockErrorMax;
+        var recent = run.FullBackups.LastOrDefault(full => head.IsVerified(full)
+            && now - context.Settings.BackupInterval < full.Time && full.Time <= latest);
+        return recent is null
+            || head.Objects.Any(name => name.Time > latest && name.Last.Index > recent.Last.Index);
+    }
+
+    // A listing is not atomic. If a covered piece went at once, a listing could miss it and its successor.
+    private void Prune(BackupCatalogue catalogue)
+    {
+        var before = _covered;
+        _covered = [.. Retention.Covered(catalogue)];
+        var start = Retention.Start(catalogue, Scheduler.Now, context.Settings);
+        var covered = Retention.Covered(catalogue).Where(before.Contains);
+        foreach (var name in Retention.Expired(catalogue, start).Union(covered))
+            context.Target.Delete(name.Path, context.Stopping);
+
+        if (Scheduler.MonotonicClock >= _sweepsAt || context.Health.Failures.Any())
+        {
+            _sweepsAt = Scheduler.MonotonicClock + (60 * context.Health.ListingInterval);
+            context.Target.DeleteAbandoned(BackupName.FolderOf(context.Settings.Group), context.Stopping);
+        }
+    }
+
+    private void OnFullBackupEnded(bool hasFailed)
+    {
+        if (!hasFailed && _shipping is not null) context.Attempt(BackupJob.Listing, WarnOfOwnDisk);
+        _awaitsFullBackup = false;
+        _failures = hasFailed ? _failures + 1 : 0;
+        _pausesUntil =
+            Scheduler.MonotonicClock + (context.PieceInterval * (1 << Math.Min(_failures, DoublingsMax)));
+        ListAfter(TimeSpan.Zero);
+    }
+
+    // No problem in the status, because such backups still undo a wrong command.
+    private void WarnOfOwnDisk()
+    {
+        if (!Path.IsPathRooted(context.Target.Location)) return;
+
+        using var folder = DirectoryHandle.Open(context.Target.Location);
+        using var data = DirectoryHandle.Open(context.Settings.DataDirectory);
+        if (folder.Status is { } status && status.Device == data.Status?.Device)
+            context.Log.Warning(
+                LogId.SettingDoubtful,
+                "raft {0}: the backups in {1} are on the same file system as the data. They take its space, "
+                + "and are lost with it. Check that the target's volume is mounted.",
+                context.Settings.Server, context.Target.Location);
+    }
+
+    private void ListAfter(TimeSpan delay)
+    {
+        _timer?.Cancel();
+        _timer = Scheduler.TellAfter(delay, Self, new ListingDue());
+    }
+
+    private sealed record ListingDue : INoSerializationVerificationNeeded;
+}

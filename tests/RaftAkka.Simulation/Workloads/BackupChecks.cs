@@ -1,0 +1,202 @@
+using RaftAkka.Backups;
+using RaftAkka.KeyValue;
+using RaftAkka.Log;
+using RaftAkka.Operations;
+using RaftAkka.Targets;
+using RaftAkka.TestKit.Checks;
+using RaftAkka.TestKit.Disks;
+using RaftAkka.TestKit.Engine;
+using RaftAkka.TestKit.Worlds;
+using RaftAkka.Testing.Disks;
+
+namespace RaftAkka.Simulation.Workloads;
+
+/// <summary>Compares the objects in a backup target with what the cluster has committed, and when.</summary>
+internal sealed class BackupChecks
+{
+    public const string OnlyCommitted = "a backup has only committed entries";
+    public const string NothingMissing = "a backup has every write from before its time";
+    public const string SameState = "a restore equals the state that the cluster had then";
+    public const string CatchesUp = "backups catch up";
+    public const string LastGoodStays = "the last good backup stays";
+    public const string Expires = "expired objects are deleted";
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
+    private readonly World _world;
+    private readonly MemoryTarget _target;
+    private readonly List<(LogEntry Entry, TimeSpan At)> _committed = [];
+    private readonly SortedList<LogIndex, string> _states =
+        new() { [LogIndex.Zero] = new KeyValueMachine().Digest() };
+    private readonly List<LogPiece> _pieces = [];
+    private bool _hasSkew;
+    private int _restores;
+
+    public BackupChecks(World world, MemoryTarget target)
+    {
+        (_world, _target) = (world, target);
+        world.Protocol.Committed += (_, entry, _) => _committed.Add((entry, world.Loop.Now));
+        world.Machines.FirstApplied +=
+            (server, step, _) => _states[step.Command.Index] = world[server].Digest;
+    }
+
+    public BackupCatalogue Catalogue => CatalogueOf(_target.Names);
+
+    /// <summary>Call when a server has stored an object.</summary>
+    public void OnStored(string path, Host host)
+    {
+        _hasSkew |= host.ClockRate != 1;
+        if (BackupName.Parse(path) is not PieceName name) return;
+
+        // The checks learn of a commit when the entry goes to a machine, so the entries are compared later.
+        var piece = LogPiece.Decode(name, _target[path]);
+        _pieces.Add(piece);
+        var due = CommittedBefore((name.Time - SimulatedClock.Epoch - host.CalendarOffset) / host.ClockRate);
+        _world.Violations.Require(name.Last.Index >= due, NothingMissing, $"{name} lacks entry {due}");
+    }
+
+    /// <summary>Call before a server deletes an object.</summary>
+    public void OnDeleting(string path)
+    {
+        if (BackupName.Parse(path) is null || !HasGoodBackup(Catalogue)) return;
+
+        _world.Violations.Require(
+            HasGoodBackup(CatalogueOf(_target.Names.Where(name => name != path))), LastGoodStays,
+            $"{path} is deleted");
+    }
+
+    /// <summary>
+    /// Runs the world until the latest moment has all that is committed now, and restores it.
+    /// </summary>
+    public void AwaitLatest()
+    {
+        var committed = _world.Protocol.CommittedIndex;
+        Await(
+            () => Catalogue is { Head: { Runs: [.., { FullBackups: [.., var full] } run] } head }
+                && head.IsVerified(full) && run.Last.Index >= committed
+                && Catalogue.Ranges.Last().Run.Last == run.Last,
+            CatchesUp);
+        foreach (var entry in _pieces.SelectMany(piece => piece.Entries))
+            _world.Violations.Require(
+                entry.Index <= _world.Protocol.CommittedIndex
+                    && LogPosition.Of(entry) == LogPosition.Of(At(entry.Index)),
+                OnlyCommitted, $"a piece has {entry}");
+        if (_world.Violations.Any) return;
+
+        var restored = Restore(moment: null);
+        _world.Violations.Require(
+            restored >= committed, NothingMissing, $"the latest moment ends at {restored}");
+    }
+
+    public void RestoreRandomMoment(Dice dice)
+    {
+        var range = dice.Pick([.. Catalogue.Ranges]);
+        var moment = range.From + ((range.Until - range.From) * (dice.Below(1001) / 1000.0));
+        if (Restore(moment) is not { } restored || _hasSkew) return;
+
+        var due = CommittedBefore(moment - SimulatedClock.Epoch);
+        var tooLate =
+            _committed.Take((int)restored.Value).FirstOrDefault(one => one.Entry.Time > moment).Entry;
+        _world.Violations.Require(
+            restored >= due && tooLate is null, SameState,
+            $"{BackupCatalogue.Text(moment)} ends at {restored}; committed {due}, too late {tooLate}");
+    }
+
+    /// <summary>
+    /// Runs the world until no entry or state is left of the present, unless that takes long.
+    /// </summary>
+    public void AwaitExpiry()
+    {
+        if (_world.Settings.Node.BackupRetention > Patience || _hasSkew) return;
+
+        var present =
+            Catalogue.Histories.SelectMany(history => history.Objects).Select(name => name.Path).ToArray();
+        Await(() => !_target.Names.Intersect(present).Any(), Expires);
+    }
+
+    private static bool HasGoodBackup(BackupCatalogue catalogue) => catalogue.Histories.Any(
+        history => history.Runs.Any(run => run.FullBackups.Any(history.IsVerified)));
+
+    private BackupCatalogue CatalogueOf(IEnumerable<string> names) =>
+        new(_world.Group, names.Select(name => new TargetObject(name)));
+
+    private LogEntry At(LogIndex index) => _committed[(int)index.Value - 1].Entry;
+
+    private LogIndex CommittedBefore(TimeSpan time) =>
+        new(_committed.FindLastIndex(one => one.At < time) + 1);
+
+    // A catalogue after every event would take most of the run's time.
+    private void Await(Func<bool> condition, string promise)
+    {
+        var end = _world.Loop.Now + Patience;
+        while (!condition() && _world.Loop.Now < end && !_world.Violations.Any)
+            _world.Run(TimeSpan.FromMilliseconds(200));
+        _world.Violations.Require(
+            _world.Violations.Any || condition(), promise,
+            $"the target has {string.Join(' ', _target.Names)}");
+    }
+
+    /// <summary>Restores a moment, or the latest, and starts a server that replays the log.</summary>
+    /// <returns>The last restored entry; null if a wrong clock or damage is rightly named.</returns>
+    private LogIndex? Restore(DateTimeOffset? moment)
+    {
+        var (catalogue, server) = (Catalogue, _world[1]);
+        var (host, dice) =
+            (new Host(_world.Loop, $"restored{++_restores}"), _world.Loop.Dice.Fork("restore"));
+        var (log, snapshots) = (new SimulatedDisk("log", dice), new SimulatedDisk("snapshots", dice));
+        RestoredGroup restored;
+        try
+        {
+            var restore = new TargetRestore(_target, catalogue, moment)
+            {
+                Settings = new() { SegmentBytes = _world.Settings.Node.SegmentBytes },
+            };
+            using var logDisk = log.Mount(host);
+            using var snapshotDisk = snapshots.Mount(host);
+            restored = restore.WriteTo(logDisk, snapshotDisk, server.Id, CancellationToken.None);
+        }
+        catch (UnusableBackupException e) when (_hasSkew && moment is not null
+            && e.Message.StartsWith("A leader's clock", StringComparison.Ordinal))
+        {
+            host.Kill();
+            return null;
+        }
+        catch (Exception e) when (e is UnusableBackupException or UnusableLogException && moment is { } time
+            && !catalogue.PlansFor(time).Any(
+                plan => catalogue.Find(plan.Full.History)!.IsVerified(plan.Full)))
+        {
+            host.Kill();
+            return null;
+        }
+
+        var store = new StateAtLoss(new KeyValueMachine());
+        var unwatched = new MachineChecks(new Violations(new EventLog(_world.Loop, Describe.Message)));
+        var parts = _world.TwinParts(server, host, log, snapshots, dice) with
+        {
+            Machine = () => new CheckedMachine(unwatched, server.Id, new CorruptibleMachine(store), _ => { }),
+        };
+        MemberAddress[] alone = [new(server.Id, World.AddressAt(host.Name))];
+        var settings = _world.SettingsOf(server.Id) with { Members = alone, Joins = false };
+        host.Run(() => host.System.ActorOf(RaftNode.Props(settings, parts), _world.Group.Value));
+        _world.RunUntil(() => store.Digest is not null, Patience);
+        host.Kill();
+
+        _world.Violations.Require(
+            _world.Violations.Any
+                || store.Digest == _states.Last(one => one.Key <= restored.Last.Index).Value,
+            SameState, $"the restored {restored} has the state '{store.Digest}'");
+        return restored.Last.Index;
+    }
+
+    /// <summary>Notes the state before the mark of the loss changes the revision.</summary>
+    private sealed class StateAtLoss(KeyValueMachine store) : MachineDecorator(store)
+    {
+        public string? Digest { get; private set; }
+
+        public override ReadOnlyMemory<byte> Apply(in CommittedCommand command)
+        {
+            if (command.LossTime is not null) Digest ??= store.Digest();
+            return base.Apply(command);
+        }
+    }
+}
