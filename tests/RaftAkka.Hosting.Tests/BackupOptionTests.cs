@@ -13,6 +13,14 @@ public sealed class BackupOptionTests : HostedApplication
     [Fact]
     public async Task A_server_is_degraded_until_its_target_works_and_then_tells_what_is_restorable()
     {
+        // Empty servers found nothing while they cannot see whether the target has backups.
+        using (var first = Host(all => all.AddRaft(Server).AddTypedClient<IKeyValueClient, KeyValueClient>()))
+        {
+            await first.StartAsync();
+            await first.Services.GetRequiredService<IKeyValueClient>().PutAsync("founded", "yes");
+            await first.StopAsync();
+        }
+
         File.WriteAllText(PathOf("backups"), "in the way");
         using var host = Host(
             services =>

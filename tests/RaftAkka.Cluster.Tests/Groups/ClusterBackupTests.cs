@@ -21,6 +21,16 @@ public sealed class ClusterBackupTests : IDisposable
     [Fact]
     public async Task One_option_backs_up_both_groups_and_a_failing_target_degrades_their_checks()
     {
+        // Empty servers found nothing while they cannot see whether the target has backups.
+        using (var first = await CountingEntity.StartAsync(akka => akka.WithRaftCluster(_folder["data"])))
+        {
+            await Within.Eventually(
+                "both groups are founded",
+                () => first.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(),
+                report => report.Entries["raft-cluster"].Status == HealthStatus.Healthy);
+            await first.StopAsync();
+        }
+
         File.WriteAllText(_folder["backups"], "in the way");
         using var host = await CountingEntity.StartAsync(akka => akka
             .AddHocon("akka.raft-cluster.backup.loss-max = 1 s", HoconAddMode.Prepend)
