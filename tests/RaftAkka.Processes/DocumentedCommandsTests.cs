@@ -71,13 +71,14 @@ public sealed partial class DocumentedCommandsTests : IDisposable
 
         // The build of these tests stands in for the reader's, which would take a minute.
         var built = typeof(FreePorts).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()!.Configuration;
-        var command = readme.Commands().First().Replace(
-            "-c Release --project ", $"-c {built} --no-build --project '{Repository.Tests.Repository.Root}'/",
-            StringComparison.Ordinal);
+        var script = Repository.Tests.Repository.PathOf(readme.Commands().First());
+        var commands = File.ReadAllText(script)
+            .Replace("dotnet build ", "true ", StringComparison.Ordinal)
+            .Replace("Release", built, StringComparison.Ordinal);
 
-        // 'dotnet test' sets variables that lead another MSBuild astray. Both streams are one, as in a terminal.
+        // Both streams are one, as in a terminal.
         using var up = RunningTool.StartProgram(
-            "bash", "-c", $"unset ${{!MSBUILD*}} ${{!MSBuild*}}; cd \"$0\"; exec {command} 2>&1", _folder.Path);
+            "bash", "-c", $"test -x \"$0\" && cd '{_folder.Path}' || exit; exec 2>&1\n{commands}", script);
         up.Type(shown.Where(line => line.StartsWith(Prompt, StringComparison.Ordinal)).Select(line => line[Prompt.Length..]));
         up.EndInput();
         var ended = await up.EndedAsync();

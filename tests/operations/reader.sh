@@ -23,7 +23,7 @@ free() {
 
 readme() {
   cd "$work/RaftAkka"
-  block console 'raftakka> ' | sed -n 's/^raftakka> //p' | bash -ec "$(block sh '-- up')" | tee "$work/up.out"
+  block console 'raftakka> ' | sed -n 's/^raftakka> //p' | bash -ec "$(block sh up.sh)" | tee "$work/up.out"
   grep -qxF "$(block console 'raftakka> ' | tail -1)" "$work/up.out"
   bash -exc "$(block sh 'dotnet pack')"
   PATH=$HOME/.dotnet/tools:$PATH   # The README says this in words.
