@@ -59,6 +59,7 @@ internal sealed class InitRequest(InitCall call, RaftClientSettings settings, IS
                 break;
             case ServerStatus status when status.Role == ServerRole.Recovering:
                 Report($"{status.Server} is reading its log");
+                RetryAfter(RetryInterval, AskNextSeed);
                 break;
             case ServerStatus { Release: < ReleaseLevel.Current } old:
                 Report($"{old.Server} runs a release without init, and knows no leader");
@@ -77,11 +78,13 @@ internal sealed class InitRequest(InitCall call, RaftClientSettings settings, IS
     private void Ask(object request)
     {
         Send(Address, request);
-        RetryAfter(settings.ServerTimeout, () =>
-        {
-            if (++_seed % settings.Seeds.Count == 0 && _facts is null) call.Progress?.Report(Facts);
-            Begin();
-        });
+        RetryAfter(settings.ServerTimeout, AskNextSeed);
+    }
+
+    private void AskNextSeed()
+    {
+        if (++_seed % settings.Seeds.Count == 0 && _facts is null) call.Progress?.Report(Facts);
+        Begin();
     }
 
     private void OnInitAnswer(InitAnswer answer)

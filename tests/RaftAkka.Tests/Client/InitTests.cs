@@ -38,6 +38,17 @@ public sealed class InitTests : ClientTest
     }
 
     [Fact]
+    public void A_seed_that_reads_its_log_costs_less_time_than_a_silent_one()
+    {
+        N1.Sessions.ExpectMsg<AskStatus>();
+        N1.Sessions.LastSender.Tell(
+            new ServerStatus(N1.Id, ServerRole.Recovering, View(0, null), default, default, default));
+        Pass(Milliseconds(250));
+
+        N2.Sessions.ExpectMsg<AskStatus>();
+    }
+
+    [Fact]
     public async Task A_cluster_without_a_leader_exists_too()
     {
         Answers(N1, InitOutcome.Exists);
