@@ -36,8 +36,8 @@ internal static class EraseVerbs
 
     public static Verb Purge(ToolConsole console) => new Verb(
         "purge",
-        "Removes all that is deleted or erased from the files of every server. Each rewrites its state in "
-            + "turn, while it serves. Backups are not covered. Exit status 0: all servers are purged; 1: one "
+        "Removes all that is deleted or erased from the files of every server and view. Each rewrites its "
+            + "state in turn, while it serves. Backups are not covered. Exit status 0: all are purged; 1: one "
             + "has refused; 2: wrong usage; 3: one does not answer; 4: not permitted. Safe to repeat.",
         "raftakka-journal purge --seed 127.0.0.1:4051").WithJournal(console, async run =>
         {
@@ -49,6 +49,10 @@ internal static class EraseVerbs
             console.Error.WriteLine(
                 "No server's files have deleted data now. Backups, exports, copies of disks and the "
                 + "directories of removed servers are not covered.");
+            if ((await run.Journal.ListViewsAsync(run.Stop)).Holds.Count > 0)
+                console.Error.WriteLine(
+                    "The views' files are purged, too. The servers still keep the events that actors have "
+                    + "deleted and a view reads: erase their ids to remove them.");
             return ExitCode.Done;
         });
 }

@@ -33,7 +33,7 @@ internal static class JournalProgram
                 node, InitVerb.Make(console, Name, ClientVerb.Cluster),
                 CheckVerb.Make(console, machine, Name),
                 read.Ids(), read.Events(), read.Snapshots(), read.LastOffset(), ReminderVerb.Make(console),
-                new ProjectionVerbs(console).Make(),
+                new ProjectionVerbs(console).Make(), new ViewVerbs(console).Make(),
                 EraseVerbs.Erase(console), EraseVerbs.Purge(console),
                 CopyVerbs.Export(console), CopyVerbs.Import(console),
             ],

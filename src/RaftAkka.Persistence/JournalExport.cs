@@ -19,7 +19,7 @@ public sealed class JournalExport(ActorSystem system, string sourcePluginId = Ra
     /// <summary>Leaves the reminders out of a copy to SQL, which has no table for them.</summary>
     public bool DropReminders { get; init; }
 
-    /// <summary>Leaves the projections' offsets, totals and skipped events out of a copy to SQL.</summary>
+    /// <summary>Leaves what the journal stores for projections and views out of a copy to SQL.</summary>
     public bool DropProjections { get; init; }
 
     /// <summary>Writes a new file that only its owner can read, as the tool's <c>export</c> does.</summary>

@@ -27,8 +27,12 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
     public async Task RunAsync(Action<ServerId> onPurged, CancellationToken token)
     {
         await PrepareAsync(journal, token).ConfigureAwait(false);
+
+        // The views come first, because the servers have the erased ids until the copies have read them.
+        var problems = await journal.PurgeViewsAsync(_timeout, token).ConfigureAwait(false);
+        var lacksAnswer = problems.Count > 0;
+        var holders = lacksAnswer ? "servers or views" : "servers";
         var leader = await FindLeaderAsync(token).ConfigureAwait(false);
-        var (problems, lacksAnswer) = (new List<string>(), false);
         foreach (var member in leader.View.Members.OrderBy(member => member.Server == leader.Server))
         {
             var (problem, hasAnswered) =
@@ -47,7 +51,8 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
             .Select(member => $"{member.Server}: it has joined during the purge."));
         if (problems.Count == 0) return;
 
-        throw new PurgeFailedException("The purge is incomplete. These servers may still have deleted data:\n"
+        throw new PurgeFailedException(
+            $"The purge is incomplete. These {holders} may still have deleted data:\n"
             + $"{string.Join('\n', problems)}\nPurge again when that is resolved.")
         { LacksAnswer = lacksAnswer };
     }
@@ -58,7 +63,12 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
     {
         var hasStrictRules = await journal.AdoptRulesAsync(token).ConfigureAwait(false);
         await journal.FinishErasesAsync([], token).ConfigureAwait(false);
-        if (hasStrictRules) return;
+        if (hasStrictRules)
+        {
+            // The removal of a view may have been interrupted.
+            await journal.ReleaseEventsAsync(token).ConfigureAwait(false);
+            return;
+        }
 
         var names = await journal.FindFailuresOfDeletedEventsAsync(token).ConfigureAwait(false);
         if (names.Count == 0) return;

@@ -4,6 +4,7 @@ using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Persistence.State;
+using RaftAkka.Persistence.Views;
 using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Erasing;
@@ -15,7 +16,8 @@ namespace RaftAkka.Persistence.Erasing;
 /// </summary>
 internal sealed class Erasures(
     IStateWriter state, Counters counters, IdTable ids, EventCommands events, Polls polls,
-    SnapshotCommands snapshots, ReminderTable reminders, ProjectionTable projections)
+    SnapshotCommands snapshots, ReminderTable reminders, ProjectionTable projections, KeptEvents kept,
+    EraseNotices notices)
 {
     private const int KeysMax = JournalLimits.DeleteKeysMax;
 
@@ -46,6 +48,7 @@ internal sealed class Erasures(
     {
         var hasWork = _unfinished.Count > 0;
         if (hasWork) Step(_unfinished.Min);
+        else hasWork = kept.TryContinueErasing();
         if (counters.HasStrictRules) _traces.ClearFailures();
         return hasWork ? new EraseContinues(HasRemovedId: false) : Done.Instance;
     }
@@ -78,7 +81,12 @@ internal sealed class Erasures(
         if (ids.Remove(name) is not { } id) return false;
 
         // Without events, another journal may count.
-        if (id.Highest > 0) EraseMarks.Put(state, name, ++counters.LastOffset);
+        if (id.Highest > 0)
+        {
+            EraseMarks.Put(state, name, ++counters.LastOffset);
+            notices.Add(name, counters.LastOffset);
+            kept.BeginErasing(name, counters.LastOffset);
+        }
 
         // A worker may still hold events that were deleted after it had read them.
         if (counters.HasStrictRules && id.Record.DeletedTo > 0)

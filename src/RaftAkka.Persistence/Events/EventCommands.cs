@@ -11,6 +11,15 @@ internal interface IDeletionObserver
     void OnDeleting(ReadOnlySpan<byte> index);
 }
 
+/// <summary>May copy an event that an actor deletes, while the state still has it.</summary>
+internal interface IEventKeeper
+{
+    /// <param name="id">The event's persistence id.</param>
+    /// <param name="index">The event's offset and tags, as its id's index has them.</param>
+    /// <returns>The number of keys that the copy counts as.</returns>
+    int Keep(ReadOnlySpan<byte> id, ReadOnlySpan<byte> index);
+}
+
 /// <summary>Applies the commands that store and delete events.</summary>
 internal sealed class EventCommands(IStateWriter state, Counters counters, IdTable ids, Polls polls)
 {
@@ -69,7 +78,7 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
     /// <summary>
     /// Deletes from the lowest number upwards, so each step leaves the state of a smaller delete.
     /// </summary>
-    public JournalReply Delete(DeleteEvents delete, IDeletionObserver observer)
+    public JournalReply Delete(DeleteEvents delete, IDeletionObserver observer, IEventKeeper keeper)
     {
         if (ids.Find(delete.Id.Span) is not { } id) return Done.Instance;
 
@@ -81,6 +90,7 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
         using (var events = id.Record.ScanEvents(state, 0, to))
             while (events.MoveNext())
             {
+                deleted += keeper.Keep(delete.Id.Span, events.Value);
                 deleted += DeleteEvent(events.Key, events.Value, observer);
                 if (deleted < JournalLimits.DeleteKeysMax) continue;
 

@@ -40,6 +40,9 @@ internal static class JournalLimits
     /// <summary>The maximum number of projections. Servers keep their offsets in memory.</summary>
     public const int ProjectionsMax = 256;
 
+    /// <summary>The maximum number of holds of views. Servers keep them in memory.</summary>
+    public const int ViewsMax = 256;
+
     /// <summary>The maximum length of a projection's name.</summary>
     public const int ProjectionNameMax = 64;
 

@@ -133,7 +133,7 @@ internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget targ
                 RawLastOffset last => lastOffset < 0 && (lastOffset = last.Offset) <= Gaps.OffsetMax,
                 RawGap gap => gap.Survived >= resumed && (resumed = gap.Resumed) > gap.Survived,
                 _ => record is RawId { HighestSequenceNr: > 0 } or RawSnapshot { SequenceNr: >= 0 }
-                    or RawReminder or RawProjection,
+                    or RawReminder or RawProjection or RawView,
             };
             if (!isValid)
                 throw new InvalidDataException(

@@ -4,6 +4,7 @@ using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Views;
 
 namespace RaftAkka.Persistence.Moving;
 
@@ -38,6 +39,8 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
 
         for (var pairs = ProjectionsAfter([]); pairs is [.., var last]; pairs = ProjectionsAfter(last.Key))
             foreach (var (key, value) in pairs) yield return new RawProjection(key, value);
+        for (var pairs = ViewsAfter([]); pairs is [.., var last]; pairs = ViewsAfter(last.Key))
+            foreach (var (key, value) in pairs) yield return new RawView(key, value);
     }
 
     public IEnumerable<RawRecord> Snapshots(bool isImport = false)
@@ -64,7 +67,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
 
     public void Write(IEnumerable<RawRecord> records)
     {
-        using Packer items = new(), reminders = new(), projections = new();
+        using Packer items = new(), reminders = new(), projections = new(), views = new();
         var (saves, edits) = (new List<Task>(), 0);
         var (isLocked, offset, bytes) = (false, 0L, 0L);
         foreach (var record in records)
@@ -80,14 +83,21 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
                 saves.Add(SnapshotCalls.SaveBytesAsync(
                     client, new(snapshot.PersistenceId, snapshot.SequenceNr, snapshot.Timestamp), encoded,
                     default));
-            else (record is RawReminder ? reminders : record is RawProjection ? projections : items)
-                .Raw(encoded);
+            else BufferOf(record).Raw(encoded);
             if (record is RawReminder) edits++;
             offset = (record as RawEvent)?.Offset ?? (record as RawLastOffset)?.Offset ?? offset;
             if (record is RawGap gap) Flush(gap);
         }
 
         if (isLocked) Flush();
+
+        Packer BufferOf(RawRecord record) => record switch
+        {
+            RawReminder => reminders,
+            RawProjection => projections,
+            RawView => views,
+            _ => items,
+        };
 
         void Flush(RawGap? gap = null)
         {
@@ -98,6 +108,9 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
             _lastOffset = to;
             if (edits > 0) Execute(new ImportReminders(reminders.ToArray()));
             if (projections.Length > 0) Execute(new ImportProjections(new PairPage(projections.ToArray())));
+            if (views.Length > 0)
+                Execute(new ImportViews(new PairPage(views.ToArray()), Random.Shared.NextInt64()));
+            views.Clear();
             (saves, items.Length, reminders.Length, projections.Length, edits, bytes) = ([], 0, 0, 0, 0, 0);
         }
     }
@@ -124,6 +137,11 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         {
             ProjectionPairs.Check(new PairPage(item.Bytes(pair.Key).Bytes(pair.Value).WrittenMemory));
             limit -= BatchBytes;
+        }
+        else if (record is RawView view)
+        {
+            ViewPairs.Check(new PairPage(item.Bytes(view.Key).Bytes(view.Value).WrittenMemory));
+            limit += 2 * JournalLimits.IdBytesMax;
         }
         else if (record is RawSnapshot snapshot)
         {
@@ -159,6 +177,9 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
 
     private List<(byte[] Key, byte[] Value)> ProjectionsAfter(byte[] key) =>
         Wait(client.QueryNewAsync(new ExportProjections(key), new PairPage(default), default)).ReadPairs();
+
+    private List<(byte[] Key, byte[] Value)> ViewsAfter(byte[] key) =>
+        Wait(client.QueryNewAsync(new ExportViews(key), new PairPage(default), default)).ReadPairs();
 
     private Task<Page> ReadAsync(bool isImport, Source source, string id, long after, long to)
     {

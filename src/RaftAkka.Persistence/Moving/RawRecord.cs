@@ -14,7 +14,7 @@ namespace RaftAkka.Persistence.Moving;
 [JsonDerivedType(typeof(RawId), "id"), JsonDerivedType(typeof(RawLastOffset), "lastOffset")]
 [JsonDerivedType(typeof(RawHeader), "header"), JsonDerivedType(typeof(RawEnd), "end")]
 [JsonDerivedType(typeof(RawGap), "gap"), JsonDerivedType(typeof(RawReminder), "reminder")]
-[JsonDerivedType(typeof(RawProjection), "projection")]
+[JsonDerivedType(typeof(RawProjection), "projection"), JsonDerivedType(typeof(RawView), "view")]
 internal abstract record RawRecord
 {
     // Strict: a missing, unknown, repeated or null member is an error.
@@ -101,6 +101,12 @@ internal sealed record RawGap(long Survived, long Resumed) : RawRecord
 internal sealed record RawProjection(byte[] Key, byte[] Value) : RawRecord
 {
     public override string ToString() => $"the projections' record {Convert.ToBase64String(Key)}";
+}
+
+/// <summary>A key and its value in the state of the views: a hold, or an event that is kept for one.</summary>
+internal sealed record RawView(byte[] Key, byte[] Value) : RawRecord
+{
+    public override string ToString() => $"the views' record {Convert.ToBase64String(Key)}";
 }
 
 /// <summary>The first line of a file.</summary>

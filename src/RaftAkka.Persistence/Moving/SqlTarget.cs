@@ -33,6 +33,10 @@ internal sealed class SqlTarget(SqlLayout journal, SqlLayout snapshots, bool dro
             return DropsProjections ? null : throw new InvalidDataException(
                 "SQL has no table for the offsets and totals of the journal's projections. Note them, and "
                 + "set DropProjections; 'raftakka-journal projections' lists them.");
+        if (record is RawView)
+            return DropsProjections ? null : throw new InvalidDataException(
+                "SQL has no table for the journal's views, and the deleted events that it keeps for them. "
+                + "Set DropProjections; 'raftakka-journal views list' shows them.");
         if (record is not RawEvent stored) return record;
 
         if (!_writesTagTable

@@ -11,10 +11,11 @@ namespace RaftAkka.Persistence.State;
 /// <param name="HighestMin">A lower bound of its highest sequence number, which outlasts the events.</param>
 internal readonly record struct IdRecord(long Number, long DeletedTo, long HighestMin)
 {
-    public static IdRecord? Find(IStateReader state, ReadOnlySpan<byte> id)
-    {
-        if (state.Find(new Keys(stackalloc byte[1 + id.Length]).Id(id)) is not { } stored) return null;
+    public static IdRecord? Find(IStateReader state, ReadOnlySpan<byte> id) =>
+        state.Find(new Keys(stackalloc byte[1 + id.Length]).Id(id)) is { } stored ? Decode(stored) : null;
 
+    public static IdRecord Decode(ReadOnlySpan<byte> stored)
+    {
         var fields = new Unpacker(stored);
         return new IdRecord(fields.Number(), fields.Number(), fields.Number());
     }

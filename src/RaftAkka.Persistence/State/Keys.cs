@@ -26,6 +26,7 @@ namespace RaftAkka.Persistence.State;
 /// S number sequence   a snapshot                                          (SnapshotHeader)
 /// T length tag offset nothing
 /// U upload            the time of its last chunk, their count, the id
+/// V ...               what it stores for views                            (ViewKeys)
 /// W number name       nothing: the id's write has scheduled that reminder
 /// X number            how far the keys of an erased id are deleted        (Erasures)
 /// Y hash              the offset of the last erase of the id with that hash (EraseMarks)

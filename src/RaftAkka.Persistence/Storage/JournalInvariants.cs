@@ -4,6 +4,7 @@ using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Persistence.State;
+using RaftAkka.Persistence.Views;
 using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Storage;
@@ -39,6 +40,7 @@ internal sealed class JournalInvariants
         check.CheckSnapshots();
         check.CheckReminders();
         check.CheckProjections();
+        check.CheckKeptEvents();
         return [.. check._broken.Distinct()];
     }
 
@@ -180,6 +182,26 @@ internal sealed class JournalInvariants
         Require(
             All("P"u8).Count == projections.Count + owned || ImportLock.IsHeldIn(_state),
             "totals and skipped events belong to a projection");
+    }
+
+    private void CheckKeptEvents()
+    {
+        var kept = All(ViewKeys.Kept);
+        foreach (var (key, record) in kept)
+        {
+            var offset = Keys.Position(key);
+            var sequenceNr = EventFields.OfRecord(record, out var id).SequenceNr;
+            var hash = ViewKeys.HashOf(id);
+            Require(
+                _state.Find(ViewKeys.At([.. ViewKeys.KeptIndex, .. hash], offset)) is not null,
+                "a kept event is in the index of its id");
+            Require(
+                sequenceNr <= IdRecord.Find(_state, id)?.DeletedTo
+                    || _state.Find([.. ViewKeys.Unfinished, .. hash]) is not null,
+                "a kept event is a deleted one of its id, or belongs to an unfinished erase");
+        }
+
+        Require(All(ViewKeys.KeptIndex).Count == kept.Count, "each key of that index has its kept event");
     }
 
     private bool IsInUse(long number) => _ids.ContainsKey(number) || _erasing.Contains(number);

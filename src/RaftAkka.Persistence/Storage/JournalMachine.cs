@@ -5,6 +5,7 @@ using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Rocks;
 using RaftAkka.Persistence.Snapshots;
+using RaftAkka.Persistence.Views;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
@@ -88,7 +89,7 @@ public sealed class JournalMachine :
             AdvanceId or ProbeWrite or RegisterProjection { Tag.IsEmpty: false } => new(command.Length),
             StoreOffset { Effects.Count: > 0 } => new(command.Length),
             ImportEvents import => new(import.Items.Length),
-            ImportReminders or ImportProjections => new(command.Length),
+            ImportReminders or ImportProjections or ImportViews => new(command.Length),
             _ => new(0),
         };
     }

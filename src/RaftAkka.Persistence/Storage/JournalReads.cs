@@ -5,6 +5,7 @@ using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Persistence.State;
+using RaftAkka.Persistence.Views;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol.Engines;
 
@@ -38,6 +39,10 @@ internal static class JournalReads
             ReadProgress query => AnswerCodec.Encode(ProjectionReads.Progress(query, view, end.LastOffset)),
             ListStored query => AnswerCodec.Encode(ProjectionReads.List(query, view, items)),
             ExportProjections query => AnswerCodec.Encode(ProjectionPairs.Read(query, view, items)),
+            ReadView query => AnswerCodec.Encode(ViewReads.Read(query, view, end.LastOffset, items)),
+            FindDeleted query => AnswerCodec.Encode(ViewReads.Search(query, view)),
+            ListViews query => AnswerCodec.Encode(ViewReads.List(query, view, items)),
+            ExportViews query => AnswerCodec.Encode(ViewPairs.Read(query, view, items)),
             _ => throw new InvalidDataException($"{request.GetType().Name} is no query of the state"),
         };
     }

@@ -6,6 +6,7 @@ using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Persistence.State;
+using RaftAkka.Persistence.Views;
 using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Storage;
@@ -26,6 +27,9 @@ internal sealed class JournalState
     private readonly ReminderTable _reminderTable;
     private readonly ReminderCommands _reminders;
     private readonly ProjectionCommands _projections;
+    private readonly KeptEvents _kept;
+    private readonly ViewCommands _views;
+    private readonly ViewPairs _viewPairs;
 
     public JournalState(IStateWriter state, Polls polls, ReminderPolls reminderPolls)
     {
@@ -42,8 +46,14 @@ internal sealed class JournalState
         ProjectionTable = new ProjectionTable(state, Counters, polls);
         var effects = new EffectWriter(state, Counters, ids, _events, _losses, _reminders);
         _projections = new ProjectionCommands(state, Counters, ProjectionTable, effects);
+        var holds = new HoldTable(state);
+        var notices = new EraseNotices(state, holds);
+        _kept = new KeptEvents(state, holds);
+        _views = new ViewCommands(state, Counters, holds, _kept, notices);
+        _viewPairs = new ViewPairs(Counters, _importLock, holds, _kept);
         _erasures = new Erasures(
-            state, Counters, ids, _events, polls, _snapshots, _reminderTable, ProjectionTable);
+            state, Counters, ids, _events, polls, _snapshots, _reminderTable, ProjectionTable, _kept,
+            notices);
         _import = new ImportCommands(state, Counters, _importLock, ids, _events, polls, ProjectionTable);
 
         ProjectionTable.Load();
@@ -75,6 +85,7 @@ internal sealed class JournalState
         _polls.OnOpened(Counters);
         var (gap, moved) = _losses.AddGap(now, committed ?? Counters.LastOffset);
         _projections.OnLoss(gap, moved);
+        _views.OnLoss(gap);
     }
 
     public void EndBatch() => Counters.WriteIfChanged(_state);
@@ -94,7 +105,7 @@ internal sealed class JournalState
             StageChunk stage when _erasures.HasErased(stage.Id.Span, stage.Known) => new UploadGone(),
             StoreSnapshot { KnownOffset: null } save when _erasures.HasErased(save.Id.Span, save.SequenceNr)
                 => new UploadGone(),
-            WriteEvents or ChangeReminders or ClaimReminders when _importLock.IsHeld =>
+            WriteEvents or ChangeReminders or ClaimReminders or ViewCommand when _importLock.IsHeld =>
                 new ImportUnfinished(),
             ProjectionCommand when _importLock.IsHeld => new UnknownProjection(),
             ImportReminders when !_importLock.IsHeld => new NotImporting(),
@@ -115,11 +126,13 @@ internal sealed class JournalState
         ChangeReminders change => _reminders.Change(change.Edits.Span, now),
         ClaimReminders claim => _reminders.Claim(claim, now),
         ProjectionCommand ofProjection => _projections.Apply(ofProjection, now),
+        ViewCommand ofView => _views.Apply(ofView, now),
         EraseId erase => _erasures.Erase(erase),
         ContinueErasing => _erasures.Continue(),
         ImportEvents import => _import.Import(import),
         ImportReminders import => _reminders.Change(import.Edits.Span, now),
         ImportProjections import => _import.Import(import),
+        ImportViews import => _viewPairs.Import(import),
         EndImport end => _import.End(end),
         AdoptRules => Done.Instance,
 
@@ -131,7 +144,7 @@ internal sealed class JournalState
     private JournalReply Delete(DeleteEvents delete)
     {
         var missed = new MissedEvents(_state, ProjectionTable, Slices.OfId(delete.Id.Span));
-        var reply = _events.Delete(delete, missed);
+        var reply = _events.Delete(delete, missed, _kept);
         missed.Store();
         return reply;
     }

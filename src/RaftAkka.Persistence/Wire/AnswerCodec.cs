@@ -3,6 +3,7 @@ using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Snapshots;
+using RaftAkka.Persistence.Views;
 
 namespace RaftAkka.Persistence.Wire;
 
@@ -25,6 +26,8 @@ internal static class AnswerCodec
             JournalQuery<PairPage> => new PairPage(bytes),
             JournalQuery<List<StoredReminder>> => StoredReminder.ReadAll(bytes.Span),
             PollReminders => new QueueStart(ReplyFrame.Decode(bytes).N1),
+            ReadView => DecodeViewPage(bytes),
+            FindDeleted => new DeletedSearch((SearchOutcome)bytes.Span[0], bytes[1..]),
             PingJournal => bytes.IsEmpty,
             _ => throw new ArgumentException($"{query.GetType().Name} has no answer.", nameof(query)),
         };
@@ -90,6 +93,22 @@ internal static class AnswerCodec
     }
 
     public static byte[] Encode(QueueStart start) => new ReplyFrame(ReplyCode.Done, start.First).Encode();
+
+    public static byte[] Encode(ViewPage page)
+    {
+        using var fields = new Packer();
+        fields.Number((long)page.Verdict).Number(page.Reached).Number(page.LastOffset);
+        return [.. fields.Number(page.PurgeThrough).Written, .. page.Items.Span];
+    }
+
+    public static byte[] Encode(DeletedSearch search) => [(byte)search.Outcome, .. search.Id.Span];
+
+    private static ViewPage DecodeViewPage(ReadOnlyMemory<byte> bytes)
+    {
+        var fields = new Unpacker(bytes.Span);
+        var verdict = (FileVerdict)fields.Number();
+        return new(verdict, fields.Number(), fields.Number(), fields.Number(), fields.RestOf(bytes));
+    }
 
     private static Packer WriteStart(Packer fields, Page page) =>
         fields.Number(page.Reached).Number(page.Head).Number(page.LastOffset).Number(page.DeletedTo);

@@ -4,6 +4,7 @@ using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Snapshots;
+using RaftAkka.Persistence.Views;
 
 namespace RaftAkka.Persistence.Wire;
 
@@ -30,6 +31,8 @@ internal static class CommandCheck
         if (command is ImportEvents import) CheckItems(import);
         if (command is ImportProjections projections) ProjectionPairs.Check(projections.Pairs);
         if (command is ProjectionCommand ofProjection) CheckProjection(ofProjection);
+        if (command is ImportViews views) ViewPairs.Check(views.Pairs);
+        if (command is NamedViewCommand ofView) ViewFrames.Check(ofView);
         if (!frame.Edits.IsEmpty) CheckEdits(frame.Edits.Span, command, frame.Level);
         if (command is StoreOffset store) CheckEffects(store, frame.Level);
         return command;
@@ -40,8 +43,9 @@ internal static class CommandCheck
         WriteWithReminders write => JournalLimits.WriteBytesMax - write.Edits.Length,
         WriteEvents or ImportProjections => JournalLimits.WriteBytesMax,
         RegisterProjection or ClaimSlices => JournalLimits.TagBytesMax,
-        ImportEvents or StoreOffset => JournalLimits.WriteBytesMax + JournalLimits.ChunkBytesMax,
+        ImportEvents or ImportViews or StoreOffset => JournalLimits.WriteBytesMax + JournalLimits.ChunkBytesMax,
         StageChunk or StoreSnapshot => JournalLimits.ChunkBytesMax,
+        RegisterView or ConfirmWhole or ReportCopy or ForgetCopy => CopyReport.BytesMax,
         _ => 0,
     };
 

@@ -6,6 +6,7 @@ using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Snapshots;
+using RaftAkka.Persistence.Views;
 
 namespace RaftAkka.Persistence.Wire;
 
@@ -22,6 +23,7 @@ internal enum ReplyCode
     TooManyReminders = 17,
     NotPending = 18,
     NotReached = 19,
+    TooManyViews = 20,
 }
 
 /// <summary>
@@ -68,24 +70,27 @@ internal static class ReplyCodec
             (ReplyCode.Done, ClaimReminders) =>
                 new RemindersClaimed(First: frame.N1, LeaderTime: frame.N2, PositionCodec.Decode(data.Span)),
             (ReplyCode.Done, ClaimSlices) => new SlicesClaimed(After: frame.N1, FollowsLoss: frame.N2 > 0),
+            (ReplyCode.Done, RegisterView) => new ViewRegistered(new ViewHold(frame.N1, frame.N2 > 0)),
             (ReplyCode.Done, _) => Done.Instance,
 
             (ReplyCode.More, DeleteEvents) => new DeleteContinues(To: frame.N1),
             (ReplyCode.More, RemoveSnapshots) => new RemovalContinues(From: frame.N1),
             (ReplyCode.More, EraseId or ContinueErasing) => new EraseContinues(HasRemovedId: frame.N2 > 0),
 
+            (ReplyCode.More, ReleaseEvents) => new ReleaseContinues(After: frame.N1),
             (ReplyCode.Conflict, WriteEvents or StoreSnapshotAhead) => new WriterConflict(Highest: frame.N1),
-            (ReplyCode.Conflict, ChangeReminders or ClaimReminders) => new ImportUnfinished(),
+            (ReplyCode.Conflict, ChangeReminders or ClaimReminders or ViewCommand) => new ImportUnfinished(),
             (ReplyCode.Conflict, RegisterProjection) => new TooManyProjections(),
             (ReplyCode.Conflict, StoreOffset) when !data.IsEmpty => new NumbersUsedUp(data),
             (ReplyCode.Conflict, StoreOffset or ResetProjection) => new UnknownOffset(),
             (ReplyCode.Conflict, ImportEvents or EndImport) => new ImportConflict(After: frame.N1),
-            (ReplyCode.Conflict, ImportReminders or ImportProjections) => new NotImporting(),
+            (ReplyCode.Conflict, ImportReminders or ImportProjections or ImportViews) => new NotImporting(),
 
             (ReplyCode.Gone, StageChunk or StoreSnapshot or ProbeWrite) => new UploadGone(),
             (ReplyCode.Gone, ClaimSlices or StoreOffset) => new NotOwner(),
             (ReplyCode.Gone, ProjectionCommand) => new UnknownProjection(),
 
+            (ReplyCode.Gone, ViewCommand) => new UnknownView(),
             (ReplyCode.Lost, _) => new HistoryLost(Survived: frame.N1, LastOffset: frame.N2),
             (ReplyCode.Erased, _) => new HistoryErased(LastOffset: frame.N2),
             (ReplyCode.UnknownRecipient, _) => new UnknownRecipient(Encoding.UTF8.GetString(data.Span)),
@@ -93,6 +98,7 @@ internal static class ReplyCodec
                 new TooManyReminders(Encoding.UTF8.GetString(data.Span), frame.N1),
             (ReplyCode.NotPending, _) => new NotPending(),
             (ReplyCode.NotReached, _) => new NotReached(Offset: frame.N1),
+            (ReplyCode.TooManyViews, _) => new TooManyViews(),
             _ => throw new InvalidDataException(
                 $"The reply to {command.GetType().Name} has the unknown code {(int)frame.Code}."),
         };
@@ -115,7 +121,7 @@ internal static class ReplyCodec
         ImportConflict conflict => new(ReplyCode.Conflict, conflict.After),
         NumbersUsedUp usedUp => new(ReplyCode.Conflict, Data: usedUp.Id),
         ImportUnfinished or NotImporting or TooManyProjections or UnknownOffset => new(ReplyCode.Conflict),
-        UploadGone or NotOwner or UnknownProjection => new(ReplyCode.Gone),
+        UploadGone or NotOwner or UnknownProjection or UnknownView => new(ReplyCode.Gone),
 
         HistoryLost lost => new(ReplyCode.Lost, lost.Survived, lost.LastOffset),
         HistoryErased erased => new(ReplyCode.Erased, N2: erased.LastOffset),
@@ -125,6 +131,9 @@ internal static class ReplyCodec
             new(ReplyCode.TooManyReminders, full.Count, Data: Encoding.UTF8.GetBytes(full.Queue)),
         NotPending => new(ReplyCode.NotPending),
         NotReached behind => new(ReplyCode.NotReached, behind.Offset),
+        ViewRegistered view => new(ReplyCode.Done, view.Hold.Token, view.Hold.IsWhole ? 1 : 0),
+        ReleaseContinues more => new(ReplyCode.More, more.After),
+        TooManyViews => new(ReplyCode.TooManyViews),
         _ => throw new ArgumentException($"{reply.GetType().Name} has no bytes.", nameof(reply)),
     };
 }

@@ -47,6 +47,20 @@ internal enum FrameKind
     SkipEvent = 49,
     FindOldestReminder = 50,
     StoreSnapshotAhead = 51,
+
+    RegisterView = 64,
+    ConfirmWhole = 65,
+    ReportCopy = 66,
+    ForgetCopy = 67,
+    RemoveView = 68,
+    ReleaseEvents = 69,
+    BeginViewPurge = 70,
+    DropNotices = 71,
+    ImportViews = 72,
+    ReadView = 73,
+    FindDeleted = 74,
+    ListViews = 75,
+    ExportViews = 76,
 }
 
 /// <summary>
@@ -156,6 +170,7 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
         FrameKind.ImportProjections or FrameKind.ExportProjections => source == Source.All,
         FrameKind.ChangeReminders => source is Source.Id or Source.All,
         >= FrameKind.RegisterProjection and <= FrameKind.PollSlices => source == Source.All,
+        >= FrameKind.RegisterView and <= FrameKind.ExportViews => source == Source.All,
         FrameKind.Rewind => source is Source.Tag or Source.All,
         _ => source == Source.Id,
     };

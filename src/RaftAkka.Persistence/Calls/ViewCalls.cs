@@ -1,0 +1,96 @@
+using System.Diagnostics;
+using System.Text;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Views;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Persistence.Calls;
+
+/// <summary>A copy's last report, with the names of its view and of itself.</summary>
+internal sealed record ListedCopy(string View, string Id, CopyReport Report);
+
+/// <summary>What the journal knows of its views.</summary>
+internal sealed record ViewListing(List<NamedHold> Holds, List<ListedCopy> Copies, long PurgeThrough);
+
+/// <summary>Lists, removes and purges views.</summary>
+internal static class ViewCalls
+{
+    private const int PauseMillisecondsMax = 500;
+
+    public static async Task<ViewListing> ListViewsAsync(this JournalClient client, CancellationToken token)
+    {
+        var listing = new ViewListing([], [], PurgeThrough: 0);
+        for (var query = new ListViews(default); ;)
+        {
+            var page = await client.QueryNewAsync(query, new PairPage(default), token).ConfigureAwait(false);
+            var pairs = page.ReadPairs();
+            if (pairs.Count == 0) return listing;
+
+            foreach (var (key, value) in pairs)
+                if (key.StartsWith(ViewKeys.Holds)) listing.Holds.Add(NamedHold.Decode(key, value));
+                else if (key.StartsWith(ViewKeys.Copies)) listing.Copies.Add(CopyOf(key, value));
+                else listing = listing with { PurgeThrough = ViewMarks.Decode(value).PurgeThrough };
+            query = new ListViews(pairs[^1].Key);
+        }
+    }
+
+    /// <summary>Deletes the kept events that no view reads any more. All servers need 0.4.0.</summary>
+    public static async Task ReleaseEventsAsync(this JournalClient client, CancellationToken token)
+    {
+        var step = new ReleaseEvents(After: 0);
+        while (await client.ExecuteAsync(step, token).ConfigureAwait(false) is ReleaseContinues more)
+            step = new ReleaseEvents(more.After);
+    }
+
+    /// <summary>Lets every copy clear its folder of what was erased, and drops the notices of that.</summary>
+    /// <param name="client">The journal.</param>
+    /// <param name="timeout">How long the copies may all make no progress.</param>
+    /// <param name="token">Ends the wait.</param>
+    /// <returns>A line for each copy that has not confirmed it.</returns>
+    public static async Task<List<string>> PurgeViewsAsync(
+        this JournalClient client, TimeSpan timeout, CancellationToken token)
+    {
+        if ((await client.ListViewsAsync(token).ConfigureAwait(false)).Holds.Count == 0) return [];
+
+        if (await client.ExecuteAsync(new BeginViewPurge(), token).ConfigureAwait(false) is JournalRefusal)
+            return ["The views: an import into the journal is unfinished."];
+
+        var through = (await client.ListViewsAsync(token).ConfigureAwait(false)).PurgeThrough;
+        var missing = await AwaitCopiesAsync(client, through, timeout, token).ConfigureAwait(false);
+        await client.ExecuteAsync(new DropNotices(through), token).ConfigureAwait(false);
+        return missing.ConvertAll(Explain);
+    }
+
+    private static async Task<List<ListedCopy>> AwaitCopiesAsync(
+        JournalClient client, long through, TimeSpan timeout, CancellationToken token)
+    {
+        var (lastProgress, silence) = ((Copies: 0, Offsets: Int128.Zero), Stopwatch.StartNew());
+        for (var pause = 5; ; pause = Math.Min(2 * pause, PauseMillisecondsMax))
+        {
+            var listing = await client.ListViewsAsync(token).ConfigureAwait(false);
+            var missing = listing.Copies.FindAll(copy => copy.Report.PurgedThrough < through);
+
+            // Beyond that offset, a copy only follows new events.
+            var offsets = missing.Select(copy => (Int128)Math.Min(copy.Report.Offset, through));
+            var progress = (missing.Count, offsets.Aggregate(Int128.Zero, (sum, offset) => sum + offset));
+            if (progress != lastProgress) silence.Restart();
+            if (missing.Count == 0 || silence.Elapsed >= timeout) return missing;
+
+            lastProgress = progress;
+            await Task.Delay(pause, token).ConfigureAwait(false);
+        }
+    }
+
+    private static string Explain(ListedCopy copy) => MessageText.Line(
+        $"The view '{copy.View}' at {copy.Report.Place} has not confirmed the purge. Its last report is from "
+        + $"{new DateTime(copy.Report.Time):u}. {copy.Report.Failure}".TrimEnd()
+        + " If that copy is gone for good, delete its folder, and run "
+        + $"'raftakka-journal views forget {copy.View} {copy.Id}'.");
+
+    private static ListedCopy CopyOf(byte[] key, byte[] value)
+    {
+        var (view, id) = ViewKeys.Split(key);
+        return new(Encoding.UTF8.GetString(view), Encoding.UTF8.GetString(id), CopyReport.Decode(value));
+    }
+}

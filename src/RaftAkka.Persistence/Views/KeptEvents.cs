@@ -1,0 +1,115 @@
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Views;
+
+/// <summary>
+/// The deleted events that views still read. They have keys of their own, so recoveries, queries and
+/// projections see a delete as they do without views.
+/// </summary>
+internal sealed class KeptEvents(IStateWriter state, HoldTable holds) : IEventKeeper
+{
+    // A record counts as one key for so many of its bytes.
+    private const int BytesPerKey = 1024;
+
+    // The engine skips the keys of finished erases slowly, so it is only asked while there may be one.
+    private bool _mayHaveUnfinished = true;
+
+    /// <summary>Whether the journal keeps all of an id's events up to a sequence number.</summary>
+    public static bool HasAll(IStateReader view, ReadOnlySpan<byte> id, long deletedTo, ref int keys)
+    {
+        using var index = ScanIndex(view, ViewKeys.HashOf(id), long.MaxValue);
+        var count = 0L;
+        for (; index.MoveNext(); count++) keys++;
+        return count >= deletedTo;
+    }
+
+    public static bool HasUnfinishedErase(IStateReader view)
+    {
+        using var first = view.Scan(ViewKeys.Unfinished, ViewKeys.EndOf(ViewKeys.Unfinished));
+        return first.MoveNext();
+    }
+
+    public int Keep(ReadOnlySpan<byte> id, ReadOnlySpan<byte> index)
+    {
+        var fields = new Unpacker(index);
+        var offset = fields.Number();
+        if (!holds.Selects(id, fields.Rest)) return 0;
+
+        var record = EventReads.RecordAt(offset, state);
+        Put(offset, record);
+        return 2 + (record.Length / BytesPerKey);
+    }
+
+    public void Put(long offset, ReadOnlySpan<byte> record)
+    {
+        EventFields.OfRecord(record, out var id);
+        state.Put(ViewKeys.At(ViewKeys.Kept, offset), record);
+        state.Put(IndexKey(ViewKeys.HashOf(id), offset), []);
+    }
+
+    /// <summary>Lets <see cref="TryContinueErasing"/> delete an id's events before an offset.</summary>
+    public void BeginErasing(ReadOnlySpan<byte> id, long offset)
+    {
+        var hash = ViewKeys.HashOf(id);
+        using (var first = ScanIndex(state, hash, offset))
+            if (!first.MoveNext()) return;
+
+        using var value = new Packer();
+        state.Put([.. ViewKeys.Unfinished, .. hash], value.Number(offset).Written);
+        _mayHaveUnfinished = true;
+    }
+
+    /// <summary>Deletes some kept events of an erased id.</summary>
+    /// <returns>False if there are none.</returns>
+    public bool TryContinueErasing()
+    {
+        if (!_mayHaveUnfinished) return false;
+
+        using var first = state.Scan(ViewKeys.Unfinished, ViewKeys.EndOf(ViewKeys.Unfinished));
+        _mayHaveUnfinished = first.MoveNext();
+        if (!_mayHaveUnfinished) return false;
+
+        var hash = first.Key[ViewKeys.Unfinished.Length..];
+        using var index = ScanIndex(state, hash, new Unpacker(first.Value).Number());
+        for (var keys = 0; index.MoveNext(); keys += 2)
+        {
+            if (keys >= JournalLimits.DeleteKeysMax) return true;
+
+            Delete(hash, Keys.Position(index.Key));
+        }
+
+        state.Delete(first.Key);
+        return true;
+    }
+
+    public JournalReply Release(ReleaseEvents release)
+    {
+        using var kept =
+            state.Scan(ViewKeys.At(ViewKeys.Kept, Keys.After(release.After)), ViewKeys.EndOf(ViewKeys.Kept));
+        for (var keys = 0; kept.MoveNext(); keys += 2 + (kept.Value.Length / BytesPerKey))
+        {
+            var offset = Keys.Position(kept.Key);
+            if (keys >= JournalLimits.DeleteKeysMax) return new ReleaseContinues(offset - 1);
+
+            var stored = EventFields.OfRecord(kept.Value, out var id);
+            if (!holds.Selects(id, stored.Tags)) Delete(ViewKeys.HashOf(id), offset);
+        }
+
+        return Done.Instance;
+    }
+
+    private static byte[] IndexKey(ReadOnlySpan<byte> hash, long offset) =>
+        ViewKeys.At([.. ViewKeys.KeptIndex, .. hash], offset);
+
+    private static IStateCursor ScanIndex(IStateReader view, ReadOnlySpan<byte> hash, long before) =>
+        view.Scan(IndexKey(hash, 0), IndexKey(hash, before));
+
+    private void Delete(ReadOnlySpan<byte> hash, long offset)
+    {
+        state.Delete(ViewKeys.At(ViewKeys.Kept, offset));
+        state.Delete(IndexKey(hash, offset));
+    }
+}

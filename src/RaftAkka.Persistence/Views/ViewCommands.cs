@@ -1,0 +1,121 @@
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Views;
+
+/// <summary>
+/// Applies the commands of views. The journal stores no view's rows or offset: it keeps their events, tells
+/// them of erases, and knows where their files are.
+/// </summary>
+internal sealed class ViewCommands(
+    IStateWriter state, Counters counters, HoldTable holds, KeptEvents kept, EraseNotices notices)
+{
+    public JournalReply Apply(ViewCommand command, long now) => command switch
+    {
+        RegisterView register => Register(register),
+        ConfirmWhole confirm => Confirm(confirm),
+        ReportCopy report => Report(report, now),
+        ForgetCopy forget => Forget(forget),
+        RemoveView remove => Remove(remove, now),
+        ReleaseEvents release => kept.Release(release),
+        BeginViewPurge => BeginPurge(),
+        DropNotices drop => Drop(drop.Through),
+        _ => throw new ArgumentException($"{command.GetType().Name} has no handler.", nameof(command)),
+    };
+
+    /// <summary>Makes every file invalid, because it may have lost events, or lack an erase.</summary>
+    public void OnLoss(Gap gap)
+    {
+        foreach (var one in holds.All)
+            holds.Put(one with { Hold = one.Hold with { Token = one.Hold.Token ^ gap.Resumed } });
+    }
+
+    private JournalReply Register(RegisterView register)
+    {
+        var selection = ViewSelection.Decode(register.Selection.Span);
+        if (holds.Find(register.Name, selection) is { } known) return new ViewRegistered(known.Hold);
+        if (holds.All.Count >= JournalLimits.ViewsMax) return new TooManyViews();
+
+        var isWhole = holds.All.Any(other => other.Hold.IsWhole && other.Selection.Covers(selection));
+        var hold = new ViewHold(register.Token, isWhole);
+        holds.Put(new NamedHold(register.Name.ToArray(), selection, hold));
+        return new ViewRegistered(hold);
+    }
+
+    private JournalReply Confirm(ConfirmWhole confirm)
+    {
+        var known = holds.Find(confirm.Name, ViewSelection.Decode(confirm.Selection.Span));
+        if (known?.Hold.Token != confirm.Token) return new UnknownView();
+
+        holds.Put(known with { Hold = known.Hold with { IsWhole = true } });
+        return Done.Instance;
+    }
+
+    private JournalReply Report(ReportCopy report, long now)
+    {
+        if (HoldsOf(report.Name).Count == 0) return new UnknownView();
+
+        var key = ViewKeys.Named(ViewKeys.Copies, report.Name.Span, report.Copy.Span);
+        if (state.Find(key) is null)
+        {
+            var others = CopiesOf(report.Name.Span);
+            var replaced = others.Where(one => report.HasNewFolder && one.Report.Place == report.Report.Place);
+            foreach (var (old, _) in replaced) state.Delete(old);
+            if (others.Count >= CopyReport.CopiesMax) state.Delete(others.MinBy(one => one.Report.Time).Key);
+        }
+
+        state.Put(key, (report.Report with { Time = now }).Encode());
+        return Done.Instance;
+    }
+
+    private JournalReply Forget(ForgetCopy forget)
+    {
+        var key = ViewKeys.Named(ViewKeys.Copies, forget.Name.Span, forget.Copy.Span);
+        if (state.Find(key) is null) return new UnknownView();
+
+        state.Delete(key);
+        return Done.Instance;
+    }
+
+    private JournalReply Remove(RemoveView remove, long now)
+    {
+        var own = HoldsOf(remove.Name);
+        if (own.Count == 0) return new UnknownView();
+
+        var copies = CopiesOf(remove.Name.Span);
+        var running = copies.Select(copy => copy.Report).Where(report => !report.IsSilentAt(now)).ToList();
+        foreach (var hold in own)
+            if (!running.Exists(report => report.Selection.Span.SequenceEqual(hold.Selection.Encode())))
+                holds.Remove(hold);
+
+        if (HoldsOf(remove.Name).Count == 0)
+            foreach (var (key, _) in copies) state.Delete(key);
+        if (holds.All.Count == 0) notices.Drop(counters.LastOffset);
+        return Done.Instance;
+    }
+
+    private Done BeginPurge()
+    {
+        (ViewMarks.Read(state) with { PurgeThrough = counters.LastOffset }).Write(state);
+        return Done.Instance;
+    }
+
+    private Done Drop(long through)
+    {
+        notices.Drop(through);
+        return Done.Instance;
+    }
+
+    private List<NamedHold> HoldsOf(ReadOnlyMemory<byte> name) =>
+        [.. holds.All.Where(hold => name.Span.SequenceEqual(hold.Name))];
+
+    private List<(byte[] Key, CopyReport Report)> CopiesOf(ReadOnlySpan<byte> name)
+    {
+        var prefix = ViewKeys.Named(ViewKeys.Copies, name, []);
+        var copies = new List<(byte[] Key, CopyReport Report)>();
+        using var all = state.Scan(prefix, Keys.EndOf(prefix));
+        while (all.MoveNext()) copies.Add((all.Key.ToArray(), CopyReport.Decode(all.Value)));
+        return copies;
+    }
+}

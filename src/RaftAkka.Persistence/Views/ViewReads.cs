@@ -1,0 +1,136 @@
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Views;
+
+/// <summary>Answers the queries of views from one state. A page refers to the buffer <c>items</c>.</summary>
+internal static class ViewReads
+{
+    // One query passes over about so many keys that it has no use for.
+    private const int PassedMax = 8192;
+
+    public static ViewPage Read(ReadView query, IStateReader state, long last, Packer items)
+    {
+        ImportLock.RequireOpen(state);
+        var marks = ViewMarks.Read(state);
+        if (Judge(query, state, last, marks) is var verdict and not FileVerdict.Valid) return new(verdict);
+
+        var selection = ViewSelection.Decode(query.Selection.Span);
+        using var merged = new ViewItems(state, selection, query.After, last);
+        var (reached, passed) = (last, 0);
+        while (reached == last && merged.MoveNext())
+        {
+            // Every view gets every notice, so that a file's position shows which ones it has taken.
+            var record = merged.Record;
+            var isWanted = EraseNotices.IsNotice(record) || selection.Reads(record);
+            var isFull = isWanted
+                ? !Page.TryAdd(items, merged.Offset, record, ViewPage.BytesMax)
+                : ++passed > PassedMax;
+            if (isFull) reached = merged.Offset - 1;
+        }
+
+        return new ViewPage(FileVerdict.Valid, reached, last, marks.PurgeThrough, items.WrittenMemory);
+    }
+
+    public static DeletedSearch Search(FindDeleted query, IStateReader state)
+    {
+        ImportLock.RequireOpen(state);
+        var selection = ViewSelection.Decode(query.Selection.Span);
+        using var ids = state.Scan([(byte)'I', .. query.From.Span], "J"u8);
+        for (var keys = 0; ids.MoveNext(); keys++)
+        {
+            var id = ids.Key[1..];
+            if (keys >= PassedMax) return new DeletedSearch(SearchOutcome.Continues, id.ToArray());
+
+            var deletedTo = IdRecord.Decode(ids.Value).DeletedTo;
+            if (deletedTo > 0 && selection.ReadsId(id) && !KeptEvents.HasAll(state, id, deletedTo, ref keys))
+                return new DeletedSearch(SearchOutcome.Found, id.ToArray());
+        }
+
+        return new DeletedSearch(SearchOutcome.FoundNone);
+    }
+
+    public static PairPage List(ListViews query, IStateReader state, Packer items)
+    {
+        var after = query.After.Span;
+        using var pairs =
+            state.Scan(after is [(byte)'V', ..] ? [.. after, 0] : "V"u8, ViewKeys.EndOf(ViewKeys.Holds));
+        while (items.Length < Page.BytesMax && pairs.MoveNext()) items.Bytes(pairs.Key).Bytes(pairs.Value);
+        return new PairPage(items.WrittenMemory);
+    }
+
+    private static FileVerdict Judge(ReadView query, IStateReader state, long last, ViewMarks marks)
+    {
+        var file = query.Position;
+        var hold = state.Find(ViewKeys.Named(ViewKeys.Holds, query.Name.Span, query.Selection.Span));
+        if (hold is null || ViewHold.Decode(hold).Token != file.Token) return FileVerdict.OtherToken;
+
+        var reached = Math.Max(query.After, file.BegunAt);
+        if (reached > last) return FileVerdict.OtherEvents;
+        if (reached < marks.DroppedThrough) return FileVerdict.MissedErase;
+        if (file.Offset == 0) return FileVerdict.Valid;
+
+        // While the hold lasts, only an erase removes an event, and only a purge removes a notice.
+        var item = state.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Offset(file.Offset))
+            ?? state.Find(ViewKeys.At(ViewKeys.Kept, file.Offset))
+            ?? state.Find(ViewKeys.At(ViewKeys.Notices, file.Offset));
+        var isSame = item is null ? marks.LastErase >= file.Offset : ViewPosition.HashOf(item) == file.Hash;
+        return isSame ? FileVerdict.Valid : FileVerdict.OtherEvents;
+    }
+
+    /// <summary>Merges the events, the kept events and the notices by their offsets.</summary>
+    private sealed class ViewItems : IDisposable
+    {
+        private readonly List<IStateCursor> _cursors = [];
+        private readonly List<IStateCursor> _unended = [];
+        private readonly RecordReader _records;
+        private IStateCursor? _current;
+
+        public ViewItems(IStateReader state, ViewSelection selection, long after, long last)
+        {
+            _records = new RecordReader(state);
+            if (after == last) return;
+
+            try
+            {
+                Add(EventReads.Scan(state, selection.Source, selection.Tag, after, last));
+                Add(state.Scan(ViewKeys.At(ViewKeys.Kept, after + 1), ViewKeys.EndOf(ViewKeys.Kept)));
+                Add(state.Scan(ViewKeys.At(ViewKeys.Notices, after + 1), ViewKeys.EndOf(ViewKeys.Notices)));
+            }
+            catch
+            {
+                Dispose();
+                throw;
+            }
+        }
+
+        public long Offset => Keys.Position(_current!.Key);
+
+        // The key of a tag has no value.
+        public ReadOnlySpan<byte> Record => _current!.Value.IsEmpty ? _records.At(Offset) : _current.Value;
+
+        public bool MoveNext()
+        {
+            if (_current?.MoveNext() == false) _unended.Remove(_current);
+            _current = null;
+            foreach (var cursor in _unended)
+                if (_current is null || Keys.Position(cursor.Key) < Offset) _current = cursor;
+            return _current is not null;
+        }
+
+        public void Dispose()
+        {
+            _records.Dispose();
+            _cursors.ForEach(cursor => cursor.Dispose());
+        }
+
+        private void Add(IStateCursor cursor)
+        {
+            _cursors.Add(cursor);
+            if (cursor.MoveNext()) _unended.Add(cursor);
+        }
+    }
+}

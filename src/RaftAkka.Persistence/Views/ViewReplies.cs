@@ -1,0 +1,55 @@
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Persistence.Views;
+
+/// <summary>The view has this hold.</summary>
+internal sealed record ViewRegistered(ViewHold Hold) : JournalReply;
+
+/// <summary>The journal has its limit of holds.</summary>
+internal sealed record TooManyViews : JournalRefusal;
+
+/// <summary>The journal has no such view, hold or copy.</summary>
+internal sealed record UnknownView : JournalRefusal;
+
+/// <summary>A step has looked at the kept events up to an offset, and more follow.</summary>
+internal sealed record ReleaseContinues(long After) : JournalReply;
+
+/// <summary>Whether a file can continue. The numbers are part of the format.</summary>
+internal enum FileVerdict
+{
+    Valid = 0,
+
+    /// <summary>The view has no hold with that selection and token.</summary>
+    OtherToken = 1,
+
+    /// <summary>The journal ends before the file's offset, or has another event there.</summary>
+    OtherEvents = 2,
+
+    /// <summary>A purge has dropped the notice of an erase that the file has not taken.</summary>
+    MissedErase = 3,
+}
+
+/// <summary>A run of a view's items. It has none unless the file is valid.</summary>
+/// <param name="Verdict">Whether the file can continue.</param>
+/// <param name="Reached">The page has all items after the query's offset, up to this one.</param>
+/// <param name="LastOffset">The journal's last offset.</param>
+/// <param name="PurgeThrough">See <see cref="ViewMarks"/>.</param>
+/// <param name="Items">Events and <see cref="EraseNotices"/>, as in a <see cref="Page"/>.</param>
+internal sealed record ViewPage(
+    FileVerdict Verdict, long Reached = 0, long LastOffset = 0, long PurgeThrough = 0,
+    ReadOnlyMemory<byte> Items = default)
+{
+    public const int BytesMax = 256 * 1024;
+}
+
+/// <summary>How a step of the search for deleted events has ended. The numbers are part of the format.</summary>
+internal enum SearchOutcome
+{
+    FoundNone = 0,
+    Continues = 1,
+    Found = 2,
+}
+
+/// <param name="Outcome">How the step has ended.</param>
+/// <param name="Id">The id with deleted events, or the one that the next step begins with.</param>
+internal sealed record DeletedSearch(SearchOutcome Outcome, ReadOnlyMemory<byte> Id = default);

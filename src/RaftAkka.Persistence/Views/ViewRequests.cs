@@ -1,0 +1,61 @@
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+
+namespace RaftAkka.Persistence.Views;
+
+/// <summary>A command about views. An unfinished import refuses it.</summary>
+internal abstract record ViewCommand : JournalCommand;
+
+/// <summary>A command for the view with a name.</summary>
+internal abstract record NamedViewCommand(ReadOnlyMemory<byte> Name) : ViewCommand;
+
+/// <summary>Adds a hold with a token, unless the view has one with that selection.</summary>
+internal sealed record RegisterView(ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Selection, long Token)
+    : NamedViewCommand(Name);
+
+/// <summary>Records that <see cref="FindDeleted"/> has found nothing since the hold got that token.</summary>
+internal sealed record ConfirmWhole(ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Selection, long Token)
+    : NamedViewCommand(Name);
+
+/// <summary>Stores the report of a copy, if the view has a hold.</summary>
+/// <param name="Name">The view's name.</param>
+/// <param name="Copy">The random id in the copy's folder.</param>
+/// <param name="Report">The report.</param>
+/// <param name="HasNewFolder">Whether the folder was empty. The copy then replaces others at its place.</param>
+internal sealed record ReportCopy(
+    ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Copy, CopyReport Report, bool HasNewFolder)
+    : NamedViewCommand(Name);
+
+/// <summary>Removes the report of a copy, so that no purge waits for it.</summary>
+internal sealed record ForgetCopy(ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Copy)
+    : NamedViewCommand(Name);
+
+/// <summary>Ends the holds of a view that only silent copies use. The last one takes the reports along.</summary>
+internal sealed record RemoveView(ReadOnlyMemory<byte> Name) : NamedViewCommand(Name);
+
+/// <summary>Deletes some kept events after an offset that no hold selects any more.</summary>
+internal sealed record ReleaseEvents(long After) : ViewCommand;
+
+/// <summary>Asks all copies to clear their folders of what was erased up to now.</summary>
+internal sealed record BeginViewPurge : ViewCommand;
+
+/// <summary>Deletes the notices of erases up to an offset. A copy that has missed one builds again.</summary>
+internal sealed record DropNotices(long Through) : ViewCommand;
+
+/// <summary>Stores the pairs that <see cref="ExportViews"/> has read, and gives their holds a token.</summary>
+internal sealed record ImportViews(PairPage Pairs, long Token) : JournalCommand;
+
+/// <summary>Reads a view's events, deleted or not, and the notices of all erases, after an offset.</summary>
+internal sealed record ReadView(
+    ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Selection, ViewPosition Position, long After)
+    : JournalQuery<ViewPage>;
+
+/// <summary>Looks at some ids of a selection, from one on, for events that are deleted and not kept.</summary>
+internal sealed record FindDeleted(ReadOnlyMemory<byte> Selection, ReadOnlyMemory<byte> From)
+    : JournalQuery<DeletedSearch>;
+
+/// <summary>Reads a page of the marks, reports and holds, after a key.</summary>
+internal sealed record ListViews(ReadOnlyMemory<byte> After) : JournalQuery<PairPage>;
+
+/// <summary>Reads a page of the holds without their tokens, and of the kept events, after a key.</summary>
+internal sealed record ExportViews(ReadOnlyMemory<byte> After) : JournalQuery<PairPage>;

@@ -1,0 +1,92 @@
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Views;
+
+namespace RaftAkka.Persistence.Wire;
+
+/// <summary>Converts the requests of views to and from their <see cref="RequestFrame"/>s.</summary>
+internal static class ViewFrames
+{
+    /// <returns>Null if the request is of another feature.</returns>
+    public static RequestFrame? Encode(JournalRequest request) => request switch
+    {
+        RegisterView add => Of(FrameKind.RegisterView, add.Name) with { N5 = add.Token, Data = add.Selection },
+        ConfirmWhole confirm =>
+            Of(FrameKind.ConfirmWhole, confirm.Name) with { N5 = confirm.Token, Data = confirm.Selection },
+        ReportCopy report => OfReport(report),
+        ForgetCopy forget => Of(FrameKind.ForgetCopy, forget.Name) with { Data = forget.Copy },
+        RemoveView remove => Of(FrameKind.RemoveView, remove.Name),
+        ReleaseEvents release => Of(FrameKind.ReleaseEvents) with { N1 = release.After },
+        BeginViewPurge => Of(FrameKind.BeginViewPurge),
+        DropNotices drop => Of(FrameKind.DropNotices) with { N2 = drop.Through },
+        ImportViews import => Of(FrameKind.ImportViews) with { N5 = import.Token, Data = import.Pairs.Bytes },
+        ReadView read => Of(FrameKind.ReadView, read.Name) with
+        {
+            N1 = read.After,
+            N2 = read.Position.BegunAt,
+            N3 = read.Position.Offset,
+            N4 = read.Position.Hash,
+            N5 = read.Position.Token,
+            Data = read.Selection,
+        },
+        FindDeleted find => Of(FrameKind.FindDeleted, find.From) with { Data = find.Selection },
+        ListViews list => Of(FrameKind.ListViews) with { Data = list.After },
+        ExportViews export => Of(FrameKind.ExportViews) with { Data = export.After },
+        _ => null,
+    };
+
+    /// <returns>Null if the request is of another feature.</returns>
+    public static JournalRequest? Decode(in RequestFrame frame) => frame.Kind switch
+    {
+        FrameKind.RegisterView => new RegisterView(frame.Name, Selection: frame.Data, Token: frame.N5),
+        FrameKind.ConfirmWhole => new ConfirmWhole(frame.Name, Selection: frame.Data, Token: frame.N5),
+        FrameKind.ReportCopy => ReportOf(frame),
+        FrameKind.ForgetCopy => new ForgetCopy(frame.Name, Copy: frame.Data),
+        FrameKind.RemoveView => new RemoveView(frame.Name),
+        FrameKind.ReleaseEvents => new ReleaseEvents(After: frame.N1),
+        FrameKind.BeginViewPurge => new BeginViewPurge(),
+        FrameKind.DropNotices => new DropNotices(Through: frame.N2),
+        FrameKind.ImportViews => new ImportViews(new PairPage(frame.Data), Token: frame.N5),
+        FrameKind.ReadView => new ReadView(
+            frame.Name, Selection: frame.Data,
+            new ViewPosition(Token: frame.N5, BegunAt: frame.N2, Offset: frame.N3, Hash: frame.N4),
+            After: frame.N1),
+        FrameKind.FindDeleted => new FindDeleted(Selection: frame.Data, From: frame.Name),
+        FrameKind.ListViews => new ListViews(After: frame.Data),
+        FrameKind.ExportViews => new ExportViews(After: frame.Data),
+        _ => null,
+    };
+
+    /// <exception cref="InvalidDataException">The command is invalid.</exception>
+    public static void Check(NamedViewCommand command)
+    {
+        if (!ProjectionRecord.IsName(command.Name.Span))
+            throw new InvalidDataException("a view's name is empty, too long, or has other characters");
+        if (command is ReportCopy report && !ProjectionRecord.IsName(report.Copy.Span))
+            throw new InvalidDataException("a copy's id is empty, too long, or has other characters");
+
+        if (command is RegisterView register) ViewSelection.Decode(register.Selection.Span);
+        if (command is ConfirmWhole confirm) ViewSelection.Decode(confirm.Selection.Span);
+    }
+
+    private static RequestFrame Of(FrameKind kind, ReadOnlyMemory<byte> name = default) =>
+        new(kind, Source.All, name);
+
+    private static RequestFrame OfReport(ReportCopy report)
+    {
+        using var data = new Packer();
+        data.Bytes(report.Copy.Span).Raw(report.Report.Encode());
+        return Of(FrameKind.ReportCopy, report.Name) with
+        {
+            N1 = report.HasNewFolder ? 1 : 0,
+            Data = data.ToArray(),
+        };
+    }
+
+    private static ReportCopy ReportOf(in RequestFrame frame)
+    {
+        var data = new Unpacker(frame.Data.Span);
+        var copy = data.BytesOf(frame.Data);
+        return new ReportCopy(frame.Name, copy, CopyReport.Decode(data.Rest), HasNewFolder: frame.N1 > 0);
+    }
+}
