@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
 using RaftAkka.Cluster.Formation;
+using RaftAkka.Persistence.Handling;
 
 namespace RaftAkka.Cluster.Lifetime;
 
@@ -49,6 +50,7 @@ internal sealed class Readiness : IExtension
     {
         var status = Akka.Cluster.Cluster.Get(_system).SelfMember.Status;
         if (status != MemberStatus.Up) return $"This node's status in the Akka cluster is {status}, not Up.";
+        if (StartObstacles.Of(_system).Find() is { } obstacle) return obstacle;
         if (!_system.HasExtension<ClusterSharding>()) return null;
 
         var sharding = ClusterSharding.Get(_system);

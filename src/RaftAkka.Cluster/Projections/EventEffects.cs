@@ -4,6 +4,7 @@ using Akka.Persistence.Journal;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Settings;
 

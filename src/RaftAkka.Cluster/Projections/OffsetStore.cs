@@ -3,6 +3,7 @@ using Akka.Event;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.State;

@@ -1,6 +1,7 @@
 using System.Text;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Settings;
 
@@ -21,6 +22,12 @@ public sealed record ProjectionOptions
 {
     /// <summary>The tag of the events; by default null, for all events. It cannot change later.</summary>
     public string? Tag { get; set; }
+
+    /// <summary>
+    /// The types of the events that the handler gets, with their subtypes; by default none, for all events.
+    /// Other events are passed over, and are not deserialized if their bytes name their type.
+    /// </summary>
+    public IReadOnlyList<Type> EventTypes { get; set; } = [];
 
     /// <summary>
     /// The number of workers, from 1 to 1,024. Default 4. The node that starts last decides.
@@ -58,18 +65,21 @@ public sealed record ProjectionOptions
     /// <summary>The path of the journal's section. Default <c>akka.persistence.journal.raft</c>.</summary>
     public string JournalPluginId { get; set; } = RaftPersistence.JournalPluginId;
 
+    internal HandlerLimits Limits => new(MinBackoff, MaxBackoff, HandlerTimeout, MaxLag);
+
     internal byte[] TagBytes => Packer.Name(Tag ?? "", "tag", JournalLimits.TagBytesMax);
 
     internal static ProjectionOptions Read(SettingReader section)
     {
         section.RefuseUnknown([
             "handler", "tag", "workers", "on-failure", "attempts", "min-backoff", "max-backoff", "max-lag",
-            "handler-timeout", "role", "journal-plugin-id",
+            "handler-timeout", "role", "journal-plugin-id", "event-types",
         ]);
         var usual = new ProjectionOptions();
         return new ProjectionOptions
         {
             Tag = section.ExactText("tag"),
+            EventTypes = ReadTypes(section),
             Workers = section.Count("workers", usual.Workers),
             OnFailure = section.OneOf(
                 "on-failure", usual.OnFailure, ("retry", ProjectionFailure.Retry),
@@ -92,13 +102,16 @@ public sealed record ProjectionOptions
         if (Workers is < 1 or > Slices.Count) yield return $"It has {Workers} workers. Expected 1 to 1024.";
         if (!Enum.IsDefined(OnFailure)) yield return $"OnFailure is {OnFailure}. Expected Retry or Skip.";
         if (Attempts < 1) yield return $"It has {Attempts} attempts. Expected at least 1.";
-        if (MinBackoff <= TimeSpan.Zero || MinBackoff > MaxBackoff || MaxBackoff > TimeSpan.FromDays(1))
-            yield return $"The back-off is {MinBackoff} to {MaxBackoff}. Expected above 0, up to a day.";
-        if (HandlerTimeout <= TimeSpan.Zero)
-            yield return $"The handler's timeout is {HandlerTimeout}. Expected more than 0, or none.";
-        if (MaxLag <= TimeSpan.Zero) yield return $"The maximum lag is {MaxLag}. Expected more than 0.";
+        foreach (var mistake in Limits.Mistakes().Concat(EventTypeFilter.Mistakes(EventTypes)))
+            yield return mistake;
     }
 
-    internal TimeSpan Backoff(int failures) =>
-        TimeSpan.FromTicks((long)Math.Min(MinBackoff.Ticks * Math.Pow(2, failures - 1), MaxBackoff.Ticks));
+    private static Type[] ReadTypes(SettingReader section)
+    {
+        const string Key = "event-types";
+        var names = section.Texts(Key);
+        foreach (var name in names.Where(name => Type.GetType(name) is null))
+            section.Refuse(Key, $"has '{name}'. Expected the type and assembly of an event.");
+        return [.. names.Select(name => Type.GetType(name)).OfType<Type>()];
+    }
 }

@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Persistence.Journal;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Queries;
 
@@ -19,6 +20,7 @@ namespace RaftAkka.Cluster.Projections;
 internal sealed record ProjectionPlan(
     string Name, ProjectionOptions Options, Func<(IProjectionHandler, IAsyncDisposable?)> NewHandler,
     ProjectionClient Client, Payloads Payloads, EventAdapters Adapters, ILoggingAdapter Log)
+    : HandlerPlan("projection", Name, Options.Limits, new(Options.EventTypes, Payloads, Adapters), Log)
 {
     public byte[] Key { get; } = ProjectionClient.KeyOf(Name);
 
@@ -28,7 +30,7 @@ internal sealed record ProjectionPlan(
     public string Writer { get; } =
         Encoding.UTF8.GetString(ProjectionRecord.WriterOf(ProjectionClient.KeyOf(Name)));
 
-    public RunningHandlers Handlers { get; } = new();
+    public override int? AttemptsMax => Options.OnFailure == ProjectionFailure.Skip ? Options.Attempts : null;
 
     /// <summary>Validates a change, and encodes it as one edit for the projection's journal.</summary>
     public Func<ReminderChange, byte[]> EncodeReminder { get; init; } =
@@ -39,20 +41,11 @@ internal sealed record ProjectionPlan(
     /// </summary>
     public string? WorkerError { get; set; }
 
-    // The simulator replaces these three.
-    public TimeProvider Clock { get; init; } = TimeProvider.System;
-
+    /// <summary>The simulator replaces it.</summary>
     public Random Random { get; init; } = Random.Shared;
 
-    /// <summary>Waits, and continues in a work item of its own, also after no time.</summary>
-    public Func<TimeSpan, CancellationToken, Task> DelayAsync { get; init; } = static async (delay, token) =>
-        await Task.Delay(delay, token).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+    public override string CureFor(PendingEvent stuck) =>
+        $"To pass over it, run 'raftakka-journal projections skip {Name} {stuck.Offset}'.";
 
-    /// <summary>Waits for a task that never fails, for at most a time on <see cref="Clock"/>.</summary>
-    public async Task<bool> EndsWithinAsync(Task task, TimeSpan time, CancellationToken stop)
-    {
-        await task.WaitAsync(time, Clock, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        stop.ThrowIfCancellationRequested();
-        return task.IsCompleted;
-    }
+    public override string Subject(int worker) => $"Worker {worker} of the projection {Name}";
 }

@@ -1,4 +1,5 @@
 using Akka.Event;
+using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Projections;
 
 namespace RaftAkka.Cluster.Projections;
@@ -8,7 +9,7 @@ namespace RaftAkka.Cluster.Projections;
 /// handler's effects. After any doubt it claims again, which also voids a command that is still under way,
 /// and continues from what the journal has stored. A handler lasts until the next failure or claim.
 /// </summary>
-internal sealed class ProjectionWorker
+internal sealed class ProjectionWorker : IWatchedWorker
 {
     private readonly ProjectionPlan _plan;
     private readonly int _index;
@@ -58,6 +59,13 @@ internal sealed class ProjectionWorker
             }
         }
     }
+
+    Task<bool?> IWatchedWorker.IsWantedAsync(ProjectionBatch batch, CancellationToken stop) =>
+        _claim.IsHeldAsync(stop);
+
+    Task<Interruption?> IWatchedWorker.ReportAsync(
+        ProjectionBatch batch, PendingEvent running, RecordFailure status, CancellationToken stop) =>
+        _store.StoreAsync(batch.TakeUpTo(running.Offset - 1), running.Offset - 1, status, stop);
 
     private async Task ClaimAndProjectAsync(CancellationToken stop)
     {
@@ -131,8 +139,8 @@ internal sealed class ProjectionWorker
     private async Task<(Outcome Outcome, long Stored)> HandleBatchAsync(
         ProjectionBatch batch, CancellationToken stop)
     {
-        _handler ??= new ScopedHandler(_plan, _index);
-        var watch = new HandlerWatch(_plan, _claim, _store, _handler, batch);
+        _handler ??= new WorkerHandler(_plan, _index);
+        var watch = new HandlerWatch(_plan, this, _handler, batch);
         var interruption = await watch.RunAsync(stop).ConfigureAwait(false);
         var offset = batch.Offset;
         ProjectionEffect? note = null;

@@ -8,6 +8,7 @@ using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
+using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Settings;
 
@@ -145,7 +146,7 @@ public sealed class RaftProjections : ProjectionClient, IExtension
         var reminders =
             new Lazy<RaftReminders>(() => RemindersIn(plugin), LazyThreadSafetyMode.PublicationOnly);
         var plan = new ProjectionPlan(
-            name, options with { }, handler, Of(plugin),
+            name, options with { EventTypes = [.. options.EventTypes] }, handler, Of(plugin),
             Payloads.Of(_system, plugin, config.GetConfig(plugin)),
             Akka.Persistence.Persistence.Instance.Apply(_system).AdaptersFor(plugin),
             Logging.GetLogger(_system, typeof(RaftProjections)))

@@ -1,9 +1,8 @@
 using Akka.Actor;
-using Akka.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Hocon;
 using RaftAkka.Hosts;
 using RaftAkka.Persistence;
+using RaftAkka.Persistence.Handling;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Projections;
@@ -43,41 +42,10 @@ public sealed class RaftProjectionsProvider : ExtensionIdProvider<RaftProjection
         return projections;
     }
 
-    /// <summary>
-    /// Creates handlers of a type, each in a scope of its own. Without the application's services, a
-    /// constructor can only take the actor system.
-    /// </summary>
+    /// <summary>Creates handlers of a type, each in a scope of its own.</summary>
     internal static Func<(IProjectionHandler, IAsyncDisposable?)> Factory(ActorSystem system, Type type)
     {
-        var services = system.Settings.Setup.Get<DependencyResolverSetup>().HasValue
-            ? DependencyResolver.For(system).Resolver.GetService<IServiceProvider>()
-            : new ServiceCollection().AddSingleton(system).BuildServiceProvider();
-        return () =>
-        {
-            var scope = services.CreateAsyncScope();
-            try
-            {
-                var registered = scope.ServiceProvider.GetService(type);
-                var handler = registered ?? ActivatorUtilities.CreateInstance(scope.ServiceProvider, type);
-                var own = registered is null ? handler : null;
-                return ((IProjectionHandler)handler, new HandlerScope(scope, own));
-            }
-            catch
-            {
-                _ = scope.DisposeAsync().AsTask();
-                throw;
-            }
-        };
-    }
-
-    // A scope only disposes what it has created itself.
-    private sealed class HandlerScope(AsyncServiceScope scope, object? own) : IAsyncDisposable
-    {
-        public async ValueTask DisposeAsync()
-        {
-            await using var services = scope.ConfigureAwait(false);
-            if (own is IAsyncDisposable later) await later.DisposeAsync().ConfigureAwait(false);
-            else (own as IDisposable)?.Dispose();
-        }
+        var services = HandlerScope.ServicesOf(system);
+        return () => HandlerScope.Create<IProjectionHandler>(services, type);
     }
 }

@@ -1,4 +1,5 @@
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Projections;
 
 namespace RaftAkka.Cluster.Projections;
@@ -6,9 +7,6 @@ namespace RaftAkka.Cluster.Projections;
 /// <summary>A worker's claim of its slices: when to make it, and whether it still holds.</summary>
 internal sealed class WorkerClaim(ProjectionPlan plan, int worker)
 {
-    /// <summary>A worker that waits for a handler or a back-off checks its claim this often.</summary>
-    public static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(500);
-
     private static readonly TimeSpan LookMin = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan LookMax = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan TakeoverMin = TimeSpan.FromSeconds(10);
@@ -99,11 +97,11 @@ internal sealed class WorkerClaim(ProjectionPlan plan, int worker)
     public async Task<bool> BackOffAsync(int failures, CancellationToken stop)
     {
         var start = plan.Clock.GetTimestamp();
-        var backoff = plan.Options.Backoff(failures);
+        var backoff = plan.Limits.Backoff(failures);
         for (var rest = backoff; rest > TimeSpan.Zero; rest = backoff - plan.Clock.GetElapsedTime(start))
         {
-            var isLast = !_wasGranted || rest <= CheckInterval;
-            await plan.DelayAsync(isLast ? rest : CheckInterval, stop).ConfigureAwait(false);
+            var isLast = !_wasGranted || rest <= HandlerWatch.CheckInterval;
+            await plan.DelayAsync(isLast ? rest : HandlerWatch.CheckInterval, stop).ConfigureAwait(false);
             if (isLast) break;
             if (await IsHeldAsync(stop).ConfigureAwait(false) == false) return false;
         }

@@ -30,6 +30,9 @@ internal sealed class Payloads(ExtendedActorSystem system, string? defaultSerial
             ? name
             : system.Settings.Config.GetString($"{plugin}.serializer"));
 
+    public Serializer SerializerOf(Type type) =>
+        system.Serialization.FindSerializerForType(type, defaultSerializer);
+
     /// <summary>Writes the serializer's id and the manifest.</summary>
     /// <returns>The payload's bytes, which belong after them.</returns>
     public byte[] Write(Packer head, object? payload)

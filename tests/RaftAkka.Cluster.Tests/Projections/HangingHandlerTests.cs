@@ -2,6 +2,7 @@ using Akka.Persistence.Query;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Projections;
 
 namespace RaftAkka.Cluster.Tests.Projections;

@@ -3,7 +3,7 @@ using Akka.Event;
 using Akka.Persistence.Query;
 using RaftAkka.Persistence.Calls;
 
-namespace RaftAkka.Cluster.Projections;
+namespace RaftAkka.Persistence.Handling;
 
 /// <summary>
 /// The life of one handler with its scope and its token. All of the application's code runs here, in work
@@ -11,27 +11,29 @@ namespace RaftAkka.Cluster.Projections;
 /// <c>Dispose</c>. So none of it can block the worker's thread.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and handlers outlast it.")]
-internal sealed class ScopedHandler(ProjectionPlan plan, int worker)
+internal abstract class ScopedHandler(HandlerPlan plan, int worker)
 {
     // So long the worker waits for a canceled handler and its scope, before it continues without them.
     private static readonly TimeSpan GraceTime = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _cancellation = new();
-    private readonly EventDecoder _decoder = new(plan.Payloads);
-    private IProjectionHandler? _handler;
+    private readonly EventDecoder _decoder = new(plan.Types.Payloads);
+    private bool _isCreated;
     private IAsyncDisposable? _scope;
-    private volatile ProjectionContext? _context;
     private ProjectionBatch? _batch;
     private Task _running = Task.CompletedTask;
     private Task? _disposed;
     private PendingEvent? _canceledAt;
 
+    /// <summary>The end of the warning about a handler that has ignored its token.</summary>
+    protected abstract string AbandonedText { get; }
+
     /// <summary>Handles a batch, which takes all results and failures. One batch runs at a time.</summary>
     public Task RunAsync(ProjectionBatch batch)
     {
         _batch = batch;
-        _running = HandleAsync(batch);
+        _running = HandleBatchAsync(batch);
         return _running;
     }
 
@@ -57,41 +59,61 @@ internal sealed class ScopedHandler(ProjectionPlan plan, int worker)
         if (await plan.EndsWithinAsync(disposed, GraceTime, CancellationToken.None).ConfigureAwait(false))
             return;
 
-        _context?.Close();
+        OnAbandoned();
         plan.Handlers.Abandon(worker, _canceledAt?.Offset, disposed);
         var isStopping = stop.IsCancellationRequested;
         plan.Log.Warning(
-            "Worker {0} of the projection {1} {2} its handler{3}, which has not ended or is not disposed {4} "
-            + "s after its token was canceled. It can store nothing, and a pause waits for it. Let handlers "
-            + "heed the context's CancellationToken.",
-            worker, plan.Name, isStopping ? "stops, and waits for" : "continues without",
-            _canceledAt is { } stuck ? $" of {stuck}" : "", GraceTime.TotalSeconds);
+            "{0} {1} its handler{2}, which has not ended or is not disposed {3} s after its token was "
+            + "canceled. {4}",
+            plan.Subject(worker), isStopping ? "stops, and waits for" : "continues without",
+            _canceledAt is { } stuck ? $" of {stuck}" : "", GraceTime.TotalSeconds, AbandonedText);
 
         // Sharding waits for a worker that moves, so that it does not overlap itself.
         if (isStopping) await disposed.ConfigureAwait(false);
     }
 
-    private async Task HandleAsync(ProjectionBatch batch)
+    /// <summary>Creates the application's handler.</summary>
+    /// <returns>What to dispose when it has ended.</returns>
+    protected abstract IAsyncDisposable? Create();
+
+    /// <returns>What the worker has to store for the event; null if there is nothing.</returns>
+    protected abstract Task<HandledEvent?> HandleAsync(PendingEvent pending, CancellationToken token);
+
+    /// <summary>Keeps a handler that still runs from storing anything.</summary>
+    protected abstract void OnAbandoned();
+
+    /// <summary>What the adapters make of a stored event. An event of no named type may have none.</summary>
+    protected IEnumerable<EventEnvelope> PartsOf(PendingEvent pending)
+    {
+        if (plan.Types.Read(pending.Record.Span, _decoder) is not { } stored) yield break;
+
+        var tags = EventDecoder.TagsOf(pending.Record.Span);
+        var adapter = plan.Types.Adapters.Get(stored.Payload.GetType());
+        foreach (var payload in adapter.FromJournal(stored.Payload, stored.Manifest).Events)
+        {
+            _cancellation.Token.ThrowIfCancellationRequested();
+            yield return new EventEnvelope(
+                new Sequence(pending.Offset), stored.PersistenceId, stored.SequenceNr, payload,
+                stored.Timestamp, tags);
+        }
+    }
+
+    private async Task HandleBatchAsync(ProjectionBatch batch)
     {
         plan.Handlers.Enter();
         try
         {
             // That also leaves the client's thread, which completes other calls next.
             await plan.DelayAsync(TimeSpan.Zero, CancellationToken.None).ConfigureAwait(false);
-            if (_handler is null && batch.TryBeginCreating())
+            if (!_isCreated && batch.TryBeginCreating())
             {
                 plan.Handlers.RequireFewAbandoned(worker, batch.Offset + 1);
-                (_handler, _scope) = plan.NewHandler();
+                _scope = Create();
+                _isCreated = true;
             }
 
             while (batch.TryBegin(out var next))
-            {
-                var effects = new EventEffects(plan, next);
-                var context = new ProjectionContext(_cancellation.Token) { Effects = effects };
-                _context = context;
-                await HandlePartsAsync(next, context).ConfigureAwait(false);
-                batch.Complete(effects.Finish());
-            }
+                batch.Complete(await HandleAsync(next, _cancellation.Token).ConfigureAwait(false));
         }
         catch (Exception e)
         {
@@ -100,29 +122,6 @@ internal sealed class ScopedHandler(ProjectionPlan plan, int worker)
         finally
         {
             plan.Handlers.Leave();
-        }
-    }
-
-    private async Task HandlePartsAsync(PendingEvent pending, ProjectionContext context)
-    {
-        try
-        {
-            var stored = _decoder.Read(pending.Record.Span);
-            var tags = EventDecoder.TagsOf(pending.Record.Span);
-            var adapter = plan.Adapters.Get(stored.Payload.GetType());
-            foreach (var payload in adapter.FromJournal(stored.Payload, stored.Manifest).Events)
-            {
-                context.CancellationToken.ThrowIfCancellationRequested();
-                var envelope = new EventEnvelope(
-                    new Sequence(pending.Offset), stored.PersistenceId, stored.SequenceNr, payload,
-                    stored.Timestamp, tags);
-                await _handler!.HandleAsync(envelope, context).ConfigureAwait(false);
-                context.EndPart();
-            }
-        }
-        finally
-        {
-            context.Close();
         }
     }
 
@@ -151,6 +150,6 @@ internal sealed class ScopedHandler(ProjectionPlan plan, int worker)
 
     private void Warn(string verb, Exception error) => plan.Log.Warning(
         ProjectionText.ForLog(error),
-        "Worker {0} of the projection {1} has failed to {2} a handler that it no longer uses: {3}.",
-        worker, plan.Name, verb, ProjectionText.Of(error));
+        "{0} has failed to {1} a handler that it no longer uses: {2}.",
+        plan.Subject(worker), verb, ProjectionText.Of(error));
 }

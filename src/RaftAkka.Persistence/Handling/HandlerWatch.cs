@@ -1,15 +1,31 @@
 using System.Globalization;
 using Akka.Event;
+using RaftAkka.Persistence.Projections;
 
-namespace RaftAkka.Cluster.Projections;
+namespace RaftAkka.Persistence.Handling;
+
+/// <summary>The worker of a batch that takes long.</summary>
+internal interface IWatchedWorker
+{
+    /// <summary>Asks the journal whether the worker still wants its handler's result.</summary>
+    /// <returns>Null without an answer.</returns>
+    Task<bool?> IsWantedAsync(ProjectionBatch batch, CancellationToken stop);
+
+    /// <summary>Shows the status of an event that runs long, until the worker stores again.</summary>
+    Task<Interruption?> ReportAsync(
+        ProjectionBatch batch, PendingEvent running, RecordFailure status, CancellationToken stop);
+}
 
 /// <summary>
 /// Waits for a handler to get through one batch. Meanwhile it enforces the time limit, names an event that
 /// runs long, and cancels the handler when the claim ends. A quick batch costs one timer.
 /// </summary>
 internal sealed class HandlerWatch(
-    ProjectionPlan plan, WorkerClaim claim, OffsetStore store, ScopedHandler handler, ProjectionBatch batch)
+    HandlerPlan plan, IWatchedWorker worker, ScopedHandler handler, ProjectionBatch batch)
 {
+    /// <summary>A worker that waits for a handler or a back-off checks its claim this often.</summary>
+    public static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(500);
+
     // Both are shorter than the 10 s after which a predecessor takes the worker for dead.
     private static readonly TimeSpan LongTime = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(5);
@@ -17,7 +33,7 @@ internal sealed class HandlerWatch(
     private static readonly TimeSpan LookMin = TimeSpan.FromMilliseconds(1);
     private static readonly Task<Interruption?> NoInterruption = Task.FromResult<Interruption?>(null);
 
-    private readonly TimeSpan _longTime = plan.Options.MaxLag < LongTime ? plan.Options.MaxLag : LongTime;
+    private readonly TimeSpan _longTime = plan.Limits.MaxLag < LongTime ? plan.Limits.MaxLag : LongTime;
     private TimeSpan _nextWarning;
     private TimeSpan _nextReport;
 
@@ -30,7 +46,7 @@ internal sealed class HandlerWatch(
         var check = NoInterruption;
         while (!await plan.EndsWithinAsync(run, UntilNextLook(), stop).ConfigureAwait(false))
         {
-            if (plan.Options.HandlerTimeout is { } limit && batch.TryTimeOut(limit))
+            if (plan.Limits.HandlerTimeout is { } limit && batch.TryTimeOut(limit))
             {
                 _ = handler.Cancel();
                 break;
@@ -49,8 +65,8 @@ internal sealed class HandlerWatch(
 
     private TimeSpan UntilNextLook()
     {
-        var rest = plan.Options.HandlerTimeout - (batch.Running?.Time ?? TimeSpan.Zero);
-        if (rest is not { } time || time > WorkerClaim.CheckInterval) return WorkerClaim.CheckInterval;
+        var rest = plan.Limits.HandlerTimeout - (batch.Running?.Time ?? TimeSpan.Zero);
+        if (rest is not { } time || time > CheckInterval) return CheckInterval;
 
         return time > LookMin ? time : LookMin;
     }
@@ -60,12 +76,12 @@ internal sealed class HandlerWatch(
         if (batch.Running is not var (running, time) || time < _longTime || time < _nextWarning) return;
 
         _nextWarning = time * 4;
-        plan.Log.Warning("The projection {0} {1}", plan.Name, Describe(running, time));
+        plan.Log.Warning("The {0} {1} {2}", plan.Noun, plan.Name, Describe(running, time));
     }
 
     private async Task<Interruption?> CheckAsync(CancellationToken stop)
     {
-        var interruption = await claim.IsHeldAsync(stop).ConfigureAwait(false) switch
+        var interruption = await worker.IsWantedAsync(batch, stop).ConfigureAwait(false) switch
         {
             true => await ReportIfLongAsync(stop).ConfigureAwait(false),
             false => new ClaimLost(),
@@ -75,20 +91,17 @@ internal sealed class HandlerWatch(
         return interruption;
     }
 
-    // The next store of the worker clears the text.
     private Task<Interruption?> ReportIfLongAsync(CancellationToken stop)
     {
         if (batch.Running is not var (running, time) || time < _longTime || time < _nextReport)
             return NoInterruption;
 
         _nextReport = time + ReportInterval;
-        var before = running.Offset - 1;
         var status = ProjectionText.ForStatus($"It {Describe(running, time)}");
-        return store.StoreAsync(batch.TakeUpTo(before), before, status, stop);
+        return worker.ReportAsync(batch, running, status, stop);
     }
 
     private string Describe(PendingEvent running, TimeSpan time) => string.Create(
         CultureInfo.InvariantCulture,
-        $"has been handling {running} for {time.TotalSeconds:0.#} s. "
-        + $"{ProjectionText.HowToSkip(plan.Name, running)}");
+        $"has been handling {running} for {time.TotalSeconds:0.#} s. {plan.CureFor(running)}");
 }

@@ -2,10 +2,10 @@ using Akka.Event;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
 
-namespace RaftAkka.Cluster.Projections;
+namespace RaftAkka.Persistence.Handling;
 
 /// <summary>Counts the failures of a worker's current event, and decides to retry or skip it.</summary>
-internal sealed class EventAttempts(ProjectionPlan plan)
+internal sealed class EventAttempts(HandlerPlan plan)
 {
     private const int ErrorLengthMax = JournalLimits.FailureBytesMax / 4;
 
@@ -32,13 +32,13 @@ internal sealed class EventAttempts(ProjectionPlan plan)
 
         _attempts++;
         var details = $"{failed}, whose attempt {_attempts} has failed: {ProjectionText.MessageOf(error)}";
-        if (plan.Options.OnFailure == ProjectionFailure.Skip && _attempts >= plan.Options.Attempts)
+        if (_attempts >= plan.AttemptsMax)
         {
             Warn(error, $"skips {details}");
             return SkipOf(failed, error);
         }
 
-        var cure = ProjectionText.HowToSkip(plan.Name, failed);
+        var cure = plan.CureFor(failed);
         Warn(error, $"retries {details.TrimEnd('.')}. {cure}");
         return ProjectionText.ForRetry(failed, error);
     }
@@ -65,5 +65,5 @@ internal sealed class EventAttempts(ProjectionPlan plan)
     }
 
     private void Warn(Exception error, string text) =>
-        plan.Log.Warning(ProjectionText.ForLog(error), "The projection {0} {1}", plan.Name, text);
+        plan.Log.Warning(ProjectionText.ForLog(error), "The {0} {1} {2}", plan.Noun, plan.Name, text);
 }

@@ -1,4 +1,4 @@
-namespace RaftAkka.Cluster.Projections;
+namespace RaftAkka.Persistence.Handling;
 
 /// <summary>Why a worker cannot simply continue with its next event.</summary>
 internal abstract record Interruption;

@@ -1,4 +1,4 @@
-namespace RaftAkka.Cluster.Projections;
+namespace RaftAkka.Persistence.Handling;
 
 /// <summary>
 /// The handlers of a projection that run in this process. An abandoned handler has ignored its token, and may

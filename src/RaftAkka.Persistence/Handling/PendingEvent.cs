@@ -1,8 +1,9 @@
 using System.Text;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Views;
 
-namespace RaftAkka.Cluster.Projections;
+namespace RaftAkka.Persistence.Handling;
 
 /// <summary>An event that a worker has read, and whose offset is not stored yet.</summary>
 /// <param name="Offset">The event's offset.</param>
@@ -22,8 +23,8 @@ internal readonly record struct PendingEvent(long Offset, ReadOnlyMemory<byte> R
 
     /// <summary>Names the event in one short line, for the log and the status.</summary>
     public override string ToString() =>
-        $"event {SequenceNr} of \"{ProjectionText.Line(Encoding.UTF8.GetString(ReadId()), ShownIdBytesMax)}\""
-        + $" at offset {Offset}";
+        $"{(EraseNotices.IsNotice(Record.Span) ? "the erase" : $"event {SequenceNr}")} of "
+        + $"\"{ProjectionText.Line(Encoding.UTF8.GetString(ReadId()), ShownIdBytesMax)}\" at offset {Offset}";
 }
 
 /// <summary>An event whose handler has succeeded, with what the worker has to store for it.</summary>

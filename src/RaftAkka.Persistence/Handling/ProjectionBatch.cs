@@ -1,6 +1,6 @@
 using RaftAkka.Persistence.Formats;
 
-namespace RaftAkka.Cluster.Projections;
+namespace RaftAkka.Persistence.Handling;
 
 /// <summary>
 /// The progress of a handler through some events, which the worker then stores with one offset. The handler's
@@ -124,8 +124,8 @@ internal sealed class ProjectionBatch(TimeProvider clock, ArraySegment<PendingEv
             if (Running is not { } running || running.Time < limit) return false;
 
             Fail(new TimeoutException(
-                $"The handler has not ended within the projection's HandlerTimeout of {limit:c}, so its "
-                + "token was canceled."));
+                $"The handler has not ended within its HandlerTimeout of {limit:c}, so its token was "
+                + "canceled."));
             return true;
         }
     }

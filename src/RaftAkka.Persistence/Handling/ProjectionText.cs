@@ -3,7 +3,7 @@ using System.Text;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Settings;
 
-namespace RaftAkka.Cluster.Projections;
+namespace RaftAkka.Persistence.Handling;
 
 /// <summary>Makes ids and errors safe for the log, and short enough for the journal's status.</summary>
 internal static class ProjectionText
@@ -31,9 +31,6 @@ internal static class ProjectionText
 
     public static string MessageOf(Exception error) => MessageText.Line(error.Message ?? "");
 
-    public static string HowToSkip(string projection, PendingEvent stuck) =>
-        $"To pass over it, run 'raftakka-journal projections skip {projection} {stuck.Offset}'.";
-
     /// <summary>A sentence for the status on all nodes. Store it with the offset before its event.</summary>
     public static RecordFailure ForStatus(string sentence) => new(Encoding.UTF8.GetBytes(sentence));
 
@@ -43,7 +40,7 @@ internal static class ProjectionText
 
     /// <summary>Makes a sentence of a worker's status.</summary>
     public static string AsSentence(string status) =>
-        status.StartsWith("event ", StringComparison.Ordinal) ? $"It retries {status.TrimEnd('.')}." : status;
+        status.StartsWith("It ", StringComparison.Ordinal) ? status : $"It retries {status.TrimEnd('.')}.";
 
     /// <summary>The exception, or a stand-in if a logger would print a message of it unescaped.</summary>
     public static Exception ForLog(Exception error)

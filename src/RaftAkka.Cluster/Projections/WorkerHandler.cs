@@ -1,0 +1,43 @@
+using RaftAkka.Persistence.Handling;
+
+namespace RaftAkka.Cluster.Projections;
+
+/// <summary>One handler of a projection's worker. It gets a context for each event.</summary>
+internal sealed class WorkerHandler(ProjectionPlan plan, int worker) : ScopedHandler(plan, worker)
+{
+    private IProjectionHandler? _handler;
+    private volatile ProjectionContext? _context;
+
+    protected override string AbandonedText => "It can store nothing, and a pause waits for it. Let handlers "
+        + "heed the context's CancellationToken.";
+
+    protected override IAsyncDisposable? Create()
+    {
+        (_handler, var scope) = plan.NewHandler();
+        return scope;
+    }
+
+    protected override async Task<HandledEvent?> HandleAsync(PendingEvent pending, CancellationToken token)
+    {
+        var effects = new EventEffects(plan, pending);
+        var context = new ProjectionContext(token) { Effects = effects };
+        _context = context;
+        try
+        {
+            foreach (var envelope in PartsOf(pending))
+            {
+                if (plan.Types.Includes(envelope.Event))
+                    await _handler!.HandleAsync(envelope, context).ConfigureAwait(false);
+                context.EndPart();
+            }
+        }
+        finally
+        {
+            context.Close();
+        }
+
+        return effects.Finish();
+    }
+
+    protected override void OnAbandoned() => _context?.Close();
+}

@@ -1,0 +1,39 @@
+using Akka.Event;
+
+namespace RaftAkka.Persistence.Handling;
+
+/// <summary>What running the handlers of a projection or a view takes, in one process.</summary>
+/// <param name="Noun">"projection" or "view", for messages.</param>
+/// <param name="Name">Its name.</param>
+/// <param name="Limits">Its valid times.</param>
+/// <param name="Types">The events that its handler gets, with the journal's serializers and adapters.</param>
+/// <param name="Log">The application's log.</param>
+internal abstract record HandlerPlan(
+    string Noun, string Name, HandlerLimits Limits, EventTypeFilter Types, ILoggingAdapter Log)
+{
+    public RunningHandlers Handlers { get; } = new();
+
+    /// <summary>The number of attempts after which an event is skipped; null if it never is.</summary>
+    public virtual int? AttemptsMax => null;
+
+    // The simulator replaces these two.
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+
+    /// <summary>Waits, and continues in a work item of its own, also after no time.</summary>
+    public Func<TimeSpan, CancellationToken, Task> DelayAsync { get; init; } = static async (delay, token) =>
+        await Task.Delay(delay, token).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+
+    /// <summary>A sentence that says how to get past an event.</summary>
+    public abstract string CureFor(PendingEvent stuck);
+
+    /// <summary>Names a worker at the beginning of a sentence.</summary>
+    public abstract string Subject(int worker);
+
+    /// <summary>Waits for a task that never fails, for at most a time on <see cref="Clock"/>.</summary>
+    public async Task<bool> EndsWithinAsync(Task task, TimeSpan time, CancellationToken stop)
+    {
+        await task.WaitAsync(time, Clock, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        stop.ThrowIfCancellationRequested();
+        return task.IsCompleted;
+    }
+}

@@ -1,0 +1,65 @@
+using System.Text.Json;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Persistence.Handling;
+
+/// <summary>What the bytes of an event say about its type, before anything is deserialized.</summary>
+/// <param name="Serializer">The id of its serializer.</param>
+/// <param name="Name">The manifest, or the class that Akka's JSON begins with; empty if there is none.</param>
+internal readonly record struct StoredType(int Serializer, string Name)
+{
+    /// <summary>The id of Akka's default serializer, which writes no manifest.</summary>
+    public const int Json = 1;
+
+    /// <summary>Damaged bytes have no name, so their deserialization reports them.</summary>
+    public static StoredType Of(ReadOnlySpan<byte> record)
+    {
+        try
+        {
+            var fields = new Unpacker(EventFields.OfRecord(record, out _).Content);
+            if (fields.Number() != EventEncoder.Format) return new(0, "");
+
+            // The timestamp, the writer and the adapter's manifest.
+            fields.Number();
+            fields.Bytes();
+            fields.Bytes();
+            var (serializer, manifest) = ((int)fields.SignedNumber(), fields.Text());
+            return new(serializer, serializer == Json ? ClassIn(fields.Rest) : manifest);
+        }
+        catch (Exception e) when (e is InvalidDataException or JsonException or InvalidOperationException)
+        {
+            return new(0, "");
+        }
+    }
+
+    /// <returns>Null if this process has no class with the name.</returns>
+    public Type? FindClass()
+    {
+        try
+        {
+            return Type.GetType(Name, throwOnError: false);
+        }
+        catch (Exception e) when (e is IOException or ArgumentException or BadImageFormatException)
+        {
+            return null;
+        }
+    }
+
+    // An object begins with {"$id":"1","$type":"Shop.Paid, Shop", or without the first of them.
+    private static string ClassIn(ReadOnlySpan<byte> payload)
+    {
+        var json = new Utf8JsonReader(payload);
+        if (!json.Read() || json.TokenType != JsonTokenType.StartObject) return "";
+
+        while (json.Read() && json.TokenType == JsonTokenType.PropertyName)
+        {
+            if (json.ValueTextEquals("$type"u8)) return json.Read() ? json.GetString() ?? "" : "";
+            if (!json.ValueTextEquals("$id"u8)) break;
+
+            json.Skip();
+        }
+
+        return "";
+    }
+}
