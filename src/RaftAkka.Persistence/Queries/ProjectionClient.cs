@@ -70,6 +70,39 @@ public class ProjectionClient
         return totals;
     }
 
+    /// <summary>
+    /// One page of the totals whose keys have a prefix, in the order of the keys' UTF-8. Up to 1 MiB of them
+    /// are from the same moment.
+    /// </summary>
+    /// <param name="name">The projection's name.</param>
+    /// <param name="prefix">The beginning of the keys; empty for all.</param>
+    /// <param name="count">The size of the page. A shorter page is the last one.</param>
+    /// <param name="after">The last key of the page before; null for the first page.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    public async Task<IReadOnlyList<KeyValuePair<string, decimal>>> ListTotalsAsync(
+        string name, string prefix, int count, string? after = null,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        ArgumentNullException.ThrowIfNull(prefix);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);
+        var first = Packer.Name(prefix, "prefix", JournalLimits.IdBytesMax);
+        byte[] next = after is null ? [] : [.. Packer.Name(after, "key", JournalLimits.IdBytesMax), 0];
+        var from = next.SequenceCompareTo(first) > 0 ? next : first;
+
+        var page = new List<KeyValuePair<string, decimal>>();
+        var pairs = PairsOfAsync(name, own => new ListTotals(own, from, count), cancellationToken);
+        await foreach (var (key, value) in pairs.ConfigureAwait(false))
+        {
+            if (!key.StartsWith(first)) break;
+
+            page.Add(new(Encoding.UTF8.GetString(key), Amounts.Read(value)));
+            if (page.Count == count) break;
+        }
+
+        return page;
+    }
+
     /// <summary>The events that a projection has skipped since its last reset, id by id.</summary>
     public IAsyncEnumerable<SkippedEvent> GetSkippedAsync(
         string name, CancellationToken cancellationToken = default)
