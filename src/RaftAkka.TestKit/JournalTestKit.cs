@@ -6,8 +6,8 @@ using RaftAkka.Hosts;
 namespace RaftAkka.TestKit;
 
 /// <summary>
-/// Tests the reminders and projections of RaftAkka.Cluster without sleeps. Once an actor system has this
-/// extension, the time of its reminders stands still until <see cref="AdvanceAsync"/> moves it.
+/// Tests reminders, projections and views without sleeps. Once an actor system has this extension, the time
+/// of its reminders stands still until <see cref="AdvanceAsync"/> moves it.
 /// </summary>
 public sealed class JournalTestKit : IExtension
 {
@@ -20,7 +20,8 @@ public sealed class JournalTestKit : IExtension
     {
         _hooks = TestHooks.Of(system);
         _hooks.Clock = () => Now;
-        if (system.Settings.Config.GetString(DirectoryKey) is { } directory)
+        _hooks.Directory = system.Settings.Config.GetString(DirectoryKey);
+        if (_hooks.Directory is { } directory)
             system.RegisterOnTermination(() =>
             {
                 if (Directory.Exists(directory)) Directory.Delete(directory, recursive: true);
@@ -32,7 +33,8 @@ public sealed class JournalTestKit : IExtension
 
     /// <summary>
     /// The settings of one actor system with this extension, and with an embedded journal and snapshot store
-    /// in a new temporary directory, which is deleted when the system terminates.
+    /// in a new temporary directory, which also takes the files of views, and is deleted when the system
+    /// terminates.
     /// </summary>
     public static Config Config()
     {
@@ -77,6 +79,12 @@ public sealed class JournalTestKit : IExtension
     public Task RunProjectionAsync(string name, CancellationToken cancellationToken = default) =>
         _hooks.RunProjection?.Invoke(name, cancellationToken) ?? throw new InvalidOperationException(
             $"This actor system has no projections. Start \"{name}\" first, with RaftProjections.");
+
+    /// <summary>Ends when a view has the rows of all events that were stored before the call.</summary>
+    /// <exception cref="InvalidOperationException">The system has started no view.</exception>
+    public Task RunViewAsync(string name, CancellationToken cancellationToken = default) =>
+        _hooks.RunView?.Invoke(name, cancellationToken) ?? throw new InvalidOperationException(
+            $"This actor system has no views. Start \"{name}\" first, with RaftViews or AddView.");
 }
 
 /// <summary>

@@ -5,6 +5,7 @@ using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Snapshots;
+using RaftAkka.Persistence.Views;
 using RaftAkka.Persistence.Wire;
 using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
 
@@ -24,6 +25,17 @@ public sealed class RequestBytesTests
 
     private static readonly ClaimReminders Claim =
         new(N, NodeTime: 4, CountMax: 3, MinBackoff: 1, MaxBackoff: 2);
+
+    private static readonly CopyReport Report = new(Place: "p", Selection: Data)
+    {
+        Time = 2,
+        Version = 3,
+        IsBuilt = true,
+        Offset = 4,
+        LagTicks = 5,
+        PurgedThrough = 6,
+        Failure = "f",
+    };
 
     private static readonly ProjectionEffect[] Effects =
     [
@@ -89,6 +101,21 @@ public sealed class RequestBytesTests
             "4A03 0A00 00 0000000000 11 050000 0172 016B 00 000000000000 020100"),
         (new StoreOffset(N, Worker: 3, Token: 5, Offset: 2, [new EditReminders(N, Data)]),
             "4A03 2202 016E 0002030005 04016E01DD00"),
+        (new RegisterView(N, Selection: Data, Token: 5), "4A03 4002 016E 0000000005 DD"),
+        (new ConfirmWhole(N, Selection: Data, Token: 5), "4A03 4102 016E 0000000005 DD"),
+        (new ReportCopy(N, Copy: N, Report, HasNewFolder: true),
+            "4A03 4202 016E 0100000000 016E 0170 01DD 020301040506 0166"),
+        (new ForgetCopy(N, Copy: Data), "4A03 4302 016E 0000000000 DD"),
+        (new RemoveView(N), "4A03 4402 016E 0000000000"),
+        (new ReleaseEvents(After: 1), "4A03 4502 00 0100000000"),
+        (new BeginViewPurge(), "4A03 4602 00 0000000000"),
+        (new DropNotices(Through: 2), "4A03 4702 00 0002000000"),
+        (new ImportViews(new PairPage(Data), Token: 5), "4A03 4802 00 0000000005 DD"),
+        (new ReadView(N, Selection: Data, new(Token: 5, BegunAt: 2, Offset: 3, Hash: 4), After: 1),
+            "4A03 4902 016E 0102030405 DD"),
+        (new FindDeleted(Selection: Data, From: N), "4A03 4A02 016E 0000000000 DD"),
+        (new ListViews(After: Data), "4A03 4B02 00 0000000000 DD"),
+        (new ExportViews(After: Data), "4A03 4C02 00 0000000000 DD"),
     ];
 
     // The code, two numbers, and the rest; with the type of a command that can get the reply.
@@ -118,6 +145,10 @@ public sealed class RequestBytesTests
         (new TooManyReminders("n", 1), "110100 6E", typeof(WriteWithReminders)),
         (new NotPending(), "120000", typeof(SkipEvent)),
         (new NotReached(1), "130100", typeof(SkipEvent)),
+        (new ViewRegistered(new(Token: 5, IsWhole: true)), "000501", typeof(RegisterView)),
+        (new ReleaseContinues(After: 1), "010100", typeof(ReleaseEvents)),
+        (new UnknownView(), "030000", typeof(RemoveView)),
+        (new TooManyViews(), "140000", typeof(RegisterView)),
     ];
 
     [Fact]

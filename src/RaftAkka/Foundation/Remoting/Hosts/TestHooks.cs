@@ -3,8 +3,8 @@ using Akka.Actor;
 namespace RaftAkka.Hosts;
 
 /// <summary>
-/// Connects RaftAkka.TestKit with the reminders and projections of an actor system, so that neither package
-/// depends on the other.
+/// Connects RaftAkka.TestKit with the reminders, projections and views of an actor system, so that neither
+/// package depends on the other.
 /// </summary>
 internal sealed class TestHooks : IExtension
 {
@@ -16,6 +16,12 @@ internal sealed class TestHooks : IExtension
 
     /// <summary>Waits until the named projection has handled all events so far.</summary>
     public Func<string, CancellationToken, Task>? RunProjection { get; set; }
+
+    /// <summary>The same for a view.</summary>
+    public Func<string, CancellationToken, Task>? RunView { get; set; }
+
+    /// <summary>The temporary directory that takes the files of views; null outside tests.</summary>
+    public string? Directory { get; set; }
 
     public static TestHooks Of(ActorSystem system) => (TestHooks)system.RegisterExtension(new Provider());
 

@@ -1,0 +1,142 @@
+using Microsoft.Data.Sqlite;
+using RaftAkka.Persistence.Views;
+
+namespace RaftAkka.Views.Files;
+
+/// <summary>
+/// One SQLite file of a view: the application's tables, and one row that says what they were built from. Its
+/// connection stays open, because read-only connections cannot create the files of the write-ahead log.
+/// </summary>
+internal sealed class ViewFile : IDisposable
+{
+    private const string State = "__RaftAkkaView";
+    private const string Schema = "__RaftAkkaSchema";
+    private const int GenericError = 1;
+
+    private readonly SqliteConnection _connection;
+
+    private ViewFile(string path, SqliteConnection connection)
+    {
+        Path = path;
+        _connection = connection;
+        ReadOnly = new SqliteConnectionStringBuilder { DataSource = path, Mode = SqliteOpenMode.ReadOnly }
+            .ConnectionString;
+        Position = new ViewPosition(Read("Token"), Read("BegunAt"), Read("Offset"), Read("Hash"));
+        IsBuilt = Read("IsBuilt") > 0;
+        PurgedThrough = Read("PurgedThrough");
+    }
+
+    public string Path { get; }
+
+    /// <summary>The connection string for queries.</summary>
+    public string ReadOnly { get; }
+
+    public ViewPosition Position { get; private set; }
+
+    /// <summary>Whether it has ever reached the journal's end.</summary>
+    public bool IsBuilt { get; private set; }
+
+    /// <summary>The file has no bytes of what was erased up to this offset.</summary>
+    public long PurgedThrough { get; private set; }
+
+    /// <param name="path">A new name.</param>
+    /// <param name="fingerprint">Stands for the model and the options.</param>
+    /// <param name="start">The position before the first event.</param>
+    /// <param name="createTables">Creates the application's tables.</param>
+    public static ViewFile Create(
+        string path, string fingerprint, ViewPosition start, Action<SqliteConnection> createTables) =>
+        Using(path, SqliteOpenMode.ReadWriteCreate, connection =>
+        {
+            if (connection.Run("PRAGMA journal_mode = WAL") is not "wal")
+                throw new IOException($"SQLite has no write-ahead log for {path}. Use a local disk.");
+
+            createTables(connection);
+            connection.Run($"CREATE TABLE {Schema} AS SELECT name, sql FROM sqlite_master WHERE sql NOT NULL");
+            connection.Run(
+                $"CREATE TABLE {State} (Fingerprint, Token, BegunAt, Offset, Hash, IsBuilt, PurgedThrough)");
+            connection.Run(
+                $"INSERT INTO {State} VALUES (@p0, @p1, @p2, 0, 0, 0, @p2)",
+                fingerprint, start.Token, start.BegunAt);
+        });
+
+    /// <summary>Opens a file, and checks all of its pages.</summary>
+    /// <exception cref="InvalidDataException">The file is damaged, unfinished, or of another model.</exception>
+    public static ViewFile Open(string path, string fingerprint)
+    {
+        try
+        {
+            return Using(path, SqliteOpenMode.ReadWrite, connection =>
+            {
+                if (connection.Run("PRAGMA quick_check(1)") is not "ok" and var finding)
+                    throw new InvalidDataException($"SQLite finds it damaged: {finding}");
+                if (!fingerprint.Equals(connection.Run($"SELECT Fingerprint FROM {State}")))
+                    throw new InvalidDataException("it is of another model or version");
+
+                var changed = $"SELECT name, sql FROM {Schema} EXCEPT SELECT name, sql FROM sqlite_master";
+                if (connection.Run(changed) is { } name)
+                    throw new InvalidDataException($"its table or index {name} is changed or missing");
+            });
+        }
+        catch (SqliteException e) when (e.SqliteErrorCode == GenericError || SqliteText.IsDamage(e))
+        {
+            throw new InvalidDataException(e.Message, e);
+        }
+    }
+
+    /// <summary>Commits the rows of a transaction together with their position.</summary>
+    public void Commit(WriteConnection writer, ViewPosition position)
+    {
+        writer.Commit($"UPDATE {State} SET Offset = @p0, Hash = @p1", position.Offset, position.Hash);
+        Position = position;
+    }
+
+    public void MarkBuilt()
+    {
+        _connection.Run($"UPDATE {State} SET IsBuilt = 1");
+        IsBuilt = true;
+    }
+
+    /// <summary>Rewrites the file without its deleted rows, and empties its write-ahead log.</summary>
+    /// <exception cref="IOException">A reader still needs the old pages.</exception>
+    public void Purge(long through)
+    {
+        // The first checkpoint spares the rewrite while a reader would make it useless.
+        _connection.Run("PRAGMA busy_timeout = 1000");
+        EmptyLog();
+        _connection.Run("VACUUM");
+        EmptyLog();
+        _connection.Run($"UPDATE {State} SET PurgedThrough = @p0", through);
+        PurgedThrough = through;
+    }
+
+    public void Dispose()
+    {
+        using (var pooled = new SqliteConnection(ReadOnly)) SqliteConnection.ClearPool(pooled);
+        _connection.Dispose();
+    }
+
+    private static ViewFile Using(string path, SqliteOpenMode mode, Action<SqliteConnection> prepare)
+    {
+        var connection = SqliteText.Open(path, mode);
+        try
+        {
+            prepare(connection);
+            return new ViewFile(path, connection);
+        }
+        catch
+        {
+            connection.Dispose();
+            throw;
+        }
+    }
+
+    private long Read(string column) => _connection.Run($"SELECT {column} FROM {State}") is long value and >= 0
+        ? value
+        : throw new InvalidDataException($"its {column} is invalid");
+
+    private void EmptyLog()
+    {
+        if (_connection.Run("PRAGMA wal_checkpoint(TRUNCATE)") is not 0L)
+            throw new IOException("A query or a transaction has kept the file in use for over 1 s.");
+    }
+}

@@ -1,0 +1,93 @@
+using System.Security.Cryptography;
+using System.Text;
+using RaftAkka.Persistence.Projections;
+
+namespace RaftAkka.Views.Files;
+
+/// <summary>
+/// The folder of one view on one copy, which one process locks. Each build has a file name of its own, so a
+/// query that still has the former file open never sees a half-built one.
+/// </summary>
+internal sealed class ViewFolder : IDisposable
+{
+    private const string LockName = "lock";
+    private const string IdName = "copy-id";
+    private const UnixFileMode OnlyOwner =
+        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
+    private readonly FileStream _lock;
+
+    /// <exception cref="IOException">The folder is in use, or cannot be written.</exception>
+    public ViewFolder(string path)
+    {
+        FullPath = path;
+        if (OperatingSystem.IsWindows()) Directory.CreateDirectory(path);
+        else Directory.CreateDirectory(path, OnlyOwner);
+
+        _lock = Lock(path);
+        try
+        {
+            var idFile = Path.Combine(path, IdName);
+            CopyId = File.Exists(idFile) ? File.ReadAllBytes(idFile) : [];
+            if (ProjectionRecord.IsName(CopyId)) return;
+
+            IsNew = true;
+            CopyId = Encoding.ASCII.GetBytes(RandomName());
+            using var created = new FileStream(idFile, FileMode.Create);
+            created.Write(CopyId);
+            created.Flush(flushToDisk: true);
+        }
+        catch
+        {
+            _lock.Dispose();
+            throw;
+        }
+    }
+
+    public string FullPath { get; }
+
+    /// <summary>Names this folder in the journal, also when its machine gets another name.</summary>
+    public byte[] CopyId { get; }
+
+    /// <summary>Whether the id was made just now.</summary>
+    public bool IsNew { get; }
+
+    /// <summary>False once another program has deleted the folder, or emptied it.</summary>
+    public bool IsIntact => File.Exists(Path.Combine(FullPath, LockName));
+
+    public string? FindFile(string fingerprint) =>
+        Directory.EnumerateFiles(FullPath, $"{fingerprint}-*.db").FirstOrDefault();
+
+    public string NewFile(string fingerprint) => Path.Combine(FullPath, $"{fingerprint}-{RandomName()}.db");
+
+    /// <summary>Deletes the files of one release, with SQLite's files beside them.</summary>
+    public void Delete(string fingerprint)
+    {
+        foreach (var file in Directory.GetFiles(FullPath, $"{fingerprint}-*.db*")) File.Delete(file);
+    }
+
+    /// <summary>Deletes the files of all other builds and releases.</summary>
+    public void DeleteAllBut(string kept)
+    {
+        foreach (var file in Directory.GetFiles(FullPath, "*-*.db*"))
+            if (!file.StartsWith(kept, StringComparison.Ordinal)) File.Delete(file);
+    }
+
+    public void Dispose() => _lock.Dispose();
+
+    private static string RandomName() => RandomNumberGenerator.GetHexString(12, lowercase: true);
+
+    private static FileStream Lock(string path)
+    {
+        try
+        {
+            return new(Path.Combine(path, LockName), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+        }
+        catch (IOException e)
+        {
+            throw new IOException(
+                $"It cannot lock {path}. Each process needs a directory of its own for its views. {e.Message}",
+                e);
+        }
+    }
+}

@@ -1,0 +1,88 @@
+using Microsoft.Data.Sqlite;
+using SQLitePCL;
+
+namespace RaftAkka.Views.Files;
+
+/// <summary>
+/// The connection of one handler. Only the view can commit on it, and can take it from a handler that hangs,
+/// which would otherwise keep the file locked.
+/// </summary>
+internal sealed class WriteConnection : IDisposable
+{
+    private const int StepsPerLook = 10_000;
+
+    private readonly Lock _lock = new();
+    private readonly sqlite3 _handle;
+    private SqliteTransaction? _transaction;
+    private volatile bool _mayCommit;
+    private volatile Thread? _fencer;
+    private bool _isDisposed;
+
+    public WriteConnection(string path)
+    {
+        Connection = SqliteText.Open(path, SqliteOpenMode.ReadWrite);
+        Connection.Run("PRAGMA cache_size = -16384");
+        _handle = Connection.Handle!;
+
+        // SQLite turns a refused commit into a rollback, and ends a statement whose look returns 1.
+        raw.sqlite3_commit_hook(_handle, _ => _mayCommit ? 0 : 1, null);
+        raw.sqlite3_progress_handler(
+            _handle, StepsPerLook, _ => _fencer is { } own && own != Thread.CurrentThread ? 1 : 0, null);
+    }
+
+    public SqliteConnection Connection { get; }
+
+    /// <summary>Whether <see cref="Begin"/> was called since the last commit.</summary>
+    public bool HasBegun => _transaction is not null;
+
+    public SqliteTransaction Begin() => _transaction = Connection.BeginTransaction();
+
+    /// <summary>Runs a last statement in the transaction, and commits it.</summary>
+    /// <exception cref="InvalidOperationException">The handler has ended the transaction.</exception>
+    public void Commit(string sql, params object[] values)
+    {
+        using var transaction = _transaction ?? Begin();
+        _transaction = null;
+        if (transaction.Connection is null)
+            throw new InvalidOperationException(
+                "The handler has ended the view's transaction, so its events were not stored. Let it neither "
+                + "commit nor roll back.");
+
+        Connection.Run(sql, values);
+        _mayCommit = true;
+        try
+        {
+            transaction.Commit();
+        }
+        finally
+        {
+            _mayCommit = false;
+        }
+    }
+
+    /// <summary>
+    /// Rolls back, and refuses all later writes. The handler may be using the connection, so this only calls
+    /// SQLite itself, which serializes its threads.
+    /// </summary>
+    public void Fence()
+    {
+        lock (_lock)
+        {
+            if (_isDisposed) return;
+
+            _fencer = Thread.CurrentThread;
+            raw.sqlite3_exec(_handle, "PRAGMA query_only = ON");
+            raw.sqlite3_exec(_handle, "ROLLBACK");
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            _isDisposed = true;
+            _fencer = null;
+            Connection.Dispose();
+        }
+    }
+}

@@ -1,0 +1,105 @@
+using System.Text;
+using Microsoft.EntityFrameworkCore;
+using RaftAkka.Persistence.Handling;
+using RaftAkka.Persistence.Views;
+using RaftAkka.Views.Files;
+using RaftAkka.Views.Reading;
+
+namespace RaftAkka.Views.Following;
+
+/// <summary>
+/// One handler of a view, with its context and its connection. A batch is one transaction. Each event's
+/// changes are saved and then forgotten, so the rows do not depend on where a batch ends.
+/// </summary>
+internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(plan, worker: 0)
+{
+    private volatile Parts? _parts;
+
+    protected override string AbandonedText =>
+        "It can store nothing. Let handlers heed their CancellationToken.";
+
+    /// <summary>Whether an item is the notice of an erase that may concern a file's rows.</summary>
+    public static bool MustErase(ViewPlan plan, ViewFile file, PendingEvent item) =>
+        EraseNotices.IsNotice(item.Record.Span) && item.Offset > file.Position.BegunAt
+        && plan.Selection.ReadsId(item.ReadId());
+
+    /// <summary>Stores a batch that has ended without a failure.</summary>
+    public void Commit(PendingEvent last)
+    {
+        file.Commit(_parts!.Writer, file.Position.After(last.Offset, last.Record.Span));
+        _parts.Rows.Database.UseTransaction(null);
+    }
+
+    protected override IAsyncDisposable Create()
+    {
+        var parts = new Parts(new WriteConnection(file.Path));
+        try
+        {
+            parts.Rows = plan.NewWriter(parts.Writer.Connection);
+            parts.Calls = plan.NewHandler();
+            return _parts = parts;
+        }
+        catch
+        {
+            _ = parts.DisposeAsync().AsTask();
+            throw;
+        }
+    }
+
+    protected override async Task<HandledEvent?> HandleAsync(PendingEvent pending, CancellationToken token)
+    {
+        QueryInterceptor.EnterHandler();
+        var (rows, calls) = (_parts!.Rows, _parts.Calls);
+        if (!EraseNotices.IsNotice(pending.Record.Span))
+        {
+            foreach (var envelope in PartsOf(pending))
+                if (plan.Types.Includes(envelope.Event))
+                    await ChangeAsync(() => calls.HandleAsync(envelope, rows, token), token)
+                        .ConfigureAwait(false);
+        }
+        else if (MustErase(plan, file, pending))
+        {
+            var id = Encoding.UTF8.GetString(pending.ReadId());
+            await ChangeAsync(() => calls.EraseAsync!(id, rows, token), token).ConfigureAwait(false);
+        }
+
+        return null;
+    }
+
+    protected override void OnAbandoned() => _parts?.Writer.Fence();
+
+    private async Task ChangeAsync(Func<Task> change, CancellationToken token)
+    {
+        // An abandoned handler must not lock the file again.
+        token.ThrowIfCancellationRequested();
+        var (writer, rows) = (_parts!.Writer, _parts.Rows);
+        if (!writer.HasBegun) await rows.Database.UseTransactionAsync(writer.Begin(), token).ConfigureAwait(false);
+
+        await change().ConfigureAwait(false);
+        await rows.SaveChangesAsync(token).ConfigureAwait(false);
+        rows.ChangeTracker.Clear();
+    }
+
+    private sealed class Parts(WriteConnection writer) : IAsyncDisposable
+    {
+        public WriteConnection Writer => writer;
+
+        public DbContext Rows { get; set; } = null!;
+
+        public HandlerCalls Calls { get; set; } = null!;
+
+        // The connection closes first, which rolls back, because the application's Dispose may hang.
+        public async ValueTask DisposeAsync()
+        {
+            try
+            {
+                writer.Dispose();
+                if (Rows is not null) await Rows.DisposeAsync().ConfigureAwait(false);
+            }
+            finally
+            {
+                if (Calls?.Scope is { } scope) await scope.DisposeAsync().ConfigureAwait(false);
+            }
+        }
+    }
+}

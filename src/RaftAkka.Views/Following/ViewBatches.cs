@@ -1,0 +1,104 @@
+using System.Runtime.ExceptionServices;
+using System.Text;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Handling;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Views;
+using RaftAkka.Views.Files;
+
+namespace RaftAkka.Views.Following;
+
+/// <summary>
+/// Takes events into one file, a batch in each transaction. A failure rolls its batch back, and the next
+/// handler takes the events before the failed one again.
+/// </summary>
+internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress progress) : IWatchedWorker
+{
+    private readonly EventAttempts _attempts = new(plan);
+    private RowWriter? _writer;
+
+    // The event that has failed or run long, until the file is past it.
+    private long? _stuckAt;
+
+    public bool IsStuck => _stuckAt is not null;
+
+    /// <summary>Handles the first of some events, and as many more as one batch takes.</summary>
+    /// <returns>Their number; 0 if the caller has to read them again.</returns>
+    public async Task<int> TakeAsync(ArraySegment<PendingEvent> events, CancellationToken stop)
+    {
+        if (events[0].Offset < _stuckAt)
+            events = events[..events.TakeWhile(next => next.Offset < _stuckAt).Count()];
+
+        if (!EraseNotices.IsNotice(events[0].Record.Span))
+            progress.OnPending(PendingEvents.TicksOf(EventFields.OfRecord(events[0].Record.Span, out _), out _));
+        _writer ??= new RowWriter(plan, file);
+        var batch = new ProjectionBatch(plan.Clock, events, events[^1].Offset);
+        var interruption = await new HandlerWatch(plan, this, _writer, batch).RunAsync(stop).ConfigureAwait(false);
+        if (interruption is not null)
+        {
+            await RetireAsync().ConfigureAwait(false);
+            if (interruption is EventFailure failure) await BackOffAsync(failure, stop).ConfigureAwait(false);
+            return 0;
+        }
+
+        var end = batch.Offset;
+        var count = events.TakeWhile(next => next.Offset <= end).Count();
+        _writer.Commit(events[count - 1]);
+        return count;
+    }
+
+    public void OnReached(long offset)
+    {
+        _attempts.OnStored(offset);
+        if (offset >= _stuckAt) _stuckAt = null;
+    }
+
+    /// <summary>Ends the handler, and rolls back what it has not committed.</summary>
+    public Task RetireAsync()
+    {
+        var retired = _writer?.RetireAsync(CancellationToken.None) ?? Task.CompletedTask;
+        _writer = null;
+        return retired;
+    }
+
+    // An erase of its id, or a restore, ends the wait for a handler that hangs.
+    async Task<bool?> IWatchedWorker.IsWantedAsync(ProjectionBatch batch, CancellationToken stop)
+    {
+        if (batch.Running?.Event.Offset is not { } offset) return true;
+
+        try
+        {
+            var page = await plan.ReadAsync(file.Position, offset - 1, stop).ConfigureAwait(false);
+            return Page.ReadItems(page.Items).FirstOrDefault().Position == offset;
+        }
+        catch (Exception) when (!stop.IsCancellationRequested)
+        {
+            return null;
+        }
+    }
+
+    Task<Interruption?> IWatchedWorker.ReportAsync(
+        ProjectionBatch batch, PendingEvent running, RecordFailure status, CancellationToken stop)
+    {
+        Show(running, status);
+        return Task.FromResult<Interruption?>(null);
+    }
+
+    private Task BackOffAsync(EventFailure failure, CancellationToken stop)
+    {
+        if (SqliteText.IsDamage(failure.Error)) ExceptionDispatchInfo.Throw(failure.Error);
+
+        Show(failure.Event, (RecordFailure)_attempts.OnFailure(failure with { Error = CauseOf(failure.Error) }));
+        return plan.DelayAsync(plan.Limits.Backoff(_attempts.Failures), stop);
+    }
+
+    // EF Core's own message only points to the inner exception.
+    private static Exception CauseOf(Exception error) =>
+        error is Microsoft.EntityFrameworkCore.DbUpdateException { InnerException: { } cause } ? cause : error;
+
+    private void Show(PendingEvent stuck, RecordFailure status)
+    {
+        _stuckAt = stuck.Offset;
+        progress.SetFailure(ProjectionText.AsSentence(Encoding.UTF8.GetString(status.Text.Span)));
+    }
+}

@@ -1,0 +1,173 @@
+using Akka.Event;
+using Microsoft.Data.Sqlite;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Handling;
+using RaftAkka.Persistence.Views;
+using RaftAkka.Views.Files;
+using RaftAkka.Views.Reading;
+
+namespace RaftAkka.Views.Following;
+
+/// <summary>
+/// Follows the journal into one file, for as long as the file is valid. Every page comes from the servers'
+/// state, which checks the file's position. A poll only says when to read.
+/// </summary>
+internal sealed class ViewFollower(
+    ViewPlan plan, ViewFolder folder, ViewFile file, ViewGate gate, ViewProgress progress)
+{
+    // No poll ends at an erase or a purge.
+    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
+
+    private readonly ViewBatches _batches = new(plan, file, progress);
+    private long _reached = file.Position.Offset;
+    private Task _poll = Task.CompletedTask;
+    private bool _isChecked;
+    private bool _hasCleared;
+    private string? _cleanUpFailure;
+    private long _cleanUpFailedAt;
+
+    /// <summary>Is called after each page that the file has taken.</summary>
+    public required Action OnProgress { get; init; }
+
+    /// <summary>After an exception, a further call continues.</summary>
+    /// <returns>Why the file is invalid.</returns>
+    public async Task<string> RunAsync(CancellationToken stop)
+    {
+        try
+        {
+            while (true)
+            {
+                if (!File.Exists(file.Path)) return "it is gone";
+                if (gate.IsDamaged) return "a query has found it damaged";
+
+                var page = await ReadAsync(stop).ConfigureAwait(false);
+                PendingEvent[] items =
+                    [.. Page.ReadItems(page.Items).Select(item => new PendingEvent(item.Position, item.Bytes))];
+                if (FaultOf(page, items) is { } fault) return fault;
+
+                _isChecked = true;
+                gate.AfterRead(page.LastOffset);
+                if (!await TakeAsync(items, stop).ConfigureAwait(false)) continue;
+
+                Reach(page.Reached);
+                CleanUp(page.PurgeThrough);
+                if (!_batches.IsStuck) progress.SetFailure(_cleanUpFailure);
+                OnProgress();
+                if (items.Length == 0 && _reached == page.LastOffset)
+                    await AwaitNewsAsync(stop).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            await _batches.RetireAsync().ConfigureAwait(false);
+        }
+    }
+
+    private async Task<ViewPage> ReadAsync(CancellationToken stop)
+    {
+        gate.BeforeRead();
+        progress.OnAsking();
+        var read = plan.ReadAsync(file.Position, _reached, stop);
+
+        // Without the journal, stale reads get a file that it has not checked.
+        if (!_isChecked && file.IsBuilt)
+        {
+            await plan.EndsWithinAsync(read, ViewProgress.AnswerTimeout, stop).ConfigureAwait(false);
+            if (!read.IsCompletedSuccessfully) gate.Open(file.ReadOnly, reached: -1);
+        }
+
+        var page = await read.ConfigureAwait(false);
+        progress.OnAnswer(page.LastOffset);
+        return page;
+    }
+
+    private string? FaultOf(ViewPage page, PendingEvent[] items) => page.Verdict switch
+    {
+        FileVerdict.OtherToken =>
+            "it is of another journal, or from before a restore, a recovery, an import or the view's removal",
+        FileVerdict.OtherEvents => "it has events that the journal does not have",
+        FileVerdict.MissedErase => "it has missed an erase that is purged now",
+        _ when !plan.CanErase && items.Any(item => RowWriter.MustErase(plan, file, item)) =>
+            "an id was erased, and its handler is no IErasingViewHandler",
+        _ => null,
+    };
+
+    private async Task<bool> TakeAsync(ArraySegment<PendingEvent> items, CancellationToken stop)
+    {
+        // A failure of the first event must not keep stale reads from a built file.
+        if (file.IsBuilt) gate.Open(file.ReadOnly, _reached);
+        while (items.Count > 0)
+        {
+            var count = await _batches.TakeAsync(items, stop).ConfigureAwait(false);
+            if (count == 0) return false;
+
+            Reach(items[count - 1].Offset);
+            items = items[count..];
+        }
+
+        return true;
+    }
+
+    private void Reach(long offset)
+    {
+        _reached = offset;
+        _batches.OnReached(offset);
+        if (!file.IsBuilt && offset >= progress.LastOffset)
+        {
+            file.MarkBuilt();
+            plan.Log.Info("The view {0} is built, up to offset {1}.", plan.Name, offset);
+        }
+
+        if (!_batches.IsStuck) progress.SetFailure(_cleanUpFailure);
+        progress.OnReached(offset);
+        if (file.IsBuilt) gate.Open(file.ReadOnly, offset);
+    }
+
+    // A failure here must not stop the view. Until the file is built, a rollback still finds the former one.
+    private void CleanUp(long purgeThrough)
+    {
+        var mustPurge = purgeThrough > progress.PurgedThrough
+            && purgeThrough <= Math.Max(_reached, file.PurgedThrough);
+        if (!mustPurge && (_hasCleared || !file.IsBuilt)) return;
+        if (_cleanUpFailure is not null && plan.Clock.GetElapsedTime(_cleanUpFailedAt) < plan.Limits.MaxBackoff)
+            return;
+
+        try
+        {
+            folder.DeleteAllBut(file.Path);
+            _hasCleared = true;
+            if (mustPurge && file.PurgedThrough < purgeThrough) file.Purge(purgeThrough);
+            if (mustPurge) progress.OnPurged(purgeThrough);
+            _cleanUpFailure = null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException
+            || (e is SqliteException && !SqliteText.IsDamage(e)))
+        {
+            var failure = $"It has old data left, and tries again to remove it: {ProjectionText.Of(e)}.";
+            if (failure != _cleanUpFailure) plan.Log.Warning("The view {0}: {1}", plan.Name, failure);
+            _cleanUpFailure = failure;
+            _cleanUpFailedAt = plan.Clock.GetTimestamp();
+        }
+    }
+
+    private Task<bool> AwaitNewsAsync(CancellationToken stop)
+    {
+        if (_poll.IsCompleted) _poll = PollAsync(stop);
+        return plan.EndsWithinAsync(Task.WhenAny(_poll, gate.Wanted), LookInterval, stop);
+    }
+
+    private async Task PollAsync(CancellationToken stop)
+    {
+        try
+        {
+            var poll = new PollPage(plan.Selection.Source, plan.Selection.Tag, _reached);
+            await plan.Journal().PollAsync(poll, stop).ConfigureAwait(false);
+        }
+        catch (Exception)
+        {
+            // The next read meets the same cause, and reports it.
+            await plan.DelayAsync(LookInterval, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+}

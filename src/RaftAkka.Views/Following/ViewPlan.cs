@@ -1,0 +1,54 @@
+using Akka.Event;
+using Akka.Persistence.Query;
+using Microsoft.Data.Sqlite;
+using Microsoft.EntityFrameworkCore;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Handling;
+using RaftAkka.Persistence.Views;
+
+namespace RaftAkka.Views.Following;
+
+/// <summary>The methods of one instance of the application's handler.</summary>
+/// <param name="HandleAsync">Handles an event.</param>
+/// <param name="EraseAsync">Removes an id; null if the handler cannot.</param>
+/// <param name="Scope">What to dispose after it.</param>
+internal sealed record HandlerCalls(
+    Func<EventEnvelope, DbContext, CancellationToken, Task> HandleAsync,
+    Func<string, DbContext, CancellationToken, Task>? EraseAsync, IAsyncDisposable? Scope);
+
+/// <summary>One view in one process.</summary>
+internal sealed record ViewPlan(string Name, HandlerLimits Limits, EventTypeFilter Types, ILoggingAdapter Log)
+    : HandlerPlan("view", Name, Limits, Types, Log)
+{
+    public required byte[] Key { get; init; }
+
+    public required ViewSelection Selection { get; init; }
+
+    public required int Version { get; init; }
+
+    public required bool AcceptsGaps { get; init; }
+
+    /// <summary>The full path of its folder.</summary>
+    public required string Folder { get; init; }
+
+    /// <summary>Stands for all that decides the rows, apart from the events.</summary>
+    public required string Fingerprint { get; init; }
+
+    public required Func<JournalClient> Journal { get; init; }
+
+    /// <summary>Creates a context that writes through a connection, and does not own it.</summary>
+    public required Func<SqliteConnection, DbContext> NewWriter { get; init; }
+
+    public required Func<HandlerCalls> NewHandler { get; init; }
+
+    public required bool CanErase { get; init; }
+
+    // A copy that skipped an event would differ from one whose attempt has succeeded.
+    public override string CureFor(PendingEvent stuck) =>
+        "A view skips no event: if that lasts, deploy a handler or EventTypes that get past it.";
+
+    public override string Subject(int worker) => $"The view {Name}";
+
+    public Task<ViewPage> ReadAsync(ViewPosition position, long after, CancellationToken stop) =>
+        Journal().QueryAsync(new ReadView(Key, Selection.Encode(), position, after), stop);
+}

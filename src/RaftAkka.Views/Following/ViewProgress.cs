@@ -1,0 +1,114 @@
+using System.Globalization;
+using RaftAkka.Persistence.Views;
+
+namespace RaftAkka.Views.Following;
+
+/// <summary>What a view tells its health check, its queries and the journal. One thread changes it.</summary>
+internal sealed class ViewProgress(ViewPlan plan)
+{
+    /// <summary>Long enough for an election.</summary>
+    public static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
+
+    private volatile Snapshot _now = new();
+    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Whether a file has reached the journal's end since the process began.</summary>
+    public bool WasBuilt { get; private set; }
+
+    public bool IsBuilt => _now.IsBuilt;
+
+    public long Offset => _now.Offset;
+
+    public long LastOffset => _now.LastOffset;
+
+    public long PurgedThrough => _now.PurgedThrough;
+
+    public TimeSpan Lag => _now.PendingTicks is { } ticks
+        ? TimeSpan.FromTicks(Math.Max(plan.Clock.GetUtcNow().UtcTicks - ticks, 1))
+        : TimeSpan.Zero;
+
+    /// <summary>Why the view is stuck; null if it is not.</summary>
+    public string? Failure => _now is var now && now.AskedAt is { } asked
+        && plan.Clock.GetElapsedTime(asked) is var time && time >= AnswerTimeout
+            ? Say($"{now.Failure} The journal has not answered for {time.TotalSeconds:0} s.").TrimStart()
+            : now.Failure;
+
+    /// <summary>Ends with the next change that the journal should hear of at once.</summary>
+    public Task Changed => Volatile.Read(ref _changed).Task;
+
+    public string Describe() =>
+        Say($"The view '{plan.Name}' is {(IsBuilt ? "" : "being built, and ")}at offset {Offset} of ")
+        + Say($"{LastOffset}, with a lag of {Lag.TotalSeconds:0} s. {Failure}").TrimEnd();
+
+    public CopyReport Report() => new($"{Environment.MachineName}:{plan.Folder}", plan.Selection.Encode())
+    {
+        Version = plan.Version,
+        IsBuilt = IsBuilt,
+        Offset = Offset,
+        LagTicks = Lag.Ticks,
+        PurgedThrough = PurgedThrough,
+        Failure = _now.Failure ?? "",
+    };
+
+    /// <summary>The view begins another file, or has none.</summary>
+    public void Restart(long offset) => Set(new Snapshot { Offset = offset, Failure = _now.Failure });
+
+    public void OnAsking() => Set(_now with { AskedAt = _now.AskedAt ?? plan.Clock.GetTimestamp() });
+
+    public void OnAnswer(long lastOffset) => Set(_now with { AskedAt = null, LastOffset = lastOffset });
+
+    /// <param name="ticks">The timestamp of the next event.</param>
+    public void OnPending(long ticks) => Set(_now with { PendingTicks = ticks });
+
+    public void OnReached(long offset)
+    {
+        var isAtEnd = offset >= LastOffset;
+        WasBuilt |= isAtEnd;
+        Set(_now with
+        {
+            Offset = offset,
+            IsBuilt = IsBuilt || isAtEnd,
+            PendingTicks = isAtEnd ? null : _now.PendingTicks,
+        });
+    }
+
+    public void OnPurged(long through) => Set(_now with { PurgedThrough = through });
+
+    /// <param name="sentence">Null if the view is no longer stuck.</param>
+    /// <returns>Whether that is news.</returns>
+    public bool SetFailure(string? sentence)
+    {
+        var isNews = sentence != _now.Failure;
+        if (isNews) Set(_now with { Failure = sentence });
+        return isNews;
+    }
+
+    private static string Say(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+
+    private void Set(Snapshot next)
+    {
+        var isUrgent = (next.IsBuilt, next.PurgedThrough, next.Failure)
+            != (_now.IsBuilt, _now.PurgedThrough, _now.Failure);
+        _now = next;
+        if (isUrgent)
+            Interlocked.Exchange(ref _changed, new(TaskCreationOptions.RunContinuationsAsynchronously))
+                .SetResult();
+    }
+
+    private sealed record Snapshot
+    {
+        public bool IsBuilt { get; init; }
+
+        public long Offset { get; init; }
+
+        public long LastOffset { get; init; }
+
+        public long? PendingTicks { get; init; }
+
+        public long? AskedAt { get; init; }
+
+        public long PurgedThrough { get; init; }
+
+        public string? Failure { get; init; }
+    }
+}

@@ -1,0 +1,126 @@
+using Akka.Event;
+using Microsoft.Data.Sqlite;
+using RaftAkka.Client;
+using RaftAkka.Persistence.Handling;
+using RaftAkka.Views.Files;
+using RaftAkka.Views.Reading;
+
+namespace RaftAkka.Views.Following;
+
+/// <summary>
+/// Keeps a valid file of one view: locks its folder, opens or begins the file, and replaces an invalid one.
+/// The file stays open through all other errors, so stale reads outlast an outage of the journal.
+/// </summary>
+internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress progress)
+{
+    private readonly CopyReporter _reporter = new(plan, progress);
+    private ViewFile? _file;
+    private ViewFollower? _follower;
+    private bool _mayReuseFile = true;
+    private int _errors;
+
+    /// <summary>Ends without an exception, when the token is canceled and the folder is free.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        var reporting = _reporter.RunAsync(stop);
+        await KeepFileAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        gate.End();
+        _file?.Dispose();
+        _reporter.Folder?.Dispose();
+        _ = reporting.ContinueWith(
+            static unused => unused.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted,
+            TaskScheduler.Default);
+    }
+
+    private async Task KeepFileAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            try
+            {
+                _follower ??= await StartFileAsync(stop).ConfigureAwait(false);
+                Discard(await _follower.RunAsync(stop).ConfigureAwait(false));
+            }
+            catch (Exception e) when (!stop.IsCancellationRequested)
+            {
+                if (SqliteText.IsDamage(e)) Discard(e.GetBaseException().Message);
+                else OnError(e);
+            }
+
+            await plan.DelayAsync(plan.Limits.Backoff(++_errors), stop).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<ViewFollower> StartFileAsync(CancellationToken stop)
+    {
+        if (_reporter.Folder is { IsIntact: false } lost)
+        {
+            _reporter.Folder = null;
+            lost.Dispose();
+        }
+
+        var folder = _reporter.Folder ??= new ViewFolder(plan.Folder);
+        _file = TryOpen(folder) ?? await CreateAsync(folder, stop).ConfigureAwait(false);
+        progress.Restart(_file.Position.Offset);
+        return new ViewFollower(plan, folder, _file, gate, progress) { OnProgress = () => _errors = 0 };
+    }
+
+    private ViewFile? TryOpen(ViewFolder folder)
+    {
+        if (!_mayReuseFile || folder.FindFile(plan.Fingerprint) is not { } path) return null;
+
+        try
+        {
+            return ViewFile.Open(path, plan.Fingerprint);
+        }
+        catch (InvalidDataException e)
+        {
+            Discard(e.Message);
+            return null;
+        }
+    }
+
+    private async Task<ViewFile> CreateAsync(ViewFolder folder, CancellationToken stop)
+    {
+        _mayReuseFile = false;
+        folder.Delete(plan.Fingerprint);
+        progress.OnAsking();
+        var start = await ViewRegistration.BeginAsync(plan, _reporter, stop).ConfigureAwait(false);
+        progress.OnAnswer(start.BegunAt);
+        var file = ViewFile.Create(folder.NewFile(plan.Fingerprint), plan.Fingerprint, start, CreateTables);
+        plan.Log.Info("The view {0} builds {1}, up to offset {2}.", plan.Name, file.Path, start.BegunAt);
+        progress.SetFailure(null);
+        return file;
+    }
+
+    private void CreateTables(SqliteConnection connection)
+    {
+        using var context = plan.NewWriter(connection);
+        context.Database.EnsureCreated();
+    }
+
+    private void Discard(string fault)
+    {
+        plan.Log.Warning(
+            "The view {0} drops its file, and builds another: {1}.",
+            plan.Name, ProjectionText.Line(fault, bytesMax: 800).TrimEnd('.'));
+        gate.Close();
+        progress.Restart(offset: 0);
+        _file?.Dispose();
+        _file = null;
+        _follower = null;
+        _mayReuseFile = false;
+    }
+
+    private void OnError(Exception error)
+    {
+        // Such a call has waited for the client's whole timeout, and the next one should not come late.
+        if (error is RaftClientException { Kind: FailureKind.Unavailable }) _errors = 0;
+        else progress.OnAnswer(progress.LastOffset);
+
+        if (progress.SetFailure($"It cannot run, and waits: {ProjectionText.Of(error)}."))
+            plan.Log.Error(
+                ProjectionText.ForLog(error), "The view {0} cannot run, and waits: {1}",
+                plan.Name, ProjectionText.MessageOf(error));
+    }
+}

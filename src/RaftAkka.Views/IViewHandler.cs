@@ -1,0 +1,36 @@
+using Akka.Persistence.Query;
+using Microsoft.EntityFrameworkCore;
+
+namespace RaftAkka.Views;
+
+/// <summary>
+/// Turns events into the rows of a view. Each copy of the application runs it on all events, also again for a
+/// new file. So it must only depend on the event and the rows, and change nothing else.
+/// </summary>
+/// <typeparam name="TContext">The view's tables.</typeparam>
+public interface IViewHandler<in TContext>
+    where TContext : DbContext
+{
+    /// <summary>
+    /// Handles the next event. Its changes are saved when the task ends, and none of them if it fails.
+    /// </summary>
+    /// <param name="envelope">The event, as a query has it.</param>
+    /// <param name="rows">Has the rows of all earlier events. Use it only until the task ends.</param>
+    /// <param name="cancellationToken">Is canceled when the view gives up this handler.</param>
+    Task HandleAsync(EventEnvelope envelope, TContext rows, CancellationToken cancellationToken);
+}
+
+/// <summary>A handler that can remove an erased id. With any other, an erase builds the view again.</summary>
+/// <typeparam name="TContext">The view's tables.</typeparam>
+public interface IErasingViewHandler<in TContext> : IViewHandler<TContext>
+    where TContext : DbContext
+{
+    /// <summary>
+    /// Leaves the rows as if the id had never had events. The handler may have seen all of them, some or
+    /// none.
+    /// </summary>
+    /// <param name="persistenceId">The erased id.</param>
+    /// <param name="rows">As for an event.</param>
+    /// <param name="cancellationToken">As for an event.</param>
+    Task EraseAsync(string persistenceId, TContext rows, CancellationToken cancellationToken);
+}

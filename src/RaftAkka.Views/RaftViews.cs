@@ -1,0 +1,146 @@
+using System.Collections.Concurrent;
+using System.Text;
+using Akka.Actor;
+using Akka.Event;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RaftAkka.Hosts;
+using RaftAkka.Persistence;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Connections;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Handling;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Settings;
+using RaftAkka.Views.Following;
+using RaftAkka.Views.Reading;
+
+namespace RaftAkka.Views;
+
+/// <summary>
+/// Starts the views of an actor system. A method that takes the name of a view that this system has not
+/// started throws a <see cref="KeyNotFoundException"/>.
+/// </summary>
+public sealed class RaftViews : IExtension
+{
+    private readonly ExtendedActorSystem _system;
+    private readonly ConcurrentDictionary<string, RunningView> _started = new(StringComparer.Ordinal);
+
+    private RaftViews(ExtendedActorSystem system)
+    {
+        _system = system;
+        TestHooks.Of(system).RunView = (name, token) => WaitForEndAsync(name, null, token);
+    }
+
+    /// <summary>The views of an actor system.</summary>
+    public static RaftViews Get(ActorSystem system) => system.WithExtension<RaftViews, Provider>();
+
+    /// <summary>
+    /// Starts a view in the background, until the actor system ends. With a .NET host, call
+    /// <see cref="RaftViewsHosting.AddView"/> instead.
+    /// </summary>
+    /// <typeparam name="TContext">Its tables. The constructor takes <c>DbContextOptions</c>.</typeparam>
+    /// <typeparam name="THandler">
+    /// Its handler. It is created in a scope of its own, and again after each failure.
+    /// </typeparam>
+    /// <param name="name">1 to 64 letters, digits, dots, dashes or underscores; the same on all copies.</param>
+    /// <param name="directory">A local directory of this process. Each view gets a folder in it.</param>
+    /// <param name="options">The options; null for the defaults.</param>
+    /// <returns>Creates contexts for queries.</returns>
+    /// <exception cref="RaftConfigurationException">The arguments or the context have mistakes.</exception>
+    /// <exception cref="ArgumentException">The name was started already.</exception>
+    public IDbContextFactory<TContext> Start<TContext, THandler>(
+        string name, string directory, ViewOptions? options = null)
+        where TContext : DbContext
+        where THandler : class, IViewHandler<TContext>
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        options ??= new ViewOptions();
+        RaftPersistence.Get(_system);
+        var services = HandlerScope.ServicesOf(_system);
+        var contexts = new ViewContexts<TContext>(services);
+        List<string> mistakes = [.. Mistakes(name, directory, options)];
+        if (contexts.FindMistake() is { } ofContext) mistakes.Add(ofContext);
+        SettingRules.Require($"The view '{MessageText.Line(name)}'", mistakes);
+
+        var plugin = options.JournalPluginId;
+        var connection = JournalConnection.Of(_system, plugin);
+        var types = new EventTypeFilter(
+            [.. options.EventTypes], Payloads.Of(_system, plugin, _system.Settings.Config.GetConfig(plugin)),
+            Akka.Persistence.Persistence.Instance.Apply(_system).AdaptersFor(plugin));
+        var log = Logging.GetLogger(_system, typeof(RaftViews));
+        var view = new RunningView(new ViewPlan(name, options.Limits, types, log)
+        {
+            Key = Encoding.UTF8.GetBytes(name),
+            Selection = options.Selection,
+            Version = options.Version,
+            AcceptsGaps = options.AcceptsGaps,
+            Folder = Path.GetFullPath(Path.Combine(TestHooks.Of(_system).Directory ?? directory, $"view-{name}")),
+            Fingerprint = contexts.FingerprintOf(options),
+            Journal = () => connection.Client,
+            NewWriter = contexts.NewWriter,
+            NewHandler = () => NewHandler<TContext>(services, typeof(THandler)),
+            CanErase = typeof(THandler).IsAssignableTo(typeof(IErasingViewHandler<TContext>)),
+        });
+        if (!_started.TryAdd(name, view))
+            throw new ArgumentException($"This actor system has started the view '{name}' already.");
+
+        view.Start(_system);
+        var timeout = options.QueryTimeout;
+        return contexts.ForQueries(
+            new QueryInterceptor(name, (stale, token) => view.WaitAsync(stale, timeout, token), view.Gate));
+    }
+
+    /// <summary>Waits until this copy's file has all events that the journal has now.</summary>
+    /// <param name="name">The view's name.</param>
+    /// <param name="timeout">The longest wait, in real time. Default 30 s.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <exception cref="ViewUnavailableException">The message says how far it has got, and why.</exception>
+    public Task WaitForEndAsync(
+        string name, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        Find(name).WaitAsync(allowsStale: false, timeout ?? TimeSpan.FromSeconds(30), cancellationToken).AsTask();
+
+    /// <summary>How far this copy's file has got. It does not ask the journal.</summary>
+    public ViewStatus GetStatus(string name) => Find(name).Status;
+
+    /// <summary>
+    /// Unhealthy until the view has first reached the journal's end. From then on, it is degraded while it is
+    /// built again, is stuck, lags more than its <see cref="ViewOptions.MaxLag"/>, or has had no answer from
+    /// the journal for 2 s.
+    /// </summary>
+    public HealthCheckResult CheckHealth(string name) => Find(name).CheckHealth();
+
+    private static HandlerCalls NewHandler<TContext>(IServiceProvider services, Type type)
+        where TContext : DbContext
+    {
+        var (handler, scope) = HandlerScope.Create<IViewHandler<TContext>>(services, type);
+        return new HandlerCalls(
+            (envelope, rows, token) => handler.HandleAsync(envelope, (TContext)rows, token),
+            handler is IErasingViewHandler<TContext> erasing
+                ? (id, rows, token) => erasing.EraseAsync(id, (TContext)rows, token)
+                : null,
+            scope);
+    }
+
+    private IEnumerable<string> Mistakes(string name, string directory, ViewOptions options)
+    {
+        if (!ProjectionRecord.IsName(Encoding.UTF8.GetBytes(name)))
+            yield return $"Its name is invalid. Expected 1 to {JournalLimits.ProjectionNameMax} letters, "
+                + "digits, dots, dashes or underscores.";
+        if (string.IsNullOrWhiteSpace(directory)) yield return "Its directory is missing.";
+        foreach (var mistake in options.Mistakes()) yield return mistake;
+
+        var plugin = options.JournalPluginId;
+        if (string.IsNullOrEmpty(plugin) || !JournalConnection.Of(_system, plugin).IsConfigured)
+            yield return $"Its journal '{plugin}' is not configured. Call WithRaftCluster or "
+                + "WithRaftPersistence, or set that section.";
+    }
+
+    private RunningView Find(string name) => _started.GetValueOrDefault(name)
+        ?? throw new KeyNotFoundException($"This actor system has not started a view '{name}'.");
+
+    private sealed class Provider : ExtensionIdProvider<RaftViews>
+    {
+        public override RaftViews CreateExtension(ExtendedActorSystem system) => new(system);
+    }
+}

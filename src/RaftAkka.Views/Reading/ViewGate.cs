@@ -1,0 +1,102 @@
+namespace RaftAkka.Views.Reading;
+
+/// <summary>
+/// Lets queries wait for a view's file. A query that reads its writes needs a read of the journal that began
+/// after it, and a file that has reached that read's end. So queries share the reads of the view itself,
+/// which also check the file. All members are thread-safe.
+/// </summary>
+internal sealed class ViewGate
+{
+    private readonly Lock _lock = new();
+
+    // A round is the queries that arrived between two reads. Its result is the file, or null after the end.
+    private readonly List<TaskCompletionSource<string?>> _asked = [];
+    private readonly Queue<(long End, TaskCompletionSource<string?> Round)> _answered = new();
+    private TaskCompletionSource<string?>? _unasked;
+    private TaskCompletionSource<string?> _opened = NewRound();
+    private TaskCompletionSource _wanted = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private bool _hasEnded;
+
+    /// <summary>Ends when the view has a reason to read the journal at once.</summary>
+    public Task Wanted => Volatile.Read(ref _wanted).Task;
+
+    /// <summary>Whether a query has met damage since the file was opened.</summary>
+    public bool IsDamaged { get; private set; }
+
+    /// <returns>The connection string of a built file; null if the view has stopped.</returns>
+    public Task<string?> WaitAsync(bool allowsStale)
+    {
+        lock (_lock)
+        {
+            if (allowsStale || _hasEnded) return _opened.Task;
+
+            _wanted.TrySetResult();
+            return (_unasked ??= NewRound()).Task;
+        }
+    }
+
+    public void OnDamage()
+    {
+        lock (_lock)
+        {
+            // A query that fails late must not condemn the next file, which no query has got yet.
+            IsDamaged = _opened.Task.IsCompleted;
+            _wanted.TrySetResult();
+        }
+    }
+
+    public void BeforeRead()
+    {
+        lock (_lock)
+        {
+            if (_unasked is not null) _asked.Add(_unasked);
+            _unasked = null;
+            if (_wanted.Task.IsCompleted) _wanted = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        }
+    }
+
+    public void AfterRead(long lastOffset)
+    {
+        lock (_lock)
+        {
+            foreach (var round in _asked) _answered.Enqueue((lastOffset, round));
+            _asked.Clear();
+        }
+    }
+
+    /// <summary>Gives a built file to stale reads, and to the queries whose end it has reached.</summary>
+    public void Open(string file, long reached)
+    {
+        lock (_lock)
+        {
+            _opened.TrySetResult(file);
+            while (_answered.TryPeek(out var first) && first.End <= reached)
+                _answered.Dequeue().Round.SetResult(file);
+        }
+    }
+
+    /// <summary>Takes the file back. The next one may be of a journal with other offsets.</summary>
+    public void Close()
+    {
+        lock (_lock)
+        {
+            IsDamaged = false;
+            if (_opened.Task.IsCompleted) _opened = NewRound();
+            while (_answered.TryDequeue(out var waiting)) _asked.Add(waiting.Round);
+        }
+    }
+
+    public void End()
+    {
+        lock (_lock)
+        {
+            _hasEnded = true;
+            Close();
+            BeforeRead();
+            foreach (var round in _asked.Append(_opened)) round.TrySetResult(null);
+        }
+    }
+
+    private static TaskCompletionSource<string?> NewRound() =>
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
+}

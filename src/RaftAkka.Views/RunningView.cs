@@ -1,0 +1,94 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using Akka.Actor;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RaftAkka.Hosts;
+using RaftAkka.Persistence.Handling;
+using RaftAkka.Telemetry;
+using RaftAkka.Views.Following;
+using RaftAkka.Views.Reading;
+
+namespace RaftAkka.Views;
+
+/// <summary>One view from its start until its actor system ends.</summary>
+internal sealed class RunningView(ViewPlan plan)
+{
+    // A canceled handler gets 2 s of it.
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(4);
+
+    private static readonly ConcurrentDictionary<RunningView, bool> All = new();
+    private static readonly Meter Meter = NewMeter();
+
+    private readonly ViewProgress _progress = new(plan);
+
+    public ViewGate Gate { get; } = new();
+
+    public ViewStatus Status => new(
+        plan.Name, _progress.IsBuilt, _progress.Offset, _progress.LastOffset, _progress.Lag, _progress.Failure);
+
+    public void Start(ActorSystem system)
+    {
+        GC.KeepAlive(Meter);
+        StartObstacles.Of(system).Add(() => _progress.WasBuilt ? null : _progress.Describe());
+
+        // The source has no timer to free.
+        var stop = new CancellationTokenSource();
+        All[this] = true;
+        var run = Task.Run(() => new ViewRunner(plan, Gate, _progress).RunAsync(stop.Token));
+
+        // The view stops before its journal, unless the system ends without Akka's coordinated shutdown.
+        SystemEnd.Run(system, () => StopAsync().Wait());
+        CoordinatedShutdown.Get(system).AddTask(
+            CoordinatedShutdown.PhaseBeforeActorSystemTerminate, $"raft-view-{plan.Name}", StopAsync);
+
+        async Task<Akka.Done> StopAsync()
+        {
+            All.TryRemove(this, out _);
+            await stop.CancelAsync().ConfigureAwait(false);
+            await run.WaitAsync(StopTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return Akka.Done.Instance;
+        }
+    }
+
+    /// <returns>The connection string of the file.</returns>
+    /// <exception cref="ViewUnavailableException">The time has passed, or the view has stopped.</exception>
+    public async ValueTask<string> WaitAsync(bool allowsStale, TimeSpan timeout, CancellationToken token)
+    {
+        try
+        {
+            return await Gate.WaitAsync(allowsStale).WaitAsync(timeout, token).ConfigureAwait(false)
+                ?? throw new ViewUnavailableException($"The view '{plan.Name}' has stopped with its actor system.");
+        }
+        catch (TimeoutException)
+        {
+            var cure = _progress.IsBuilt && !allowsStale
+                ? "Try again, or call AllowStaleReads() on the context."
+                : "Try again later.";
+            throw new ViewUnavailableException(
+                $"The view has not reached the journal's end within {timeout:c}, so nothing was read. "
+                + $"{_progress.Describe()} {cure}");
+        }
+    }
+
+    // A later build, as after an erase, happens on all copies at once, and must not take them out of service.
+    public HealthCheckResult CheckHealth()
+    {
+        var status = Status;
+        var isWell = status is { IsBuilt: true, Failure: null } && status.Lag <= plan.Limits.MaxLag;
+        var health = isWell ? HealthStatus.Healthy
+            : _progress.WasBuilt ? HealthStatus.Degraded
+            : HealthStatus.Unhealthy;
+        return new HealthCheckResult(health, _progress.Describe());
+    }
+
+    private static Meter NewMeter()
+    {
+        var meter = new Meter(RaftTelemetry.MeterName);
+        meter.CreateObservableGauge(
+            "raft.view.lag",
+            () => All.Keys.Select(view => view.Status).Select(status =>
+                new Measurement<double>(status.Lag.TotalSeconds, [new("raft.view", status.Name)])),
+            "s", "The age of the oldest event that this copy's file lacks.");
+        return meter;
+    }
+}

@@ -1,0 +1,77 @@
+using System.Text;
+using RaftAkka.Persistence;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Handling;
+using RaftAkka.Persistence.Views;
+
+namespace RaftAkka.Views;
+
+/// <summary>The settings of a view. A change of the first five builds a new file.</summary>
+public sealed record ViewOptions
+{
+    /// <summary>Raise it when the handler would write other rows. Default 1.</summary>
+    public int Version { get; set; } = 1;
+
+    /// <summary>
+    /// The beginnings of the persistence ids that the view reads; by default none, for all ids. The journal
+    /// keeps their events when an actor deletes them. No view reads the events of Akka.Cluster.Sharding.
+    /// </summary>
+    public IReadOnlyList<string> IdPrefixes { get; set; } = [];
+
+    /// <summary>Limits the events that it reads, and that are kept, to a tag. Default null.</summary>
+    public string? Tag { get; set; }
+
+    /// <summary>
+    /// The types of the events that the handler gets, with their subtypes; by default none, for all events.
+    /// Other events are passed over, and are not deserialized if their bytes name their type.
+    /// </summary>
+    public IReadOnlyList<Type> EventTypes { get; set; } = [];
+
+    /// <summary>Whether to build without events that were deleted before the view existed.</summary>
+    public bool AcceptsGaps { get; set; }
+
+    /// <summary>How long a query waits for the view, at most a day. Default 10 s.</summary>
+    public TimeSpan QueryTimeout { get; set; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// The wait after the first failure, which doubles with each further one. Default 100 ms.
+    /// </summary>
+    public TimeSpan MinBackoff { get; set; } = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The longest wait after a failure, at most a day. Default 10 s.</summary>
+    public TimeSpan MaxBackoff { get; set; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// The time after which the handler's token is canceled, and its attempt of an event has failed. By
+    /// default null, for no limit.
+    /// </summary>
+    public TimeSpan? HandlerTimeout { get; set; }
+
+    /// <summary>The lag above which the health check is degraded. Default 1 minute.</summary>
+    public TimeSpan MaxLag { get; set; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>The path of the journal's section. Default <c>akka.persistence.journal.raft</c>.</summary>
+    public string JournalPluginId { get; set; } = RaftPersistence.JournalPluginId;
+
+    internal HandlerLimits Limits => new(MinBackoff, MaxBackoff, HandlerTimeout, MaxLag);
+
+    // The order of the prefixes must not make another hold.
+    internal ViewSelection Selection => new(
+        Encoding.UTF8.GetBytes(Tag ?? ""),
+        [.. IdPrefixes.Distinct().Order(StringComparer.Ordinal).Select(Encoding.UTF8.GetBytes)]);
+
+    internal IEnumerable<string> Mistakes()
+    {
+        if (Version < 0) yield return $"The version is {Version}. Expected 0 or more.";
+        if (Tag is not null && Encoding.UTF8.GetByteCount(Tag) is 0 or > JournalLimits.TagBytesMax)
+            yield return "The tag is empty or too long. Expected 1 to 1024 bytes, or null for all events.";
+        if (IdPrefixes is null || IdPrefixes.Any(string.IsNullOrEmpty))
+            yield return "An id prefix is null or empty. Expected a text, or no prefixes for all ids.";
+        else if (Selection.Encode().Length is > ViewSelection.BytesMax and var bytes)
+            yield return $"The tag and the prefixes take {bytes} bytes; the limit is {ViewSelection.BytesMax}.";
+        if (QueryTimeout <= TimeSpan.Zero || QueryTimeout > TimeSpan.FromDays(1))
+            yield return $"The query timeout is {QueryTimeout}. Expected above 0, up to a day.";
+        foreach (var mistake in Limits.Mistakes().Concat(EventTypeFilter.Mistakes(EventTypes)))
+            yield return mistake;
+    }
+}

@@ -1,0 +1,120 @@
+using System.Runtime.Serialization;
+using System.Text;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Persistence;
+using Akka.Persistence.Journal;
+using Akka.Serialization;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Handling;
+
+namespace RaftAkka.Persistence.Tests.Views;
+
+public sealed class EventTypeFilterTests : IDisposable
+{
+    private readonly ExtendedActorSystem _system = (ExtendedActorSystem)ActorSystem.Create("types", $$"""
+        akka.loglevel = OFF
+        akka.stdout-loglevel = OFF
+        akka.actor.serializers.own = "{{typeof(OwnSerializer).AssemblyQualifiedName}}"
+        akka.actor.serialization-bindings { "{{typeof(IOwn).AssemblyQualifiedName}}" = own }
+        """);
+
+    private interface IOwn;
+
+    [Fact]
+    public void An_event_of_another_class_is_not_deserialized()
+    {
+        var damaged = Replace(RecordOf(new Booked(123)), "I123", "Ixyz");
+
+        Assert.Null(Read(Filter(typeof(Derived)), damaged));
+        Assert.Throws<SerializationException>(() => Read(Filter(typeof(Booked)), damaged));
+        Assert.Equal(new Derived(), Read(Filter(typeof(Base)), RecordOf(new Derived())));
+    }
+
+    [Fact]
+    public void A_class_of_a_newer_release_is_passed_over_unless_it_may_be_a_named_one()
+    {
+        var unknown = Replace(RecordOf(new Booked(1)), "Views.Booked", "Views.Future");
+        var moved = Replace(RecordOf(new Booked(1)), "Views.Booked", "Other.Booked");
+
+        Assert.Null(Read(Filter(typeof(Booked)), unknown));
+        Assert.Throws<SerializationException>(() => Read(Filter(typeof(Base)), unknown));
+        Assert.Throws<SerializationException>(() => Read(Filter(typeof(Booked)), moved));
+    }
+
+    [Fact]
+    public void A_type_with_an_adapter_is_read_because_it_may_become_a_named_one()
+    {
+        var adapters = EventAdapters.Create(_system, ConfigurationFactory.ParseString($$"""
+            event-adapters.up = "{{typeof(Upcaster).AssemblyQualifiedName}}"
+            event-adapter-bindings { "{{typeof(Derived).AssemblyQualifiedName}}" = up }
+            """));
+        var filter = new EventTypeFilter([typeof(Booked)], new Payloads(_system, null), adapters);
+
+        Assert.Equal(new Derived(), Read(filter, RecordOf(new Derived())));
+        Assert.False(filter.Includes(new Derived()));
+    }
+
+    [Fact]
+    public void A_manifest_is_learned_from_its_first_event_unless_a_named_type_shares_it()
+    {
+        var filter = Filter(typeof(Opened));
+
+        Assert.NotNull(Read(filter, RecordOf(new Viewed())));
+        Assert.Null(Read(filter, RecordOf(new Viewed())));
+        Assert.NotNull(Read(filter, RecordOf(new Closed())));
+        Assert.Equal(new Opened(), Read(filter, RecordOf(new Opened())));
+    }
+
+    public void Dispose() => _system.Dispose();
+
+    private static byte[] Replace(byte[] record, string text, string sameLength)
+    {
+        var at = record.AsSpan().IndexOf(Encoding.UTF8.GetBytes(text));
+        Encoding.UTF8.GetBytes(sameLength).CopyTo(record, at);
+        return record;
+    }
+
+    private static object? Read(EventTypeFilter filter, byte[] record) =>
+        filter.Read(record, new EventDecoder(filter.Payloads))?.Payload;
+
+    private EventTypeFilter Filter(Type named) =>
+        new([named], new Payloads(_system, null), EventAdapters.Create(_system, Config.Empty));
+
+    private byte[] RecordOf(object payload)
+    {
+        using var record = new Packer();
+        new EventEncoder(new Payloads(_system, null), () => DateTimeOffset.UnixEpoch)
+            .Write(record.Text("id"), [new Persistent(payload, 1, "id")]);
+        return record.ToArray();
+    }
+
+    private abstract record Base;
+
+    private sealed record Derived : Base;
+
+    private sealed record Opened : IOwn;
+
+    private sealed record Closed : IOwn;
+
+    private sealed record Viewed : IOwn;
+
+    private sealed class Upcaster : IReadEventAdapter
+    {
+        public IEventSequence FromJournal(object evt, string manifest) => EventSequence.Single(new Booked(0));
+    }
+
+    // Opened and Closed share a manifest.
+    private sealed class OwnSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
+    {
+        public override int Identifier => 4242;
+
+        public override string Manifest(object o) => o is Viewed ? "viewed" : "state";
+
+        public override byte[] ToBinary(object obj) => [obj is Opened ? (byte)1 : (byte)0];
+
+        public override object FromBinary(byte[] bytes, string manifest) =>
+            manifest == "viewed" ? new Viewed() : bytes[0] == 1 ? new Opened() : new Closed();
+    }
+}
