@@ -11,6 +11,8 @@ const string Usage = """
       size [MB] [DIRECTORY]     a cluster with MB of events (default: 5000) beside one with a tenth of that
       fill MB DIRECTORY         only fills those two clusters, for a later 'size' in the same directory
       projection [SECONDS]      1, 4 and 16 workers at the full write rate (default: 20 s each)
+      views [EVENTS]            a view's build, delay and pages, beside EF Core alone (default: 50000)
+      view-memory [EVENTS]      the application's memory during the build of a view (default: 10000000)
       sharding [SECONDS] [SEED] Akka.Cluster.Sharding under kills and partitions (default: 600 s)
       shop [SECONDS] [SEED]     the sample Shop under kills, pauses and partitions (default: 600 s)
       deploys [stock] [STEP...] a web service behind a load balancer; the steps are a number of rolling
@@ -33,6 +35,10 @@ switch (args)
         return await SizeRun.RunAsync(size, args.ElementAtOrDefault(2), onlyFills: args[0] == "fill");
     case ["projection", ..] when args.Length <= 2 && Number(1, 20) is > 0 and var duration:
         return await ProjectionRun.RunAsync(TimeSpan.FromSeconds(duration));
+    case ["views", ..] when args.Length <= 2 && Number(1, 50_000) is >= 5 and var events:
+        return await ViewRun.RunAsync(events, measuresMemory: false);
+    case ["view-memory", ..] when args.Length <= 2 && Number(1, 10_000_000) is >= 100 and var events:
+        return await ViewRun.RunAsync(events, measuresMemory: true);
     case ["sharding", ..]
         when args.Length <= 3 && (Number(1, 600), Number(2, 1)) is ( > 0 and var seconds, > 0 and var seed):
         return await ShardingCampaign.RunAsync(TimeSpan.FromSeconds(seconds), seed);

@@ -21,6 +21,7 @@ public sealed class ArchitectureTests
             ["RaftAkka.Hosting"],
             ["Akka.Persistence", "Akka.Persistence.Hosting", "Akka.Persistence.Query", "Akka.Streams", "RocksDB"]),
         ["RaftAkka.Persistence.Server"] = new(["RaftAkka.Persistence", "RaftAkka.Tool"], []),
+        ["RaftAkka.Views"] = new(["RaftAkka.Persistence"], ["Microsoft.EntityFrameworkCore.Sqlite"]),
         ["RaftAkka.TestKit"] = new(["RaftAkka"], []),
         ["RaftAkka.Tool"] = new(
             ["RaftAkka.Etcd", "RaftAkka.Hosting", "RaftAkka.KeyValue"],

@@ -101,14 +101,16 @@ public sealed partial class FolderTests
             """,
         ["RaftAkka.Persistence"] = """
             .           : Connections Moving Queries Calls Wire Reminders Formats
+            Handling    : Calls Views Projections Formats
             Connections : Calls Storage Wire Formats
-            Moving      : Calls Copying Projections Reminders Events Formats
+            Moving      : Calls Copying Views Projections Reminders Events Formats
             Queries     : Calls Wire Projections Events Formats
-            Calls       : Wire Copying Erasing Projections Reminders Snapshots Events Formats
-            Storage     : Wire Copying Erasing Projections Reminders Snapshots Events State Formats Rocks
-            Wire        : Copying Erasing Projections Reminders Snapshots Events Formats
-            Copying     : Projections Reminders Events State Formats
-            Erasing     : Projections Reminders Snapshots Events State Formats
+            Calls       : Wire Copying Erasing Views Projections Reminders Snapshots Events Formats
+            Storage     : Wire Copying Erasing Views Projections Reminders Snapshots Events State Formats Rocks
+            Wire        : Copying Erasing Views Projections Reminders Snapshots Events Formats
+            Copying     : Views Projections Reminders Events State Formats
+            Erasing     : Views Projections Reminders Snapshots Events State Formats
+            Views       : Projections Events State Formats
             Projections : Reminders Events State Formats
             Reminders   : Events State Formats
             Snapshots   : Events State Formats
@@ -116,6 +118,12 @@ public sealed partial class FolderTests
             State       : Formats
             Formats     :
             Rocks       :
+            """,
+        ["RaftAkka.Views"] = """
+            .         : Following Reading
+            Following : Reading Files
+            Reading   : Files
+            Files     :
             """,
         ["RaftAkka.Hosting"] = """
             .             : Systems Configuration Leadership

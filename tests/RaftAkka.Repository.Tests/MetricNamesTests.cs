@@ -16,6 +16,7 @@ public sealed partial class MetricNamesTests
         .. Repository.Files(Repository.PathOf("src", "RaftAkka"), ".cs")
             .Concat(Repository.Files(Repository.PathOf("src", "RaftAkka.Cluster", "Projections"), ".cs"))
             .Concat(Repository.Files(Repository.PathOf("src", "RaftAkka.Cluster", "Reminders"), ".cs"))
+            .Concat(Repository.Files(Repository.PathOf("src", "RaftAkka.Views"), ".cs"))
             .SelectMany(file => QuotedName().Matches(File.ReadAllText(file))).Select(name => name.Groups[1].Value),
     ]);
 

@@ -23,7 +23,7 @@ public sealed class PublicApiTests
     [Theory]
     [InlineData("RaftAkka.Protocol"), InlineData("RaftAkka"), InlineData("RaftAkka.KeyValue"), InlineData("RaftAkka.Coordination")]
     [InlineData("RaftAkka.Hosting"), InlineData("RaftAkka.TestKit"), InlineData("RaftAkka.Tool"), InlineData("RaftAkka.Etcd")]
-    [InlineData("RaftAkka.Persistence"), InlineData("RaftAkka.Cluster")]
+    [InlineData("RaftAkka.Persistence"), InlineData("RaftAkka.Cluster"), InlineData("RaftAkka.Views")]
     public void The_public_api_is_approved(string assembly)
     {
         var approvedFile = Repository.PathOf(Folder, $"{assembly}.approved.txt");

@@ -3,12 +3,13 @@ using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Cluster.Projections;
+using RaftAkka.Views;
 using Samples;
 
 namespace Shop;
 
 /// <summary>One copy of the shop. It answers each line of its input, as a web server would.</summary>
-internal sealed class Copy(ActorSystem system)
+internal sealed class Copy(ActorSystem system, IServiceProvider services)
 {
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(2);
 
@@ -19,7 +20,7 @@ internal sealed class Copy(ActorSystem system)
         using var host = builder.Build();
         await host.StartAsync();
 
-        var copy = new Copy(host.Services.GetRequiredService<ActorSystem>());
+        var copy = new Copy(host.Services.GetRequiredService<ActorSystem>(), host.Services);
         await Task.WhenAny(Task.Run(copy.ServeAsync), host.WaitForShutdownAsync()).Unwrap();
         await host.StopAsync();
     }
@@ -36,6 +37,7 @@ internal sealed class Copy(ActorSystem system)
             AskAsync(new Place(id, int.Parse(amount), TimeSpan.FromSeconds(int.Parse(seconds)))),
         ["pay", var id] => AskAsync(new Pay(id)),
         ["status", var id] => AskAsync(new GetState(id)),
+        ["list", var status, var page] => ListAsync(status, int.Parse(page)),
         ["revenue"] => RevenueAsync(),
         _ => throw new ArgumentException($"unknown request: {string.Join(' ', request)}"),
     };
@@ -55,6 +57,16 @@ internal sealed class Copy(ActorSystem system)
                 Console.WriteLine($"repeating {command}");
             }
         }
+    }
+
+    // A query waits for all orders so far. After the kills, an election may take longer than its timeout.
+    private async Task<string> ListAsync(string status, int page)
+    {
+        await RaftViews.Get(system).WaitForEndAsync("orders", ChildProcess.Timeout);
+        await using var scope = services.CreateAsyncScope();
+        var list = scope.ServiceProvider.GetRequiredService<OrderList>();
+        var orders = await list.NewestAsync(status, page, size: 2);
+        return string.Join(' ', orders.Select(order => $"{order.Id}:{order.Amount}"));
     }
 
     private async Task<string> RevenueAsync()

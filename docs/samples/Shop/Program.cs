@@ -33,6 +33,15 @@ try
     await ExpectAsync(copies[1], "pay chairs", "expired");
     await ExpectAsync(copies[2], "status apples", "paid");
     await ExpectAsync(copies[0], "revenue", "110");
+
+    Console.WriteLine("each copy lists the orders from a view of its own");
+    foreach (var copy in copies)
+    {
+        await ExpectAsync(copy, "list paid 0", "order-desks:80 order-books:20");
+        await ExpectAsync(copy, "list paid 1", "order-apples:10");
+        await ExpectAsync(copy, "list expired 0", "order-eggs:160 order-chairs:40");
+    }
+
     return 0;
 }
 catch (Exception e) when (e is InvalidOperationException or OperationCanceledException)

@@ -3,6 +3,7 @@ using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Cluster;
 using RaftAkka.Cluster.Projections;
+using RaftAkka.Views;
 
 namespace Shop;
 
@@ -15,5 +16,10 @@ public static class ShopSetup
             .WithRaftCluster(dataDirectory, servers, address)
             .WithShardRegion<Order>("orders", Order.Create, Order.Extractor, new ShardOptions())
             .WithProjection<Sales>("sales"));
+        services.AddView<OrderList, OrderRows>("orders", Path.Combine(dataDirectory, "views"), view =>
+        {
+            view.IdPrefixes = ["order-"];
+            view.EventTypes = [typeof(Placed), typeof(Paid), typeof(Expired)];
+        });
     }
 }

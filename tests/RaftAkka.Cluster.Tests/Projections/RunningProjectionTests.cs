@@ -41,6 +41,33 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
     }
 
     [Fact]
+    public async Task The_handler_gets_only_the_named_types()
+    {
+        await _app.WriteAsync("typed", "typed", 1, "text", new Version(1, 2), 2);
+
+        Projections.Start("typed", Copy, new() { Tag = "typed", EventTypes = [typeof(int)] });
+        await Projections.WaitForEndAsync("typed");
+
+        Assert.Equal([1, 2], await _app.EventsAsync("copy-typed"));
+    }
+
+    [Fact]
+    public async Task Totals_are_read_by_prefix_and_in_pages()
+    {
+        await _app.WriteAsync("pages", "pages", "a", "b/", "b/2", "b/1", "b/1", "c");
+        Projections.Start("pages", (envelope, context) =>
+        {
+            context.Add((string)envelope.Event, 1);
+            return Task.CompletedTask;
+        }, new() { Tag = "pages" });
+        await Projections.WaitForEndAsync("pages");
+
+        Assert.Equal([new("b/", 1), new("b/1", 2)], await Projections.ListTotalsAsync("pages", "b/", 2));
+        Assert.Equal([new("b/2", 1)], await Projections.ListTotalsAsync("pages", "b/", 2, after: "b/1"));
+        Assert.Equal([new("c", 1)], await Projections.ListTotalsAsync("pages", "c", 9, after: "a"));
+    }
+
+    [Fact]
     public async Task A_projection_does_not_see_its_own_output_but_another_does()
     {
         await _app.WriteAsync("echo", "echo", 1, 2);
