@@ -37,8 +37,8 @@ internal static class EraseVerbs
     public static Verb Purge(ToolConsole console) => new Verb(
         "purge",
         "Removes all that is deleted or erased from the files of every server and view. Each rewrites its "
-            + "state in turn, while it serves. Backups are not covered. Exit status 0: all are purged; 1: one "
-            + "has refused; 2: wrong usage; 3: one does not answer; 4: not permitted. Safe to repeat.",
+            + "state in turn, while it serves. Backups are not covered. Exit status 0: all are purged; "
+            + "1: one has refused; 2: wrong usage; 3: one does not answer; 4: not permitted. Safe to repeat.",
         "raftakka-journal purge --seed 127.0.0.1:4051").WithJournal(console, async run =>
         {
             await new JournalPurge(run.Raft, run.Journal).RunAsync(

@@ -91,12 +91,14 @@ internal sealed class ViewVerbs(ToolConsole console)
         var name = run.Line.GetRequiredValue(_removed);
         var key = NameOf(name);
         var before = await run.Journal.ListViewsAsync(run.Stop);
-        var reply = await run.Journal.ExecuteAsync(new RemoveView(key), run.Stop);
 
-        // That also finishes a removal that was interrupted.
+        // Any command of views would end the way back to 0.3.0, so a mistyped name sends none.
+        if (!before.Holds.Exists(hold => hold.Name.SequenceEqual(key)))
+            throw ToolException.Failed(
+                $"The journal has no view '{name}'. If its removal was interrupted, 'purge' finishes it.");
+
+        await run.Journal.ExecuteAsync(new RemoveView(key), run.Stop);
         await run.Journal.ReleaseEventsAsync(run.Stop);
-        if (reply is JournalRefusal) throw ToolException.Failed($"The journal has no view '{name}'.");
-
         var after = await run.Journal.ListViewsAsync(run.Stop);
         var left = after.Holds.FindAll(hold => hold.Name.SequenceEqual(key));
         if (left.Count == before.Holds.Count(hold => hold.Name.SequenceEqual(key)))
@@ -104,7 +106,8 @@ internal sealed class ViewVerbs(ToolConsole console)
                 $"A copy of the view '{name}' has reported within the last minute. Nothing was removed. "
                 + "Deploy the application without the view, and wait a minute.");
 
-        string[] places = [.. before.Copies.Where(copy => copy.View == name).Select(copy => copy.Report.Place)];
+        string[] places =
+            [.. before.Copies.Where(copy => copy.View == name).Select(copy => copy.Report.Place)];
         var done = left.Count == 0 ? "removed" : "reduced";
         Write(run, new { name, done, places }, left.Count == 0
             ? $"The view '{name}' is removed. No purge covers its folders now, so delete them: "
@@ -118,7 +121,9 @@ internal sealed class ViewVerbs(ToolConsole console)
     {
         var (name, copy) = (run.Line.GetRequiredValue(_view), run.Line.GetRequiredValue(_copy));
         var command = new ForgetCopy(NameOf(name), NameOf(copy));
-        if (await run.Journal.ExecuteAsync(command, run.Stop) is JournalRefusal)
+        var known = (await run.Journal.ListViewsAsync(run.Stop)).Copies;
+        if (!known.Exists(one => one.View == name && one.Id == copy)
+            || await run.Journal.ExecuteAsync(command, run.Stop) is JournalRefusal)
             throw ToolException.Failed($"The journal knows no copy '{copy}' of a view '{name}'.");
 
         Write(run, new { name, done = "forgotten", copy }, $"The copy {copy} of '{name}' is forgotten.");

@@ -43,7 +43,7 @@ public sealed class RaftViews : IExtension
     /// <typeparam name="THandler">
     /// Its handler. It is created in a scope of its own, and again after each failure.
     /// </typeparam>
-    /// <param name="name">1 to 64 letters, digits, dots, dashes or underscores; the same on all copies.</param>
+    /// <param name="name">1 to 64 letters, digits, dots, dashes or underscores, on all copies.</param>
     /// <param name="directory">A local directory of this process. Each view gets a folder in it.</param>
     /// <param name="options">The options; null for the defaults.</param>
     /// <returns>Creates contexts for queries.</returns>
@@ -68,6 +68,7 @@ public sealed class RaftViews : IExtension
         var types = new EventTypeFilter(
             [.. options.EventTypes], Payloads.Of(_system, plugin, _system.Settings.Config.GetConfig(plugin)),
             Akka.Persistence.Persistence.Instance.Apply(_system).AdaptersFor(plugin));
+        var folder = Path.Combine(TestHooks.Of(_system).Directory ?? directory, $"view-{name}");
         var log = Logging.GetLogger(_system, typeof(RaftViews));
         var view = new RunningView(new ViewPlan(name, options.Limits, types, log)
         {
@@ -75,7 +76,7 @@ public sealed class RaftViews : IExtension
             Selection = options.Selection,
             Version = options.Version,
             AcceptsGaps = options.AcceptsGaps,
-            Folder = Path.GetFullPath(Path.Combine(TestHooks.Of(_system).Directory ?? directory, $"view-{name}")),
+            Folder = Path.GetFullPath(folder),
             Fingerprint = contexts.FingerprintOf(options),
             Journal = () => connection.Client,
             NewWriter = contexts.NewWriter,
@@ -98,7 +99,8 @@ public sealed class RaftViews : IExtension
     /// <exception cref="ViewUnavailableException">The message says how far it has got, and why.</exception>
     public Task WaitForEndAsync(
         string name, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        Find(name).WaitAsync(allowsStale: false, timeout ?? TimeSpan.FromSeconds(30), cancellationToken).AsTask();
+        Find(name).WaitAsync(allowsStale: false, timeout ?? TimeSpan.FromSeconds(30), cancellationToken)
+            .AsTask();
 
     /// <summary>How far this copy's file has got. It does not ask the journal.</summary>
     public ViewStatus GetStatus(string name) => Find(name).Status;

@@ -19,25 +19,27 @@ public static class RaftViewsHosting
     /// Its handler. It comes from dependency injection, and needs no registration.
     /// </typeparam>
     /// <param name="services">The application's services.</param>
-    /// <param name="name">1 to 64 letters, digits, dots, dashes or underscores; the same on all copies.</param>
+    /// <param name="name">1 to 64 letters, digits, dots, dashes or underscores, on all copies.</param>
     /// <param name="directory">A local directory of this process. Each view gets a folder in it.</param>
     /// <param name="configure">Sets the options; null for the defaults.</param>
     /// <returns>The same services.</returns>
     /// <exception cref="InvalidOperationException">The context is registered already.</exception>
     public static IServiceCollection AddView<TContext, THandler>(
-        this IServiceCollection services, string name, string directory, Action<ViewOptions>? configure = null)
+        this IServiceCollection services, string name, string directory,
+        Action<ViewOptions>? configure = null)
         where TContext : DbContext
         where THandler : class, IViewHandler<TContext>
     {
         ArgumentNullException.ThrowIfNull(services);
         if (services.Any(service => service.ServiceType == typeof(TContext)))
             throw new InvalidOperationException(
-                $"{typeof(TContext).Name} is registered already, so the view '{name}' was not added. Give each "
-                + "view a context class of its own, and do not call AddDbContext for it.");
+                $"{typeof(TContext).Name} is registered already, so the view '{name}' was not added. Give "
+                + "each view a context class of its own, and do not call AddDbContext for it.");
 
         var options = new ViewOptions();
         configure?.Invoke(options);
-        services.AddSingleton(provider => ViewsOf(provider).Start<TContext, THandler>(name, directory, options));
+        services.AddSingleton(
+            provider => ViewsOf(provider).Start<TContext, THandler>(name, directory, options));
         services.AddScoped(provider => ContextsOf<TContext>(provider).CreateDbContext());
         services.AddHostedService(provider => new ViewStart<TContext>(provider));
         services.AddHealthChecks().Add(new HealthCheckRegistration(

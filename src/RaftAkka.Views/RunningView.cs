@@ -24,7 +24,8 @@ internal sealed class RunningView(ViewPlan plan)
     public ViewGate Gate { get; } = new();
 
     public ViewStatus Status => new(
-        plan.Name, _progress.IsBuilt, _progress.Offset, _progress.LastOffset, _progress.Lag, _progress.Failure);
+        plan.Name, _progress.IsBuilt, _progress.Offset, _progress.LastOffset, _progress.Lag,
+        _progress.Failure);
 
     public void Start(ActorSystem system)
     {
@@ -33,8 +34,10 @@ internal sealed class RunningView(ViewPlan plan)
 
         // The source has no timer to free.
         var stop = new CancellationTokenSource();
+        var runner = new ViewRunner(plan, Gate, _progress);
+        plan.Journal().DelayDeletesUntil(runner.Tried);
+        var run = Task.Run(() => runner.RunAsync(stop.Token));
         All[this] = true;
-        var run = Task.Run(() => new ViewRunner(plan, Gate, _progress).RunAsync(stop.Token));
 
         // The view stops before its journal, unless the system ends without Akka's coordinated shutdown.
         SystemEnd.Run(system, () => StopAsync().Wait());
@@ -57,7 +60,8 @@ internal sealed class RunningView(ViewPlan plan)
         try
         {
             return await Gate.WaitAsync(allowsStale).WaitAsync(timeout, token).ConfigureAwait(false)
-                ?? throw new ViewUnavailableException($"The view '{plan.Name}' has stopped with its actor system.");
+                ?? throw new ViewUnavailableException(
+                    $"The view '{plan.Name}' has stopped with its actor system.");
         }
         catch (TimeoutException)
         {

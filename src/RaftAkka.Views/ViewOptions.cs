@@ -68,7 +68,7 @@ public sealed record ViewOptions
         if (IdPrefixes is null || IdPrefixes.Any(string.IsNullOrEmpty))
             yield return "An id prefix is null or empty. Expected a text, or no prefixes for all ids.";
         else if (Selection.Encode().Length is > ViewSelection.BytesMax and var bytes)
-            yield return $"The tag and the prefixes take {bytes} bytes; the limit is {ViewSelection.BytesMax}.";
+            yield return $"The tag and prefixes take {bytes} bytes; the limit is {ViewSelection.BytesMax}.";
         if (QueryTimeout <= TimeSpan.Zero || QueryTimeout > TimeSpan.FromDays(1))
             yield return $"The query timeout is {QueryTimeout}. Expected above 0, up to a day.";
         foreach (var mistake in Limits.Mistakes().Concat(EventTypeFilter.Mistakes(EventTypes)))

@@ -29,13 +29,18 @@ internal sealed class ViewRun(string directory, Application writer, Application 
         using var folder = new TempFolder();
         using var cluster = new JournalCluster(folder["journal"]);
         await cluster.StartAsync();
-        await using Application writer = Application.OnRaft(cluster.Seeds), reader = Application.OnRaft(cluster.Seeds);
+        await using var writer = Application.OnRaft(cluster.Seeds);
+        await using var reader = Application.OnRaft(cluster.Seeds);
         var run = new ViewRun(folder.Path, writer, reader);
-        bool[] met = measuresMemory
-            ? [await run.MeasureMemoryAsync(events)]
-            : [await run.MeasureBuildAsync(events), await run.MeasureDelayAsync(), await run.MeasurePageAsync()];
-        return met.Contains(false) ? 1 : 0;
+        if (measuresMemory) return await run.MeasureMemoryAsync(events) ? 0 : 1;
+
+        var meetsTargets = await run.MeasureBuildAsync(events);
+        meetsTargets &= await run.MeasureDelayAsync();
+        meetsTargets &= await run.MeasurePageAsync();
+        return meetsTargets ? 0 : 1;
     }
+
+    private static double Median(List<double> values) => PairedFigures.Percentile(values, 50);
 
     private static double ResidentMegabytes() => Environment.WorkingSet / 1e6;
 
@@ -65,7 +70,7 @@ internal sealed class ViewRun(string directory, Application writer, Application 
     {
         // Each round of writes visits all ids, so a batch of events has no id twice.
         var ids = events / 5;
-        for (var round = 0; round < 5; round++) await WriteAsync("account", ids, eventsEach: 1);
+        for (var round = 0; round < 5; round++) await WriteAsync("account", ids, [new Deposited(1)]);
 
         List<double> built = [], alone = [], unsaved = [];
         for (var round = 0; round <= Rounds; round++)
@@ -81,20 +86,21 @@ internal sealed class ViewRun(string directory, Application writer, Application 
         }
 
         // The first round warms up.
-        var (view, plain) = (PairedFigures.Percentile(built[1..], 50), PairedFigures.Percentile(alone[1..], 50));
+        var (view, plain) = (Median(built[1..]), Median(alone[1..]));
         Console.WriteLine(
-            $"build: {view:N0} events a second; EF Core alone {plain:N0}; ratio {view / plain:F2}. Saving only "
-            + $"every {EventsPerTransaction} events, EF Core takes {PairedFigures.Percentile(unsaved[1..], 50):N0}.");
+            $"build: {view:N0} events a second; EF Core alone {plain:N0}; ratio {view / plain:F2}. "
+            + $"Saving only every {EventsPerTransaction} events, EF Core takes {Median(unsaved[1..]):N0}.");
         return view / plain >= 0.7;
     }
 
     // The events are in memory, and the file has the view's settings.
     private async Task<double> BuildAloneAsync(int ids, int savesEvery)
     {
-        await using var connection =
-            new SqliteConnection($"Data Source={Path.Combine(directory, $"{Guid.NewGuid()}.db")};Pooling=false");
+        var file = Path.Combine(directory, $"{Guid.NewGuid()}.db");
+        await using var connection = new SqliteConnection($"Data Source={file};Pooling=false");
         await connection.OpenAsync();
-        await using var list = new AccountList(new DbContextOptionsBuilder<AccountList>().UseSqlite(connection).Options);
+        await using var list =
+            new AccountList(new DbContextOptionsBuilder<AccountList>().UseSqlite(connection).Options);
         await list.Database.ExecuteSqlRawAsync(
             "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = -16384");
         await list.Database.EnsureCreatedAsync();
@@ -108,7 +114,8 @@ internal sealed class ViewRun(string directory, Application writer, Application 
             {
                 foreach (var at in saved)
                     await handler.HandleAsync(
-                        new(Offset.Sequence(at), $"account-{at % ids}", 1, new Deposited(1), 0, []), list, default);
+                        new(Offset.Sequence(at), $"account-{at % ids}", 1, new Deposited(1), 0, []),
+                        list, default);
                 await list.SaveChangesAsync();
                 list.ChangeTracker.Clear();
             }
@@ -134,7 +141,7 @@ internal sealed class ViewRun(string directory, Application writer, Application 
             if (total > 200) delays.Add(clock.Elapsed.TotalMilliseconds);
         }
 
-        var median = PairedFigures.Percentile(delays, 50);
+        var median = Median(delays);
         Console.WriteLine(
             $"from Persist to a query on another copy: {median:F1} ms in the median; "
             + $"p99 {PairedFigures.Percentile(delays, 99):F1} ms");
@@ -158,17 +165,19 @@ internal sealed class ViewRun(string directory, Application writer, Application 
             alone.Add(await TimePagesAsync(() => new AccountList(plain)));
         }
 
-        var (view, other) = (PairedFigures.Percentile(ofView[2..], 50), PairedFigures.Percentile(alone[2..], 50));
+        var (view, other) = (Median(ofView[2..]), Median(alone[2..]));
         Console.WriteLine(
-            $"a page of 20 from {PageRows:N0} rows, without the wait: {view:N0} µs; EF Core alone {other:N0} µs; "
-            + $"ratio {view / other:F2}");
+            $"a page of 20 from {PageRows:N0} rows, without the wait: {view:N0} µs; "
+            + $"EF Core alone {other:N0} µs; ratio {view / other:F2}");
         return view / other <= 1.2;
     }
 
     private async Task<bool> MeasureMemoryAsync(int events)
     {
+        // Every tenth event changes a row, or EF Core alone would take most of an hour.
         var ids = events / 100;
-        await WriteAsync("account", ids, eventsEach: 100);
+        await WriteAsync(
+            "account", ids, [.. Enumerable.Range(0, 100).Select(at => new Deposited(at % 10 == 0 ? 10 : 0))]);
 
         // The writer shares this process, and its garbage is not the view's.
         await writer.DisposeAsync();
@@ -195,9 +204,8 @@ internal sealed class ViewRun(string directory, Application writer, Application 
     private IDbContextFactory<AccountList> Start(string name, string prefix) =>
         Views.Start<AccountList, AccountRows>(name, directory, new() { IdPrefixes = [$"{prefix}-"] });
 
-    private Task WriteAsync(string prefix, int ids, int eventsEach)
+    private Task WriteAsync(string prefix, int ids, object[] events)
     {
-        object[] events = [.. Enumerable.Repeat(new Deposited(1), eventsEach)];
         var limit = new ParallelOptions { MaxDegreeOfParallelism = 50 };
         return Parallel.ForAsync(0, ids, limit, async (number, _) =>
         {

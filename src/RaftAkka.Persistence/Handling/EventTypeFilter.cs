@@ -37,14 +37,14 @@ internal sealed class EventTypeFilter(IReadOnlyList<Type> named, Payloads payloa
     public static IEnumerable<string> Mistakes(IReadOnlyList<Type>? types)
     {
         if (types is null || types.Any(type => type is null || type.ContainsGenericParameters))
-            yield return "The event types are null, or have a null or an open generic type. Expected classes.";
+            yield return "The event types are null, or have a null or an open generic. Expected classes.";
     }
 
     /// <summary>Whether the handler gets an event that has passed the adapters.</summary>
     public bool Includes(object adapted) => named.Count == 0 || IsNamed(adapted.GetType());
 
     /// <returns>Null if the handler has no use for the event.</returns>
-    /// <exception cref="SerializationException">The event cannot be read, and may be of a named type.</exception>
+    /// <exception cref="SerializationException">It is unreadable, and may be of a named type.</exception>
     public Persistent? Read(ReadOnlySpan<byte> record, EventDecoder decoder)
     {
         if (named.Count == 0 || StoredType.Of(record) is not { Name.Length: > 0 } stored)
@@ -77,7 +77,8 @@ internal sealed class EventTypeFilter(IReadOnlyList<Type> named, Payloads payloa
     }
 
     private bool MayBecomeNamed(Type type) =>
-        IsNamed(type) || type.IsAssignableTo(typeof(ISurrogate)) || adapters.Get(type) is not IdentityEventAdapter;
+        IsNamed(type) || type.IsAssignableTo(typeof(ISurrogate))
+        || adapters.Get(type) is not IdentityEventAdapter;
 
     private bool NamesClass(StoredType stored) => stored.Serializer == StoredType.Json
         || named.Select(payloads.SerializerOf)

@@ -6,7 +6,7 @@ namespace RaftAkka.Persistence.Handling;
 
 /// <summary>What the bytes of an event say about its type, before anything is deserialized.</summary>
 /// <param name="Serializer">The id of its serializer.</param>
-/// <param name="Name">The manifest, or the class that Akka's JSON begins with; empty if there is none.</param>
+/// <param name="Name">The manifest, or the class in Akka's JSON; empty if there is none.</param>
 internal readonly record struct StoredType(int Serializer, string Name)
 {
     /// <summary>The id of Akka's default serializer, which writes no manifest.</summary>

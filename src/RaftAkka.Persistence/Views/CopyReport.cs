@@ -4,7 +4,7 @@ namespace RaftAkka.Persistence.Views;
 
 /// <summary>What one copy of the application tells the journal about its file of a view.</summary>
 /// <param name="Place">The copy's machine and folder.</param>
-/// <param name="Selection">The encoded <see cref="ViewSelection"/>, which names the hold that it uses.</param>
+/// <param name="Selection">The encoded <see cref="ViewSelection"/>, which names its hold.</param>
 internal sealed record CopyReport(string Place, ReadOnlyMemory<byte> Selection)
 {
     public const int BytesMax = 16 * 1024;

@@ -60,7 +60,8 @@ internal sealed class ViewCommands(
         if (state.Find(key) is null)
         {
             var others = CopiesOf(report.Name.Span);
-            var replaced = others.Where(one => report.HasNewFolder && one.Report.Place == report.Report.Place);
+            var replaced =
+                others.Where(one => report.HasNewFolder && one.Report.Place == report.Report.Place);
             foreach (var (old, _) in replaced) state.Delete(old);
             if (others.Count >= CopyReport.CopiesMax) state.Delete(others.MinBy(one => one.Report.Time).Key);
         }

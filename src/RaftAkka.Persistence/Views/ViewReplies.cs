@@ -42,7 +42,7 @@ internal sealed record ViewPage(
     public const int BytesMax = 256 * 1024;
 }
 
-/// <summary>How a step of the search for deleted events has ended. The numbers are part of the format.</summary>
+/// <summary>How a step of the search has ended. The numbers are part of the format.</summary>
 internal enum SearchOutcome
 {
     FoundNone = 0,

@@ -21,7 +21,7 @@ internal sealed record ConfirmWhole(ReadOnlyMemory<byte> Name, ReadOnlyMemory<by
 /// <param name="Name">The view's name.</param>
 /// <param name="Copy">The random id in the copy's folder.</param>
 /// <param name="Report">The report.</param>
-/// <param name="HasNewFolder">Whether the folder was empty. The copy then replaces others at its place.</param>
+/// <param name="HasNewFolder">Whether its folder was empty. It then replaces others at its place.</param>
 internal sealed record ReportCopy(
     ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Copy, CopyReport Report, bool HasNewFolder)
     : NamedViewCommand(Name);
@@ -30,7 +30,7 @@ internal sealed record ReportCopy(
 internal sealed record ForgetCopy(ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Copy)
     : NamedViewCommand(Name);
 
-/// <summary>Ends the holds of a view that only silent copies use. The last one takes the reports along.</summary>
+/// <summary>Ends the holds that only silent copies use. The reports go with a view's last hold.</summary>
 internal sealed record RemoveView(ReadOnlyMemory<byte> Name) : NamedViewCommand(Name);
 
 /// <summary>Deletes some kept events after an offset that no hold selects any more.</summary>
@@ -42,7 +42,7 @@ internal sealed record BeginViewPurge : ViewCommand;
 /// <summary>Deletes the notices of erases up to an offset. A copy that has missed one builds again.</summary>
 internal sealed record DropNotices(long Through) : ViewCommand;
 
-/// <summary>Stores the pairs that <see cref="ExportViews"/> has read, and gives their holds a token.</summary>
+/// <summary>Stores what <see cref="ExportViews"/> has read, and gives the holds a token.</summary>
 internal sealed record ImportViews(PairPage Pairs, long Token) : JournalCommand;
 
 /// <summary>Reads a view's events, deleted or not, and the notices of all erases, after an offset.</summary>
@@ -50,7 +50,7 @@ internal sealed record ReadView(
     ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Selection, ViewPosition Position, long After)
     : JournalQuery<ViewPage>;
 
-/// <summary>Looks at some ids of a selection, from one on, for events that are deleted and not kept.</summary>
+/// <summary>Searches some ids of a selection for events that are deleted and not kept.</summary>
 internal sealed record FindDeleted(ReadOnlyMemory<byte> Selection, ReadOnlyMemory<byte> From)
     : JournalQuery<DeletedSearch>;
 

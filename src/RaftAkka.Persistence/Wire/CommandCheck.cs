@@ -43,7 +43,8 @@ internal static class CommandCheck
         WriteWithReminders write => JournalLimits.WriteBytesMax - write.Edits.Length,
         WriteEvents or ImportProjections => JournalLimits.WriteBytesMax,
         RegisterProjection or ClaimSlices => JournalLimits.TagBytesMax,
-        ImportEvents or ImportViews or StoreOffset => JournalLimits.WriteBytesMax + JournalLimits.ChunkBytesMax,
+        ImportEvents or ImportViews or StoreOffset =>
+            JournalLimits.WriteBytesMax + JournalLimits.ChunkBytesMax,
         StageChunk or StoreSnapshot => JournalLimits.ChunkBytesMax,
         RegisterView or ConfirmWhole or ReportCopy or ForgetCopy => CopyReport.BytesMax,
         _ => 0,

@@ -10,7 +10,8 @@ internal static class ViewFrames
     /// <returns>Null if the request is of another feature.</returns>
     public static RequestFrame? Encode(JournalRequest request) => request switch
     {
-        RegisterView add => Of(FrameKind.RegisterView, add.Name) with { N5 = add.Token, Data = add.Selection },
+        RegisterView add =>
+            Of(FrameKind.RegisterView, add.Name) with { N5 = add.Token, Data = add.Selection },
         ConfirmWhole confirm =>
             Of(FrameKind.ConfirmWhole, confirm.Name) with { N5 = confirm.Token, Data = confirm.Selection },
         ReportCopy report => OfReport(report),

@@ -8,7 +8,7 @@ internal static class SqliteText
     private const int Corrupt = 11;
     private const int NotADatabase = 26;
 
-    /// <summary>Opens a connection of its own. Its commits can get lost in a power cut, but only whole.</summary>
+    /// <summary>Opens a connection without a pool. A power cut loses only whole commits.</summary>
     public static SqliteConnection Open(string path, SqliteOpenMode mode)
     {
         var text = new SqliteConnectionStringBuilder { DataSource = path, Mode = mode, Pooling = false };

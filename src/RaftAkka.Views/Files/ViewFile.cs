@@ -51,7 +51,8 @@ internal sealed class ViewFile : IDisposable
                 throw new IOException($"SQLite has no write-ahead log for {path}. Use a local disk.");
 
             createTables(connection);
-            connection.Run($"CREATE TABLE {Schema} AS SELECT name, sql FROM sqlite_master WHERE sql NOT NULL");
+            connection.Run(
+                $"CREATE TABLE {Schema} AS SELECT name, sql FROM sqlite_master WHERE sql NOT NULL");
             connection.Run(
                 $"CREATE TABLE {State} (Fingerprint, Token, BegunAt, Offset, Hash, IsBuilt, PurgedThrough)");
             connection.Run(
@@ -60,7 +61,7 @@ internal sealed class ViewFile : IDisposable
         });
 
     /// <summary>Opens a file, and checks all of its pages.</summary>
-    /// <exception cref="InvalidDataException">The file is damaged, unfinished, or of another model.</exception>
+    /// <exception cref="InvalidDataException">It is damaged, unfinished, or of another model.</exception>
     public static ViewFile Open(string path, string fingerprint)
     {
         try
@@ -130,9 +131,10 @@ internal sealed class ViewFile : IDisposable
         }
     }
 
-    private long Read(string column) => _connection.Run($"SELECT {column} FROM {State}") is long value and >= 0
-        ? value
-        : throw new InvalidDataException($"its {column} is invalid");
+    private long Read(string column) =>
+        _connection.Run($"SELECT {column} FROM {State}") is long value and >= 0
+            ? value
+            : throw new InvalidDataException($"its {column} is invalid");
 
     private void EmptyLog()
     {

@@ -86,8 +86,8 @@ internal sealed class ViewFolder : IDisposable
         catch (IOException e)
         {
             throw new IOException(
-                $"It cannot lock {path}. Each process needs a directory of its own for its views. {e.Message}",
-                e);
+                $"It cannot lock {path}. Each process needs a directory of its own for its views. "
+                + e.Message, e);
         }
     }
 }

@@ -35,7 +35,8 @@ internal sealed class CopyReporter(ViewPlan plan, ViewProgress progress)
                 plan.Log.Debug(e, "The view {0} could not report to the journal.", plan.Name);
             }
 
-            var isChanged = await plan.EndsWithinAsync(changed, CopyReport.Interval, stop).ConfigureAwait(false);
+            var isChanged =
+                await plan.EndsWithinAsync(changed, CopyReport.Interval, stop).ConfigureAwait(false);
             if (!isChanged && !progress.IsBuilt) plan.Log.Info("{0}", progress.Describe());
         }
     }

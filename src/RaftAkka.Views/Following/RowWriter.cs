@@ -73,7 +73,8 @@ internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(pl
         // An abandoned handler must not lock the file again.
         token.ThrowIfCancellationRequested();
         var (writer, rows) = (_parts!.Writer, _parts.Rows);
-        if (!writer.HasBegun) await rows.Database.UseTransactionAsync(writer.Begin(), token).ConfigureAwait(false);
+        if (!writer.HasBegun)
+            await rows.Database.UseTransactionAsync(writer.Begin(), token).ConfigureAwait(false);
 
         await change().ConfigureAwait(false);
         await rows.SaveChangesAsync(token).ConfigureAwait(false);

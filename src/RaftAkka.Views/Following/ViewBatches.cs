@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using System.Text;
+using Microsoft.EntityFrameworkCore;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Projections;
@@ -29,11 +30,14 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
         if (events[0].Offset < _stuckAt)
             events = events[..events.TakeWhile(next => next.Offset < _stuckAt).Count()];
 
-        if (!EraseNotices.IsNotice(events[0].Record.Span))
-            progress.OnPending(PendingEvents.TicksOf(EventFields.OfRecord(events[0].Record.Span, out _), out _));
+        var first = events[0].Record;
+        if (!EraseNotices.IsNotice(first.Span))
+            progress.OnPending(PendingEvents.TicksOf(EventFields.OfRecord(first.Span, out _), out _));
+
         _writer ??= new RowWriter(plan, file);
         var batch = new ProjectionBatch(plan.Clock, events, events[^1].Offset);
-        var interruption = await new HandlerWatch(plan, this, _writer, batch).RunAsync(stop).ConfigureAwait(false);
+        var interruption =
+            await new HandlerWatch(plan, this, _writer, batch).RunAsync(stop).ConfigureAwait(false);
         if (interruption is not null)
         {
             await RetireAsync().ConfigureAwait(false);
@@ -88,13 +92,14 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
     {
         if (SqliteText.IsDamage(failure.Error)) ExceptionDispatchInfo.Throw(failure.Error);
 
-        Show(failure.Event, (RecordFailure)_attempts.OnFailure(failure with { Error = CauseOf(failure.Error) }));
+        var status = _attempts.OnFailure(failure with { Error = CauseOf(failure.Error) });
+        Show(failure.Event, (RecordFailure)status);
         return plan.DelayAsync(plan.Limits.Backoff(_attempts.Failures), stop);
     }
 
     // EF Core's own message only points to the inner exception.
     private static Exception CauseOf(Exception error) =>
-        error is Microsoft.EntityFrameworkCore.DbUpdateException { InnerException: { } cause } ? cause : error;
+        error is DbUpdateException { InnerException: { } cause } ? cause : error;
 
     private void Show(PendingEvent stuck, RecordFailure status)
     {

@@ -42,8 +42,8 @@ internal sealed class ViewFollower(
                 if (gate.IsDamaged) return "a query has found it damaged";
 
                 var page = await ReadAsync(stop).ConfigureAwait(false);
-                PendingEvent[] items =
-                    [.. Page.ReadItems(page.Items).Select(item => new PendingEvent(item.Position, item.Bytes))];
+                var items = Page.ReadItems(page.Items)
+                    .Select(item => new PendingEvent(item.Position, item.Bytes)).ToArray();
                 if (FaultOf(page, items) is { } fault) return fault;
 
                 _isChecked = true;
@@ -130,7 +130,8 @@ internal sealed class ViewFollower(
         var mustPurge = purgeThrough > progress.PurgedThrough
             && purgeThrough <= Math.Max(_reached, file.PurgedThrough);
         if (!mustPurge && (_hasCleared || !file.IsBuilt)) return;
-        if (_cleanUpFailure is not null && plan.Clock.GetElapsedTime(_cleanUpFailedAt) < plan.Limits.MaxBackoff)
+        if (_cleanUpFailure is not null
+            && plan.Clock.GetElapsedTime(_cleanUpFailedAt) < plan.Limits.MaxBackoff)
             return;
 
         try

@@ -11,13 +11,11 @@ internal static class ViewRegistration
 {
     private const int ShownIdBytesMax = 200;
 
-    /// <returns>The position before the first event.</returns>
-    /// <exception cref="InvalidOperationException">The view must not be built; the message says why.</exception>
-    public static async Task<ViewPosition> BeginAsync(ViewPlan plan, CopyReporter reporter, CancellationToken stop)
+    /// <exception cref="InvalidOperationException">The journal refuses; the message says why.</exception>
+    public static async Task<ViewHold> RegisterAsync(ViewPlan plan, CancellationToken stop)
     {
-        var journal = plan.Journal();
         var register = new RegisterView(plan.Key, plan.Selection.Encode(), Random.Shared.NextInt64());
-        var hold = await journal.ExecuteAsync(register, stop).ConfigureAwait(false) switch
+        return await plan.Journal().ExecuteAsync(register, stop).ConfigureAwait(false) switch
         {
             ViewRegistered registered => registered.Hold,
             TooManyViews => throw new InvalidOperationException(
@@ -25,9 +23,13 @@ internal static class ViewRegistration
                 + "'raftakka-journal views remove'."),
             _ => throw new InvalidOperationException("An import into the journal is unfinished."),
         };
+    }
 
-        // A purge must know of the copy before it has any rows.
-        await reporter.SendAsync(stop).ConfigureAwait(false);
+    /// <returns>The position before the first event.</returns>
+    /// <exception cref="InvalidOperationException">The view would lack deleted events.</exception>
+    public static async Task<ViewPosition> BeginAsync(ViewPlan plan, ViewHold hold, CancellationToken stop)
+    {
+        var journal = plan.Journal();
 
         // The file ignores the erases up to this offset, so their events must be gone before it reads.
         var begunAt = (await journal.GapsAsync(stop).ConfigureAwait(false)).LastOffset;
@@ -48,11 +50,11 @@ internal static class ViewRegistration
         if (search.Outcome == SearchOutcome.FoundNone)
             await plan.Journal().ExecuteAsync(new ConfirmWhole(plan.Key, selection, hold.Token), stop)
                 .ConfigureAwait(false);
-        else if (!plan.AcceptsGaps)
-            throw new InvalidOperationException(
-                $"Events of \"{ProjectionText.Line(Encoding.UTF8.GetString(search.Id.Span), ShownIdBytesMax)}\" "
-                + "were deleted while no view kept them, so this view may lack rows. Nothing was built. Set "
-                + "IdPrefixes if it does not read such ids, or AcceptsGaps to build it from the events that "
-                + "are left.");
+        else if (!plan.AcceptsGaps) throw Incomplete(Encoding.UTF8.GetString(search.Id.Span));
     }
+
+    private static InvalidOperationException Incomplete(string id) => new(
+        $"Events of \"{ProjectionText.Line(id, ShownIdBytesMax)}\" were deleted while no view kept them, so "
+        + "this view may lack rows. Nothing was built. Set IdPrefixes if it does not read such ids, or "
+        + "AcceptsGaps to build it from the events that are left.");
 }

@@ -14,16 +14,21 @@ namespace RaftAkka.Views.Following;
 internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress progress)
 {
     private readonly CopyReporter _reporter = new(plan, progress);
+    private readonly TaskCompletionSource _tried = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ViewFile? _file;
     private ViewFollower? _follower;
     private bool _mayReuseFile = true;
     private int _errors;
+
+    /// <summary>Ends after the first attempt to make the journal keep the view's events.</summary>
+    public Task Tried => _tried.Task;
 
     /// <summary>Ends without an exception, when the token is canceled and the folder is free.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         var reporting = _reporter.RunAsync(stop);
         await KeepFileAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _tried.TrySetResult();
         gate.End();
         _file?.Dispose();
         _reporter.Folder?.Dispose();
@@ -47,6 +52,7 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
                 else OnError(e);
             }
 
+            _tried.TrySetResult();
             await plan.DelayAsync(plan.Limits.Backoff(++_errors), stop).ConfigureAwait(false);
         }
     }
@@ -69,6 +75,8 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
     {
         if (!_mayReuseFile || folder.FindFile(plan.Fingerprint) is not { } path) return null;
 
+        // An earlier start has registered the view.
+        _tried.TrySetResult();
         try
         {
             return ViewFile.Open(path, plan.Fingerprint);
@@ -85,7 +93,13 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         _mayReuseFile = false;
         folder.Delete(plan.Fingerprint);
         progress.OnAsking();
-        var start = await ViewRegistration.BeginAsync(plan, _reporter, stop).ConfigureAwait(false);
+        var hold = await ViewRegistration.RegisterAsync(plan, stop).ConfigureAwait(false);
+        _tried.TrySetResult();
+        progress.OnAnswer(lastOffset: 0);
+
+        // A purge must know of the copy before it has any rows.
+        await _reporter.SendAsync(stop).ConfigureAwait(false);
+        var start = await ViewRegistration.BeginAsync(plan, hold, stop).ConfigureAwait(false);
         progress.OnAnswer(start.BegunAt);
         var file = ViewFile.Create(folder.NewFile(plan.Fingerprint), plan.Fingerprint, start, CreateTables);
         plan.Log.Info("The view {0} builds {1}, up to offset {2}.", plan.Name, file.Path, start.BegunAt);

@@ -52,8 +52,8 @@ internal sealed class QueryInterceptor(
         return result;
     }
 
-    public InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result) =>
-        throw CannotWrite();
+    public InterceptionResult<int> SavingChanges(
+        DbContextEventData eventData, InterceptionResult<int> result) => throw CannotWrite();
 
     public ValueTask<InterceptionResult<int>> SavingChangesAsync(
         DbContextEventData eventData, InterceptionResult<int> result,

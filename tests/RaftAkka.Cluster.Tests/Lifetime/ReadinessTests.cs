@@ -59,7 +59,8 @@ public sealed class ReadinessTests : IDisposable
     public async Task A_node_is_not_ready_until_its_view_is_built()
     {
         var folder = Directory.CreateDirectory(_folder["views/view-orders"]).FullName;
-        using var taken = new FileStream(Path.Combine(folder, "lock"), FileMode.Create, FileAccess.Write, FileShare.None);
+        using var taken =
+            new FileStream(Path.Combine(folder, "lock"), FileMode.Create, FileAccess.Write, FileShare.None);
         using var host = await StartAsync("akka.loglevel = OFF");
         RaftViews.Get(host.Services.GetRequiredService<ActorSystem>()).Start<OrderList, OrderRows>(
             "orders", _folder["views"], new() { MaxBackoff = TimeSpan.FromMilliseconds(100) });

@@ -27,7 +27,8 @@ internal sealed class AccountList(DbContextOptions<AccountList> options) : DbCon
 /// <summary>Keeps one row for each id.</summary>
 internal sealed class AccountRows : IViewHandler<AccountList>
 {
-    public async Task HandleAsync(EventEnvelope envelope, AccountList rows, CancellationToken cancellationToken)
+    public async Task HandleAsync(
+        EventEnvelope envelope, AccountList rows, CancellationToken cancellationToken)
     {
         if (envelope.Event is Populated many)
         {
@@ -40,9 +41,11 @@ internal sealed class AccountRows : IViewHandler<AccountList>
             return;
         }
 
+        if (envelope.Event is not Deposited { Amount: > 0 } deposit) return;
+
         var row = await rows.Accounts.FindAsync([envelope.PersistenceId], cancellationToken)
             ?? rows.Add(new AccountRow { Id = envelope.PersistenceId }).Entity;
-        row.Total += ((Deposited)envelope.Event).Amount;
+        row.Total += deposit.Amount;
     }
 }
 

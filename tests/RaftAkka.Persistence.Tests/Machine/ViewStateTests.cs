@@ -31,12 +31,17 @@ public sealed class ViewStateTests : IDisposable
         _journal.Apply(new DeleteEvents(Name("a"), To: 2));
 
         Assert.Equal(["a1", "a2", "a3", "b1"], await ItemsAsync(Everything));
-        foreach (var (source, name, left) in new[] { (Source.Id, "a", 1), (Source.Tag, "t", 2), (Source.All, "", 2) })
-            Assert.Equal(left, (await _journal.Client.ReadAsync(source, Name(name), 0, 9, default)).ReadItems().Count());
+        Assert.Equal(1, await CountAsync(Source.Id, "a"));
+        Assert.Equal(2, await CountAsync(Source.Tag, "t"));
+        Assert.Equal(2, await CountAsync(Source.All, ""));
+
+        async Task<int> CountAsync(Source source, string name) =>
+            (await _journal.Client.ReadAsync(source, Name(name), 0, 9, default)).ReadItems().Count();
     }
 
     [Theory]
-    [InlineData("order-1", "t", true), InlineData("order-1", "other", false), InlineData("cart-1", "t", false)]
+    [InlineData("order-1", "t", true), InlineData("order-1", "other", false)]
+    [InlineData("cart-1", "t", false)]
     public async Task Only_events_with_the_prefix_and_the_tag_are_kept(string id, string tag, bool isKept)
     {
         var selection = Selection("t", "order-");
@@ -93,10 +98,26 @@ public sealed class ViewStateTests : IDisposable
     }
 
     [Fact]
+    public async Task A_delete_waits_for_a_view_that_starts_in_its_process()
+    {
+        var tried = new TaskCompletionSource();
+        _journal.Client.DelayDeletesUntil(tried.Task);
+        Write("a", 1);
+
+        var delete = _journal.Client.ExecuteAsync(new DeleteEvents(Name("a"), To: 1), default);
+        Register(Everything);
+        tried.SetResult();
+        await delete;
+
+        Assert.Equal(1, KeptCount());
+    }
+
+    [Fact]
     public void Large_events_are_kept_in_steps()
     {
         Register(Everything);
-        for (var known = 0; known < 8; known++) _journal.Apply(WriteOf("a", known, (known + 1, 1024 * 1024, [])));
+        for (var known = 0; known < 8; known++)
+            _journal.Apply(WriteOf("a", known, (known + 1, 1024 * 1024, [])));
 
         Assert.IsType<DeleteContinues>(_journal.Apply(new DeleteEvents(Name("a"), To: 8)));
         Assert.Equal(6, KeptCount());
@@ -132,9 +153,11 @@ public sealed class ViewStateTests : IDisposable
 
         var problems = await _journal.Client.PurgeViewsAsync(TimeSpan.Zero, default);
 
-        Assert.Contains("'raftakka-journal views forget v down'", Assert.Single(problems), StringComparison.Ordinal);
+        Assert.Contains(
+            "'raftakka-journal views forget v down'", Assert.Single(problems), StringComparison.Ordinal);
         Assert.DoesNotContain(
-            _journal.Dump(), pair => pair.Contains(Convert.ToHexString(Name("secret")), StringComparison.Ordinal));
+            _journal.Dump(),
+            pair => pair.Contains(Convert.ToHexString(Name("secret")), StringComparison.Ordinal));
         Assert.Equal(FileVerdict.MissedErase, (await ReadAsync(Everything, Start, after: 1)).Verdict);
         Assert.Equal(FileVerdict.Valid, (await ReadAsync(Everything, Start with { BegunAt = 2 })).Verdict);
 
@@ -227,10 +250,12 @@ public sealed class ViewStateTests : IDisposable
         Assert.IsType<ViewRegistered>(_journal.Apply(new RegisterView(View, selection, Token))).Hold;
 
     private void Write(string id, int count, params string[] tags) =>
-        _journal.Apply(WriteOf(id, 0, [.. Enumerable.Range(1, count).Select(number => ((long)number, 1, tags))]));
+        _journal.Apply(
+            WriteOf(id, 0, [.. Enumerable.Range(1, count).Select(number => ((long)number, 1, tags))]));
 
     private void Report(string copy, byte[] selection, bool hasNewFolder = false) =>
-        _journal.Apply(new ReportCopy(View, Name(copy), new CopyReport("host:/views", selection), hasNewFolder));
+        _journal.Apply(
+            new ReportCopy(View, Name(copy), new CopyReport("host:/views", selection), hasNewFolder));
 
     private async Task RemoveAsync()
     {
@@ -238,7 +263,8 @@ public sealed class ViewStateTests : IDisposable
         await _journal.Client.ReleaseEventsAsync(default);
     }
 
-    private int KeptCount() => _journal.Dump().Count(pair => pair.StartsWith("V 566B", StringComparison.Ordinal));
+    private int KeptCount() =>
+        _journal.Dump().Count(pair => pair.StartsWith("V 566B", StringComparison.Ordinal));
 
     private Task<ViewPage> ReadAsync(byte[] selection, ViewPosition file, long after = 0) =>
         _journal.Client.QueryAsync(new ReadView(View, selection, file, after), default);

@@ -21,7 +21,8 @@ internal class Ledger(DbContextOptions options) : DbContext(options)
 
     /// <summary>Such as <c>a=3 b=1</c>.</summary>
     public async Task<string> ShowAsync() =>
-        string.Join(' ', await Sums.OrderBy(sum => sum.Id).Select(sum => sum.Id + "=" + sum.Total).ToArrayAsync());
+        string.Join(' ',
+            await Sums.OrderBy(sum => sum.Id).Select(sum => sum.Id + "=" + sum.Total).ToArrayAsync());
 }
 
 /// <summary>The next release's model.</summary>

@@ -83,9 +83,10 @@ public sealed class ViewFileTests : IDisposable
     {
         await using (var first = Copy().Start())
         {
-            Assert.Equal("", await first.ShowAsync());
+            // The delete may come before the view has told the journal of itself.
             var answer = await first.Application.WriteAsync(
-                "a", new Booked(1), new Booked(2), new Diary.Save("state"), new Booked(4), new Diary.Forget(2));
+                "a", new Booked(1), new Booked(2), new Diary.Save("state"), new Booked(4),
+                new Diary.Forget(2));
 
             Assert.IsType<DeleteMessagesSuccess>(answer);
             Assert.Equal(["state", new Booked(4)], await first.Application.RecoverAsync("a"));
@@ -157,7 +158,8 @@ public sealed class ViewFileTests : IDisposable
         }
 
         Restoration.Run(_folder["backup"], _folder["restored"], new("restored"), new("n1"));
-        await using var copy = new LedgerCopy($"{At(_folder["restored"])}cluster-id = restored", _folder["views"]);
+        await using var copy =
+            new LedgerCopy($"{At(_folder["restored"])}cluster-id = restored", _folder["views"]);
         await copy.BookAsync("a", 4, 8);
 
         Assert.Equal("a=13", await copy.Start().ShowAsync());

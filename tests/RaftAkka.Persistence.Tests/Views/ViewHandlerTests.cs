@@ -53,9 +53,11 @@ public sealed class ViewHandlerTests : IAsyncLifetime, IDisposable
         };
 
         _copy.Start();
-        await _copy.FailsWithAsync("It retries event 3 of \"a\" at offset 3: InvalidOperationException: not now");
+        await _copy.FailsWithAsync(
+            "It retries event 3 of \"a\" at offset 3: InvalidOperationException: not now");
         var stale = _copy.ShowStaleAsync();
-        await Within.Eventually("the events before it are stored", () => _copy.Views.GetStatus("sums").Offset == 2);
+        await Within.Eventually(
+            "the events before it are stored", () => _copy.Views.GetStatus("sums").Offset == 2);
         var late = await Assert.ThrowsAsync<ViewUnavailableException>(
             () => _copy.Views.WaitForEndAsync("sums", TimeSpan.FromMilliseconds(1)));
         Assert.Contains("being built, and at offset 2 of 4", late.Message, StringComparison.Ordinal);
@@ -71,24 +73,23 @@ public sealed class ViewHandlerTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_handler_that_ignores_its_timeout_loses_the_file_and_can_store_nothing_later()
     {
-        TaskCompletionSource release = new(), wroteLate = new();
+        var (release, lateWrite) = (new TaskCompletionSource(), new TaskCompletionSource<Exception?>());
         await _copy.BookAsync("a", 1, Bad);
         _copy.Handler.After = async (amount, rows) =>
         {
             if (amount != Bad) return;
 
-            _copy.Handler.After = (_, _) => Task.CompletedTask;
             await rows.SaveChangesAsync();
+            _copy.Handler.After = (_, _) => Task.CompletedTask;
             await release.Task;
-            var late = rows.Sums.ExecuteDeleteAsync();
-            wroteLate.SetFromTask(late.ContinueWith(_ => late, TaskScheduler.Default).Unwrap());
+            lateWrite.SetResult(await Record.ExceptionAsync(() => rows.Sums.ExecuteDeleteAsync()));
         };
 
         _copy.Start(LedgerCopy.Options with { HandlerTimeout = TimeSpan.FromSeconds(1) });
         Assert.Equal("a=101", await _copy.ShowAsync());
 
         release.SetResult();
-        await Assert.ThrowsAnyAsync<Exception>(() => wroteLate.Task);
+        Assert.NotNull(await lateWrite.Task.WaitAsync(Within.Deadline));
         Assert.Equal("a=101", await _copy.ShowAsync());
     }
 

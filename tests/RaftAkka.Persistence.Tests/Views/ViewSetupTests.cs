@@ -39,7 +39,8 @@ public sealed class ViewSetupTests : IDisposable
         await JournalTestKit.Get(system).RunViewAsync("sums");
 
         await using var scope = host.Services.CreateAsyncScope();
-        Assert.Equal("a=3", await scope.ServiceProvider.GetRequiredService<Ledger>().AllowStaleReads().ShowAsync());
+        Assert.Equal(
+            "a=3", await scope.ServiceProvider.GetRequiredService<Ledger>().AllowStaleReads().ShowAsync());
         var report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
         Assert.Equal(HealthStatus.Healthy, report.Entries["raft-view-sums"].Status);
         Assert.False(Directory.Exists(_folder["unused"]));
@@ -60,12 +61,15 @@ public sealed class ViewSetupTests : IDisposable
                 await server.BookAsync("a", 1);
                 Assert.Equal($"a={total}", await client.ShowAsync());
             }
+
+            await Within.Eventually(
+                "both copies are current", () => tool.LinesAsync("views", "list"),
+                listed => listed.Count(line => line.Split('\t')[2] is "current" or "behind") == 2);
         }
 
-        var lines = await Within.Eventually(
-            "both copies are listed", () => tool.LinesAsync("views", "list"),
-            listed => listed.Length == 2 && !listed.Any(line => line.Contains("building", StringComparison.Ordinal)));
-        var stopped = lines.Single(line => line.Contains(_folder["second"], StringComparison.Ordinal)).Split('\t');
+        var lines = await tool.LinesAsync("views", "list");
+        var stopped =
+            lines.Single(line => line.Contains(_folder["second"], StringComparison.Ordinal)).Split('\t');
         Assert.Equal(["sums", "*"], stopped[..2]);
         await tool.FailsAsync(1, "has reported within the last minute", "views", "remove", "sums");
 
@@ -108,7 +112,8 @@ public sealed class ViewSetupTests : IDisposable
         Assert.Equal(7, refusal.Mistakes.Count);
         Assert.Contains("OwnLedger chooses its database", refusal.Mistakes[^1], StringComparison.Ordinal);
         Assert.Throws<InvalidOperationException>(
-            () => new ServiceCollection().AddDbContext<Ledger>().AddView<Ledger, Bookkeeper>("sums", "views"));
+            () => new ServiceCollection().AddDbContext<Ledger>()
+                .AddView<Ledger, Bookkeeper>("sums", "views"));
     }
 
     public void Dispose() => _folder.Dispose();
