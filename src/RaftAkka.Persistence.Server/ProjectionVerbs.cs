@@ -23,6 +23,13 @@ internal sealed class ProjectionVerbs(ToolConsole console)
 
     private readonly Argument<string> _offset = new("OFFSET") { Description = "The event's offset." };
 
+    private readonly Option<string> _prefix = new("--prefix")
+    {
+        Description = "Only the keys that begin with this text.",
+        HelpName = "TEXT",
+        DefaultValueFactory = _ => "",
+    };
+
     private delegate Task Work(VerbRun run, ProjectionClient client, string name);
 
     public Verb Make()
@@ -38,6 +45,8 @@ internal sealed class ProjectionVerbs(ToolConsole console)
                 + "skipped.",
             SkipAsync, "sales 42");
         skip.Add(_offset);
+        var totals = Named("totals", "Shows a projection's keys with their totals.", TotalsAsync);
+        totals.Add(_prefix);
         return new Verb(
             "projections", "Lists, pauses and resets projections, and skips their events.",
             "raftakka-journal projections list --seed 127.0.0.1:4051")
@@ -56,11 +65,7 @@ internal sealed class ProjectionVerbs(ToolConsole console)
                     await foreach (var e in client.GetSkippedAsync(name, run.Stop))
                         Write(run, e, e.Offset, e.PersistenceId, e.SequenceNr, e.Time.UtcDateTime, e.Error);
                 }),
-            Named("totals", "Shows a projection's keys with their totals.", async (run, client, name) =>
-            {
-                foreach (var (key, total) in await client.GetTotalsAsync(name, run.Stop))
-                    Write(run, new { key, total }, key, total.ToString(CultureInfo.InvariantCulture));
-            }),
+            totals,
             Change(
                 "pause", "paused", "Pauses a projection, also across restarts, and waits up to 30 s until "
                     + "its workers have left their handlers.",
@@ -95,6 +100,21 @@ internal sealed class ProjectionVerbs(ToolConsole console)
         }
 
         return ExitCode.Done;
+    }
+
+    private async Task TotalsAsync(VerbRun run, ProjectionClient client, string name)
+    {
+        const int PageSize = 10_000;
+        var prefix = run.Line.GetValue(_prefix) ?? "";
+        for (string? after = null; ;)
+        {
+            var page = await client.ListTotalsAsync(name, prefix, PageSize, after, run.Stop);
+            foreach (var (key, total) in page)
+                Write(run, new { key, total }, key, total.ToString(CultureInfo.InvariantCulture));
+            if (page.Count < PageSize) return;
+
+            after = page[^1].Key;
+        }
     }
 
     private async Task SkipAsync(VerbRun run, ProjectionClient client, string name)

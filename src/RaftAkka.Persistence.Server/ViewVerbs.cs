@@ -19,8 +19,14 @@ internal sealed class ViewVerbs(ToolConsole console)
         + "usage; 3: no answer, so the outcome is unknown; 4: not permitted.";
 
     private readonly Argument<string> _removed = new("NAME") { Description = "The view's name." };
+    private readonly Argument<string> _events = new("EVENTS") { Description = "Its events, as in 'list'." };
     private readonly Argument<string> _view = new("NAME") { Description = "The view's name." };
     private readonly Argument<string> _copy = new("COPY") { Description = "The copy's id, as in 'list'." };
+
+    private readonly Option<bool> _last = new("--last")
+    {
+        Description = "Confirms that the application no longer has the view, if it has no other events.",
+    };
 
     public Verb Make() => new(
         "views", "Lists views with their copies, and removes them.",
@@ -34,9 +40,10 @@ internal sealed class ViewVerbs(ToolConsole console)
             "raftakka-journal views list --seed 127.0.0.1:4051").WithJournal(console, ListAsync),
         new Verb(
             "remove",
-            "Stops keeping deleted events for a view, as far as no copy has used them for a minute. That "
-                + "cannot be undone." + Statuses,
-            "raftakka-journal views remove --seed 127.0.0.1:4051 orders") { _removed }
+            "Stops keeping these deleted events for a view, and frees their space. That cannot be undone."
+                + Statuses,
+            "raftakka-journal views remove --seed 127.0.0.1:4051 orders 'order-*'")
+            { _removed, _events, _last }
             .WithJournal(console, RemoveAsync),
         new Verb(
             "forget", "Forgets a copy whose folder is gone, so that no purge waits for it." + Statuses,
@@ -62,6 +69,18 @@ internal sealed class ViewVerbs(ToolConsole console)
         _ => "current",
     };
 
+    // What has vanished since the listing needs no removal.
+    private static async Task ExecuteAsync(VerbRun run, ViewCommand command)
+    {
+        var reply = await run.Journal.ExecuteAsync(command, run.Stop);
+        if (reply is ImportUnfinished)
+            throw ToolException.Failed("An import into the journal is unfinished. Nothing was changed.");
+        if (reply is ViewInUse)
+            throw ToolException.Failed(
+                "A copy has read these events within the last minute, so the view still needs them. Nothing "
+                + "was removed. 'views list' shows that copy.");
+    }
+
     private async Task<int> ListAsync(VerbRun run)
     {
         var listing = await run.Journal.ListViewsAsync(run.Stop);
@@ -86,34 +105,29 @@ internal sealed class ViewVerbs(ToolConsole console)
             place, failure);
     }
 
+    // Any command of views ends the way back to 0.3.0, so a mistyped name sends none.
     private async Task<int> RemoveAsync(VerbRun run)
     {
-        var name = run.Line.GetRequiredValue(_removed);
-        var key = NameOf(name);
-        var before = await run.Journal.ListViewsAsync(run.Stop);
-
-        // Any command of views would end the way back to 0.3.0, so a mistyped name sends none.
-        if (!before.Holds.Exists(hold => hold.Name.SequenceEqual(key)))
+        var (name, events) = (run.Line.GetRequiredValue(_removed), run.Line.GetRequiredValue(_events));
+        var (key, listing) = (NameOf(name), await run.Journal.ListViewsAsync(run.Stop));
+        var own = listing.Holds.FindAll(one => one.Name.SequenceEqual(key));
+        var hold = own.Find(one => MessageText.Line($"{one.Selection}") == events)
+            ?? throw ToolException.Failed(
+                $"The journal has no view '{name}' with the events '{MessageText.Line(events)}'. If its "
+                + "removal was interrupted, 'purge' finishes it.");
+        if (own.Count == 1 && !run.Line.GetValue(_last))
             throw ToolException.Failed(
-                $"The journal has no view '{name}'. If its removal was interrupted, 'purge' finishes it.");
+                $"The view '{name}' has no other events, and could not be built again without the deleted "
+                + "ones. Nothing was removed. If the application no longer has the view, add --last.");
 
-        await run.Journal.ExecuteAsync(new RemoveView(key), run.Stop);
+        await ExecuteAsync(run, new RemoveView(key, hold.Selection.Encode()));
         await run.Journal.ReleaseEventsAsync(run.Stop);
-        var after = await run.Journal.ListViewsAsync(run.Stop);
-        var left = after.Holds.FindAll(hold => hold.Name.SequenceEqual(key));
-        if (left.Count == before.Holds.Count(hold => hold.Name.SequenceEqual(key)))
-            throw ToolException.Failed(
-                $"A copy of the view '{name}' has reported within the last minute. Nothing was removed. "
-                + "Deploy the application without the view, and wait a minute.");
-
-        string[] places =
-            [.. before.Copies.Where(copy => copy.View == name).Select(copy => copy.Report.Place)];
-        var done = left.Count == 0 ? "removed" : "reduced";
-        Write(run, new { name, done, places }, left.Count == 0
-            ? $"The view '{name}' is removed. No purge covers its folders now, so delete them: "
-                + string.Join(", ", places.DefaultIfEmpty("none is known"))
-            : $"The journal now keeps only what running copies of '{name}' read: "
-                + string.Join("; ", left.Select(hold => hold.Selection)));
+        var copies = listing.Copies.Where(copy => own.Count == 1 && copy.View == name);
+        string[] folders = [.. copies.Select(copy => copy.Report.Place)];
+        Write(
+            run, new { name, done = "removed", events, folders },
+            $"The journal no longer keeps '{events}' for the view '{name}'." + (folders is [] ? ""
+                : $" No purge covers its folders now, so delete them: {string.Join(", ", folders)}"));
         return ExitCode.Done;
     }
 
@@ -122,10 +136,10 @@ internal sealed class ViewVerbs(ToolConsole console)
         var (name, copy) = (run.Line.GetRequiredValue(_view), run.Line.GetRequiredValue(_copy));
         var command = new ForgetCopy(NameOf(name), NameOf(copy));
         var known = (await run.Journal.ListViewsAsync(run.Stop)).Copies;
-        if (!known.Exists(one => one.View == name && one.Id == copy)
-            || await run.Journal.ExecuteAsync(command, run.Stop) is JournalRefusal)
+        if (!known.Exists(one => one.View == name && one.Id == copy))
             throw ToolException.Failed($"The journal knows no copy '{copy}' of a view '{name}'.");
 
+        await ExecuteAsync(run, command);
         Write(run, new { name, done = "forgotten", copy }, $"The copy {copy} of '{name}' is forgotten.");
         return ExitCode.Done;
     }

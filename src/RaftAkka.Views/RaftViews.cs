@@ -59,17 +59,16 @@ public sealed class RaftViews : IExtension
         RaftPersistence.Get(_system);
         var services = HandlerScope.ServicesOf(_system);
         var contexts = new ViewContexts<TContext>(services);
-        List<string> mistakes = [.. Mistakes(name, directory, options)];
-        if (contexts.FindMistake() is { } ofContext) mistakes.Add(ofContext);
+        List<string> mistakes = [.. Mistakes(name, directory, options), .. contexts.Mistakes()];
         SettingRules.Require($"The view '{MessageText.Line(name)}'", mistakes);
 
         var plugin = options.JournalPluginId;
         var connection = JournalConnection.Of(_system, plugin);
+        var log = Logging.GetLogger(_system, typeof(RaftViews));
         var types = new EventTypeFilter(
             [.. options.EventTypes], Payloads.Of(_system, plugin, _system.Settings.Config.GetConfig(plugin)),
-            Akka.Persistence.Persistence.Instance.Apply(_system).AdaptersFor(plugin));
+            Akka.Persistence.Persistence.Instance.Apply(_system).AdaptersFor(plugin), log);
         var folder = Path.Combine(TestHooks.Of(_system).Directory ?? directory, $"view-{name}");
-        var log = Logging.GetLogger(_system, typeof(RaftViews));
         var view = new RunningView(new ViewPlan(name, options.Limits, types, log)
         {
             Key = Encoding.UTF8.GetBytes(name),

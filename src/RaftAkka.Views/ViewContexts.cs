@@ -8,7 +8,7 @@ using RaftAkka.Views.Reading;
 namespace RaftAkka.Views;
 
 /// <summary>Creates the contexts of one view, for its handler and for queries.</summary>
-/// <param name="services">Has what a constructor takes beside its options.</param>
+/// <param name="services">Has the application's loggers.</param>
 internal sealed class ViewContexts<TContext>(IServiceProvider services)
     where TContext : DbContext
 {
@@ -18,20 +18,21 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
     private static readonly Lazy<ObjectFactory<TContext>> Factory =
         new(() => ActivatorUtilities.CreateFactory<TContext>([typeof(DbContextOptions<TContext>)]));
 
-    /// <summary>Says why the class cannot be a view's context; null if it can.</summary>
-    public string? FindMistake()
+    /// <summary>Says why the class cannot be a view's context.</summary>
+    public IReadOnlyList<string> Mistakes()
     {
+        // No scope would fit both the handler, which lives long, and the queries.
         var name = typeof(TContext).Name;
-        var parameters = typeof(TContext).GetConstructors().SelectMany(one => one.GetParameters());
-        if (!parameters.Any(one => one.ParameterType.IsAssignableTo(typeof(DbContextOptions))))
-            return $"{name} has no public constructor that takes DbContextOptions<{name}>. Add one, and pass "
-                + "the options to its base class.";
+        if (typeof(TContext).GetConstructors() is not [var only] || only.GetParameters() is not [var options]
+            || !options.ParameterType.IsAssignableFrom(typeof(DbContextOptions<TContext>)))
+            return [$"{name} needs one public constructor, which takes only DbContextOptions<{name}>."];
 
         using var connection = new SqliteConnection();
         using var context = NewWriter(connection);
-        return context.Database.GetDbConnection() == connection && connection.ConnectionString.Length == 0
-            ? null
-            : $"{name} chooses its database in OnConfiguring. Remove that call: the view chooses its file.";
+        if (context.Database.GetDbConnection() != connection || connection.ConnectionString.Length > 0)
+            return [$"{name} chooses its database in OnConfiguring. Remove that: the view chooses its file."];
+
+        return [.. ViewModel.Mistakes(context.Model)];
     }
 
     public string FingerprintOf(ViewOptions options)
@@ -44,6 +45,7 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
             Convert.ToHexString(options.Selection.Encode()),
             .. options.EventTypes.Select(type => $"{type}").Distinct().Order(StringComparer.Ordinal),
             context.Database.GenerateCreateScript(),
+            .. ViewModel.Describe(context.Model),
         ];
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', parts)));
         return Convert.ToHexStringLower(hash, 0, 8);

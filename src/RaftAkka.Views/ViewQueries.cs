@@ -7,15 +7,13 @@ namespace RaftAkka.Views;
 public static class ViewQueries
 {
     /// <summary>
-    /// Lets all later queries of this context read the file as it is, without a word with the journal. They
-    /// may miss recent writes, and work without a quorum. They still wait for a file that is being built.
+    /// Lets the queries of a context read the file as it is, without a word with the journal. They may miss
+    /// recent writes, and work without a quorum. They still wait for a file that is being built.
     /// </summary>
-    /// <returns>The same context.</returns>
-    public static TContext AllowStaleReads<TContext>(this TContext context)
-        where TContext : DbContext
+    /// <returns>Dispose it to let the context's queries wait again.</returns>
+    public static IDisposable AllowStaleReads(this DbContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
-        QueryInterceptor.AllowStaleReads(context);
-        return context;
+        return QueryInterceptor.AllowStaleReads(context);
     }
 }

@@ -50,7 +50,7 @@ internal sealed class ViewRun(string directory, Application writer, Application 
             throw new InvalidOperationException($"{sum} of {expected} events were counted");
     }
 
-    private static async Task<double> TimePagesAsync(Func<AccountList> open)
+    private static async Task<double> TimePagesAsync(Func<AccountList> open, bool isView)
     {
         const int Pages = 2000;
         var clock = Stopwatch.StartNew();
@@ -58,6 +58,7 @@ internal sealed class ViewRun(string directory, Application writer, Application 
         {
             var below = PageRows - (page * 400L);
             await using var list = open();
+            using var stale = isView ? list.AllowStaleReads() : null;
             var rows = await list.Accounts.Where(row => row.Total < below).OrderByDescending(row => row.Total)
                 .Take(20).ToArrayAsync();
             if (rows.Length != 20) throw new InvalidOperationException($"a page has {rows.Length} rows");
@@ -161,8 +162,8 @@ internal sealed class ViewRun(string directory, Application writer, Application 
         List<double> ofView = [], alone = [];
         for (var round = 0; round < 9; round++)
         {
-            ofView.Add(await TimePagesAsync(() => contexts.CreateDbContext().AllowStaleReads()));
-            alone.Add(await TimePagesAsync(() => new AccountList(plain)));
+            ofView.Add(await TimePagesAsync(contexts.CreateDbContext, isView: true));
+            alone.Add(await TimePagesAsync(() => new AccountList(plain), isView: false));
         }
 
         var (view, other) = (Median(ofView[2..]), Median(alone[2..]));

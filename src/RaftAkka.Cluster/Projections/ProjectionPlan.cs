@@ -20,7 +20,7 @@ namespace RaftAkka.Cluster.Projections;
 internal sealed record ProjectionPlan(
     string Name, ProjectionOptions Options, Func<(IProjectionHandler, IAsyncDisposable?)> NewHandler,
     ProjectionClient Client, Payloads Payloads, EventAdapters Adapters, ILoggingAdapter Log)
-    : HandlerPlan("projection", Name, Options.Limits, new(Options.EventTypes, Payloads, Adapters), Log)
+    : HandlerPlan("projection", Name, Options.Limits, new(Options.EventTypes, Payloads, Adapters, Log), Log)
 {
     public byte[] Key { get; } = ProjectionClient.KeyOf(Name);
 

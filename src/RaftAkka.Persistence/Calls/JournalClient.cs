@@ -174,6 +174,12 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
         {
             throw Explain(e, cause);
         }
+        catch (CommandNotAppliedException e) when (command is DeleteEvents && e.Kind == FailureKind.Permanent)
+        {
+            var message = $"{e.Message} A delete needs room on the disks if a view reads its id, because the "
+                + "journal then keeps the events. An erase of the id needs none.";
+            throw new CommandNotAppliedException(message, e) { Kind = e.Kind };
+        }
         finally
         {
             ReadAhead.Drop(command.Scope.Span);

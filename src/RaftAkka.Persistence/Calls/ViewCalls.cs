@@ -83,8 +83,9 @@ internal static class ViewCalls
     }
 
     private static string Explain(ListedCopy copy) => MessageText.Line(
-        $"The view '{copy.View}' at {copy.Report.Place} has not confirmed the purge. Its last report is from "
-        + $"{new DateTime(copy.Report.Time):u}. {copy.Report.Failure}".TrimEnd()
+        $"The view '{copy.View}' at {copy.Report.Place} has not confirmed the purge. "
+        + (copy.Report.Time == 0 ? "It has not reported since the import."
+            : $"Its last report is from {new DateTime(copy.Report.Time):u}. {copy.Report.Failure}".TrimEnd())
         + " If that copy is gone for good, delete its folder, and run "
         + $"'raftakka-journal views forget {copy.View} {copy.Id}'.");
 

@@ -7,10 +7,11 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Copying;
 
 /// <summary>
-/// The state of views in a copy: their holds and their kept events. The target's holds get another token, so
-/// every file is built again, and needs no notice of an erase.
+/// The state of views in a copy: their holds, their kept events, and the places of their files, which a purge
+/// must know. The target's holds get another token, so every file is built again, and needs no notices.
 /// </summary>
-internal sealed class ViewPairs(Counters counters, ImportLock closed, HoldTable holds, KeptEvents kept)
+internal sealed class ViewPairs(
+    IStateWriter state, Counters counters, ImportLock closed, HoldTable holds, KeptEvents kept)
 {
     /// <summary>Answers the query. The page refers to the buffer <paramref name="items"/>.</summary>
     /// <exception cref="InvalidDataException">The copy would have events of an erased id.</exception>
@@ -20,11 +21,10 @@ internal sealed class ViewPairs(Counters counters, ImportLock closed, HoldTable 
             throw new InvalidDataException("an erase is unfinished: finish it with 'raftakka-journal purge'");
 
         var after = query.After.Span;
-        var from = after.SequenceCompareTo(ViewKeys.Holds) > 0 ? [.. after, 0] : ViewKeys.Holds;
+        var from = after.SequenceCompareTo(ViewKeys.Copies) > 0 ? [.. after, 0] : ViewKeys.Copies;
         using var pairs = state.Scan(from, ViewKeys.EndOf(ViewKeys.Kept));
         while (items.Length < Page.BytesMax && pairs.MoveNext())
-            items.Bytes(pairs.Key).Bytes(
-                IsHold(pairs.Key) ? (ViewHold.Decode(pairs.Value) with { Token = 0 }).Encode() : pairs.Value);
+            items.Bytes(pairs.Key).Bytes(Exported(pairs.Key, pairs.Value));
         return new PairPage(items.WrittenMemory);
     }
 
@@ -32,28 +32,47 @@ internal sealed class ViewPairs(Counters counters, ImportLock closed, HoldTable 
     public static void Check(PairPage page)
     {
         foreach (var (key, value) in page.ReadPairs())
-        {
-            var isValid = IsHold(key)
-                ? ProjectionRecord.IsName(NamedHold.Decode(key, value).Name)
-                : key.StartsWith(ViewKeys.Kept) && key.Length == ViewKeys.Kept.Length + sizeof(long)
-                    && Keys.Position(key) > 0 && !EraseNotices.IsNotice(value);
-            if (!isValid) throw new InvalidDataException("a key is not of a view");
-        }
+            if (!IsValid(key, value)) throw new InvalidDataException("a key is not of a view");
     }
 
     public JournalReply Import(ImportViews import)
     {
         var pairs = import.Pairs.ReadPairs();
-        var offsets = pairs.Where(pair => !IsHold(pair.Key)).Select(pair => Keys.Position(pair.Key));
+        var offsets = pairs.Where(pair => IsKept(pair.Key)).Select(pair => Keys.Position(pair.Key));
         if (!closed.IsHeld || offsets.Any(offset => offset > counters.LastOffset)) return new NotImporting();
 
         foreach (var (key, value) in pairs)
             if (IsHold(key)) PutHold(NamedHold.Decode(key, value), import.Token);
-            else kept.Put(Keys.Position(key), value);
+            else if (IsKept(key)) kept.Put(Keys.Position(key), value);
+            else state.Put(key, value);
         return Done.Instance;
     }
 
     private static bool IsHold(ReadOnlySpan<byte> key) => key.StartsWith(ViewKeys.Holds);
+
+    private static bool IsKept(ReadOnlySpan<byte> key) => key.StartsWith(ViewKeys.Kept);
+
+    // Only what stays the same while a copy of the application runs.
+    private static ReadOnlySpan<byte> Exported(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        if (IsKept(key)) return value;
+        if (IsHold(key)) return (ViewHold.Decode(value) with { Token = 0 }).Encode();
+
+        var report = CopyReport.Decode(value);
+        return new CopyReport(report.Place, report.Selection) { Version = report.Version }.Encode();
+    }
+
+    private static bool IsValid(byte[] key, byte[] value)
+    {
+        if (IsHold(key)) return ProjectionRecord.IsName(NamedHold.Decode(key, value).Name);
+        if (IsKept(key))
+            return key.Length == ViewKeys.Kept.Length + sizeof(long) && Keys.Position(key) > 0
+                && !EraseNotices.IsNotice(value);
+
+        var (name, copy) = ViewKeys.Split(key);
+        return key.StartsWith(ViewKeys.Copies) && ProjectionRecord.IsName(name)
+            && ProjectionRecord.IsName(copy) && CopyReport.Decode(value).Time == 0;
+    }
 
     private void PutHold(NamedHold one, long token) =>
         holds.Put(one with { Hold = one.Hold with { Token = token } });

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
+using Akka.Event;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Akka.Serialization;
@@ -14,21 +14,23 @@ namespace RaftAkka.Persistence.Handling;
 /// deserializes the event, so it never hides one of the named types. All members are thread-safe.
 /// </summary>
 /// <remarks>
-/// A class name decides at once. A manifest that only its serializer understands is learned from its first
-/// event. A type with an event adapter is always read, because the adapter may turn it into a named one.
+/// Only the name of a class decides. A manifest that only its serializer understands may stand for several
+/// types. A type with an event adapter is always read, because the adapter may turn it into a named one.
 /// </remarks>
 /// <param name="named">The types as the handler gets them; none for all events.</param>
 /// <param name="payloads">The journal's serializers.</param>
 /// <param name="adapters">The journal's event adapters.</param>
-internal sealed class EventTypeFilter(IReadOnlyList<Type> named, Payloads payloads, EventAdapters adapters)
+/// <param name="log">Hears of each unknown class.</param>
+internal sealed class EventTypeFilter(
+    IReadOnlyList<Type> named, Payloads payloads, EventAdapters adapters, ILoggingAdapter log)
 {
     // A serializer may put data into its manifests.
     private const int KnownMax = 4096;
 
     private readonly ConcurrentDictionary<StoredType, bool> _isWanted = new();
 
-    // A class that this process lacks may derive from a type that only serves as a base.
-    private readonly bool _namesBaseType = named.Any(type => type.IsAbstract || type == typeof(object));
+    // A class that this process lacks may derive from a type that is not sealed.
+    private readonly bool _namesBaseType = named.Any(type => !type.IsSealed);
 
     public Payloads Payloads => payloads;
 
@@ -51,23 +53,27 @@ internal sealed class EventTypeFilter(IReadOnlyList<Type> named, Payloads payloa
             return decoder.Read(record);
         if (_isWanted.TryGetValue(stored, out var isWanted)) return isWanted ? decoder.Read(record) : null;
 
-        var namesClass = NamesClass(stored);
-        if (namesClass && stored.FindClass() is { } type)
-            return Remember(stored, MayBecomeNamed(type)) ? decoder.Read(record) : null;
+        if (Judge(stored) is { } verdict) return Remember(stored, verdict) ? decoder.Read(record) : null;
 
         try
         {
-            var read = decoder.Read(record);
-            Remember(stored, _namesBaseType || MayBecomeNamed(read.Payload.GetType()) || IsOfNamed(stored));
-            return read;
+            // The serializer may know the class by another name.
+            return decoder.Read(record);
         }
-        catch (SerializationException) when (namesClass && !_namesBaseType && !HasNameOfNamed(stored))
+        catch (SerializationException) when (!_namesBaseType && !HasNameOfNamed(stored))
         {
-            // The class is of a newer release, or has been removed.
+            log.Warning(
+                "A projection or a view passes over the events of the class {0}, which this process lacks. "
+                + "If you have renamed one of its EventTypes, bring the old class back with an adapter.",
+                ProjectionText.Line(stored.Name, bytesMax: 400));
             Remember(stored, isWanted: false);
             return null;
         }
     }
+
+    // Null if the name is that of a class which this process lacks.
+    private bool? Judge(StoredType stored) =>
+        !NamesClass(stored) ? true : stored.FindClass() is { } type ? MayBecomeNamed(type) : null;
 
     private bool IsNamed(Type type)
     {
@@ -87,23 +93,6 @@ internal sealed class EventTypeFilter(IReadOnlyList<Type> named, Payloads payloa
     // A class that has moved to another namespace or assembly is still meant.
     private bool HasNameOfNamed(StoredType stored) =>
         named.Any(type => stored.Name.Split(',', '[')[0].Split('.', '+')[^1] == type.Name);
-
-    // A serializer may give several types one manifest.
-    private bool IsOfNamed(StoredType stored) => named.Any(type =>
-        payloads.SerializerOf(type) is SerializerWithStringManifest own && own.Identifier == stored.Serializer
-        && (ManifestOf(own, type) ?? stored.Name) == stored.Name);
-
-    private static string? ManifestOf(SerializerWithStringManifest serializer, Type type)
-    {
-        try
-        {
-            return serializer.Manifest(RuntimeHelpers.GetUninitializedObject(type));
-        }
-        catch (Exception)
-        {
-            return null;   // The manifest depends on the event's contents.
-        }
-    }
 
     private bool Remember(StoredType stored, bool isWanted)
     {

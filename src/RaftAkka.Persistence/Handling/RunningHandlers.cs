@@ -40,11 +40,11 @@ internal sealed class RunningHandlers
         if (abandoned.Count(handler => handler.Offset == offset) >= AbandonedPerEventMax)
             throw new InvalidOperationException(
                 $"The event has {AbandonedPerEventMax} canceled handlers that have not ended, and waits for "
-                + "one of them. Let handlers heed the context's CancellationToken, or skip the event.");
+                + "one of them. Let handlers heed their CancellationToken.");
         if (abandoned.Length >= AbandonedMax)
             throw new InvalidOperationException(
                 $"Worker {worker} has {AbandonedMax} canceled handlers that have not ended, and waits for "
-                + "one of them. Let handlers heed the context's CancellationToken, and restart the process.");
+                + "one of them. Let handlers heed their CancellationToken, and restart the process.");
     }
 
     private Abandoned[] AbandonedBy(int worker)

@@ -103,7 +103,7 @@ internal sealed record RawProjection(byte[] Key, byte[] Value) : RawRecord
     public override string ToString() => $"the projections' record {Convert.ToBase64String(Key)}";
 }
 
-/// <summary>A key and its value in the state of the views: a hold, or a kept event.</summary>
+/// <summary>A key and its value in the state of the views.</summary>
 internal sealed record RawView(byte[] Key, byte[] Value) : RawRecord
 {
     public override string ToString() => $"the views' record {Convert.ToBase64String(Key)}";

@@ -90,6 +90,9 @@ public sealed class JournalMachine :
             StoreOffset { Effects.Count: > 0 } => new(command.Length),
             ImportEvents import => new(import.Items.Length),
             ImportReminders or ImportProjections or ImportViews => new(command.Length),
+
+            // Such a delete frees nothing, and writes its events a second time.
+            DeleteEvents delete when _state?.Holds.ReadsId(delete.Id) == true => new(command.Length),
             _ => new(0),
         };
     }

@@ -46,11 +46,11 @@ internal sealed class JournalState
         ProjectionTable = new ProjectionTable(state, Counters, polls);
         var effects = new EffectWriter(state, Counters, ids, _events, _losses, _reminders);
         _projections = new ProjectionCommands(state, Counters, ProjectionTable, effects);
-        var holds = new HoldTable(state);
+        var holds = Holds = new HoldTable(state);
         var notices = new EraseNotices(state, holds);
         _kept = new KeptEvents(state, holds);
         _views = new ViewCommands(state, Counters, holds, _kept, notices);
-        _viewPairs = new ViewPairs(Counters, _importLock, holds, _kept);
+        _viewPairs = new ViewPairs(state, Counters, _importLock, holds, _kept);
         _erasures = new Erasures(
             state, Counters, ids, _events, polls, _snapshots, _reminderTable, ProjectionTable, _kept,
             notices);
@@ -64,6 +64,8 @@ internal sealed class JournalState
     public Counters Counters { get; }
 
     public ProjectionTable ProjectionTable { get; }
+
+    public HoldTable Holds { get; }
 
     /// <param name="command">A valid command.</param>
     /// <param name="now">Its time in the log, in ticks.</param>

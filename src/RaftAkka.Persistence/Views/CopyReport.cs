@@ -9,7 +9,7 @@ internal sealed record CopyReport(string Place, ReadOnlyMemory<byte> Selection)
 {
     public const int BytesMax = 16 * 1024;
 
-    /// <summary>Beyond this number of a view's copies, the journal forgets the longest silent one.</summary>
+    /// <summary>Beyond this number of a view's copies, the longest silent ones share a report.</summary>
     public const int CopiesMax = 1000;
 
     /// <summary>A copy that runs reports at least this often.</summary>

@@ -32,6 +32,9 @@ internal sealed class HoldTable(IStateWriter state)
         return false;
     }
 
+    /// <summary>Whether a view may read events of an id. Any thread may ask.</summary>
+    public bool ReadsId(ReadOnlyMemory<byte> id) => All.Any(hold => hold.Selection.ReadsId(id.Span));
+
     public void Put(NamedHold hold)
     {
         state.Put(hold.Key, hold.Hold.Encode());

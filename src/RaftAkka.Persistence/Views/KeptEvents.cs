@@ -17,14 +17,9 @@ internal sealed class KeptEvents(IStateWriter state, HoldTable holds) : IEventKe
     // The engine skips the keys of finished erases slowly, so it is only asked while there may be one.
     private bool _mayHaveUnfinished = true;
 
-    /// <summary>Whether the journal keeps all of an id's events up to a sequence number.</summary>
-    public static bool HasAll(IStateReader view, ReadOnlySpan<byte> id, long deletedTo, ref int keys)
-    {
-        using var index = ScanIndex(view, ViewKeys.HashOf(id), long.MaxValue);
-        var count = 0L;
-        for (; index.MoveNext(); count++) keys++;
-        return count >= deletedTo;
-    }
+    /// <summary>The index of an id's kept events after an offset.</summary>
+    public static IStateCursor ScanOf(IStateReader view, ReadOnlySpan<byte> id, long after) =>
+        ScanIndex(view, ViewKeys.HashOf(id), Keys.After(after), long.MaxValue);
 
     public static bool HasUnfinishedErase(IStateReader view)
     {
@@ -54,11 +49,10 @@ internal sealed class KeptEvents(IStateWriter state, HoldTable holds) : IEventKe
     public void BeginErasing(ReadOnlySpan<byte> id, long offset)
     {
         var hash = ViewKeys.HashOf(id);
-        using (var first = ScanIndex(state, hash, offset))
+        using (var first = ScanIndex(state, hash, from: 0, offset))
             if (!first.MoveNext()) return;
 
-        using var value = new Packer();
-        state.Put([.. ViewKeys.Unfinished, .. hash], value.Number(offset).Written);
+        StoreProgress(hash, from: 0, offset);
         _mayHaveUnfinished = true;
     }
 
@@ -73,10 +67,16 @@ internal sealed class KeptEvents(IStateWriter state, HoldTable holds) : IEventKe
         if (!_mayHaveUnfinished) return false;
 
         var hash = first.Key[ViewKeys.Unfinished.Length..];
-        using var index = ScanIndex(state, hash, new Unpacker(first.Value).Number());
+        var progress = new Unpacker(first.Value);
+        var (from, before) = (progress.Number(), progress.Number());
+        using var index = ScanIndex(state, hash, from, before);
         for (var keys = 0; index.MoveNext(); keys += 2)
         {
-            if (keys >= JournalLimits.DeleteKeysMax) return true;
+            if (keys >= JournalLimits.DeleteKeysMax)
+            {
+                StoreProgress(hash, Keys.Position(index.Key), before);
+                return true;
+            }
 
             Delete(hash, Keys.Position(index.Key));
         }
@@ -104,8 +104,16 @@ internal sealed class KeptEvents(IStateWriter state, HoldTable holds) : IEventKe
     private static byte[] IndexKey(ReadOnlySpan<byte> hash, long offset) =>
         ViewKeys.At([.. ViewKeys.KeptIndex, .. hash], offset);
 
-    private static IStateCursor ScanIndex(IStateReader view, ReadOnlySpan<byte> hash, long before) =>
-        view.Scan(IndexKey(hash, 0), IndexKey(hash, before));
+    private static IStateCursor ScanIndex(
+        IStateReader view, ReadOnlySpan<byte> hash, long from, long before) =>
+        view.Scan(IndexKey(hash, from), IndexKey(hash, before));
+
+    // The engine skips deleted keys slowly, so the next step begins behind them.
+    private void StoreProgress(ReadOnlySpan<byte> hash, long from, long before)
+    {
+        using var value = new Packer();
+        state.Put([.. ViewKeys.Unfinished, .. hash], value.Number(from).Number(before).Written);
+    }
 
     private void Delete(ReadOnlySpan<byte> hash, long offset)
     {

@@ -63,11 +63,20 @@ internal sealed class ViewCommands(
             var replaced =
                 others.Where(one => report.HasNewFolder && one.Report.Place == report.Report.Place);
             foreach (var (old, _) in replaced) state.Delete(old);
-            if (others.Count >= CopyReport.CopiesMax) state.Delete(others.MinBy(one => one.Report.Time).Key);
+            if (others.Count >= CopyReport.CopiesMax)
+                Evict(report.Name.Span, others.MinBy(one => one.Report.Time), now);
         }
 
         state.Put(key, (report.Report with { Time = now }).Encode());
         return Done.Instance;
+    }
+
+    // One report stands for all evicted copies, so that no purge passes over them in silence.
+    private void Evict(ReadOnlySpan<byte> name, (byte[] Key, CopyReport Report) copy, long now)
+    {
+        state.Delete(copy.Key);
+        var standIn = new CopyReport("places that are no longer known", copy.Report.Selection) { Time = now };
+        state.Put(ViewKeys.Named(ViewKeys.Copies, name, "evicted"u8), standIn.Encode());
     }
 
     private JournalReply Forget(ForgetCopy forget)
@@ -81,15 +90,14 @@ internal sealed class ViewCommands(
 
     private JournalReply Remove(RemoveView remove, long now)
     {
-        var own = HoldsOf(remove.Name);
-        if (own.Count == 0) return new UnknownView();
+        if (holds.Find(remove.Name, ViewSelection.Decode(remove.Selection.Span)) is not { } hold)
+            return new UnknownView();
 
         var copies = CopiesOf(remove.Name.Span);
-        var running = copies.Select(copy => copy.Report).Where(report => !report.IsSilentAt(now)).ToList();
-        foreach (var hold in own)
-            if (!running.Exists(report => report.Selection.Span.SequenceEqual(hold.Selection.Encode())))
-                holds.Remove(hold);
+        var users = copies.Where(copy => copy.Report.Selection.Span.SequenceEqual(remove.Selection.Span));
+        if (users.Any(copy => !copy.Report.IsSilentAt(now))) return new ViewInUse();
 
+        holds.Remove(hold);
         if (HoldsOf(remove.Name).Count == 0)
             foreach (var (key, _) in copies) state.Delete(key);
         if (holds.All.Count == 0) notices.Drop(counters.LastOffset);

@@ -12,7 +12,7 @@ namespace RaftAkka.Persistence.Views;
 /// Vk offset                the record of a deleted event         (KeptEvents)
 /// Vn hash offset           nothing: that event is of the id with that hash
 /// Vr offset                the notice of an erase                (EraseNotices)
-/// Vx hash                  the offset of an erase that has kept events left
+/// Vx hash                  the offsets of the kept events that an erase has left
 /// </code>
 /// </remarks>
 internal static class ViewKeys

@@ -39,15 +39,21 @@ internal static class ViewReads
     {
         ImportLock.RequireOpen(state);
         var selection = ViewSelection.Decode(query.Selection.Span);
-        using var ids = state.Scan([(byte)'I', .. query.From.Span], "J"u8);
+        using var ids = state.Scan([(byte)'I', .. query.From.Id.Span], "J"u8);
         for (var keys = 0; ids.MoveNext(); keys++)
         {
             var id = ids.Key[1..];
-            if (keys >= PassedMax) return new DeletedSearch(SearchOutcome.Continues, id.ToArray());
+            if (keys >= PassedMax) return new(SearchOutcome.Continues, new SearchPlace(id.ToArray()));
 
             var deletedTo = IdRecord.Decode(ids.Value).DeletedTo;
-            if (deletedTo > 0 && selection.ReadsId(id) && !KeptEvents.HasAll(state, id, deletedTo, ref keys))
-                return new DeletedSearch(SearchOutcome.Found, id.ToArray());
+            if (deletedTo == 0 || !selection.ReadsId(id)) continue;
+
+            var (_, after, counted) = id.SequenceEqual(query.From.Id.Span) ? query.From : default;
+            using var kept = KeptEvents.ScanOf(state, id, after);
+            for (; kept.MoveNext(); after = Keys.Position(kept.Key), counted++)
+                if (++keys > PassedMax)
+                    return new(SearchOutcome.Continues, new(id.ToArray(), after, counted));
+            if (counted < deletedTo) return new(SearchOutcome.Found, new SearchPlace(id.ToArray()));
         }
 
         return new DeletedSearch(SearchOutcome.FoundNone);

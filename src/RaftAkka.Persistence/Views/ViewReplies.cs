@@ -11,6 +11,9 @@ internal sealed record TooManyViews : JournalRefusal;
 /// <summary>The journal has no such view, hold or copy.</summary>
 internal sealed record UnknownView : JournalRefusal;
 
+/// <summary>A copy that uses the hold is not silent.</summary>
+internal sealed record ViewInUse : JournalRefusal;
+
 /// <summary>A step has looked at the kept events up to an offset, and more follow.</summary>
 internal sealed record ReleaseContinues(long After) : JournalReply;
 
@@ -50,6 +53,9 @@ internal enum SearchOutcome
     Found = 2,
 }
 
+/// <summary>An id, and the count of its kept events up to an offset.</summary>
+internal readonly record struct SearchPlace(ReadOnlyMemory<byte> Id, long After = 0, long Counted = 0);
+
 /// <param name="Outcome">How the step has ended.</param>
-/// <param name="Id">The id with deleted events, or the one that the next step begins with.</param>
-internal sealed record DeletedSearch(SearchOutcome Outcome, ReadOnlyMemory<byte> Id = default);
+/// <param name="Place">Has the id with deleted events, or is where the next step begins.</param>
+internal sealed record DeletedSearch(SearchOutcome Outcome, SearchPlace Place = default);

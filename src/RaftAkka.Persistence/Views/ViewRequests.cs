@@ -30,8 +30,9 @@ internal sealed record ReportCopy(
 internal sealed record ForgetCopy(ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Copy)
     : NamedViewCommand(Name);
 
-/// <summary>Ends the holds that only silent copies use. The reports go with a view's last hold.</summary>
-internal sealed record RemoveView(ReadOnlyMemory<byte> Name) : NamedViewCommand(Name);
+/// <summary>Ends a hold, unless a running copy uses it. The reports go with a view's last hold.</summary>
+internal sealed record RemoveView(ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Selection)
+    : NamedViewCommand(Name);
 
 /// <summary>Deletes some kept events after an offset that no hold selects any more.</summary>
 internal sealed record ReleaseEvents(long After) : ViewCommand;
@@ -51,11 +52,11 @@ internal sealed record ReadView(
     : JournalQuery<ViewPage>;
 
 /// <summary>Searches some ids of a selection for events that are deleted and not kept.</summary>
-internal sealed record FindDeleted(ReadOnlyMemory<byte> Selection, ReadOnlyMemory<byte> From)
+internal sealed record FindDeleted(ReadOnlyMemory<byte> Selection, SearchPlace From = default)
     : JournalQuery<DeletedSearch>;
 
 /// <summary>Reads a page of the marks, reports and holds, after a key.</summary>
 internal sealed record ListViews(ReadOnlyMemory<byte> After) : JournalQuery<PairPage>;
 
-/// <summary>Reads a page of the holds without their tokens, and of the kept events, after a key.</summary>
+/// <summary>Reads a page of what a copy of the journal needs for views, after a key.</summary>
 internal sealed record ExportViews(ReadOnlyMemory<byte> After) : JournalQuery<PairPage>;

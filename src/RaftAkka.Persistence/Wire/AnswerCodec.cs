@@ -27,7 +27,7 @@ internal static class AnswerCodec
             JournalQuery<List<StoredReminder>> => StoredReminder.ReadAll(bytes.Span),
             PollReminders => new QueueStart(ReplyFrame.Decode(bytes).N1),
             ReadView => DecodeViewPage(bytes),
-            FindDeleted => new DeletedSearch((SearchOutcome)bytes.Span[0], bytes[1..]),
+            FindDeleted => DecodeSearch(bytes),
             PingJournal => bytes.IsEmpty,
             _ => throw new ArgumentException($"{query.GetType().Name} has no answer.", nameof(query)),
         };
@@ -101,7 +101,19 @@ internal static class AnswerCodec
         return [.. fields.Number(page.PurgeThrough).Written, .. page.Items.Span];
     }
 
-    public static byte[] Encode(DeletedSearch search) => [(byte)search.Outcome, .. search.Id.Span];
+    public static byte[] Encode(DeletedSearch search)
+    {
+        using var fields = new Packer();
+        var (id, after, counted) = search.Place;
+        return fields.Number((long)search.Outcome).Bytes(id.Span).Number(after).Number(counted).ToArray();
+    }
+
+    private static DeletedSearch DecodeSearch(ReadOnlyMemory<byte> bytes)
+    {
+        var fields = new Unpacker(bytes.Span);
+        var outcome = (SearchOutcome)fields.Number();
+        return new(outcome, new SearchPlace(fields.BytesOf(bytes), fields.Number(), fields.Number()));
+    }
 
     private static ViewPage DecodeViewPage(ReadOnlyMemory<byte> bytes)
     {

@@ -46,7 +46,7 @@ internal static class CommandCheck
         ImportEvents or ImportViews or StoreOffset =>
             JournalLimits.WriteBytesMax + JournalLimits.ChunkBytesMax,
         StageChunk or StoreSnapshot => JournalLimits.ChunkBytesMax,
-        RegisterView or ConfirmWhole or ReportCopy or ForgetCopy => CopyReport.BytesMax,
+        NamedViewCommand => CopyReport.BytesMax,
         _ => 0,
     };
 

@@ -24,6 +24,7 @@ internal enum ReplyCode
     NotPending = 18,
     NotReached = 19,
     TooManyViews = 20,
+    ViewInUse = 21,
 }
 
 /// <summary>
@@ -99,6 +100,7 @@ internal static class ReplyCodec
             (ReplyCode.NotPending, _) => new NotPending(),
             (ReplyCode.NotReached, _) => new NotReached(Offset: frame.N1),
             (ReplyCode.TooManyViews, _) => new TooManyViews(),
+            (ReplyCode.ViewInUse, _) => new ViewInUse(),
             _ => throw new InvalidDataException(
                 $"The reply to {command.GetType().Name} has the unknown code {(int)frame.Code}."),
         };
@@ -134,6 +136,7 @@ internal static class ReplyCodec
         ViewRegistered view => new(ReplyCode.Done, view.Hold.Token, view.Hold.IsWhole ? 1 : 0),
         ReleaseContinues more => new(ReplyCode.More, more.After),
         TooManyViews => new(ReplyCode.TooManyViews),
+        ViewInUse => new(ReplyCode.ViewInUse),
         _ => throw new ArgumentException($"{reply.GetType().Name} has no bytes.", nameof(reply)),
     };
 }

@@ -16,7 +16,7 @@ internal static class ViewFrames
             Of(FrameKind.ConfirmWhole, confirm.Name) with { N5 = confirm.Token, Data = confirm.Selection },
         ReportCopy report => OfReport(report),
         ForgetCopy forget => Of(FrameKind.ForgetCopy, forget.Name) with { Data = forget.Copy },
-        RemoveView remove => Of(FrameKind.RemoveView, remove.Name),
+        RemoveView remove => Of(FrameKind.RemoveView, remove.Name) with { Data = remove.Selection },
         ReleaseEvents release => Of(FrameKind.ReleaseEvents) with { N1 = release.After },
         BeginViewPurge => Of(FrameKind.BeginViewPurge),
         DropNotices drop => Of(FrameKind.DropNotices) with { N2 = drop.Through },
@@ -30,7 +30,12 @@ internal static class ViewFrames
             N5 = read.Position.Token,
             Data = read.Selection,
         },
-        FindDeleted find => Of(FrameKind.FindDeleted, find.From) with { Data = find.Selection },
+        FindDeleted find => Of(FrameKind.FindDeleted, find.From.Id) with
+        {
+            N1 = find.From.After,
+            N2 = find.From.Counted,
+            Data = find.Selection,
+        },
         ListViews list => Of(FrameKind.ListViews) with { Data = list.After },
         ExportViews export => Of(FrameKind.ExportViews) with { Data = export.After },
         _ => null,
@@ -43,7 +48,7 @@ internal static class ViewFrames
         FrameKind.ConfirmWhole => new ConfirmWhole(frame.Name, Selection: frame.Data, Token: frame.N5),
         FrameKind.ReportCopy => ReportOf(frame),
         FrameKind.ForgetCopy => new ForgetCopy(frame.Name, Copy: frame.Data),
-        FrameKind.RemoveView => new RemoveView(frame.Name),
+        FrameKind.RemoveView => new RemoveView(frame.Name, Selection: frame.Data),
         FrameKind.ReleaseEvents => new ReleaseEvents(After: frame.N1),
         FrameKind.BeginViewPurge => new BeginViewPurge(),
         FrameKind.DropNotices => new DropNotices(Through: frame.N2),
@@ -52,7 +57,8 @@ internal static class ViewFrames
             frame.Name, Selection: frame.Data,
             new ViewPosition(Token: frame.N5, BegunAt: frame.N2, Offset: frame.N3, Hash: frame.N4),
             After: frame.N1),
-        FrameKind.FindDeleted => new FindDeleted(Selection: frame.Data, From: frame.Name),
+        FrameKind.FindDeleted =>
+            new FindDeleted(Selection: frame.Data, new(frame.Name, After: frame.N1, Counted: frame.N2)),
         FrameKind.ListViews => new ListViews(After: frame.Data),
         FrameKind.ExportViews => new ExportViews(After: frame.Data),
         _ => null,
@@ -68,6 +74,7 @@ internal static class ViewFrames
 
         if (command is RegisterView register) ViewSelection.Decode(register.Selection.Span);
         if (command is ConfirmWhole confirm) ViewSelection.Decode(confirm.Selection.Span);
+        if (command is RemoveView remove) ViewSelection.Decode(remove.Selection.Span);
     }
 
     private static RequestFrame Of(FrameKind kind, ReadOnlyMemory<byte> name = default) =>

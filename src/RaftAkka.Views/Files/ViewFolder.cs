@@ -11,6 +11,7 @@ namespace RaftAkka.Views.Files;
 internal sealed class ViewFolder : IDisposable
 {
     private const string LockName = "lock";
+    private const string PurgeName = "last-purge";
     private const string IdName = "copy-id";
     private const UnixFileMode OnlyOwner =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
@@ -54,6 +55,16 @@ internal sealed class ViewFolder : IDisposable
 
     /// <summary>False once another program has deleted the folder, or emptied it.</summary>
     public bool IsIntact => File.Exists(Path.Combine(FullPath, LockName));
+
+    public bool HasFiles => Directory.Exists(FullPath) && Directory.GetFiles(FullPath, "*-*.db*").Length > 0;
+
+    /// <summary>Whether all files of the folder have been through the purge with an offset.</summary>
+    public bool HasSeenPurge(long through) =>
+        Path.Combine(FullPath, PurgeName) is var mark && File.Exists(mark)
+        && File.ReadAllText(mark) == $"{through}";
+
+    public void RecordPurge(long through) =>
+        File.WriteAllText(Path.Combine(FullPath, PurgeName), $"{through}");
 
     public string? FindFile(string fingerprint) =>
         Directory.EnumerateFiles(FullPath, $"{fingerprint}-*.db").FirstOrDefault();

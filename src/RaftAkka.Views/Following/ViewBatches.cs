@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using System.Text;
+using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
@@ -97,9 +98,14 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
         return plan.DelayAsync(plan.Limits.Backoff(_attempts.Failures), stop);
     }
 
-    // EF Core's own message only points to the inner exception.
-    private static Exception CauseOf(Exception error) =>
-        error is DbUpdateException { InnerException: { } cause } ? cause : error;
+    // EF Core's own message only points to the inner exception, and SQLite's names a constraint.
+    private static Exception CauseOf(Exception error) => error switch
+    {
+        DbUpdateException { InnerException: { } cause } => CauseOf(cause),
+        SqliteException { SqliteExtendedErrorCode: SQLitePCL.raw.SQLITE_CONSTRAINT_COMMITHOOK } =>
+            new InvalidOperationException("The handler commits, and only the view may do that.", error),
+        _ => error,
+    };
 
     private void Show(PendingEvent stuck, RecordFailure status)
     {

@@ -136,9 +136,11 @@ internal sealed class ViewFollower(
 
         try
         {
-            folder.DeleteAllBut(file.Path);
-            _hasCleared = true;
+            var isNewPurge = mustPurge && !folder.HasSeenPurge(purgeThrough);
+            if (isNewPurge || file.IsBuilt) folder.DeleteAllBut(file.Path);
+            _hasCleared = file.IsBuilt;
             if (mustPurge && file.PurgedThrough < purgeThrough) file.Purge(purgeThrough);
+            if (isNewPurge) folder.RecordPurge(purgeThrough);
             if (mustPurge) progress.OnPurged(purgeThrough);
             _cleanUpFailure = null;
         }

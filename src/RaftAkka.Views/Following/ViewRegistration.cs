@@ -1,4 +1,5 @@
 using System.Text;
+using Akka.Event;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
@@ -14,6 +15,19 @@ internal static class ViewRegistration
     /// <exception cref="InvalidOperationException">The journal refuses; the message says why.</exception>
     public static async Task<ViewHold> RegisterAsync(ViewPlan plan, CancellationToken stop)
     {
+        // A hold of a view that is refused would keep deleted events for ever.
+        var holds = (await plan.Journal().ListViewsAsync(stop).ConfigureAwait(false)).Holds;
+        var isWhole = holds.Exists(one => one.Hold.IsWhole && one.Selection.Covers(plan.Selection));
+        if (!isWhole && !plan.AcceptsGaps && await FindGapAsync(plan, stop).ConfigureAwait(false) is { } id)
+            throw Incomplete(id);
+
+        foreach (var other in holds.Where(one => one.Name.SequenceEqual(plan.Key)))
+            if (!other.Selection.Encode().SequenceEqual(plan.Selection.Encode()))
+                plan.Log.Warning(
+                    "For another release of the view {0}, the journal keeps deleted events of '{1}'. Once "
+                    + "you will not go back to it, free them with 'raftakka-journal views remove'.",
+                    plan.Name, other.Selection);
+
         var register = new RegisterView(plan.Key, plan.Selection.Encode(), Random.Shared.NextInt64());
         return await plan.Journal().ExecuteAsync(register, stop).ConfigureAwait(false) switch
         {
@@ -41,16 +55,23 @@ internal static class ViewRegistration
     // The hold is in force, so none of the view's events is deleted behind the search.
     private static async Task CheckForGapsAsync(ViewPlan plan, ViewHold hold, CancellationToken stop)
     {
-        var selection = plan.Selection.Encode();
+        var id = await FindGapAsync(plan, stop).ConfigureAwait(false);
+        if (id is not null && !plan.AcceptsGaps) throw Incomplete(id);
+        if (id is not null) return;
+
+        var confirm = new ConfirmWhole(plan.Key, plan.Selection.Encode(), hold.Token);
+        await plan.Journal().ExecuteAsync(confirm, stop).ConfigureAwait(false);
+    }
+
+    // Returns an id with events that are deleted and not kept.
+    private static async Task<string?> FindGapAsync(ViewPlan plan, CancellationToken stop)
+    {
         var search = new DeletedSearch(SearchOutcome.Continues);
         while (search.Outcome == SearchOutcome.Continues)
-            search = await plan.Journal().QueryAsync(new FindDeleted(selection, search.Id), stop)
+            search = await plan.Journal()
+                .QueryAsync(new FindDeleted(plan.Selection.Encode(), search.Place), stop)
                 .ConfigureAwait(false);
-
-        if (search.Outcome == SearchOutcome.FoundNone)
-            await plan.Journal().ExecuteAsync(new ConfirmWhole(plan.Key, selection, hold.Token), stop)
-                .ConfigureAwait(false);
-        else if (!plan.AcceptsGaps) throw Incomplete(Encoding.UTF8.GetString(search.Id.Span));
+        return search.Outcome == SearchOutcome.Found ? Encoding.UTF8.GetString(search.Place.Id.Span) : null;
     }
 
     private static InvalidOperationException Incomplete(string id) => new(

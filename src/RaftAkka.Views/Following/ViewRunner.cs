@@ -98,6 +98,7 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         progress.OnAnswer(lastOffset: 0);
 
         // A purge must know of the copy before it has any rows.
+        progress.OnPurged(through: 0);
         await _reporter.SendAsync(stop).ConfigureAwait(false);
         var start = await ViewRegistration.BeginAsync(plan, hold, stop).ConfigureAwait(false);
         progress.OnAnswer(start.BegunAt);
@@ -132,6 +133,8 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         if (error is RaftClientException { Kind: FailureKind.Unavailable }) _errors = 0;
         else progress.OnAnswer(progress.LastOffset);
 
+        // No purge needs to wait for a copy that has nothing.
+        if (_file is null && _reporter.Folder is { HasFiles: false }) progress.OnPurged(long.MaxValue);
         if (progress.SetFailure($"It cannot run, and waits: {ProjectionText.Of(error)}."))
             plan.Log.Error(
                 ProjectionText.ForLog(error), "The view {0} cannot run, and waits: {1}",

@@ -17,17 +17,24 @@ internal sealed class QueryInterceptor(
     string name, Func<bool, CancellationToken, ValueTask<string>> wait, ViewGate gate)
     : DbConnectionInterceptor, ISaveChangesInterceptor
 {
-    private static readonly ConditionalWeakTable<DbContext, object?> Stale = [];
+    private const string NoFile = "Data Source=open-the-connection-through-its-context;Mode=ReadOnly";
+
+    private static readonly ConditionalWeakTable<DbContext, HashSet<Allowance>> Stale = [];
     private static readonly AsyncLocal<bool> InHandler = new();
 
-    public static void AllowStaleReads(DbContext context) => Stale.TryAdd(context, null);
+    public static IDisposable AllowStaleReads(DbContext context)
+    {
+        var allowance = new Allowance(Stale.GetOrCreateValue(context));
+        allowance.Open.Add(allowance);
+        return allowance;
+    }
 
     /// <summary>Refuses all queries of views until the calling asynchronous method ends.</summary>
     public static void EnterHandler() => InHandler.Value = true;
 
     /// <summary>Adds this interceptor, and a connection that opens nothing without it.</summary>
     public void AddTo(DbContextOptionsBuilder options) => options
-        .UseSqlite("Data Source=open-the-connection-through-its-context;Mode=ReadOnly")
+        .UseSqlite(NoFile)
         .UseQueryTrackingBehavior(QueryTrackingBehavior.NoTracking)
         .AddInterceptors(this)
         // No interceptor hears of an error between two rows.
@@ -46,10 +53,21 @@ internal sealed class QueryInterceptor(
                 $"A view's handler queries the view '{name}', whose rows at that moment differ from copy to "
                 + "copy. Use only the context that HandleAsync gets, and inject none.");
 
-        var allowsStale = eventData.Context is { } context && Stale.TryGetValue(context, out _);
+        var allowsStale = eventData.Context is { } context
+            && Stale.TryGetValue(context, out var allowances) && allowances.Count > 0;
         var file = await wait(allowsStale, cancellationToken).ConfigureAwait(false);
-        if (connection.ConnectionString != file) connection.ConnectionString = file;
+        connection.ConnectionString = file;
         return result;
+    }
+
+    // Otherwise code that opens the connection itself would read without the wait.
+    public override void ConnectionClosed(DbConnection connection, ConnectionEndEventData eventData) =>
+        connection.ConnectionString = NoFile;
+
+    public override Task ConnectionClosedAsync(DbConnection connection, ConnectionEndEventData eventData)
+    {
+        ConnectionClosed(connection, eventData);
+        return Task.CompletedTask;
     }
 
     public InterceptionResult<int> SavingChanges(
@@ -67,5 +85,12 @@ internal sealed class QueryInterceptor(
     {
         if (failure is DbContextTypeErrorEventData error && SqliteText.IsDamage(error.Exception))
             gate.OnDamage();
+    }
+
+    private sealed class Allowance(HashSet<Allowance> open) : IDisposable
+    {
+        public HashSet<Allowance> Open => open;
+
+        public void Dispose() => open.Remove(this);
     }
 }

@@ -106,14 +106,14 @@ public sealed class RequestBytesTests
         (new ReportCopy(N, Copy: N, Report, HasNewFolder: true),
             "4A03 4202 016E 0100000000 016E 0170 01DD 020301040506 0166"),
         (new ForgetCopy(N, Copy: Data), "4A03 4302 016E 0000000000 DD"),
-        (new RemoveView(N), "4A03 4402 016E 0000000000"),
+        (new RemoveView(N, Selection: Data), "4A03 4402 016E 0000000000 DD"),
         (new ReleaseEvents(After: 1), "4A03 4502 00 0100000000"),
         (new BeginViewPurge(), "4A03 4602 00 0000000000"),
         (new DropNotices(Through: 2), "4A03 4702 00 0002000000"),
         (new ImportViews(new PairPage(Data), Token: 5), "4A03 4802 00 0000000005 DD"),
         (new ReadView(N, Selection: Data, new(Token: 5, BegunAt: 2, Offset: 3, Hash: 4), After: 1),
             "4A03 4902 016E 0102030405 DD"),
-        (new FindDeleted(Selection: Data, From: N), "4A03 4A02 016E 0000000000 DD"),
+        (new FindDeleted(Selection: Data, new(N, After: 1, Counted: 2)), "4A03 4A02 016E 0102000000 DD"),
         (new ListViews(After: Data), "4A03 4B02 00 0000000000 DD"),
         (new ExportViews(After: Data), "4A03 4C02 00 0000000000 DD"),
     ];
@@ -149,6 +149,7 @@ public sealed class RequestBytesTests
         (new ReleaseContinues(After: 1), "010100", typeof(ReleaseEvents)),
         (new UnknownView(), "030000", typeof(RemoveView)),
         (new TooManyViews(), "140000", typeof(RegisterView)),
+        (new ViewInUse(), "150000", typeof(RemoveView)),
     ];
 
     [Fact]

@@ -1,11 +1,14 @@
 using System.Text;
+using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Views;
+using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
 using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
 
 namespace RaftAkka.Persistence.Tests.Machine;
@@ -166,24 +169,56 @@ public sealed class ViewStateTests : IDisposable
     }
 
     [Fact]
-    public async Task A_removal_ends_only_the_holds_that_no_running_copy_uses()
+    public async Task A_removal_ends_one_hold_in_steps_unless_a_running_copy_uses_it()
     {
         var (old, current) = (Selection("", "a"), Selection("", "b"));
         Register(old);
         Register(current);
-        Write("a", 1);
+        Write("a", 9000);
         Write("b", 1);
-        _journal.Apply(new DeleteEvents(Name("a"), To: 1));
+        while (_journal.Apply(new DeleteEvents(Name("a"), To: 9000)) is DeleteContinues) continue;
         _journal.Apply(new DeleteEvents(Name("b"), To: 1));
         Report("copy", current);
+        Assert.Null(await FindDeletedAsync(old));
 
-        await RemoveAsync();
-        Assert.Equal(["b1"], await ItemsAsync(current));
+        Assert.IsType<ViewInUse>(_journal.Apply(new RemoveView(View, current)));
+        await RemoveAsync(old);
+        Assert.Equal(1, KeptCount());
         Assert.Equal("a", await FindDeletedAsync(old));
 
         _journal.Now += CopyReport.SilenceMax + TimeSpan.FromSeconds(1);
-        await RemoveAsync();
+        await RemoveAsync(current);
         Assert.DoesNotContain('V', _journal.KindsOfKeys());
+    }
+
+    [Fact]
+    public async Task A_delete_that_keeps_events_needs_room_on_the_disk()
+    {
+        Register(Selection("", "order-"));
+
+        Assert.NotEqual(GrowthOf("cart-1"), GrowthOf("order-1"));
+        Assert.Equal(new Growth(0), GrowthOf("cart-1"));
+        _journal.NextFailure = new CommandNotAppliedException("No room.") { Kind = FailureKind.Permanent };
+        var refusal = await Assert.ThrowsAsync<CommandNotAppliedException>(
+            () => _journal.Client.ExecuteAsync(new DeleteEvents(Name("order-1"), To: 1), default));
+        Assert.Contains("a view reads", refusal.Message, StringComparison.Ordinal);
+
+        Growth GrowthOf(string id) =>
+            ((IGrowingMachine)_journal.Machine).GrowthOf(new DeleteEvents(Name(id), To: 1).Encode());
+    }
+
+    [Fact]
+    public async Task Kept_events_outlast_a_loss()
+    {
+        Register(Everything);
+        Write("a", 2);
+        _journal.Apply(new DeleteEvents(Name("a"), To: 1));
+
+        _journal.Machine.Apply(new CommittedCommand { LossTime = 1L << 51 });
+        Write("b", 1);
+
+        var page = await ReadAsync(Everything, new ViewPosition(Register(Everything).Token, BegunAt: 0));
+        Assert.Equal([1, 2, (1L << 51) + 1], Page.ReadItems(page.Items).Select(item => item.Position));
     }
 
     [Fact]
@@ -224,7 +259,7 @@ public sealed class ViewStateTests : IDisposable
     {
         _journal.LevelOfMembers = 1;
 
-        await Assert.ThrowsAsync<Client.CommandNotAppliedException>(
+        await Assert.ThrowsAsync<CommandNotAppliedException>(
             () => _journal.Client.ExecuteAsync(new RegisterView(View, Everything, Token), default));
         Assert.Empty(await _journal.Client.PurgeViewsAsync(TimeSpan.Zero, default));
     }
@@ -257,9 +292,9 @@ public sealed class ViewStateTests : IDisposable
         _journal.Apply(
             new ReportCopy(View, Name(copy), new CopyReport("host:/views", selection), hasNewFolder));
 
-    private async Task RemoveAsync()
+    private async Task RemoveAsync(byte[] selection)
     {
-        _journal.Apply(new RemoveView(View));
+        _journal.Apply(new RemoveView(View, selection));
         await _journal.Client.ReleaseEventsAsync(default);
     }
 
@@ -281,7 +316,9 @@ public sealed class ViewStateTests : IDisposable
 
     private async Task<string?> FindDeletedAsync(byte[] selection)
     {
-        var search = await _journal.Client.QueryAsync(new FindDeleted(selection, default), default);
-        return search.Outcome == SearchOutcome.Found ? Encoding.UTF8.GetString(search.Id.Span) : null;
+        var search = new DeletedSearch(SearchOutcome.Continues);
+        while (search.Outcome == SearchOutcome.Continues)
+            search = await _journal.Client.QueryAsync(new FindDeleted(selection, search.Place), default);
+        return search.Outcome == SearchOutcome.Found ? Encoding.UTF8.GetString(search.Place.Id.Span) : null;
     }
 }

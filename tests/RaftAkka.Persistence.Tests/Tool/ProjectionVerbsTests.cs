@@ -24,6 +24,7 @@ public sealed class ProjectionVerbsTests
         Assert.Matches("^sales\tt\tfailing\t1\t1\t[0-9.]+\t1\t0\tno database$", await LineAsync("list"));
         Assert.Matches("^1\ta\t1\t0001[^\t]+\tbad\\\\n$", await LineAsync("skipped", "sales"));
         Assert.Equal("""{"key":"tea","total":2.50}""", await LineAsync("totals", "sales", "--json"));
+        Assert.Equal("tea\t2.50", await LineAsync("totals", "sales", "--prefix", "te"));
         await LineAsync("reset", "sales", "--after", "end");
         await LineAsync("reset", "sales", "--after", "END", "--timeout", "2 Minutes");
         Assert.Equal("The projection 'sales' is paused.", await LineAsync("pause", "sales"));

@@ -50,20 +50,19 @@ public sealed class EventTypeFilterTests : IDisposable
             event-adapters.up = "{{typeof(Upcaster).AssemblyQualifiedName}}"
             event-adapter-bindings { "{{typeof(Derived).AssemblyQualifiedName}}" = up }
             """));
-        var filter = new EventTypeFilter([typeof(Booked)], new Payloads(_system, null), adapters);
+        var filter =
+            new EventTypeFilter([typeof(Booked)], new Payloads(_system, null), adapters, _system.Log);
 
         Assert.Equal(new Derived(), Read(filter, RecordOf(new Derived())));
         Assert.False(filter.Includes(new Derived()));
     }
 
     [Fact]
-    public void A_manifest_is_learned_from_its_first_event_unless_a_named_type_shares_it()
+    public void A_manifest_that_is_no_class_is_always_read_because_it_may_stand_for_several_types()
     {
         var filter = Filter(typeof(Opened));
 
-        Assert.NotNull(Read(filter, RecordOf(new Viewed())));
-        Assert.Null(Read(filter, RecordOf(new Viewed())));
-        Assert.NotNull(Read(filter, RecordOf(new Closed())));
+        Assert.Equal(new Closed(), Read(filter, RecordOf(new Closed())));
         Assert.Equal(new Opened(), Read(filter, RecordOf(new Opened())));
     }
 
@@ -80,7 +79,7 @@ public sealed class EventTypeFilterTests : IDisposable
         filter.Read(record, new EventDecoder(filter.Payloads))?.Payload;
 
     private EventTypeFilter Filter(Type named) =>
-        new([named], new Payloads(_system, null), EventAdapters.Create(_system, Config.Empty));
+        new([named], new Payloads(_system, null), EventAdapters.Create(_system, Config.Empty), _system.Log);
 
     private byte[] RecordOf(object payload)
     {
@@ -90,15 +89,13 @@ public sealed class EventTypeFilterTests : IDisposable
         return record.ToArray();
     }
 
-    private abstract record Base;
+    private record Base;
 
     private sealed record Derived : Base;
 
     private sealed record Opened : IOwn;
 
     private sealed record Closed : IOwn;
-
-    private sealed record Viewed : IOwn;
 
     private sealed class Upcaster : IReadEventAdapter
     {
@@ -110,11 +107,11 @@ public sealed class EventTypeFilterTests : IDisposable
     {
         public override int Identifier => 4242;
 
-        public override string Manifest(object o) => o is Viewed ? "viewed" : "state";
+        public override string Manifest(object o) => "state";
 
         public override byte[] ToBinary(object obj) => [obj is Opened ? (byte)1 : (byte)0];
 
         public override object FromBinary(byte[] bytes, string manifest) =>
-            manifest == "viewed" ? new Viewed() : bytes[0] == 1 ? new Opened() : new Closed();
+            bytes[0] == 1 ? new Opened() : new Closed();
     }
 }

@@ -59,7 +59,8 @@ internal sealed class LedgerCopy(string journal, string directory, string more =
     public async Task<string> ShowStaleAsync()
     {
         await using var ledger = Open();
-        return await ledger.AllowStaleReads().ShowAsync();
+        using var stale = ledger.AllowStaleReads();
+        return await ledger.ShowAsync();
     }
 
     public Task FailsWithAsync(string text) => Within.Eventually(

@@ -1,7 +1,9 @@
 using Akka.Persistence;
+using Akka.Persistence.Journal;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Operations;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Persistence.Tests.Tool;
 using RaftAkka.Testing;
@@ -23,6 +25,7 @@ public sealed class ViewFileTests : IDisposable
         {
             await first.BookAsync("a", 1, 2);
             Assert.Equal("a=3", await first.ShowAsync());
+            await first.Journal.PurgeAsync().WaitAsync(Within.Deadline);
         }
 
         await using (var unfinished = Copy())
@@ -96,6 +99,8 @@ public sealed class ViewFileTests : IDisposable
 
         await using var moved = Copy("other");
         await JournalImport.FromFileAsync(moved.Application.System, _folder["export"]);
+        var journal = new JournalClient(moved.Application.Client);
+        Assert.Single(await journal.PurgeViewsAsync(TimeSpan.Zero, default));
         Assert.Equal("a=7", await moved.Start().ShowAsync());
         Assert.Equal(3, moved.Handler.Seen.Count);
     }
@@ -109,10 +114,15 @@ public sealed class ViewFileTests : IDisposable
 
         await copy.Start().FailsWithAsync("Events of \"a\" were deleted while no view kept them");
         Assert.Empty(copy.Files);
+        Assert.Empty((await new JournalClient(copy.Application.Client).ListViewsAsync(default)).Holds);
         Assert.Equal(HealthStatus.Unhealthy, copy.Health);
 
         Assert.Equal("a=2 b=4", await ShowAsync("gaps", LedgerCopy.Options with { AcceptsGaps = true }));
         Assert.Equal("b=4", await ShowAsync("narrow", LedgerCopy.Options with { IdPrefixes = ["b"] }));
+
+        await copy.Application.WriteAsync("b", new Tagged(new Booked(8), ["t"]));
+        Assert.Equal(
+            "b=8", await ShowAsync("tag", LedgerCopy.Options with { IdPrefixes = ["b"], Tag = "t" }));
 
         async Task<string> ShowAsync(string name, ViewOptions options)
         {

@@ -22,6 +22,7 @@ public sealed class ViewHandlerTests : IAsyncLifetime, IDisposable
     public async Task A_query_sees_each_write_and_cannot_write()
     {
         await using var ledger = _copy.Start().Open();
+        ledger.AllowStaleReads().Dispose();
         for (var amount = 1; amount <= 3; amount++)
         {
             await _copy.BookAsync("a", 1);
@@ -36,6 +37,7 @@ public sealed class ViewHandlerTests : IAsyncLifetime, IDisposable
             Assert.Equal("a=3", await ledger.ShowAsync());
         }
 
+        Assert.Throws<SqliteException>(ledger.Database.GetDbConnection().Open);
         ledger.Add(new Sum { Id = "b" });
         await Assert.ThrowsAsync<InvalidOperationException>(() => ledger.SaveChangesAsync());
         await Assert.ThrowsAsync<SqliteException>(() => ledger.Sums.ExecuteDeleteAsync());
@@ -130,7 +132,7 @@ public sealed class ViewHandlerTests : IAsyncLifetime, IDisposable
             await rows.SaveChangesAsync();
             await rows.Database.CommitTransactionAsync();
         };
-        await _copy.FailsWithAsync("constraint failed");
+        await _copy.FailsWithAsync("The handler commits");
 
         _copy.Handler.After = (_, _) => _copy.ShowAsync();
         await _copy.FailsWithAsync("Use only the context that HandleAsync gets");

@@ -39,8 +39,8 @@ public sealed class ViewSetupTests : IDisposable
         await JournalTestKit.Get(system).RunViewAsync("sums");
 
         await using var scope = host.Services.CreateAsyncScope();
-        Assert.Equal(
-            "a=3", await scope.ServiceProvider.GetRequiredService<Ledger>().AllowStaleReads().ShowAsync());
+        var ledger = scope.ServiceProvider.GetRequiredService<Ledger>();
+        using (ledger.AllowStaleReads()) Assert.Equal("a=3", await ledger.ShowAsync());
         var report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
         Assert.Equal(HealthStatus.Healthy, report.Entries["raft-view-sums"].Status);
         Assert.False(Directory.Exists(_folder["unused"]));
@@ -71,7 +71,7 @@ public sealed class ViewSetupTests : IDisposable
         var stopped =
             lines.Single(line => line.Contains(_folder["second"], StringComparison.Ordinal)).Split('\t');
         Assert.Equal(["sums", "*"], stopped[..2]);
-        await tool.FailsAsync(1, "has reported within the last minute", "views", "remove", "sums");
+        await tool.FailsAsync(1, "within the last minute", "views", "remove", "sums", "*", "--last");
 
         var journal = new JournalClient(server.Application.Client);
         Assert.Contains(
@@ -95,9 +95,10 @@ public sealed class ViewSetupTests : IDisposable
         var copyId = Assert.Single(await tool.LinesAsync("views", "list")).Split('\t')[3];
         await tool.LinesAsync("views", "forget", "sums", copyId);
 
-        await tool.LinesAsync("views", "remove", "sums");
+        await tool.FailsAsync(1, "add --last", "views", "remove", "sums", "*");
+        await tool.LinesAsync("views", "remove", "sums", "*", "--last");
 
-        await tool.FailsAsync(1, "The journal has no view 'sums'", "views", "remove", "sums");
+        Assert.Empty(await tool.LinesAsync("views", "list"));
     }
 
     [Fact]
@@ -111,12 +112,22 @@ public sealed class ViewSetupTests : IDisposable
 
         Assert.Equal(7, refusal.Mistakes.Count);
         Assert.Contains("OwnLedger chooses its database", refusal.Mistakes[^1], StringComparison.Ordinal);
+        var generated = Assert.Throws<RaftConfigurationException>(
+            () => copy.Views.Start<NumberedLedger, Bookkeeper>("sums", "views"));
+        Assert.Contains("The key Note.Id is generated", generated.Mistakes[^1], StringComparison.Ordinal);
         Assert.Throws<InvalidOperationException>(
             () => new ServiceCollection().AddDbContext<Ledger>()
                 .AddView<Ledger, Bookkeeper>("sums", "views"));
     }
 
     public void Dispose() => _folder.Dispose();
+
+    internal sealed record Note(Guid Id);
+
+    internal sealed class NumberedLedger(DbContextOptions<NumberedLedger> options) : Ledger(options)
+    {
+        public DbSet<Note> Notes => Set<Note>();
+    }
 
     internal sealed class OwnLedger(DbContextOptions<OwnLedger> options) : Ledger(options)
     {
