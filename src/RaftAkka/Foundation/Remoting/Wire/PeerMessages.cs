@@ -151,23 +151,29 @@ internal static class PeerMessages
     public static IMessage ToProto(RemovalNotice message) => new Proto.RemovalNotice
     {
         Header = Headers.ToProto(message.Header), View = message.View is { } view ? Views.ToProto(view) : null,
+        RecoveryTerm = message.Recovery.Term.Value,
     };
 
     public static RemovalNotice FromProto(string manifest, Proto.RemovalNotice proto) => new(
         Headers.FromProto(manifest, proto.Header))
     {
         View = ViewOf(manifest, proto.View),
+        Recovery = new RecoveryMark(Fields.Term(manifest, "the term of the recovery", proto.RecoveryTerm)),
     };
 
     public static IMessage ToProto(SnapshotChunkStored message) => new Proto.SnapshotChunkStored
     {
         Header = Headers.ToProto(message.Header), Last = ToProto(message.Last), NextOffset = message.NextOffset,
+        TakesFiles = message.TakesFiles,
     };
 
     public static SnapshotChunkStored FromProto(string manifest, Proto.SnapshotChunkStored proto) => new(
         Headers.FromProto(manifest, proto.Header),
         Fields.EntryId(manifest, "the snapshot's last entry", proto.Last),
-        Fields.Number(manifest, "the next offset", proto.NextOffset));
+        Fields.Number(manifest, "the next offset", proto.NextOffset))
+    {
+        TakesFiles = proto.TakesFiles,
+    };
 
     private static Proto.EntryId ToProto(EntryId id) => new() { Term = id.Term.Value, Index = id.Index.Value };
 

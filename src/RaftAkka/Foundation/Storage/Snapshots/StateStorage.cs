@@ -1,3 +1,4 @@
+using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Snapshots;
@@ -17,6 +18,15 @@ internal sealed class StateStorage(Func<IStorageEngine?> create) : IDisposable
 
     /// <summary>Held while commands use the working copy, which must not be disposed meanwhile.</summary>
     public Lock InUse { get; } = new();
+
+    /// <summary>Held while a checkpoint is added, and while those without a snapshot are deleted.</summary>
+    public Lock Naming { get; } = new();
+
+    /// <summary>The newest checkpoint added since the start. Use it under <see cref="Naming"/>.</summary>
+    public LogIndex LastAdded { get; set; }
+
+    /// <summary>Null for a machine in memory, and if the engine's checkpoints only travel as keys.</summary>
+    public ICheckpointFiles? Files => (_engine.Value as IFileEngine)?.Files;
 
     public static string DirectoryIn(string data) => Path.GetFullPath(Path.Combine(data, Directory));
 

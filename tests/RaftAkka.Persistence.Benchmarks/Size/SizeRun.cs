@@ -1,0 +1,87 @@
+using System.Diagnostics;
+using RaftAkka.Client;
+using RaftAkka.Persistence.Benchmarks.Load;
+using RaftAkka.Persistence.Benchmarks.Servers;
+using RaftAkka.Protocol;
+using RaftAkka.Testing;
+using RaftAkka.Testing.Disks;
+
+namespace RaftAkka.Persistence.Benchmarks.Size;
+
+/// <summary>
+/// A large journal beside one with a tenth of its events, one after the other. It needs a disk of about five
+/// times the larger one's size, and uses up the filled directories.
+/// </summary>
+internal static class SizeRun
+{
+    public static readonly TimeSpan Patience = TimeSpan.FromHours(1);
+
+    private const int Rounds = 3;
+    private const int Erased = 100;
+
+    private static readonly TimeSpan Turn = TimeSpan.FromSeconds(5);
+
+    public static async Task<int> RunAsync(int megabytes, string? directory, bool onlyFills)
+    {
+        using var folder = new TempFolder();
+        int[] sizes = [megabytes / 10, megabytes];
+        foreach (var size in sizes) await JournalFill.RunAsync(DirectoryOf(size), size);
+        if (onlyFills) return 0;
+
+        var table = new PairedFigures($"{megabytes / 1000.0} GB", $"{megabytes / 10_000.0} GB");
+        foreach (var size in sizes)
+        {
+            await MeasureAsync(DirectoryOf(size), (row, value) => table.Add(row, size == megabytes, value));
+            Directory.Delete(DirectoryOf(size), recursive: true);
+        }
+
+        table.Print();
+        return 0;
+
+        string DirectoryOf(int size) => Path.Combine(directory ?? folder.Path, $"{size}");
+    }
+
+    /// <summary>The tagged events a second of 1,000 new actors.</summary>
+    public static Task<double> WriteRateAsync(Application application) =>
+        application.WriteRateAsync(1000, "tag", Turn);
+
+    private static async Task MeasureAsync(string directory, Action<string, double> report)
+    {
+        using var cluster = new JournalCluster(directory, founders: 1);
+        await cluster.StartAsync();
+        await using var application = Application.OnRaft(cluster.Seeds);
+        await Joins.MeasureAsync(cluster, application, report);
+        for (var round = 0; round < Rounds; round++)
+        {
+            report("events a second, 1,000 actors", await WriteRateAsync(application));
+            report("seconds to restart", await RestartAsync(cluster, application.Raft));
+        }
+
+        report("ms to erase an id", await EraseAsync(application));
+        await LiveQueries.MeasureAsync(application, report);
+        report("most resident MB of a server", cluster.PeakMegabytes);
+    }
+
+    // The length of the log since the last checkpoint varies, so a new checkpoint makes times comparable.
+    private static async Task<double> RestartAsync(JournalCluster cluster, RaftClient client)
+    {
+        var server = (await client.StatusAsync()).Leader == new ServerId("n2") ? 3 : 2;
+        var address = cluster.AddressOf(server);
+        var index = await client.TakeSnapshotAsync(address, Within.Deadline);
+        cluster.Kill(server);
+        var clock = Stopwatch.StartNew();
+        await cluster.StartAsync(server);
+        await Within.Eventually("the server has its state", () => client.StatusAsync(), status =>
+            status.Servers.Any(member => member.Address == address && member.Status?.AppliedIndex >= index));
+        return clock.Elapsed.TotalSeconds;
+    }
+
+    private static async Task<double> EraseAsync(Application application)
+    {
+        var (journal, clock) = (RaftPersistence.Get(application.System), Stopwatch.StartNew());
+        for (var number = 0; number < Erased; number++)
+            if (!await journal.EraseAsync(JournalFill.IdOf(number)))
+                throw new InvalidOperationException($"The journal lacks {JournalFill.IdOf(number)}.");
+        return clock.Elapsed.TotalMilliseconds / Erased;
+    }
+}
