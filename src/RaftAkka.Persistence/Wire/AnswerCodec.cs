@@ -3,6 +3,7 @@ using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Snapshots;
+using RaftAkka.Persistence.Views;
 
 namespace RaftAkka.Persistence.Wire;
 
@@ -25,6 +26,8 @@ internal static class AnswerCodec
             JournalQuery<PairPage> => new PairPage(bytes),
             JournalQuery<List<StoredReminder>> => StoredReminder.ReadAll(bytes.Span),
             PollReminders => new QueueStart(ReplyFrame.Decode(bytes).N1),
+            ReadView => DecodeViewPage(bytes),
+            FindDeleted => DecodeSearch(bytes),
             PingJournal => bytes.IsEmpty,
             _ => throw new ArgumentException($"{query.GetType().Name} has no answer.", nameof(query)),
         };
@@ -90,6 +93,34 @@ internal static class AnswerCodec
     }
 
     public static byte[] Encode(QueueStart start) => new ReplyFrame(ReplyCode.Done, start.First).Encode();
+
+    public static byte[] Encode(ViewPage page)
+    {
+        using var fields = new Packer();
+        fields.Number((long)page.Verdict).Number(page.Reached).Number(page.LastOffset);
+        return [.. fields.Number(page.PurgeThrough).Written, .. page.Items.Span];
+    }
+
+    public static byte[] Encode(DeletedSearch search)
+    {
+        using var fields = new Packer();
+        var (id, after, counted) = search.Place;
+        return fields.Number((long)search.Outcome).Bytes(id.Span).Number(after).Number(counted).ToArray();
+    }
+
+    private static DeletedSearch DecodeSearch(ReadOnlyMemory<byte> bytes)
+    {
+        var fields = new Unpacker(bytes.Span);
+        var outcome = (SearchOutcome)fields.Number();
+        return new(outcome, new SearchPlace(fields.BytesOf(bytes), fields.Number(), fields.Number()));
+    }
+
+    private static ViewPage DecodeViewPage(ReadOnlyMemory<byte> bytes)
+    {
+        var fields = new Unpacker(bytes.Span);
+        var verdict = (FileVerdict)fields.Number();
+        return new(verdict, fields.Number(), fields.Number(), fields.Number(), fields.RestOf(bytes));
+    }
 
     private static Packer WriteStart(Packer fields, Page page) =>
         fields.Number(page.Reached).Number(page.Head).Number(page.LastOffset).Number(page.DeletedTo);

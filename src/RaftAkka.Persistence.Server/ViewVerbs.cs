@@ -1,0 +1,154 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Views;
+using RaftAkka.Settings;
+using RaftAkka.Tool.Cli;
+using RaftAkka.Tool.Output;
+
+namespace RaftAkka.Persistence.Server;
+
+/// <summary>The verb <c>views</c>, with the verbs below it.</summary>
+internal sealed class ViewVerbs(ToolConsole console)
+{
+    private const string Statuses = " Exit status 0: done; 1: no such view or copy, or refused; 2: wrong "
+        + "usage; 3: no answer, so the outcome is unknown; 4: not permitted.";
+
+    private readonly Argument<string> _removed = new("NAME") { Description = "The view's name." };
+    private readonly Argument<string> _events = new("EVENTS") { Description = "Its events, as in 'list'." };
+    private readonly Argument<string> _view = new("NAME") { Description = "The view's name." };
+    private readonly Argument<string> _copy = new("COPY") { Description = "The copy's id, as in 'list'." };
+
+    private readonly Option<bool> _last = new("--last")
+    {
+        Description = "Confirms that the application no longer has the view, if it has no other events.",
+    };
+
+    public Verb Make() => new(
+        "views", "Lists views with their copies, and removes them.",
+        "raftakka-journal views list --seed 127.0.0.1:4051")
+    {
+        new Verb(
+            "list",
+            "Lists each copy of each view, as it last reported. A line has name, events (* for all), state, "
+                + "copy, version, offset, lag in seconds, place and failure, with tabs between them."
+                + Statuses,
+            "raftakka-journal views list --seed 127.0.0.1:4051").WithJournal(console, ListAsync),
+        new Verb(
+            "remove",
+            "Stops keeping these deleted events for a view, and frees their space. That cannot be undone."
+                + Statuses,
+            "raftakka-journal views remove --seed 127.0.0.1:4051 orders 'order-*'")
+            { _removed, _events, _last }
+            .WithJournal(console, RemoveAsync),
+        new Verb(
+            "forget", "Forgets a copy whose folder is gone, so that no purge waits for it." + Statuses,
+            "raftakka-journal views forget --seed 127.0.0.1:4051 orders 5f0c9a17e2d3") { _view, _copy }
+            .WithJournal(console, ForgetAsync),
+    };
+
+    private static byte[] NameOf(string text)
+    {
+        var name = Encoding.UTF8.GetBytes(text);
+        return ProjectionRecord.IsName(name) ? name : throw ToolException.Usage(
+            $"invalid name '{MessageText.Line(text)}': expected 1 to {JournalLimits.ProjectionNameMax} "
+            + "letters, digits, dots, dashes or underscores.");
+    }
+
+    private static string StateOf(CopyReport? report) => report switch
+    {
+        null => "unused",
+        _ when report.IsSilentAt(DateTime.UtcNow.Ticks) => "silent",
+        { Failure.Length: > 0 } => "failing",
+        { IsBuilt: false } => "building",
+        { LagTicks: > 0 } => "behind",
+        _ => "current",
+    };
+
+    // What has vanished since the listing needs no removal.
+    private static async Task ExecuteAsync(VerbRun run, ViewCommand command)
+    {
+        var reply = await run.Journal.ExecuteAsync(command, run.Stop);
+        if (reply is ImportUnfinished)
+            throw ToolException.Failed("An import into the journal is unfinished. Nothing was changed.");
+        if (reply is ViewInUse)
+            throw ToolException.Failed(
+                "A copy has read these events within the last minute, so the view still needs them. Nothing "
+                + "was removed. 'views list' shows that copy.");
+    }
+
+    private async Task<int> ListAsync(VerbRun run)
+    {
+        var listing = await run.Journal.ListViewsAsync(run.Stop);
+        var copies = listing.Copies.ToLookup(
+            copy => (copy.View, $"{ViewSelection.Decode(copy.Report.Selection.Span)}"));
+        var held = listing.Holds.Select(hold => (Encoding.UTF8.GetString(hold.Name), $"{hold.Selection}"));
+        foreach (var (name, events) in held.Union(copies.Select(same => same.Key)).Order())
+            foreach (var copy in copies[(name, events)].DefaultIfEmpty())
+                WriteCopy(run, name, events, copy);
+        return ExitCode.Done;
+    }
+
+    private void WriteCopy(VerbRun run, string name, string events, ListedCopy? listed)
+    {
+        var (state, copy) = (StateOf(listed?.Report), listed?.Id ?? "");
+        var report = listed?.Report ?? new CopyReport(Place: "", Selection: default);
+        var (version, offset, place, failure) = (report.Version, report.Offset, report.Place, report.Failure);
+        var lagSeconds = Math.Round(TimeSpan.FromTicks(report.LagTicks).TotalSeconds, 3);
+        Write(
+            run, new { name, events, state, copy, version, offset, lagSeconds, place, failure },
+            name, events, state, copy, version, offset, lagSeconds.ToString(CultureInfo.InvariantCulture),
+            place, failure);
+    }
+
+    // Any command of views ends the way back to 0.3.0, so a mistyped name sends none.
+    private async Task<int> RemoveAsync(VerbRun run)
+    {
+        var (name, events) = (run.Line.GetRequiredValue(_removed), run.Line.GetRequiredValue(_events));
+        var (key, listing) = (NameOf(name), await run.Journal.ListViewsAsync(run.Stop));
+        var own = listing.Holds.FindAll(one => one.Name.SequenceEqual(key));
+        var hold = own.Find(one => MessageText.Line($"{one.Selection}") == events)
+            ?? throw ToolException.Failed(
+                $"The journal has no view '{name}' with the events '{MessageText.Line(events)}'. If its "
+                + "removal was interrupted, 'purge' finishes it.");
+        if (own.Count == 1 && !run.Line.GetValue(_last))
+            throw ToolException.Failed(
+                $"The view '{name}' has no other events, and could not be built again without the deleted "
+                + "ones. Nothing was removed. If the application no longer has the view, add --last.");
+
+        await ExecuteAsync(run, new RemoveView(key, hold.Selection.Encode()));
+        await run.Journal.ReleaseEventsAsync(run.Stop);
+        var copies = listing.Copies.Where(copy => own.Count == 1 && copy.View == name);
+        string[] folders = [.. copies.Select(copy => copy.Report.Place)];
+        Write(
+            run, new { name, done = "removed", events, folders },
+            $"The journal no longer keeps '{events}' for the view '{name}'." + (folders is [] ? ""
+                : $" No purge covers its folders now, so delete them: {string.Join(", ", folders)}"));
+        return ExitCode.Done;
+    }
+
+    private async Task<int> ForgetAsync(VerbRun run)
+    {
+        var (name, copy) = (run.Line.GetRequiredValue(_view), run.Line.GetRequiredValue(_copy));
+        var command = new ForgetCopy(NameOf(name), NameOf(copy));
+        var known = (await run.Journal.ListViewsAsync(run.Stop)).Copies;
+        if (!known.Exists(one => one.View == name && one.Id == copy))
+            throw ToolException.Failed($"The journal knows no copy '{copy}' of a view '{name}'.");
+
+        await ExecuteAsync(run, command);
+        Write(run, new { name, done = "forgotten", copy }, $"The copy {copy} of '{name}' is forgotten.");
+        return ExitCode.Done;
+    }
+
+    private void Write(VerbRun run, object json, params object[] columns)
+    {
+        console.Out.WriteLine(run.IsJson
+            ? JsonSerializer.Serialize(json, JsonSerializerOptions.Web)
+            : ReadVerbs.Columns(columns));
+        console.RequireReader();
+    }
+}

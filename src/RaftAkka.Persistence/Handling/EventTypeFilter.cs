@@ -1,0 +1,102 @@
+using System.Collections.Concurrent;
+using System.Runtime.Serialization;
+using Akka.Event;
+using Akka.Persistence;
+using Akka.Persistence.Journal;
+using Akka.Serialization;
+using Akka.Util;
+using RaftAkka.Persistence.Calls;
+
+namespace RaftAkka.Persistence.Handling;
+
+/// <summary>
+/// Passes over the events whose types a projection or a view has not named. Where the bytes leave a doubt, it
+/// deserializes the event, so it never hides one of the named types. All members are thread-safe.
+/// </summary>
+/// <remarks>
+/// Only the name of a class decides. A manifest that only its serializer understands may stand for several
+/// types. A type with an event adapter is always read, because the adapter may turn it into a named one.
+/// </remarks>
+/// <param name="named">The types as the handler gets them; none for all events.</param>
+/// <param name="payloads">The journal's serializers.</param>
+/// <param name="adapters">The journal's event adapters.</param>
+/// <param name="log">Hears of each unknown class.</param>
+internal sealed class EventTypeFilter(
+    IReadOnlyList<Type> named, Payloads payloads, EventAdapters adapters, ILoggingAdapter log)
+{
+    // A serializer may put data into its manifests.
+    private const int KnownMax = 4096;
+
+    private readonly ConcurrentDictionary<StoredType, bool> _isWanted = new();
+
+    // A class that this process lacks may derive from a type that is not sealed.
+    private readonly bool _namesBaseType = named.Any(type => !type.IsSealed);
+
+    public Payloads Payloads => payloads;
+
+    public EventAdapters Adapters => adapters;
+
+    public static IEnumerable<string> Mistakes(IReadOnlyList<Type>? types)
+    {
+        if (types is null || types.Any(type => type is null || type.ContainsGenericParameters))
+            yield return "The event types are null, or have a null or an open generic. Expected classes.";
+    }
+
+    /// <summary>Whether the handler gets an event that has passed the adapters.</summary>
+    public bool Includes(object adapted) => named.Count == 0 || IsNamed(adapted.GetType());
+
+    /// <returns>Null if the handler has no use for the event.</returns>
+    /// <exception cref="SerializationException">It is unreadable, and may be of a named type.</exception>
+    public Persistent? Read(ReadOnlySpan<byte> record, EventDecoder decoder)
+    {
+        if (named.Count == 0 || StoredType.Of(record) is not { Name.Length: > 0 } stored)
+            return decoder.Read(record);
+        if (_isWanted.TryGetValue(stored, out var isWanted)) return isWanted ? decoder.Read(record) : null;
+
+        if (Judge(stored) is { } verdict) return Remember(stored, verdict) ? decoder.Read(record) : null;
+
+        try
+        {
+            // The serializer may know the class by another name.
+            return decoder.Read(record);
+        }
+        catch (SerializationException) when (!_namesBaseType && !HasNameOfNamed(stored))
+        {
+            log.Warning(
+                "A projection or a view passes over the events of the class {0}, which this process lacks. "
+                + "If you have renamed one of its EventTypes, bring the old class back with an adapter.",
+                ProjectionText.Line(stored.Name, bytesMax: 400));
+            Remember(stored, isWanted: false);
+            return null;
+        }
+    }
+
+    // Null if the name is that of a class which this process lacks.
+    private bool? Judge(StoredType stored) =>
+        !NamesClass(stored) ? true : stored.FindClass() is { } type ? MayBecomeNamed(type) : null;
+
+    private bool IsNamed(Type type)
+    {
+        for (var at = 0; at < named.Count; at++)
+            if (named[at].IsAssignableFrom(type)) return true;
+        return false;
+    }
+
+    private bool MayBecomeNamed(Type type) =>
+        IsNamed(type) || type.IsAssignableTo(typeof(ISurrogate))
+        || adapters.Get(type) is not IdentityEventAdapter;
+
+    private bool NamesClass(StoredType stored) => stored.Serializer == StoredType.Json
+        || named.Select(payloads.SerializerOf)
+            .Any(own => own.Identifier == stored.Serializer && own is not SerializerWithStringManifest);
+
+    // A class that has moved to another namespace or assembly is still meant.
+    private bool HasNameOfNamed(StoredType stored) =>
+        named.Any(type => stored.Name.Split(',', '[')[0].Split('.', '+')[^1] == type.Name);
+
+    private bool Remember(StoredType stored, bool isWanted)
+    {
+        if (_isWanted.Count < KnownMax) _isWanted[stored] = isWanted;
+        return isWanted;
+    }
+}

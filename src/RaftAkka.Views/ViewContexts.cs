@@ -1,0 +1,77 @@
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.Data.Sqlite;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using RaftAkka.Views.Reading;
+
+namespace RaftAkka.Views;
+
+/// <summary>Creates the contexts of one view, for its handler and for queries.</summary>
+/// <param name="services">Has the application's loggers.</param>
+internal sealed class ViewContexts<TContext>(IServiceProvider services)
+    where TContext : DbContext
+{
+    // A new layout of our own tables needs a new number.
+    private const int FileFormat = 1;
+
+    private static readonly Lazy<ObjectFactory<TContext>> Factory =
+        new(() => ActivatorUtilities.CreateFactory<TContext>([typeof(DbContextOptions<TContext>)]));
+
+    /// <summary>Says why the class cannot be a view's context.</summary>
+    public IReadOnlyList<string> Mistakes()
+    {
+        // No scope would fit both the handler, which lives long, and the queries.
+        var name = typeof(TContext).Name;
+        if (typeof(TContext).GetConstructors() is not [var only] || only.GetParameters() is not [var options]
+            || !options.ParameterType.IsAssignableFrom(typeof(DbContextOptions<TContext>)))
+            return [$"{name} needs one public constructor, which takes only DbContextOptions<{name}>."];
+
+        using var connection = new SqliteConnection();
+        using var context = NewWriter(connection);
+        if (context.Database.GetDbConnection() != connection || connection.ConnectionString.Length > 0)
+            return [$"{name} chooses its database in OnConfiguring. Remove that: the view chooses its file."];
+
+        return [.. ViewModel.Mistakes(context.Model)];
+    }
+
+    public string FingerprintOf(ViewOptions options)
+    {
+        using var connection = new SqliteConnection();
+        using var context = NewWriter(connection);
+        string[] parts =
+        [
+            $"{FileFormat} {options.Version} {options.AcceptsGaps}",
+            Convert.ToHexString(options.Selection.Encode()),
+            .. options.EventTypes.Select(type => $"{type}").Distinct().Order(StringComparer.Ordinal),
+            context.Database.GenerateCreateScript(),
+            .. ViewModel.Describe(context.Model),
+        ];
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', parts)));
+        return Convert.ToHexStringLower(hash, 0, 8);
+    }
+
+    // It has no logger, which would get each statement of a build.
+    public TContext NewWriter(SqliteConnection connection)
+    {
+        var options = new DbContextOptionsBuilder<TContext>().UseSqlite(connection).Options;
+        var context = Factory.Value(services, [options]);
+
+        // A failure rolls back the whole transaction.
+        context.Database.AutoSavepointsEnabled = false;
+        return context;
+    }
+
+    public IDbContextFactory<TContext> ForQueries(QueryInterceptor interceptor)
+    {
+        var options = new DbContextOptionsBuilder<TContext>().UseApplicationServiceProvider(services);
+        interceptor.AddTo(options);
+        return new QueryContexts(services, options.Options);
+    }
+
+    private sealed class QueryContexts(IServiceProvider services, DbContextOptions<TContext> options)
+        : IDbContextFactory<TContext>
+    {
+        public TContext CreateDbContext() => Factory.Value(services, [options]);
+    }
+}
