@@ -81,6 +81,14 @@ public sealed class RaftPersistenceOptions
     /// </summary>
     public bool? AutoInitialize { get; set; }
 
+    /// <summary>
+    /// Turns backups on: a folder that all servers share, or <c>s3://bucket/prefix</c>. Default: none.
+    /// </summary>
+    public string? BackupTarget { get; set; }
+
+    /// <summary>See <see cref="RaftNodeSettings.BackupRestore"/>. Default: no restore.</summary>
+    public string? BackupRestore { get; set; }
+
     /// <summary>The last word in the paths of the three plugins. Default <c>raft</c>.</summary>
     public string Identifier { get; set; } = "raft";
 
@@ -92,7 +100,7 @@ public sealed class RaftPersistenceOptions
     /// <summary>Adds event adapters and a health check to the journal. Default: none.</summary>
     /// <remarks>
     /// The health check sends a write that changes nothing; without the role <c>write</c>, a read. It is
-    /// degraded once the server in this process has failed.
+    /// degraded once the server in this process has failed, and while its backups fail.
     /// </remarks>
     public Action<AkkaPersistenceJournalBuilder>? Journal { get; set; }
 
@@ -104,6 +112,8 @@ public sealed class RaftPersistenceOptions
     {
         var values = new SettingValues();
         values.AddIfSet("data-directory", nameof(DataDirectory), DataDirectory);
+        values.AddIfSet("backup.target", nameof(BackupTarget), BackupTarget);
+        values.AddIfSet("backup.restore", nameof(BackupRestore), BackupRestore);
         values.AddIfSet("cluster-id", nameof(Cluster), Cluster);
         values.AddIfSet("group", nameof(Group), Group);
         values.AddIfSet("id", nameof(Server), Server);

@@ -1,5 +1,6 @@
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
+using RaftAkka.Targets;
 using RaftAkka.Wire;
 
 namespace RaftAkka.Settings;
@@ -23,6 +24,27 @@ internal static class SettingRules
     public static IEnumerable<string> Duration(TimeSpan duration, string name) => If(
         duration <= TimeSpan.Zero || duration > DurationMax,
         () => $"{name} is {Units.Duration(duration)}; expected more than 0 and at most {Units.Duration(DurationMax)}.");
+
+    public static IEnumerable<string> BackupDuration(TimeSpan duration, string name) => If(
+        duration < TimeSpan.FromSeconds(1) || duration > TimeSpan.FromDays(3650),
+        () => $"{name} is {Units.Duration(duration)}; expected 1 s to 3650 d.");
+
+    // The value is not shown, because an address may have a password in it.
+    public static IEnumerable<string> BackupTarget(string? target, string name)
+    {
+        if (target is null) return [];
+        if (PathRules.Mistake(target) is { } mistake) return [$"{name} {mistake}"];
+
+        try
+        {
+            BackupTargets.At(target).Dispose();
+            return [];
+        }
+        catch (BackupTargetException e)
+        {
+            return [$"{name}: {e.Message}"];
+        }
+    }
 
     public static IEnumerable<string> Bytes(int bytes, int min, int max, string name) => If(
         bytes < min || bytes > max,
