@@ -22,6 +22,7 @@ public sealed class ArchitectureTests
             ["Akka.Persistence", "Akka.Persistence.Hosting", "Akka.Persistence.Query", "Akka.Streams", "RocksDB"]),
         ["RaftAkka.Persistence.Server"] = new(["RaftAkka.Persistence", "RaftAkka.Tool"], []),
         ["RaftAkka.S3"] = new(["RaftAkka"], ["AWSSDK.S3", "AWSSDK.SecurityToken"]),
+        ["RaftAkka.Views"] = new(["RaftAkka.Persistence"], ["Microsoft.EntityFrameworkCore.Sqlite"]),
         ["RaftAkka.TestKit"] = new(["RaftAkka"], []),
         ["RaftAkka.Tool"] = new(
             ["RaftAkka.Etcd", "RaftAkka.Hosting", "RaftAkka.KeyValue", "RaftAkka.S3"],
