@@ -1,5 +1,5 @@
-# Three copies of an ASP.NET Core application with WithRaftCluster. Replace the image, and "shop" with your application's name.
-# docs/kubernetes.md shows the code that reads these settings and answers these probes.
+# Three copies of the application Shop, as 'dotnet new raftakka' makes it. Push its image, and name that below:
+#   dotnet publish app -t:PublishContainer -p:ContainerRegistry=REGISTRY -p:ContainerRepository=shop
 
 apiVersion: v1
 kind: ConfigMap
@@ -10,13 +10,14 @@ data:
   node.conf: |
     raft {
       servers = "shop-{0..2}."${SERVICE}":4051"
-      data-directory = /data/raft
       listen = "0.0.0.0:4051"
       # A pod never starts without its volume, so an empty one is a lost one.
       healing.replace-empty = on
     }
   # Set it to "false" after the first start, so that the loss of all volumes cannot look like a first start.
   auto-initialize: "true"
+  # Set it to s3://BUCKET/PREFIX, and give the pods access to that bucket. Empty means no backups.
+  backup-target: ""
 ---
 # Gives each copy a name. The copies need each other's names before they are ready.
 # Akka.Remote takes a free port, so a network policy must allow all ports between them, unless you call WithRemoting.
@@ -133,11 +134,15 @@ spec:
           env:
             - { name: ASPNETCORE_HTTP_PORTS, value: "8080" }
             - { name: RaftCluster__ConfigFile, value: /etc/shop/node.conf }
+            - { name: RaftCluster__DataDirectory, value: /data/raft }
             # The heap gets 50% of the limit, because RocksDB needs memory beside it.
             - { name: DOTNET_GCHeapHardLimitPercent, value: "0x32" }
             - name: RaftCluster__AutoInitialize
               valueFrom:
                 configMapKeyRef: { name: shop-settings, key: auto-initialize }
+            - name: RaftCluster__BackupTarget
+              valueFrom:
+                configMapKeyRef: { name: shop-settings, key: backup-target }
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef:

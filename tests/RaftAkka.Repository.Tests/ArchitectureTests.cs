@@ -35,8 +35,7 @@ public sealed class ArchitectureTests
     public void Every_project_has_rules() =>
         Assert.Equal(
             Allowed.Keys.Order(StringComparer.Ordinal),
-            Directory.EnumerateDirectories(Repository.PathOf("src"), "RaftAkka*").Select(Path.GetFileName)
-                .Order(StringComparer.Ordinal));
+            Repository.ProjectsWithCode.Order(StringComparer.Ordinal));
 
     [Theory, MemberData(nameof(Projects))]
     public void A_project_references_only_allowed_projects(string project)

@@ -59,7 +59,7 @@ public sealed class DeploymentTests
 
         Assert.Contains(
             $"MapHealthChecks(\"{path}\", new() {{ Predicate = {checks} }})",
-            File.ReadAllText(Repository.PathOf("docs/samples/WebShop/Program.cs")),
+            File.ReadAllText(Path.Combine(Repository.Templates, "content/app/Program.cs")),
             StringComparison.Ordinal);
     }
 

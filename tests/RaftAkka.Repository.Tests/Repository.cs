@@ -7,6 +7,16 @@ internal static class Repository
 
     public static string Root { get; } = FindRoot();
 
+    /// <summary>The template's project. The projects inside it only build as a new application.</summary>
+    public static string Templates { get; } = PathOf("src", "RaftAkka.Templates");
+
+    /// <summary>The names of the projects in <c>src</c> that ship an assembly.</summary>
+    public static IEnumerable<string> ProjectsWithCode =>
+        Directory.EnumerateDirectories(PathOf("src"), "RaftAkka*").Except([Templates])
+            .Select(folder => Path.GetFileName(folder));
+
+    public static bool IsOfTemplate(string file) => file.StartsWith(Templates, StringComparison.Ordinal);
+
     public static string PathOf(params string[] parts) => Path.Combine([Root, .. parts]);
 
     /// <summary>All files below a folder with one of the endings, without what the build makes.</summary>

@@ -15,10 +15,14 @@ work=$RAFTAKKA_WORK
 # publish SOURCES NAME: prints the path of the executable.
 publish() { dotnet publish "$1/src/RaftAkka.Tool" -c Release -o "$work/$2" -v quiet >&2 && echo "$work/$2/raftakka"; }
 
-# Sets SHOP to the executable of the sample web application, unless it is set.
+# Sets SHOP to the executable of the template's application, unless it is set. The user's templates and packages stay as they are.
 publish_shop() {
-  [ -n "${SHOP:-}" ] || dotnet publish "$root/docs/samples/WebShop" -c Release -o "$work/shop" -v quiet
-  export SHOP=${SHOP:-$work/shop/WebShop}
+  [ -z "${SHOP:-}" ] || return 0
+  local -x NUGET_PACKAGES=${NUGET_PACKAGES:-$HOME/.nuget/packages} DOTNET_CLI_HOME=$work/sdk
+  dotnet build "$root/src/RaftAkka.Templates" -t:Install -v quiet
+  dotnet new raftakka -o "$work/Shop"
+  dotnet publish "$work/Shop/app" -o "$work/published" -p:RestorePackagesPath="$work/packages" -v quiet
+  export SHOP=$work/published/Shop
 }
 
 # isolate ARGUMENT...: runs the script again in namespaces of its own. All its processes, mounts and interfaces end with it.

@@ -144,15 +144,14 @@ journal last-offset
 stop 1
 ok "raftakka-journal.conf"
 
-# The application's files, with the sample.
+# The application's files, with the template.
 cp -r "$(dirname "$SHOP")" /opt/shop
-mv /opt/shop/WebShop /opt/shop/shop
 mkdir /etc/shop
 manifest=$files/kubernetes-application.yaml
 service=$(sed -n 's/^ *value: //p' "$manifest" | sed 's/$(POD_NAMESPACE)/prod/')
-variables=$(sed -n 's/^ *- { name: \(.*\), value: \(.*\) }/\1=\2/p' "$manifest" | tr -d '"')
+variables=$(sed -n 's/^ *- { name: \(.*\), value: \(.*\) }/\1=\2/p' "$manifest" | tr -d '"' | sed 's#=/data#=/var/lib/raftakka#')
 for n in 1 2 3 4; do echo "10.0.0.$n shop$n shop-$((n - 1)).$service"; done >>/etc/hosts
-sed -n '/^---/q; s#= /data#= /var/lib/raftakka#; /^    /p' "$manifest" >/etc/shop/node.conf
+sed -n '/^---/q; /^    /p' "$manifest" >/etc/shop/node.conf
 
 # probe N KIND
 probe() {
@@ -162,7 +161,7 @@ probe() {
 # copy N AUTO_INITIALIZE
 copy() {
   contain "$1" "shop-$(($1 - 1))" "shop$1" "SERVICE=$service" $variables "RaftCluster__AutoInitialize=$2" \
-    env --chdir /opt/shop ./shop
+    env --chdir /opt/shop ./Shop
 }
 
 for n in 1 2; do copy "$n" true; done

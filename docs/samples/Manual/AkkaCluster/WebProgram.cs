@@ -1,6 +1,11 @@
 using Akka.Hosting;
 using RaftAkka.Cluster;
 
+// A web project has these by itself.
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+
 var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddHealthChecks();
 builder.Services.AddAkka("shop", akka => akka

@@ -1,0 +1,60 @@
+using System.Text.Json.Serialization;
+using Akka.Persistence.Query;
+using Microsoft.EntityFrameworkCore;
+using RaftAkka.Views;
+
+namespace Shop;
+
+[Index(nameof(Offset)), Index(nameof(Status), nameof(Offset))]
+public sealed class OrderRow
+{
+    public required string Id { get; init; }
+    public int Amount { get; init; }
+    public OrderStatus Status { get; set; } = OrderStatus.Open;
+
+    /// <summary>Where the order begins in the journal. Newer orders have greater offsets.</summary>
+    [JsonIgnore]
+    public long Offset { get; init; }
+}
+
+/// <summary>A view: each copy builds these tables from the events, in a SQLite file of its own.</summary>
+public sealed class OrderList(DbContextOptions<OrderList> options) : DbContext(options)
+{
+    public const int PageSize = 10;
+
+    public DbSet<OrderRow> Orders => Set<OrderRow>();
+
+    /// <summary>The first page is 0. A query sees every acknowledged write of every copy.</summary>
+    public Task<List<OrderRow>> NewestAsync(OrderStatus? status, int page) => Orders
+        .Where(order => status == null || order.Status == status)
+        .OrderByDescending(order => order.Offset)
+        .Skip(page * PageSize).Take(PageSize).ToListAsync();
+}
+
+/// <summary>Every copy runs this for every event, so it must do nothing but change rows.</summary>
+public sealed class OrderListHandler : IViewHandler<OrderList>
+{
+    public async Task HandleAsync(EventEnvelope envelope, OrderList list, CancellationToken token)
+    {
+        var id = envelope.PersistenceId[Order.IdPrefix.Length..];
+        switch (envelope.Event)
+        {
+            case Placed placed:
+                list.Add(new OrderRow
+                {
+                    Id = id,
+                    Amount = placed.Amount,
+                    Offset = ((Sequence)envelope.Offset).Value,
+                });
+                break;
+            case Paid:
+                (await FindAsync()).Status = OrderStatus.Paid;
+                break;
+            case Expired:
+                (await FindAsync()).Status = OrderStatus.Expired;
+                break;
+        }
+
+        Task<OrderRow> FindAsync() => list.Orders.SingleAsync(order => order.Id == id, token);
+    }
+}

@@ -1,0 +1,49 @@
+using Akka.Cluster.Hosting;
+using Akka.Hosting;
+#if (aspire)
+using OpenTelemetry;
+#endif
+using RaftAkka.Cluster;
+using RaftAkka.Hosting;
+#if (aspire)
+using RaftAkka.Telemetry;
+#endif
+using RaftAkka.Views;
+using Shop;
+
+var builder = WebApplication.CreateBuilder(args);
+
+// This section has the RaftClusterOptions, such as Servers and BackupTarget.
+// Without Servers, this copy is a cluster of its own, for development.
+var cluster = builder.Configuration.GetSection("RaftCluster");
+var dataDirectory = cluster["DataDirectory"]
+    ?? throw new InvalidOperationException("The setting RaftCluster:DataDirectory is missing.");
+
+builder.Services.AddAkka("shop", akka => akka
+    .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLogger<RaftLogger>())
+    .WithRaftCluster(options => cluster.Bind(options, binder => binder.ErrorOnUnknownConfiguration = true))
+    .WithShardRegion<Order>(Order.Region, Order.Create, Order.Extractor, new ShardOptions()));
+
+builder.Services.AddView<OrderList, OrderListHandler>("orders", Path.Combine(dataDirectory, "views"), view =>
+{
+    view.IdPrefixes = [Order.IdPrefix];
+    view.Version = 1;   // Raise it when the handler writes other rows. New columns need no change here.
+});
+builder.Services.AddHealthChecks();
+#if (aspire)
+
+if (builder.Configuration["OTEL_EXPORTER_OTLP_ENDPOINT"] is not null)
+    builder.Services.AddOpenTelemetry()
+        .WithLogging(configureBuilder: null, logs => logs.IncludeFormattedMessage = true)
+        .WithMetrics(metrics => metrics.AddMeter(RaftTelemetry.MeterName, "Microsoft.AspNetCore.Hosting"))
+        .UseOtlpExporter();
+#endif
+
+var app = builder.Build();
+app.UseFileServer();
+app.MapOrders(app.Configuration.GetValue<TimeSpan>("PayWithin"));
+
+// The load balancer asks /ready. /live checks nothing, because a restart cannot bring back a quorum.
+app.MapHealthChecks("/ready", new() { Predicate = check => check.Name == "raft-cluster" });
+app.MapHealthChecks("/live", new() { Predicate = _ => false });
+app.Run();
