@@ -26,17 +26,17 @@ public sealed partial class DocumentationTests : IDisposable
 
     public static TheoryData<string> Pages => [.. MarkdownPage.All.Select(page => page.File)];
 
-    // PackageTests builds and runs every block of the tutorial.
-    public static TheoryData<string> PagesButTheTutorial =>
-        [.. MarkdownPage.All.Select(page => page.File).Except([TutorialScript.Page])];
+    // TutorialScript builds and runs every block of a tutorial.
+    public static TheoryData<string> PagesButTheTutorials =>
+        [.. MarkdownPage.All.Select(page => page.File).Except([TutorialScript.TemplatePage, TutorialScript.StateMachinePage])];
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    [Theory, MemberData(nameof(PagesButTheTutorial))]
+    [Theory, MemberData(nameof(PagesButTheTutorials))]
     public void A_code_block_has_a_language_that_is_tested(string page) =>
         Assert.Empty(MarkdownPage.Read(page).Languages().Except(Tested));
 
-    [Theory, MemberData(nameof(PagesButTheTutorial))]
+    [Theory, MemberData(nameof(PagesButTheTutorials))]
     public void A_program_is_compiled_as_an_example(string page)
     {
         var samples = Repository.Files(Repository.PathOf("docs/samples"), ".cs").Select(File.ReadAllText).ToList();
@@ -141,8 +141,9 @@ public sealed partial class DocumentationTests : IDisposable
     {
         var shown = MarkdownPage.Read("docs/architecture.md").Blocks("mermaid").First().Split('\n')
             .Where(line => line.Contains("-->", StringComparison.Ordinal)).Select(line => line.Trim());
-        var references = Repository.Files(Repository.PathOf("src"), ".csproj").SelectMany(project =>
-            ProjectReference().Matches(File.ReadAllText(project))
+        var references = Repository.Files(Repository.PathOf("src"), ".csproj")
+            .Where(project => !Repository.IsOfTemplate(project))
+            .SelectMany(project => ProjectReference().Matches(File.ReadAllText(project))
                 .Select(found => $"{Path.GetFileNameWithoutExtension(project)} --> {found.Groups[1].Value}"));
 
         Assert.Equal(references.Order(StringComparer.Ordinal), shown.Order(StringComparer.Ordinal));
@@ -187,7 +188,7 @@ public sealed partial class DocumentationTests : IDisposable
     public void The_table_of_dependencies_has_every_package()
     {
         var shown = MarkdownPage.Read("docs/contributing.md").Rows("package", "why").SelectMany(row => row[0].Split(", "));
-        var referenced = Repository.Files(Repository.Root, ".csproj", ".props")
+        var referenced = Repository.Files(Repository.Root, ".csproj", ".props").Where(project => !Repository.IsOfTemplate(project))
             .SelectMany(project => Package().Matches(File.ReadAllText(project))).Select(found => found.Groups[1].Value).Distinct();
 
         Assert.Equal(referenced.Order(StringComparer.Ordinal), shown.Order(StringComparer.Ordinal));

@@ -6,10 +6,10 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Repository.Tests;
 
 /// <summary>The packages of this build, as their users get them.</summary>
-public sealed partial class PackageTests(PackedFeed feed) : IClassFixture<PackedFeed>
+[Collection(nameof(PackedFeed))]
+public sealed partial class PackageTests(PackedFeed feed)
 {
-    public static TheoryData<string> Projects =>
-        [.. Directory.EnumerateDirectories(Repository.PathOf("src"), "RaftAkka*").Select(folder => Path.GetFileName(folder)!)];
+    public static TheoryData<string> Projects => [.. Repository.ProjectsWithCode];
 
     [Theory, MemberData(nameof(Projects))]
     public void A_package_has_a_description_a_readme_an_icon_and_symbols(string project)
@@ -83,13 +83,13 @@ public sealed partial class PackageTests(PackedFeed feed) : IClassFixture<Packed
     }
 
     [SkippableFact]
-    public void The_tutorial_runs_word_for_word_as_a_single_file_beside_Akka_Cluster_and_cannot_be_trimmed()
+    public void The_state_machine_tutorial_runs_word_for_word_as_a_single_file_beside_Akka_Cluster_and_cannot_be_trimmed()
     {
         var path = Environment.GetEnvironmentVariable("PATH")!.Split(Path.PathSeparator);
         Skip.IfNot(path.Any(place => File.Exists(Path.Combine(place, "curl"))), "curl is missing; the tutorial uses it");
         var (folder, ports) = (feed.NewFolder("tutorial/reader"), FreePorts.Find(7));
         AddAkkaClusterAbove(folder);
-        var page = MarkdownPage.Read(TutorialScript.Page).Text;
+        var page = MarkdownPage.Read(TutorialScript.StateMachinePage).Text;
         var steps = TutorialScript.Steps(TutorialScript.Adapted(page, feed.Packages, ports));
         var script = Path.Combine(folder, "../tutorial.sh");
         File.WriteAllText(script, $"""
@@ -103,7 +103,6 @@ public sealed partial class PackageTests(PackedFeed feed) : IClassFixture<Packed
         for (var number = 0; number < steps.Count; number++) reader.WaitFor($"step {number} is done");
 
         Assert.EndsWith("3 of 3 servers answer", reader.WaitFor("leader n"), StringComparison.Ordinal);
-        Assert.Matches("Failed: +0, Passed: +1,", reader.WaitFor("Passed!"));
         Assert.All(["n1.log", "n2.log", "n3.log"], log => Assert.Contains("Packed order A-1", File.ReadLines(Path.Combine(folder, log))));
         Assert.Empty(Directory.EnumerateFiles(Path.Combine(folder, "v2"), "*.dll"));
         Assert.Contains(

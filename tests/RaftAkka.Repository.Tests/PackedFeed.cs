@@ -11,11 +11,11 @@ public sealed class PackedFeed : SdkFolder
     public PackedFeed()
     {
         Directory.CreateDirectory(Packages);
-        var downloaded = Metadata("NuGetPackageRoot");
+        LinkDownloadedPackages();
         File.WriteAllText(Path.Combine(Root, "NuGet.config"), $"""
             <configuration>
               <packageSources><add key="packed" value="{Packages}" /></packageSources>
-              <fallbackPackageFolders><clear /><add key="downloaded" value="{downloaded}" /></fallbackPackageFolders>
+              <fallbackPackageFolders><clear /><add key="downloaded" value="{Downloaded}" /></fallbackPackageFolders>
             </configuration>
             """);
 
@@ -43,9 +43,25 @@ public sealed class PackedFeed : SdkFolder
 
     public string Packages => Path.Combine(Root, "packages");
 
+    /// <summary>The packages of others that the build has downloaded. It also serves as a feed.</summary>
+    public string Downloaded => Path.Combine(Root, "downloaded");
+
     private static string Configuration =>
         typeof(RaftNode).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()!.Configuration;
+
+    // After a developer has tried the template, NuGet also has packages of ours, which would hide those of this build.
+    private void LinkDownloadedPackages()
+    {
+        Directory.CreateDirectory(Downloaded);
+        foreach (var package in new DirectoryInfo(Metadata("NuGetPackageRoot")).EnumerateDirectories())
+            if (!package.Name.StartsWith("raftakka", StringComparison.Ordinal))
+                Directory.CreateSymbolicLink(Path.Combine(Downloaded, package.Name), package.FullName);
+    }
 
     private static string Metadata(string key) =>
         typeof(PackedFeed).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().First(one => one.Key == key).Value!;
 }
+
+/// <summary>The tests that share one feed.</summary>
+[CollectionDefinition(nameof(PackedFeed))]
+public sealed class PackedFeedUsers : ICollectionFixture<PackedFeed>;

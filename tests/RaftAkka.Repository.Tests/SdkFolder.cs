@@ -43,9 +43,15 @@ public class SdkFolder : IDisposable
     }
 
     /// <summary>Starts a program in a folder, and leaves it running.</summary>
-    public RunningApplication Launch(string folder, string program, params string[] arguments)
+    public RunningApplication Launch(string folder, string program, params string[] arguments) =>
+        LaunchIn(folder, StartInfo(Path.Combine(folder, program), arguments));
+
+    /// <summary>Starts a command of the SDK in a folder, and leaves it running.</summary>
+    public RunningApplication LaunchDotNet(string folder, params string[] arguments) =>
+        LaunchIn(folder, StartInfo(DotNet, arguments));
+
+    private static RunningApplication LaunchIn(string folder, ProcessStartInfo start)
     {
-        var start = StartInfo(Path.Combine(folder, program), arguments);
         start.WorkingDirectory = folder;
         return new RunningApplication(start);
     }

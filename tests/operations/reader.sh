@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Does what a new reader does, in a clone of HEAD: the README's quick start, installation, servers and client
-# actor, and then the tutorial. The commands are those of the pages, unchanged, so their ports must be free.
+# actor, and then both tutorials. The commands are those of the pages, unchanged, so their ports must be free.
 # It has a home of its own, and only reads the packages that this machine has downloaded. Needs ss and curl.
 #
-#   tests/operations/reader.sh
+#   tests/operations/reader.sh [readme] [template] [state_machine]     default: all three
 set -eu -o pipefail
 root=$(realpath "$(dirname "$0")/../..")
 
@@ -46,16 +46,20 @@ readme() {
   wait
 }
 
+# tutorial PAGE FOLDER: runs the page's blocks, beginning in the folder.
 tutorial() {
-  dotnet new console -o "$work/steps" && cd "$work/steps"
+  dotnet new console -o "$work/steps" --force && cd "$work/steps"
   cp "$work/RaftAkka/tests/RaftAkka.Repository.Tests/TutorialScript.cs" .
   echo 'File.WriteAllLines(args[1], RaftAkka.Repository.Tests.TutorialScript.Steps(File.ReadAllText(args[0])));' \
     >Program.cs
-  dotnet run -- "$work/RaftAkka/docs/tutorial.md" tutorial.sh
-  mkdir "$work/tutorial" && cd "$work/tutorial"
+  dotnet run -- "$work/RaftAkka/$1" tutorial.sh
+  mkdir -p "$2" && cd "$2"
   free '406[123]|500[123]'
-  bash -ex "$work/steps/tutorial.sh" || { tail -n 40 ./*.log; exit 1; }
+  bash -ex "$work/steps/tutorial.sh" || { tail -n 40 "$work"/*/*.log; exit 1; }
 }
+
+template() { tutorial docs/tutorial.md "$work/RaftAkka"; }
+state_machine() { tutorial docs/tutorial-state-machine.md "$work/tutorial"; }
 
 downloaded=${NUGET_PACKAGES:-$HOME/.nuget/packages}
 work=$(mktemp -d)
@@ -74,8 +78,7 @@ export MSBUILDDISABLENODEREUSE=1 SharedCompilationId=raftakka-reader-$$
 
 # The job is a process group, so one signal ends all that it has started.
 set -m
-(set +m; (readme); echo "== The README works, after $SECONDS s"; tutorial) </dev/null &
+(set +m; for part in ${*:-readme template state_machine}; do ("$part"); echo "== $part works, after $SECONDS s"; done) </dev/null &
 job=$!
 trap 'kill -9 -- -$job 2>/dev/null || true; rm -rf "$work"' EXIT
 wait $job
-echo "== The README and the tutorial work, after $SECONDS s"

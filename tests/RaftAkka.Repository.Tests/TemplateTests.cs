@@ -1,0 +1,132 @@
+using System.Net;
+using System.Xml.Linq;
+
+namespace RaftAkka.Repository.Tests;
+
+/// <summary>What <c>dotnet new raftakka</c> makes from the packed template, outside the checkout.</summary>
+[Collection(nameof(PackedFeed))]
+public sealed class TemplateTests(PackedFeed feed)
+{
+    private const string Paid = """{"status":"Paid","amount":30}""";
+
+    private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(2);
+
+    [Fact]
+    public async Task A_new_application_passes_its_tests_and_keeps_its_orders_through_a_crash()
+    {
+        var folder = NewApplication("Corner.Store", inPlaceOfNuGetOrg: feed.Downloaded);
+
+        // The downloaded packages may have a later version of a dependency than the least one (NU1603).
+        var tested = feed.RunDotNet(
+            "test", folder, "-m:1", "-p:TreatWarningsAsErrors=true", "-p:NoWarn=NU1603");
+        Assert.Matches("Failed: +0, Passed: +4,", tested);
+        Assert.False(Directory.Exists(Path.Combine(folder, "apphost")));
+        Assert.Contains(
+            "ExecStart=/opt/corner-store/Corner.Store",
+            File.ReadLines(Path.Combine(folder, "deploy/application.service")));
+
+        using (var first = Run(folder, payWithin: "01:00:00"))
+        {
+            using var http = await ClientOfReadyAsync(first);
+            Assert.Contains("<h1>Corner.Store</h1>", await http.GetStringAsync(""), StringComparison.Ordinal);
+            Assert.Equal(HttpStatusCode.BadRequest, (await PlaceAsync(http, "apples", 0)).StatusCode);
+            Assert.Equal(HttpStatusCode.NotFound, (await PayAsync(http, "apples")).StatusCode);
+            Assert.Equal(HttpStatusCode.OK, (await PlaceAsync(http, "apples", 30)).StatusCode);
+            Assert.Equal(Paid, await (await PayAsync(http, "apples")).Content.ReadAsStringAsync());
+        }
+
+        using var second = Run(folder, payWithin: "00:00:00");
+        using var again = await ClientOfReadyAsync(second);
+        await PlaceAsync(again, "books", 50);
+        await UntilAsync(async () => await again.GetStringAsync("orders?status=Expired") != "[]");
+        Assert.Equal(Paid, await again.GetStringAsync("orders/apples"));
+        Assert.Equal(
+            """[{"id":"books","amount":50,"status":"Expired"},{"id":"apples","amount":30,"status":"Paid"}]""",
+            await again.GetStringAsync("orders"));
+        await UntilAsync(() => Task.FromResult(
+            Repository.Files(Path.Combine(folder, "data/alone-backups"), ".backup").Any()));
+    }
+
+    [Fact]
+    public void A_new_application_never_takes_our_packages_from_the_public_feed()
+    {
+        var folder = NewApplication("Mapped", inPlaceOfNuGetOrg: feed.Packages);
+        File.Delete(Directory.GetFiles(Path.Combine(folder, "packages"), "RaftAkka.Cluster.*").Single());
+
+        var failure = feed.FailDotNet(
+            "restore", Path.Combine(folder, "app"), "--packages", Path.Combine(folder, "restored"));
+
+        Assert.Contains("Unable to find package RaftAkka.Cluster.", failure, StringComparison.Ordinal);
+    }
+
+    // tests/operations/reader.sh runs the whole tutorial, which waits for leases and backups.
+    [Fact]
+    public void The_changes_of_the_tutorial_fit_a_new_application()
+    {
+        var folder = NewApplication("Shop", inPlaceOfNuGetOrg: feed.Downloaded);
+        var changes = TutorialScript.Steps(MarkdownPage.Read(TutorialScript.TemplatePage).Text, "diff");
+
+        Assert.NotEmpty(changes);
+        feed.Run("/bin/bash", "-ec", $"cd '{folder}'\n{string.Join('\n', changes)}");
+    }
+
+    [Fact]
+    public void The_template_names_the_versions_that_we_test()
+    {
+        var (ours, named) = (VersionsIn(Repository.Root), VersionsIn($"{Repository.Templates}/content"));
+        var shared = named.Where(package => ours.ContainsKey(package.Key)).ToList();
+
+        Assert.NotEmpty(shared);
+        Assert.All(shared, package => Assert.Equal(ours[package.Key], package.Value));
+    }
+
+    private static Dictionary<string, string> VersionsIn(string folder) =>
+        XDocument.Load(Path.Combine(folder, "Directory.Packages.props")).Descendants("PackageVersion")
+            .ToDictionary(one => one.Attribute("Include")!.Value, one => one.Attribute("Version")!.Value);
+
+    private static Task<HttpResponseMessage> PlaceAsync(HttpClient http, string id, int amount) =>
+        http.PutAsync($"orders/{id}?amount={amount}", null);
+
+    private static Task<HttpResponseMessage> PayAsync(HttpClient http, string id) =>
+        http.PostAsync($"orders/{id}/pay", null);
+
+    private static async Task<HttpClient> ClientOfReadyAsync(RunningApplication application)
+    {
+        var http = new HttpClient(new SocketsHttpHandler { UseProxy = false })
+        {
+            BaseAddress = new Uri(application.WaitFor("Now listening on: ")),
+        };
+        await UntilAsync(async () => (await http.GetAsync("ready")).IsSuccessStatusCode);
+        return http;
+    }
+
+    private static async Task UntilAsync(Func<Task<bool>> holds)
+    {
+        using var limit = new CancellationTokenSource(WaitMax);
+        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(200));
+        while (!await holds()) await poll.WaitForNextTickAsync(limit.Token);
+    }
+
+    private RunningApplication Run(string folder, string payWithin) => feed.LaunchDotNet(
+        folder, "run", "--no-build", "--project", "app", "--",
+        "--urls=http://127.0.0.1:0", $"--PayWithin={payWithin}");
+
+    private string NewApplication(string name, string inPlaceOfNuGetOrg)
+    {
+        // The templates of the user stay as they are.
+        var hive = feed.NewFolder("templates");
+        var package = Directory.GetFiles(feed.Packages, "RaftAkka.Templates.*").Single();
+        if (Directory.GetFileSystemEntries(hive).Length == 0)
+            feed.RunDotNet("new", "install", package, "--debug:custom-hive", hive);
+
+        var folder = feed.NewFolder(name);
+        feed.RunDotNet("new", "raftakka", "-o", folder, "--no-update-check", "--debug:custom-hive", hive);
+
+        var file = Path.Combine(folder, "nuget.config");
+        var settings = XDocument.Load(file);
+        settings.Descendants("add").Single(source => source.Attribute("key")!.Value == "nuget.org")
+            .SetAttributeValue("value", inPlaceOfNuGetOrg);
+        settings.Save(file);
+        return folder;
+    }
+}
