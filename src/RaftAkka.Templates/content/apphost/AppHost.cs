@@ -9,7 +9,7 @@ for (var number = 1; number <= servers.Length; number++)
         .WithHttpHealthCheck("/ready")
         .WithEnvironment("RaftCluster__Servers__0", string.Join(',', servers))
         .WithEnvironment("RaftCluster__Address", servers[number - 1])
-        .WithEnvironment("RaftCluster__DataDirectory", $"../data/aspire-{number}")
+        .WithEnvironment("RaftCluster__DataDirectory", "../data/aspire-" + number)
         .WithEnvironment("RaftCluster__BackupTarget", "../data/aspire-backups");
 
 builder.Build().Run();
