@@ -1,7 +1,7 @@
 # Three servers in Kubernetes. Push the image (see Containerfile), and replace its name below.
 # Apply this file. The pods are not ready until you found the cluster, once and by hand:
 #   kubectl exec raftakka-0 -- raftakka init
-# docs/kubernetes.md says why no Job may do that, and how to scale and upgrade.
+# docs/operating/kubernetes.md says why no Job may do that, and how to scale and upgrade.
 # For a journal of Akka.Persistence, add kubernetes-journal.yaml.
 
 apiVersion: v1

@@ -154,7 +154,7 @@ public sealed class TlsTests : IDisposable
             Assert.Equal(0, (await EmbeddedTool.RunAsync([.. verb, "--config", file])).Status);
     }
 
-    // As docs/security.md says: first trust both authorities, then replace the certificates, then trust the new one only.
+    // As docs/operating/security.md says: first trust both authorities, then replace the certificates, then trust the new one only.
     private static async Task RenewsAllCertificatesUnderLoadAsync(Cluster cluster)
     {
         var certificates = Path.GetDirectoryName(cluster[Path.Combine("certificates", "ca"), "pem"])!;

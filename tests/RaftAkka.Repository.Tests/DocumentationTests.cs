@@ -139,7 +139,7 @@ public sealed partial class DocumentationTests : IDisposable
     [Fact]
     public void The_diagram_of_projects_shows_their_references()
     {
-        var shown = MarkdownPage.Read("docs/architecture.md").Blocks("mermaid").First().Split('\n')
+        var shown = MarkdownPage.Read("docs/internals/architecture.md").Blocks("mermaid").First().Split('\n')
             .Where(line => line.Contains("-->", StringComparison.Ordinal)).Select(line => line.Trim());
         var references = Repository.Files(Repository.PathOf("src"), ".csproj")
             .Where(project => !Repository.IsOfTemplate(project))
@@ -158,11 +158,11 @@ public sealed partial class DocumentationTests : IDisposable
         var arrows = plan.Where(folder => folder.Value.Count > 0).Select(folder => $"    {folder.Key} --> " + string.Join(
             " & ", folder.Value.Where(below => !folder.Value.Exists(between => LeadsTo(between, below))))).ToList();
 
-        var picture = MarkdownPage.Read("docs/architecture.md").Blocks("mermaid").ElementAt(1).Split('\n')
+        var picture = MarkdownPage.Read("docs/internals/architecture.md").Blocks("mermaid").ElementAt(1).Split('\n')
             .Where(line => line.Contains(" --> ", StringComparison.Ordinal)).ToHashSet();
 
         Assert.True(picture.SetEquals(arrows),
-            $"docs/architecture.md shows other arrows than {nameof(FolderTests)}. Draw these:\n{string.Join('\n', arrows)}");
+            $"docs/internals/architecture.md shows other arrows than {nameof(FolderTests)}. Draw these:\n{string.Join('\n', arrows)}");
 
         static string Shown(string folder) => folder == "." ? project : folder;
 
@@ -172,7 +172,7 @@ public sealed partial class DocumentationTests : IDisposable
     [Fact]
     public void The_table_of_folders_has_every_folder() => Assert.Equal(
         FolderTests.Plan("RaftAkka").Select(line => line.Folder).Where(folder => folder != ".").Order(StringComparer.Ordinal),
-        MarkdownPage.Read("docs/architecture.md").Rows("folder", "contents")
+        MarkdownPage.Read("docs/internals/architecture.md").Rows("folder", "contents")
             .Select(row => FolderTests.NamespaceOf($"RaftAkka/{row[0].Trim('`')}")["RaftAkka.".Length..])
             .Order(StringComparer.Ordinal));
 
@@ -181,13 +181,13 @@ public sealed partial class DocumentationTests : IDisposable
         Repository.Files(Repository.PathOf("tests"), ".csproj")
             .Where(project => File.ReadAllText(project).Contains("\"Microsoft.NET.Test.Sdk\"", StringComparison.Ordinal))
             .Select(project => Repository.Shown(Path.GetDirectoryName(project)!)).Order(StringComparer.Ordinal),
-        MarkdownPage.Read("docs/contributing.md").Rows("project", "what it tests")
+        MarkdownPage.Read("docs/internals/contributing.md").Rows("project", "what it tests")
             .Select(row => row[0].Trim('`')).Order(StringComparer.Ordinal));
 
     [Fact]
     public void The_table_of_dependencies_has_every_package()
     {
-        var shown = MarkdownPage.Read("docs/contributing.md").Rows("package", "why").SelectMany(row => row[0].Split(", "));
+        var shown = MarkdownPage.Read("docs/internals/contributing.md").Rows("package", "why").SelectMany(row => row[0].Split(", "));
         var referenced = Repository.Files(Repository.Root, ".csproj", ".props").Where(project => !Repository.IsOfTemplate(project))
             .SelectMany(project => Package().Matches(File.ReadAllText(project))).Select(found => found.Groups[1].Value).Distinct();
 
@@ -197,7 +197,7 @@ public sealed partial class DocumentationTests : IDisposable
     [Fact]
     public void The_glossary_has_at_most_sixty_terms_in_order()
     {
-        var terms = MarkdownPage.Read("docs/glossary.md").Rows("term", "meaning", "in code").Select(row => row[0]).ToList();
+        var terms = MarkdownPage.Read("docs/learning/glossary.md").Rows("term", "meaning", "in code").Select(row => row[0]).ToList();
 
         Assert.InRange(terms.Count, 1, 60);
         Assert.Equal(terms.Distinct().Order(StringComparer.Ordinal), terms);

@@ -6,7 +6,7 @@ namespace RaftAkka.Repository.Tests;
 /// <summary>Log lines have event ids, and the documentation lists them.</summary>
 public sealed partial class LogIdTests
 {
-    private const string Page = "docs/log-events.md";
+    private const string Page = "docs/reference/log-events.md";
 
     private const string Generate =
         "dotnet test tests/RaftAkka.Repository.Tests --filter FullyQualifiedName~LogIdTests -e GENERATE=1";

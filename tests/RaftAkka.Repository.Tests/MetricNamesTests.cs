@@ -24,7 +24,7 @@ public sealed partial class MetricNamesTests
     internal static IReadOnlyCollection<string> Names => Quoted.Value;
 
     private static IEnumerable<string[]> Rows =>
-        MarkdownPage.Read("docs/metrics.md").Rows("name", "type", "unit", "further attributes", "description");
+        MarkdownPage.Read("docs/reference/metrics.md").Rows("name", "type", "unit", "further attributes", "description");
 
     [Fact]
     public void The_table_of_metrics_is_that_of_the_code()
@@ -49,7 +49,7 @@ public sealed partial class MetricNamesTests
     [Fact]
     public void The_activities_of_traces_are_those_of_the_code()
     {
-        var shown = MarkdownPage.Read("docs/metrics.md").Rows("activity", "kind", "from", "until")
+        var shown = MarkdownPage.Read("docs/reference/metrics.md").Rows("activity", "kind", "from", "until")
             .SelectMany(row => row[0].Split(", ")).Select(name => name.Trim('`')).ToList();
 
         Assert.NotEmpty(shown);
@@ -66,7 +66,7 @@ public sealed partial class MetricNamesTests
         var expressions = dashboard.RootElement.GetProperty("panels").EnumerateArray()
             .SelectMany(panel => panel.GetProperty("targets").EnumerateArray())
             .SelectMany(target => new[] { target.GetProperty("expr").GetString()!, target.GetProperty("legendFormat").GetString()! })
-            .Concat(MarkdownPage.Read("docs/metrics.md").Rows("expression", "what it means").Select(row => row[0])).ToList();
+            .Concat(MarkdownPage.Read("docs/reference/metrics.md").Rows("expression", "what it means").Select(row => row[0])).ToList();
         var used = expressions.SelectMany(expression => PrometheusName().Matches(expression)).Select(name => name.Value).ToHashSet();
 
         Assert.True(used.Count > 20);

@@ -6,7 +6,7 @@ namespace RaftAkka.Repository.Tests;
 /// <summary>The settings reference says what the .conf files in src say.</summary>
 public sealed class SettingsReferenceTests
 {
-    private static readonly MarkdownPage Page = MarkdownPage.Read("docs/settings-reference.md");
+    private static readonly MarkdownPage Page = MarkdownPage.Read("docs/reference/settings-reference.md");
 
     [Fact]
     public void It_is_up_to_date()

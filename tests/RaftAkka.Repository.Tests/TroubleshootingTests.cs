@@ -11,13 +11,13 @@ public sealed partial class TroubleshootingTests
         var code = Concatenation().Replace(
             string.Concat(Repository.Files(Repository.PathOf("src"), ".cs").SelectMany(File.ReadLines)
                 .Where(line => !line.TrimStart().StartsWith("//", StringComparison.Ordinal))), "");
-        var quoted = MarkdownPage.Read("docs/troubleshooting.md").Rows("message", "what to do")
+        var quoted = MarkdownPage.Read("docs/operating/troubleshooting.md").Rows("message", "what to do")
             .SelectMany(row => row[0].Trim('"').Split("\", \"")).ToList();
 
         Assert.NotEmpty(quoted);
         Assert.All(quoted, words => Assert.True(
             code.Contains(words, StringComparison.Ordinal),
-            $"docs/troubleshooting.md quotes \"{words}\", and no message has these words. Was it reworded?"));
+            $"docs/operating/troubleshooting.md quotes \"{words}\", and no message has these words. Was it reworded?"));
     }
 
     [GeneratedRegex(@"""\s*\+\s*\$?""")]

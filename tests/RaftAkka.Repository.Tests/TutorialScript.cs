@@ -7,8 +7,8 @@ namespace RaftAkka.Repository.Tests;
 /// <remarks>tests/operations/reader.sh compiles this file alone, without the other tests.</remarks>
 internal static partial class TutorialScript
 {
-    public const string TemplatePage = "docs/tutorial.md";
-    public const string StateMachinePage = "docs/tutorial-state-machine.md";
+    public const string TemplatePage = "docs/learning/tutorial.md";
+    public const string StateMachinePage = "docs/learning/tutorial-state-machine.md";
 
     private const string Pack = "dotnet pack ../RaftAkka/RaftAkka.sln -c Release -o packages\n";
 

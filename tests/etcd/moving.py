@@ -1,4 +1,4 @@
-"""The commands of docs/etcd-moving.md. The way back needs etcd 3.5.10 or later: on the PATH, or in NEWER_ETCD.
+"""The commands of docs/operating/etcd-moving.md. The way back needs etcd 3.5.10 or later: on the PATH, or in NEWER_ETCD.
 
 --one-way leaves it out.
 """
@@ -13,7 +13,7 @@ from typing import Any
 
 from harness import RAFTAKKA, Cluster, Etcd, Stage, call, run
 
-PAGE = (Path(__file__).parents[2] / "docs/etcd-moving.md").read_text()
+PAGE = (Path(__file__).parents[2] / "docs/operating/etcd-moving.md").read_text()
 SAVE, RESTORE, REVOKE, BUMP, COPY = re.findall(r"^```sh\n(.*?)^```$", PAGE, re.MULTILINE | re.DOTALL)
 FOLDERS = [os.path.dirname(RAFTAKKA), os.environ.get("NEWER_ETCD"), os.environ["PATH"]]
 os.environ["PATH"] = os.pathsep.join(filter(None, FOLDERS))

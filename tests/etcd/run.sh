@@ -7,7 +7,7 @@
 #   openstack      the tests of etcd3gw, a client of the JSON gateway
 #   runbook        backups, alarms, metrics and health; NEWER_ETCDCTL names a second etcdctl to use
 #   users          etcdctl with passwords: restarts, a backup, a lost root password, TLS without certificates
-#   moving         the commands of docs/etcd-moving.md; the way back needs etcdutl, on the PATH or in NEWER_ETCD
+#   moving         the commands of docs/operating/etcd-moving.md; the way back needs etcdutl, on the PATH or in NEWER_ETCD
 #   differential   the same random requests for etcd and for RaftAkka; REQUESTS of them, default 100000
 #   limits         large and slow callers of a server with a heap of 256 MiB
 #   kubernetes     kube-apiserver 1.34, with and without its watch cache

@@ -69,7 +69,7 @@ admin transfer raftakka-2
 admin put greeting hello
 ok "kubernetes.yaml, also after a pod has got a new IP address"
 
-# From here on, the steps of docs/kubernetes.md.
+# From here on, the steps of docs/operating/kubernetes.md.
 crash 1
 rm -r "$work/pod0"
 pod 1 0

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs docs/deployment/kubernetes.yaml with real pods. Their one node is a virtual machine with kubelet and containerd, which QEMU
-# emulates with one processor. Needs root and an idle machine. docs/platforms.md says how far it has got.
+# emulates with one processor. Needs root and an idle machine. docs/operating/platforms.md says how far it has got.
 #
 #   tests/operations/pods.sh
 #

@@ -58,8 +58,8 @@ tutorial() {
   bash -ex "$work/steps/tutorial.sh" || { tail -n 40 "$work"/*/*.log; exit 1; }
 }
 
-template() { tutorial docs/tutorial.md "$work/RaftAkka"; }
-state_machine() { tutorial docs/tutorial-state-machine.md "$work/tutorial"; }
+template() { tutorial docs/learning/tutorial.md "$work/RaftAkka"; }
+state_machine() { tutorial docs/learning/tutorial-state-machine.md "$work/tutorial"; }
 
 downloaded=${NUGET_PACKAGES:-$HOME/.nuget/packages}
 work=$(mktemp -d)

@@ -3,7 +3,7 @@ namespace RaftAkka.Tool.Cli;
 /// <summary>Recognizes etcd's flags, variables and files, and says what to use instead.</summary>
 internal static class EtcdSetup
 {
-    private const string Guide = "docs/etcd-operations.md translates a whole setup.";
+    private const string Guide = "docs/operating/etcd-operations.md translates a whole setup.";
 
     // Names of flags. One that ends with a dash stands for all that begin with it. The first match counts.
     private static readonly (string Flags, string Ours)[] Translations =
@@ -79,7 +79,7 @@ internal static class EtcdSetup
                 ExitCode.Usage,
                 $"{path} is a data directory of etcd, which RaftAkka does not read. Nothing was changed. "
                 + "Take a snapshot of that etcd with 'etcdctl snapshot save', and pass it to 'raftakka "
-                + "restore' with a new directory, as docs/etcd-moving.md describes.");
+                + "restore' with a new directory, as docs/operating/etcd-moving.md describes.");
     }
 
     private static string[] Translate(IEnumerable<string> names, Func<string, string> flagOf) =>

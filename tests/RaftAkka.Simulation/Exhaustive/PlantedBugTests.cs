@@ -137,7 +137,7 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
         FoundingModel.NotAgreed,
         new InitModel(3, spares: 0, terms: 1, losses: 0) { FindsAll = false, HeedsNewList = false });
 
-    // No bug is planted here. This shows that the limit in docs/rules.md is real.
+    // No bug is planted here. This shows that the limit in docs/internals/rules.md is real.
     [Fact]
     public void Two_disks_that_are_lost_during_the_first_election_allow_a_twin() =>
         Finds(FoundingModel.Twin, new MembersListModel(3, terms: 2, losses: 2));

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 namespace RaftAkka.Simulation.Exhaustive;
 
 /// <summary>
-/// The promises hold in every state of each model. <c>docs/rules.md</c> lists these bounds.
+/// The promises hold in every state of each model. <c>docs/internals/rules.md</c> lists these bounds.
 /// EXHAUSTIVE=1 adds the larger ones.
 /// </summary>
 public sealed class SearchTests(ITestOutputHelper output)

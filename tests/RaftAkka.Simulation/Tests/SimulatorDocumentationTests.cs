@@ -23,7 +23,7 @@ public sealed class SimulatorDocumentationTests
     [Fact]
     public void The_tables_of_rules_have_every_break()
     {
-        var page = MarkdownPage.Read("docs/rules.md");
+        var page = MarkdownPage.Read("docs/internals/rules.md");
         var shown = page.Rows("§", "rule", "code", "tests", "break").Concat(page.Rows("rule", "code", "tests", "break"))
             .Select(row => row[^1]).Where(cell => cell.Length > 0).Select(cell => cell.Split('`')[1]);
 

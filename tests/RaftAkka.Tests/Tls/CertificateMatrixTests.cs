@@ -14,7 +14,7 @@ namespace RaftAkka.Tests.Tls;
 
 /// <summary>
 /// Which certificates are accepted, from the process that connects and from the one that is connected to: the table of
-/// <c>docs/security.md</c>. <see cref="TlsConnectionTests"/> has what a refused process does to others.
+/// <c>docs/operating/security.md</c>. <see cref="TlsConnectionTests"/> has what a refused process does to others.
 /// </summary>
 public sealed class CertificateMatrixTests : IDisposable
 {

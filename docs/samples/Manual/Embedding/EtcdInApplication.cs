@@ -5,7 +5,7 @@ using RaftAkka.KeyValue;
 
 namespace Manual;
 
-/// <summary>The example of docs/etcd.md.</summary>
+/// <summary>The example of docs/building/etcd.md.</summary>
 internal static class EtcdInApplication
 {
     public static void Configure(IServiceCollection services)

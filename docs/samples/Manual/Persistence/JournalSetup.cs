@@ -3,7 +3,7 @@ using RaftAkka.Persistence;
 
 namespace Manual;
 
-/// <summary>The setups in docs/persistence.md.</summary>
+/// <summary>The setups in docs/building/persistence.md.</summary>
 public static class JournalSetup
 {
     public static void Embedded(AkkaConfigurationBuilder akka)

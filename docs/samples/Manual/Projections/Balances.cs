@@ -7,7 +7,7 @@ namespace Manual;
 
 public sealed record Credited(long Cents);
 
-/// <summary>The database of the recipe for SQL in docs/projections.md.</summary>
+/// <summary>The database of the recipe for SQL in docs/building/projections.md.</summary>
 public sealed class Books(DbContextOptions<Books> options) : DbContext(options)
 {
     public DbSet<Balance> Balances => Set<Balance>();

@@ -4,7 +4,7 @@ using RaftAkka.Cluster.Reminders;
 
 namespace Manual;
 
-/// <summary>The projection with a reminder in docs/projections.md.</summary>
+/// <summary>The projection with a reminder in docs/building/projections.md.</summary>
 public sealed class Dunning : IProjectionHandler
 {
     public Task HandleAsync(EventEnvelope envelope, ProjectionContext context)

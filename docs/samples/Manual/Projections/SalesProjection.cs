@@ -4,7 +4,7 @@ using RaftAkka.Cluster.Projections;
 
 namespace Manual;
 
-/// <summary>The projection in docs/projections.md.</summary>
+/// <summary>The projection in docs/building/projections.md.</summary>
 public static class SalesProjection
 {
     public static void AddTo(AkkaConfigurationBuilder akka)

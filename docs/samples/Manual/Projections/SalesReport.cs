@@ -3,7 +3,7 @@ using RaftAkka.Cluster.Projections;
 
 namespace Manual;
 
-/// <summary>Reads the projection in docs/projections.md.</summary>
+/// <summary>Reads the projection in docs/building/projections.md.</summary>
 public static class SalesReport
 {
     public static async Task PrintAsync(ActorSystem system)

@@ -5,7 +5,7 @@ using RaftAkka.Persistence;
 
 namespace Manual;
 
-/// <summary>The setup and the calls in docs/reminders.md.</summary>
+/// <summary>The setup and the calls in docs/building/reminders.md.</summary>
 public static class ReminderSetup
 {
     public static void Configure(AkkaConfigurationBuilder akka)

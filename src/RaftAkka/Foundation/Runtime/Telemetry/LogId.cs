@@ -2,7 +2,7 @@ namespace RaftAkka.Telemetry;
 
 /// <summary>
 /// The event ids of log lines. Operators' alerts depend on the numbers and names, so they never change.
-/// LogIdTests generates docs/log-events.md from the members and their comments.
+/// LogIdTests generates docs/reference/log-events.md from the members and their comments.
 /// </summary>
 internal enum LogId
 {
