@@ -14,7 +14,8 @@ namespace RaftAkka.Server.Healing;
 /// replication continues meanwhile, and it keeps counting for the majority.
 /// </summary>
 internal sealed class RepairStream(
-    ServerContext server, Applier applier, SnapshotKeeper snapshots, ProposalQueue proposals, PeerProgress to)
+    ServerContext server, Applier applier, SnapshotKeeper snapshots, ProposalQueue proposals,
+    PeerProgress to, FileOffer offer)
 {
     // The follower has stopped applying at this entry or before.
     private readonly LogIndex _stopped = server.State.Log.Last.Index;
@@ -43,7 +44,7 @@ internal sealed class RepairStream(
             if (_sent is null)
                 server.Parts.Streams.Tell(new SendSnapshot(to.Peer, server.Header, newest)
                 {
-                    OffersFiles = !to.FileOffer.IsDeclined,
+                    OffersFiles = !offer.IsDeclined,
                 });
             _sent ??= newest;
         }

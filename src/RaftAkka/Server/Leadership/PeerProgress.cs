@@ -64,8 +64,6 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
     /// <summary>The snapshot that is being sent; null unless <see cref="PeerMode.Installing"/>.</summary>
     public InstallProgress? Install { get; private set; }
 
-    public FileOffer FileOffer { get; } = new();
-
     /// <summary>The time of the follower's last sign of life in this term.</summary>
     public TimeSpan LastHeard => _contact.LastHeard;
 

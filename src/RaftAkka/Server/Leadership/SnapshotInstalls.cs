@@ -13,8 +13,13 @@ namespace RaftAkka.Server.Leadership;
 /// </summary>
 internal sealed class SnapshotInstalls(ServerContext server, SnapshotKeeper snapshots)
 {
+    private readonly Dictionary<ServerId, FileOffer> _offers = [];
+
     /// <inheritdoc cref="SnapshotKeeper.Replaceable"/>
     public LogIndex Replaceable => snapshots.Replaceable;
+
+    public FileOffer OfferTo(PeerProgress follower) =>
+        _offers.TryGetValue(follower.Peer, out var offer) ? offer : _offers[follower.Peer] = new();
 
     public void Begin(PeerProgress follower)
     {
@@ -42,7 +47,10 @@ internal sealed class SnapshotInstalls(ServerContext server, SnapshotKeeper snap
         follower.StartInstalling(snapshot, server.Now);
         if (snapshot.IsCheckpoint) follower.Install!.Stage = InstallStage.Measuring;
         server.Metrics.SnapshotSent();
-        server.Parts.Streams.Tell(new SendSnapshot(follower.Peer, server.Header, snapshot) { OffersFiles = !follower.FileOffer.IsDeclined });
+        server.Parts.Streams.Tell(new SendSnapshot(follower.Peer, server.Header, snapshot)
+        {
+            OffersFiles = !OfferTo(follower).IsDeclined,
+        });
     }
 
     /// <summary>Call when a follower has rejected an append, and so is not silent.</summary>
@@ -53,7 +61,7 @@ internal sealed class SnapshotInstalls(ServerContext server, SnapshotKeeper snap
 
     public void OnMeasured(PeerProgress follower, StoredSnapshot measured)
     {
-        if (!follower.FileOffer.OnMeasured(measured)) return;
+        if (!OfferTo(follower).OnMeasured(measured)) return;
 
         snapshots.Retention.OnMeasured(measured.TotalBytes);
         if (follower.Install is { Stage: InstallStage.Measuring } install && install.Snapshot.Last == measured.Last)

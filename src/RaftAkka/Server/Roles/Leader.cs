@@ -52,7 +52,8 @@ internal sealed class Leader : Role
         var rollbacks = new RollbackDetection(server, members, rounds, _reads, _installs, _replicator, _changes);
         Tolerance = new FailureTolerance(server, members, _followers, () => context.Fitness);
         var comparisons = new ReplicaComparisons(server, members, _followers, context.Replica, _installs);
-        RepairStream Stream(PeerProgress to) => new(server, context.Applier, context.Snapshots, _proposals, to);
+        RepairStream Stream(PeerProgress to) =>
+            new(server, context.Applier, context.Snapshots, _proposals, to, _installs.OfferTo(to));
         var repairs = new AutomaticRepairs(server, members, _followers, context.Replica, Stream);
         var verifications = new VerifyRequests(server, _followers, context.Replica, comparisons, repairs, Stream);
         _upkeep = new MachineUpkeep(
@@ -164,7 +165,7 @@ internal sealed class Leader : Role
     {
         if (failed.To is { } to && _followers.TryFind(to, out var follower))
         {
-            if (follower.FileOffer.TryWithdraw(failed.Snapshot.Last)) SendKeys(follower);
+            if (_installs.OfferTo(follower).TryWithdraw(failed.Snapshot.Last)) SendKeys(follower);
             else _installs.OnNotSent(follower, failed);
         }
 
@@ -243,8 +244,8 @@ internal sealed class Leader : Role
 
     private void OnChunkStored(SnapshotChunkStored stored)
     {
-        if (!_followers.TryFind(stored.Header.Sender, out var sender) || sender.FileOffer.IsLate(stored)) return;
-        if (stored.Header.Term == State.Term && sender.FileOffer.TryDecline(stored))
+        if (!_followers.TryFind(stored.Header.Sender, out var sender) || _installs.OfferTo(sender).IsLate(stored)) return;
+        if (stored.Header.Term == State.Term && _installs.OfferTo(sender).TryDecline(stored))
         {
             SendKeys(sender);
             return;
