@@ -63,6 +63,9 @@ internal sealed class CommandLine
             "raftakka bench --config hocon/client.conf      measure speed, and verify the writes");
     }
 
+    /// <summary>The verbs and their help.</summary>
+    public RootCommand Root => _root;
+
     /// <summary>Whether the verb of a command line handles cancellation, and then ends cleanly.</summary>
     public static bool HandlesCancellation(IReadOnlyList<string> arguments) => arguments.Count > 0 && arguments[0]
         is "node" or "put" or "get" or "del" or "cas" or "list" or "txn" or "compact" or "watch" or "status" or "snapshot" or "backup"
