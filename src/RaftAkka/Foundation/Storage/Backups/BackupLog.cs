@@ -50,7 +50,10 @@ internal static class BackupLog
             .Concat(plan.Pieces.Where(name => name.Last.Index >= firstLater.Index)
                 .Select(name => (DateTimeOffset?)name.Time))
             .Min();
-        if (earliest <= plan.Cut && firstLater.Time - earliest > ClockErrorMax)
+
+        // A piece from before that entry may prove that the moment had passed.
+        var hasPassed = plan.Pieces.Any(name => name.Last.Index < firstLater.Index && name.Time >= plan.Cut);
+        if ((earliest <= plan.Cut || !hasPassed) && firstLater.Time - earliest > ClockErrorMax)
             throw new UnusableBackupException(
                 $"A leader's clock was wrong: entry {firstLater.Index} has the time "
                 + $"{BackupCatalogue.Text(firstLater.Time!.Value)}, and the log after it has "

@@ -49,7 +49,7 @@ internal abstract record BackupName(GroupName Group, HistoryId History, EntryId 
         {
             ["full", _, _, _, "backup"] => new FullBackupName(group, history, last, time),
             ["full", _, _, _, "verified"] => new VerifiedName(group, history, last, time),
-            ["log", var afterText, _, _, _, _] when NumberIn(afterText) is { } after && after <= index =>
+            ["log", var afterText, _, _, _, "v1"] when NumberIn(afterText) is { } after && after <= index =>
                 new PieceName(group, history, new LogIndex(after), last, time),
             [.. var start, _, _, _, ['v', .. var version]] when NumberIn(version) > 1 =>
                 new LaterFormatName(group, history, string.Join('-', start), last, time, parts[^1]),
