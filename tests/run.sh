@@ -61,8 +61,10 @@ give_up() { echo "0 passed, 1 failed, 0 skipped"; exit 1; }
 # Fails if a package's version or content differs from the lock files. A plain restore would rewrite them instead.
 strictly=; $all && strictly='--locked-mode -p:FailOnAdvisories=true'
 stage restore dotnet restore RaftAkka.sln $strictly --nologo -v q || give_up
-# Rare collections save a quarter of the compiler's time.
-stage build env DOTNET_GCgen0size=0x10000000 DOTNET_GCDynamicAdaptationMode=0 DOTNET_gcConcurrent=0 \
+# Rare collections save a quarter of the compiler's time. And .NET only counts calls after a pause in first calls,
+# which comes late in a compiler. Until then, it optimizes no method.
+stage build env DOTNET_TC_CallCountingDelayMs=1 DOTNET_TC_CallCountThreshold=400 \
+  DOTNET_GCgen0size=0x10000000 DOTNET_GCDynamicAdaptationMode=0 DOTNET_gcConcurrent=0 \
   DOTNET_GCHeapCount=2 dotnet build RaftAkka.sln -c Release --no-restore -p:RunAnalyzers=$all \
   -nodeReuse:false --nologo -v q || give_up
 
