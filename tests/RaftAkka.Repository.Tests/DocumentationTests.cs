@@ -39,12 +39,12 @@ public sealed partial class DocumentationTests : IDisposable
     [Theory, MemberData(nameof(PagesButTheTutorials))]
     public void A_program_is_compiled_as_an_example(string page)
     {
-        var samples = Repository.Files(Repository.PathOf("docs/samples"), ".cs").Select(File.ReadAllText).ToList();
+        var samples = Repository.Files(Repository.PathOf("docs/samples"), ".cs")
+            .Concat(Repository.Files(Repository.Templates, ".cs")).Select(File.ReadAllText).ToList();
 
         Assert.All(MarkdownPage.Read(page).Blocks("csharp"), program => Assert.True(
-            samples.Exists(sample => Usings().Match(sample).Value == Usings().Match(program).Value
-                && Shows(sample, Usings().Replace(program, ""))),
-            $"{page}: no file in docs/samples has these using lines and this code. Change both:\n{program}"));
+            samples.Exists(sample => HasUsingsOf(sample, program) && Shows(sample, Usings().Replace(program, ""))),
+            $"{page}: no sample or file of the template has these using lines and this code:\n{program}"));
     }
 
     [Theory, MemberData(nameof(Pages))]
@@ -202,6 +202,11 @@ public sealed partial class DocumentationTests : IDisposable
         Assert.InRange(terms.Count, 1, 60);
         Assert.Equal(terms.Distinct().Order(StringComparer.Ordinal), terms);
     }
+
+    // A page may leave out using lines, but shows none that its sample lacks.
+    private static bool HasUsingsOf(string example, string program) => Usings().Match(program).Value
+        .Split('\n', StringSplitOptions.RemoveEmptyEntries)
+        .All(line => $"\n{example}".Contains($"\n{line}\n", StringComparison.Ordinal));
 
     // Lines of a file, as they are but for the indentation that all of them have in the file.
     private static bool Shows(string example, string program) => Enumerable.Range(0, 4).Any(depth =>
