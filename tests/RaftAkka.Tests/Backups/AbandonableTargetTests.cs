@@ -5,9 +5,11 @@ using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Tests.Backups;
 
-public sealed class AbandonableTargetTests
+public sealed class AbandonableTargetTests : IDisposable
 {
     private readonly MemoryTarget _memory = new();
+
+    public void Dispose() => _memory.Dispose();
 
     [Fact]
     public void Bytes_and_failures_pass_through()
