@@ -57,7 +57,7 @@ internal static class BackupLog
             throw new UnusableBackupException(
                 $"A leader's clock was wrong: entry {firstLater.Index} has the time "
                 + $"{BackupCatalogue.Text(firstLater.Time!.Value)}, and the log after it has "
-                + $"{BackupCatalogue.Text(earliest.Value)}. So the moment has no clear place in the log.");
+                + $"{BackupCatalogue.Text(earliest!.Value)}. So the moment has no clear place in the log.");
     }
 
     // A living cluster replaces small pieces by larger ones, also while its backups are being read.
