@@ -39,9 +39,9 @@ internal static class JournalReads
             ReadProgress query => AnswerCodec.Encode(ProjectionReads.Progress(query, view, end.LastOffset)),
             ListStored query => AnswerCodec.Encode(ProjectionReads.List(query, view, items)),
             ExportProjections query => AnswerCodec.Encode(ProjectionPairs.Read(query, view, items)),
-            ReadView query => AnswerCodec.Encode(ViewReads.Read(query, view, end.LastOffset, items)),
-            FindDeleted query => AnswerCodec.Encode(ViewReads.Search(query, view)),
-            ListViews query => AnswerCodec.Encode(ViewReads.List(query, view, items)),
+            ReadView query => AnswerCodec.Encode(ViewAnswers.Read(query, view, end.LastOffset, items)),
+            FindDeleted query => AnswerCodec.Encode(ViewAnswers.Search(query, view)),
+            ListViews query => AnswerCodec.Encode(ViewAnswers.List(query, view, items)),
             ExportViews query => AnswerCodec.Encode(ViewPairs.Read(query, view, items)),
             _ => throw new InvalidDataException($"{request.GetType().Name} is no query of the state"),
         };

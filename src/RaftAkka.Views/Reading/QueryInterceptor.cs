@@ -17,7 +17,7 @@ internal sealed class QueryInterceptor(
     string name, Func<bool, CancellationToken, ValueTask<string>> wait, ViewGate gate)
     : DbConnectionInterceptor, ISaveChangesInterceptor
 {
-    private const string NoFile = "Data Source=open-the-connection-through-its-context;Mode=ReadOnly";
+    private const string NoFile = "Data Source=(the file of a view);Mode=ReadOnly";
 
     private static readonly ConditionalWeakTable<DbContext, HashSet<Allowance>> Stale = [];
     private static readonly AsyncLocal<bool> InHandler = new();

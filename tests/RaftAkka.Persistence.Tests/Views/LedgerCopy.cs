@@ -13,7 +13,7 @@ internal sealed class LedgerCopy(string journal, string directory, string more =
 {
     public const string Name = "sums";
 
-    private Func<Ledger> _open = () => throw new InvalidOperationException("The view is not started.");
+    private Func<SumBook> _open = () => throw new InvalidOperationException("The view is not started.");
 
     public DiaryApplication Application { get; } = DiaryApplication.Start(journal, more);
 
@@ -35,17 +35,17 @@ internal sealed class LedgerCopy(string journal, string directory, string more =
         MaxBackoff = TimeSpan.FromMilliseconds(50),
     };
 
-    public LedgerCopy Start(ViewOptions? options = null) => Start<Ledger, Bookkeeper>(options);
+    public LedgerCopy Start(ViewOptions? options = null) => Start<SumBook, Bookkeeper>(options);
 
     public LedgerCopy Start<TLedger, THandler>(ViewOptions? options = null)
-        where TLedger : Ledger
+        where TLedger : SumBook
         where THandler : class, IViewHandler<TLedger>
     {
         _open = Views.Start<TLedger, THandler>(Name, directory, options ?? Options).CreateDbContext;
         return this;
     }
 
-    public Ledger Open() => _open();
+    public SumBook Open() => _open();
 
     public Task BookAsync(string id, params int[] amounts) =>
         Application.WriteAsync(id, [.. amounts.Select(amount => new Booked(amount))]);

@@ -126,7 +126,7 @@ public sealed class ViewFileTests : IDisposable
 
         async Task<string> ShowAsync(string name, ViewOptions options)
         {
-            var contexts = copy.Views.Start<Ledger, Bookkeeper>(name, _folder["views"], options);
+            var contexts = copy.Views.Start<SumBook, Bookkeeper>(name, _folder["views"], options);
             await using var ledger = contexts.CreateDbContext();
             return await ledger.ShowAsync();
         }
@@ -143,7 +143,7 @@ public sealed class ViewFileTests : IDisposable
         }
 
         await new JournalTool("--data", _folder["journal"]).LinesAsync("erase", "secret-id");
-        await using var copy = hasMethod ? Copy().Start<Ledger, ErasingBookkeeper>() : Copy().Start();
+        await using var copy = hasMethod ? Copy().Start<SumBook, ErasingBookkeeper>() : Copy().Start();
         Assert.Equal("b=2", await copy.ShowAsync());
         Assert.Equal(hasMethod ? 0 : 1, copy.Handler.Seen.Count);
 

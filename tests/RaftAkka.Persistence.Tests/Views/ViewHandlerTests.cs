@@ -99,7 +99,7 @@ public sealed class ViewHandlerTests : IAsyncLifetime, IDisposable
     public async Task A_hanging_handler_is_named_and_an_erase_of_its_id_ends_it()
     {
         var options = LedgerCopy.Options with { MaxLag = TimeSpan.FromMilliseconds(1) };
-        await _copy.Start<Ledger, ErasingBookkeeper>(options).BookAsync("a", 1);
+        await _copy.Start<SumBook, ErasingBookkeeper>(options).BookAsync("a", 1);
         Assert.Equal("a=1", await _copy.ShowAsync());
         _copy.Handler.After = (_, _) => new TaskCompletionSource().Task;
 

@@ -27,7 +27,7 @@ public sealed class ViewSetupTests : IDisposable
     public async Task A_host_injects_the_context_and_the_test_kit_runs_the_view_in_its_own_directory()
     {
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
-        builder.Services.AddView<Ledger, Bookkeeper>("sums", _folder["unused"]);
+        builder.Services.AddView<SumBook, Bookkeeper>("sums", _folder["unused"]);
         builder.Services.AddAkka("host", akka => akka
             .AddHocon(JournalTestKit.Config(), HoconAddMode.Append)
             .AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Prepend));
@@ -39,7 +39,7 @@ public sealed class ViewSetupTests : IDisposable
         await JournalTestKit.Get(system).RunViewAsync("sums");
 
         await using var scope = host.Services.CreateAsyncScope();
-        var ledger = scope.ServiceProvider.GetRequiredService<Ledger>();
+        var ledger = scope.ServiceProvider.GetRequiredService<SumBook>();
         using (ledger.AllowStaleReads()) Assert.Equal("a=3", await ledger.ShowAsync());
         var report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
         Assert.Equal(HealthStatus.Healthy, report.Entries["raft-view-sums"].Status);
@@ -116,20 +116,20 @@ public sealed class ViewSetupTests : IDisposable
             () => copy.Views.Start<NumberedLedger, Bookkeeper>("sums", "views"));
         Assert.Contains("The key Note.Id is generated", generated.Mistakes[^1], StringComparison.Ordinal);
         Assert.Throws<InvalidOperationException>(
-            () => new ServiceCollection().AddDbContext<Ledger>()
-                .AddView<Ledger, Bookkeeper>("sums", "views"));
+            () => new ServiceCollection().AddDbContext<SumBook>()
+                .AddView<SumBook, Bookkeeper>("sums", "views"));
     }
 
     public void Dispose() => _folder.Dispose();
 
     internal sealed record Note(Guid Id);
 
-    internal sealed class NumberedLedger(DbContextOptions<NumberedLedger> options) : Ledger(options)
+    internal sealed class NumberedLedger(DbContextOptions<NumberedLedger> options) : SumBook(options)
     {
         public DbSet<Note> Notes => Set<Note>();
     }
 
-    internal sealed class OwnLedger(DbContextOptions<OwnLedger> options) : Ledger(options)
+    internal sealed class OwnLedger(DbContextOptions<OwnLedger> options) : SumBook(options)
     {
         protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) =>
             optionsBuilder.UseSqlite("Data Source=:memory:");

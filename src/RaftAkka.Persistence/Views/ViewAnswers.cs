@@ -7,7 +7,7 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Views;
 
 /// <summary>Answers the queries of views from one state. A page refers to the buffer <c>items</c>.</summary>
-internal static class ViewReads
+internal static class ViewAnswers
 {
     // One query passes over about so many keys that it has no use for.
     private const int PassedMax = 8192;

@@ -15,7 +15,7 @@ internal sealed class Sum
     public long Total { get; set; }
 }
 
-internal class Ledger(DbContextOptions options) : DbContext(options)
+internal class SumBook(DbContextOptions options) : DbContext(options)
 {
     public DbSet<Sum> Sums => Set<Sum>();
 
@@ -26,7 +26,7 @@ internal class Ledger(DbContextOptions options) : DbContext(options)
 }
 
 /// <summary>The next release's model.</summary>
-internal sealed class IndexedLedger(DbContextOptions<IndexedLedger> options) : Ledger(options)
+internal sealed class IndexedLedger(DbContextOptions<IndexedLedger> options) : SumBook(options)
 {
     protected override void OnModelCreating(ModelBuilder modelBuilder) =>
         modelBuilder.Entity<Sum>().HasIndex(sum => sum.Total);
@@ -42,13 +42,13 @@ internal sealed class Bookkeeping
     public List<object> Seen { get; } = [];
 
     /// <summary>Runs after the handler has changed the row.</summary>
-    public Func<int, Ledger, Task> After { get; set; } = (_, _) => Task.CompletedTask;
+    public Func<int, SumBook, Task> After { get; set; } = (_, _) => Task.CompletedTask;
 
     public static Bookkeeping Of(ActorSystem system) => All.GetOrCreateValue(system);
 }
 
 /// <summary>Adds up each id. It finds the row with a query, so it needs earlier events to be saved.</summary>
-internal class Bookkeeper : IViewHandler<Ledger>
+internal class Bookkeeper : IViewHandler<SumBook>
 {
     private readonly Bookkeeping _test;
 
@@ -58,7 +58,7 @@ internal class Bookkeeper : IViewHandler<Ledger>
         _test.Handlers++;
     }
 
-    public async Task HandleAsync(EventEnvelope envelope, Ledger rows, CancellationToken cancellationToken)
+    public async Task HandleAsync(EventEnvelope envelope, SumBook rows, CancellationToken cancellationToken)
     {
         _test.Seen.Add(envelope.Event);
         if (envelope.Event is not Booked booked) return;
@@ -71,8 +71,8 @@ internal class Bookkeeper : IViewHandler<Ledger>
     }
 }
 
-internal sealed class ErasingBookkeeper(ActorSystem system) : Bookkeeper(system), IErasingViewHandler<Ledger>
+internal sealed class ErasingBookkeeper(ActorSystem system) : Bookkeeper(system), IErasingViewHandler<SumBook>
 {
-    public Task EraseAsync(string persistenceId, Ledger rows, CancellationToken cancellationToken) =>
+    public Task EraseAsync(string persistenceId, SumBook rows, CancellationToken cancellationToken) =>
         rows.Sums.Where(sum => sum.Id == persistenceId).ExecuteDeleteAsync(cancellationToken);
 }
