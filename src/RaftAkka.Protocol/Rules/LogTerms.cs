@@ -52,6 +52,10 @@ public sealed class LogTerms
     /// The earliest known entry of each of the latest terms, also before the base. Each entry from the first
     /// of them on has the term of the last one at or before it.
     /// </summary>
+    /// <remarks>
+    /// The terms before the base are forgotten at a restart, and when a snapshot is installed. A follower
+    /// cannot notice that a leader contradicts its committed entries if the outline does not reach them.
+    /// </remarks>
     internal EntryId[] Outline() => OutlineThrough(Last.Index);
 
     /// <summary>The term of the entry or base at an index; null if there is none.</summary>
