@@ -10,6 +10,11 @@ namespace RaftAkka.Persistence.Moving;
 /// An export: JSON lines between a header and a hash. It gets its name once it is whole, and only its owner
 /// can read it.
 /// </summary>
+/// <remarks>
+/// The events come first, with rising offsets. A gap has the offsets that a restore or recovery has lost. The
+/// last offset and each id's highest sequence number have lines of their own, because their events may be
+/// deleted. The state of projections and views is written as it is stored.
+/// </remarks>
 internal sealed class ExportFile(string path) : IRawTarget, IDisposable
 {
     private static readonly RawHeader Header = new("raftakka-journal", 1);
