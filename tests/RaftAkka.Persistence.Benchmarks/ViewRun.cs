@@ -208,10 +208,10 @@ internal sealed class ViewRun(string directory, Application writer, Application 
     private Task WriteAsync(string prefix, int ids, object[] events)
     {
         var limit = new ParallelOptions { MaxDegreeOfParallelism = 50 };
-        return Parallel.ForAsync(0, ids, limit, async (number, _) =>
+        return Parallel.ForAsync(0, ids, limit, async (number, token) =>
         {
             var actor = writer.System.ActorOf(Props.Create<Depositor>($"{prefix}-{number}"));
-            await actor.Ask<bool>(events, Long);
+            await actor.Ask<bool>(events, Long, token);
             await actor.GracefulStop(Long);
         });
     }
