@@ -14,11 +14,36 @@ public sealed partial class LogIdTests
     private const string Introduction = $"""
         # Log events
 
-        This reference lists the events that servers and clients [log](logs.md). Use it to look up a line, or
-        to write an alert. Ids and names never change, but the wording of a line can. Ids below 100 belong to
+        A server logs what changes, such as leaders, members, snapshots and the health of its peers and its disk. Each event
+        is one line, and an idle cluster logs nothing.
+
+        | where Raft runs | where the log goes |
+        |---|---|
+        | `raftakka node` | standard error; `--log-format json` adds the event's id and name |
+        | `AddRaft`, `WithRaft`, and their clients | the application's `ILogger`, with event ids, in categories that begin with `RaftAkka`; a line names its group unless that is `raft` |
+        | `WithRaftInSharedSystem`, `WithRaftClientInSharedSystem` | the loggers of your actor system |
+
+        `--log-level` sets how much a server process logs. SIGUSR1 switches a running server to `debug`, and the next one switches back.
+        Under systemd, each line has its priority, so `journalctl -p warning` works.
+
+        ## In your own actor system
+
+        Akka.Remote warns at every attempt to reach a dead peer, up to ten times a second. `RaftLogger` lowers these warnings to the level
+        debug, for all remote systems, and adds categories and event ids. Use it in place of Akka.Hosting's `LoggerFactoryLogger`:
+
+        ```csharp
+        using Akka.Hosting;
+        using RaftAkka.Hosting;
+
+        akka.ConfigureLoggers(loggers => loggers.ClearLoggers().AddLogger<RaftLogger>());
+        ```
+
+        ## Events
+
+        Base alerts on the ids and names, which never change. The wording of a line can. Ids below 100 belong to
         the host, such as those of leader services, and are unique only within their category.
 
-        The page is generated from `src/RaftAkka/Foundation/Runtime/Telemetry/LogId.cs` by this command:
+        The table is generated from `src/RaftAkka/Foundation/Runtime/Telemetry/LogId.cs` by this command:
 
         ```sh
         {Generate}

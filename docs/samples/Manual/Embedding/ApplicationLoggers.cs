@@ -3,7 +3,7 @@ using RaftAkka.Hosting;
 
 namespace Manual;
 
-/// <summary>The example of docs/operating/logs.md.</summary>
+/// <summary>The example of docs/reference/log-events.md.</summary>
 internal static class ApplicationLoggers
 {
     public static void Configure(AkkaConfigurationBuilder akka)
