@@ -138,20 +138,22 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
         using var log = FileDisk.At(StagedLog);
         using var snapshots = FileDisk.At(StagedSnapshots);
         var restored = restore.WriteTo(log, snapshots, identity.Server, cancellation);
-        if (restored.KeepsName) RequireSilence(target, catalogue.Head!.LastWritten, listed, cancellation);
+        if (restored.KeepsName) RequireSilence(target, catalogue.Head!, listed, cancellation);
         return string.Join(
             ' ', [$"It has restored {restored}, from {target.Location}.", .. restored.Damages]);
     }
 
     // The cluster may live where this server's settings or network do not lead. It writes even when idle.
     private void RequireSilence(
-        IBackupTarget target, DateTimeOffset lastWritten, Stopwatch listed, CancellationToken cancellation)
+        IBackupTarget target, BackupHistory head, Stopwatch listed, CancellationToken cancellation)
     {
         var rest = (SilentLosses * settings.BackupLossMax) - listed.Elapsed;
-        var isLongAgo = DateTimeOffset.UtcNow - lastWritten > settings.BackupLossMax + ClockErrorMax;
+        var isLongAgo = DateTimeOffset.UtcNow - head.LastWritten > settings.BackupLossMax + ClockErrorMax;
         if (rest > TimeSpan.Zero && !isLongAgo) cancellation.WaitHandle.WaitOne(rest);
 
-        if (BackupCatalogue.Read(target, settings.Group, cancellation).Head?.LastWritten != lastWritten)
+        // Names, and not their times, because a clock may have been wrong.
+        var present = BackupCatalogue.Read(target, settings.Group, cancellation).Head;
+        if (present is null || present.Objects.Except(head.Objects).Any())
             throw new UnusableBackupException(
                 $"A cluster has written to {target.Location} during the restore, so it may still run. Let "
                 + "this server reach that cluster, or stop it. For a rehearsal, set another cluster-id.");
