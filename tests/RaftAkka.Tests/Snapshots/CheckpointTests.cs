@@ -91,10 +91,11 @@ public sealed class CheckpointTests : IDisposable
     }
 
     [Fact]
-    public void A_snapshot_that_names_a_checkpoint_is_neither_a_backup_nor_a_transfer()
+    public void A_snapshot_that_names_a_checkpoint_is_no_backup_and_no_transfer_without_its_files()
     {
         var checkpoint = Checkpoint(7);
-        using var incoming = Opened(Bea).Store.BeginReceive(checkpoint);
+        var announced = checkpoint with { Head = checkpoint.Head with { CheckpointBytes = null } };
+        using var incoming = Opened(Bea).Store.BeginReceive(announced);
         incoming.Write(0, _rig.Bytes(checkpoint));
 
         Assert.Throws<UnusableLogException>(() => incoming.Finish());
