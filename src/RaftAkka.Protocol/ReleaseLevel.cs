@@ -21,6 +21,6 @@ internal enum ReleaseLevel : byte
     /// <summary>Release 0.3.0, the first that sends its level.</summary>
     V030 = 4,
 
-    /// <summary>This release, whose etcd endpoints notice new rights without a new secret.</summary>
+    /// <summary>This release, whose endpoints notice new rights without a new secret.</summary>
     Current = 5,
 }

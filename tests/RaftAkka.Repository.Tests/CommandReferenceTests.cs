@@ -26,7 +26,8 @@ public sealed class CommandReferenceTests
         string[] introduction =
         [
             "# Command reference",
-            "This page lists the commands of both tools. `CommandReferenceTests` generates it from their help.",
+            "This page lists the commands of both tools. `CommandReferenceTests` generates it from their "
+                + "help.",
         ];
         var fresh = string.Join("\n\n", introduction.Concat(tools.SelectMany(Describe))) + "\n";
         var path = Repository.PathOf(Page);

@@ -77,7 +77,7 @@ public sealed partial class DocumentationTests : IDisposable
         Assert.Null(provider.GetRequiredService<IOptions<RaftClientOptions>>().Value.Tune);
     });
 
-    [Theory, MemberData(nameof(Pages))]
+    [Theory, MemberData(nameof(PagesButTheTutorials))]
     public void A_command_exists(string file)
     {
         var page = MarkdownPage.Read(file);

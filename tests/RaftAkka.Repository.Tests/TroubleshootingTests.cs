@@ -17,7 +17,8 @@ public sealed partial class TroubleshootingTests
         Assert.NotEmpty(quoted);
         Assert.All(quoted, words => Assert.True(
             code.Contains(words, StringComparison.Ordinal),
-            $"docs/operating/troubleshooting.md quotes \"{words}\", and no message has these words. Was it reworded?"));
+            $"docs/operating/troubleshooting.md quotes \"{words}\", and no message has these words. "
+            + "Was it reworded?"));
     }
 
     [GeneratedRegex(@"""\s*\+\s*\$?""")]

@@ -57,8 +57,12 @@ public sealed class RetentionTests
         foreach (var second in (int[])[10, 20, 30, 40]) _sample.Full(second);
         var settings = new RaftNodeSettings
         {
-            Cluster = default, Server = default, Members = [], DataDirectory = "",
-            BackupInterval = TimeSpan.FromSeconds(10), BackupRetention = TimeSpan.FromSeconds(30),
+            Cluster = default,
+            Server = default,
+            Members = [],
+            DataDirectory = "",
+            BackupInterval = TimeSpan.FromSeconds(10),
+            BackupRetention = TimeSpan.FromSeconds(30),
         };
 
         Assert.Equal(At(start), Retention.Start(_sample.Catalogue, At(now), settings));

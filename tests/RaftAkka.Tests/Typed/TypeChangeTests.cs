@@ -11,8 +11,8 @@ using static RaftAkka.Tests.Typed.Trips;
 namespace RaftAkka.Tests.Typed;
 
 /// <summary>
-/// The table of changes in docs/building/typed-values.md. Each change is read from a snapshot and from a log entry,
-/// in plain JSON and in the field format, and all four must agree.
+/// The table of changes in docs/building/typed-values.md. Each change is read from a snapshot and from a log
+/// entry, in plain JSON and in the field format, and all four must agree.
 /// </summary>
 public sealed class TypeChangeTests
 {

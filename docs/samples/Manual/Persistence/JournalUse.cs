@@ -5,7 +5,9 @@ using RaftAkka.Persistence;
 
 namespace Manual;
 
-/// <summary>The query in docs/building/persistence.md, and the copies in docs/operating/journal-moving.md.</summary>
+/// <summary>
+/// The query in docs/building/persistence.md, and the copies in docs/operating/journal-moving.md.
+/// </summary>
 public static class JournalUse
 {
     public static async Task ProjectAsync(ActorSystem system, long lastOffset)
