@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Diagnostics.Metrics;
-using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using Akka.Configuration;
@@ -31,12 +30,10 @@ internal static partial class CurrentNames
         .. Enum.GetValues<LogId>().Select(id => $"log {(int)id} {id}"),
     ];
 
-    private static Command RootCommand()
+    private static RootCommand RootCommand()
     {
         var console = new ToolConsole(Stream.Null, Stream.Null, Stream.Null);
-        var line = new CommandLine(console, new Services(null!, null!, null!, null!));
-        return (Command)typeof(CommandLine)
-            .GetField("_root", BindingFlags.Instance | BindingFlags.NonPublic)!.GetValue(line)!;
+        return new CommandLine(console, new Services(null!, null!, null!, null!)).Root;
     }
 
     // A command's line has what it requires, because a new requirement breaks scripts, too.

@@ -27,7 +27,8 @@ public sealed class ReleasedNamesTests
         // add-release.sh appends this file to the list.
         File.WriteAllLines(Path.Combine(AppContext.BaseDirectory, "new-names.txt"), current.Except(Lines));
 
-        var lost = Lines.Where(line => !line.StartsWith('#') && !IsRoute(line)).Except(current).ToList();
+        var lost = Lines.Where(line => !line.StartsWith('#') && !IsRoute(line)).Except(current)
+            .Where(line => !current.Exists(present => RequiresLess(present, line))).ToList();
         Assert.True(
             lost.Count == 0,
             $"This build lacks released names. Keep them beside the new ones:\n{string.Join('\n', lost)}");
@@ -71,6 +72,14 @@ public sealed class ReleasedNamesTests
         Assert.All(seals, seal => Assert.True(
             seal.Item.EndsWith(Checksum(Lines[..seal.Index]), StringComparison.Ordinal),
             $"names.txt was changed above line {seal.Index + 1}. Undo that: released names stay."));
+    }
+
+    // A script that gives the options which a release required still works if one has become optional.
+    private static bool RequiresLess(string present, string released)
+    {
+        var (now, then) = (present.Split(" --"), released.Split(" --"));
+        return present.StartsWith("command ", StringComparison.Ordinal) && now[0] == then[0]
+            && now.All(then.Contains);
     }
 
     private static bool IsRoute(string line) => line.StartsWith(Route, StringComparison.Ordinal);
