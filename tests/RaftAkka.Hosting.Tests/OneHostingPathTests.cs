@@ -161,6 +161,7 @@ public sealed class OneHostingPathTests : HostedApplication
         (server.Group, server.Listen, server.ConfigFile, server.Tune) = ("g", "l", "f", same => same);
         (server.StopApplicationOnFailure, server.ConfigureRemoting) = (true, false);
         (server.ScheduleCollections, server.Address) = (true, Address);
+        (server.BackupTarget, server.BackupRestore) = ("backups", "latest");
         server.Servers.Add(Address);
         (client.Cluster, client.Group, client.ServerSystem, client.ListenOn) = ("c", "g", "s", "l");
         (client.ConfigFile, client.DrainTimeout, client.Tune) = ("f", TimeSpan.Zero, same => same);

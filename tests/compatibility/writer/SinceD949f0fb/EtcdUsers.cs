@@ -32,12 +32,12 @@ internal static class EtcdUsers
         var token = await new KeyValueClient(cluster.Client).GetAsync(TokenKey);
         await EtcdServer.UseAsync(cluster, async etcd =>
         {
-            view["auth"] = [$"enabled {(await etcd.CallAsync("auth/status", ""))["enabled"]}"];
             etcd.Token = Encoding.UTF8.GetString(token!.Value.Span);
             view["keys by an old token"] =
                 EtcdServer.Lines((await etcd.CallAsync("kv/range", "key:<b/>, range_end:<b0>"))["kvs"]);
 
             await LogInAsync(etcd, "root");
+            view["auth"] = [$"enabled {(await etcd.CallAsync("auth/status", ""))["enabled"]}"];
             view["users"] = EtcdServer.Lines((await etcd.CallAsync("auth/user/list", ""))["users"]);
             view["roles"] = EtcdServer.Lines((await etcd.CallAsync("auth/role/list", ""))["roles"]);
             foreach (var name in Rounds)
