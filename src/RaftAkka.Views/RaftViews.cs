@@ -67,7 +67,10 @@ public sealed class RaftViews : IExtension
         var log = Logging.GetLogger(_system, typeof(RaftViews));
         var types = new EventTypeFilter(
             [.. options.EventTypes], Payloads.Of(_system, plugin, _system.Settings.Config.GetConfig(plugin)),
-            Akka.Persistence.Persistence.Instance.Apply(_system).AdaptersFor(plugin), log);
+            Akka.Persistence.Persistence.Instance.Apply(_system).AdaptersFor(plugin), log)
+        {
+            Manifests = [.. options.EventManifests],
+        };
         var folder = Path.Combine(TestHooks.Of(_system).Directory ?? directory, $"view-{name}");
         var view = new RunningView(new ViewPlan(name, options.Limits, types, log)
         {

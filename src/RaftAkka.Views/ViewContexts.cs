@@ -44,6 +44,8 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
             $"{FileFormat} {options.Version} {options.AcceptsGaps}",
             Convert.ToHexString(options.Selection.Encode()),
             .. options.EventTypes.Select(type => $"{type}").Distinct().Order(StringComparer.Ordinal),
+            .. options.EventManifests.Select(name => $"manifest {name}").Distinct()
+                .Order(StringComparer.Ordinal),
             context.Database.GenerateCreateScript(),
             .. ViewModel.Describe(context.Model),
         ];

@@ -6,7 +6,7 @@ using RaftAkka.Persistence.Views;
 
 namespace RaftAkka.Views;
 
-/// <summary>The settings of a view. A change of the first five builds a new file.</summary>
+/// <summary>The settings of a view. A change of the first six builds a new file.</summary>
 public sealed record ViewOptions
 {
     /// <summary>Raise it when the handler would write other rows. Default 1.</summary>
@@ -26,6 +26,13 @@ public sealed record ViewOptions
     /// Other events are passed over, and are not deserialized if their bytes name their type.
     /// </summary>
     public IReadOnlyList<Type> EventTypes { get; set; } = [];
+
+    /// <summary>
+    /// With a <c>SerializerWithStringManifest</c>, the manifests of the <see cref="EventTypes"/> and of the
+    /// events that adapters turn into them; by default none, for all. Events with other manifests are not
+    /// deserialized, so those of a newer release do not stop the view.
+    /// </summary>
+    public IReadOnlyList<string> EventManifests { get; set; } = [];
 
     /// <summary>Whether to build without events that were deleted before the view existed.</summary>
     public bool AcceptsGaps { get; set; }
@@ -69,6 +76,10 @@ public sealed record ViewOptions
             yield return "An id prefix is null or empty. Expected a text, or no prefixes for all ids.";
         else if (Selection.Encode().Length is > ViewSelection.BytesMax and var bytes)
             yield return $"The tag and prefixes take {bytes} bytes; the limit is {ViewSelection.BytesMax}.";
+        if (EventManifests is null || EventManifests.Any(string.IsNullOrEmpty))
+            yield return "An event manifest is null or empty. Expected a text, or no manifests for all.";
+        else if (EventManifests.Count > 0 && EventTypes is [])
+            yield return "It has EventManifests, but no EventTypes. Name the types of those events too.";
         if (QueryTimeout <= TimeSpan.Zero || QueryTimeout > TimeSpan.FromDays(1))
             yield return $"The query timeout is {QueryTimeout}. Expected above 0, up to a day.";
         foreach (var mistake in Limits.Mistakes().Concat(EventTypeFilter.Mistakes(EventTypes)))

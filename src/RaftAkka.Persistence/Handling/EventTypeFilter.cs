@@ -14,8 +14,9 @@ namespace RaftAkka.Persistence.Handling;
 /// deserializes the event, so it never hides one of the named types. All members are thread-safe.
 /// </summary>
 /// <remarks>
-/// Only the name of a class decides. A manifest that only its serializer understands may stand for several
-/// types. A type with an event adapter is always read, because the adapter may turn it into a named one.
+/// The name of a class decides. A manifest that only its serializer understands may stand for several types,
+/// so only <see cref="Manifests"/> leaves one out. A class with an event adapter is always read, because the
+/// adapter may turn it into a named one.
 /// </remarks>
 /// <param name="named">The types as the handler gets them; none for all events.</param>
 /// <param name="payloads">The journal's serializers.</param>
@@ -31,6 +32,9 @@ internal sealed class EventTypeFilter(
 
     // A class that this process lacks may derive from a type that is not sealed.
     private readonly bool _namesBaseType = named.Any(type => !type.IsSealed);
+
+    /// <summary>The manifests that are read, of those that name no class; none for all.</summary>
+    public IReadOnlyList<string> Manifests { get; init; } = [];
 
     public Payloads Payloads => payloads;
 
@@ -72,8 +76,12 @@ internal sealed class EventTypeFilter(
     }
 
     // Null if the name is that of a class which this process lacks.
-    private bool? Judge(StoredType stored) =>
-        !NamesClass(stored) ? true : stored.FindClass() is { } type ? MayBecomeNamed(type) : null;
+    private bool? Judge(StoredType stored)
+    {
+        if (!NamesClass(stored)) return Manifests.Count == 0 || Manifests.Contains(stored.Name);
+
+        return stored.FindClass() is { } type ? MayBecomeNamed(type) : null;
+    }
 
     private bool IsNamed(Type type)
     {

@@ -66,6 +66,17 @@ public sealed class EventTypeFilterTests : IDisposable
         Assert.Equal(new Opened(), Read(filter, RecordOf(new Opened())));
     }
 
+    [Fact]
+    public void Named_manifests_leave_out_those_of_a_newer_release()
+    {
+        var unknown = Replace(RecordOf(new Opened()), "state", "newer");
+
+        Assert.Throws<SerializationException>(() => Read(Filter(typeof(Opened)), unknown));
+        Assert.Null(Read(Filter(typeof(Opened), "state"), unknown));
+        Assert.Equal(new Opened(), Read(Filter(typeof(Opened), "state"), RecordOf(new Opened())));
+        Assert.Equal(new Booked(1), Read(Filter(typeof(Booked), "state"), RecordOf(new Booked(1))));
+    }
+
     public void Dispose() => _system.Dispose();
 
     private static byte[] Replace(byte[] record, string text, string sameLength)
@@ -78,8 +89,11 @@ public sealed class EventTypeFilterTests : IDisposable
     private static object? Read(EventTypeFilter filter, byte[] record) =>
         filter.Read(record, new EventDecoder(filter.Payloads))?.Payload;
 
-    private EventTypeFilter Filter(Type named) =>
-        new([named], new Payloads(_system, null), EventAdapters.Create(_system, Config.Empty), _system.Log);
+    private EventTypeFilter Filter(Type named, params string[] manifests) =>
+        new([named], new Payloads(_system, null), EventAdapters.Create(_system, Config.Empty), _system.Log)
+        {
+            Manifests = manifests,
+        };
 
     private byte[] RecordOf(object payload)
     {
@@ -112,6 +126,7 @@ public sealed class EventTypeFilterTests : IDisposable
         public override byte[] ToBinary(object obj) => [obj is Opened ? (byte)1 : (byte)0];
 
         public override object FromBinary(byte[] bytes, string manifest) =>
-            bytes[0] == 1 ? new Opened() : new Closed();
+            manifest != "state" ? throw new SerializationException($"The manifest {manifest} is unknown.")
+            : bytes[0] == 1 ? new Opened() : new Closed();
     }
 }
