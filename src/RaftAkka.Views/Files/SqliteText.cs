@@ -7,6 +7,7 @@ internal static class SqliteText
 {
     private const int Corrupt = 11;
     private const int NotADatabase = 26;
+    private const int PrimaryCode = 0xFF;
 
     /// <summary>Opens a connection without a pool. A power cut loses only whole commits.</summary>
     public static SqliteConnection Open(string path, SqliteOpenMode mode)
@@ -34,6 +35,10 @@ internal static class SqliteText
         foreach (var (at, value) in values.Index()) command.Parameters.AddWithValue($"@p{at}", value);
         return command.ExecuteScalar();
     }
+
+    /// <summary>Whether the last call on an open connection has met damage.</summary>
+    public static bool HasMetDamage(this SqliteConnection connection) => connection.Handle is { } handle
+        && (SQLitePCL.raw.sqlite3_errcode(handle) & PrimaryCode) is Corrupt or NotADatabase;
 
     public static bool IsDamage(Exception? error) => error is not null
         && (error is SqliteException { SqliteErrorCode: Corrupt or NotADatabase }

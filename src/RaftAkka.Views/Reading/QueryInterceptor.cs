@@ -2,7 +2,6 @@ using System.Data.Common;
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
-using RaftAkka.Views.Files;
 
 namespace RaftAkka.Views.Reading;
 
@@ -36,9 +35,7 @@ internal sealed class QueryInterceptor(
     public void AddTo(DbContextOptionsBuilder options) => options
         .UseSqlite(NoFile)
         .UseQueryTrackingBehavior(QueryTrackingBehavior.NoTracking)
-        .AddInterceptors(this)
-        // No interceptor hears of an error between two rows.
-        .LogTo((id, _) => id == CoreEventId.QueryIterationFailed, OnQueryFailed);
+        .AddInterceptors(this, new DamageInterceptor(gate));
 
     public override InterceptionResult ConnectionOpening(
         DbConnection connection, ConnectionEventData eventData, InterceptionResult result) =>
@@ -80,12 +77,6 @@ internal sealed class QueryInterceptor(
     private InvalidOperationException CannotWrite() => new(
         $"This context of the view '{name}' is for queries. Nothing was saved. Persist an event, and let the "
         + "view's handler change the rows.");
-
-    private void OnQueryFailed(EventData failure)
-    {
-        if (failure is DbContextTypeErrorEventData error && SqliteText.IsDamage(error.Exception))
-            gate.OnDamage();
-    }
 
     private sealed class Allowance(HashSet<Allowance> open) : IDisposable
     {
