@@ -91,8 +91,9 @@ public sealed class JournalMachine :
             ImportEvents import => new(import.Items.Length),
             ImportReminders or ImportProjections or ImportViews => new(command.Length),
 
-            // Such a delete frees nothing, and writes its events a second time.
-            DeleteEvents delete when _state?.Holds.ReadsId(delete.Id) == true => new(command.Length),
+            // A kept event is written a second time. The delete frees those that lack the tags of the views.
+            DeleteEvents delete when _state?.Holds.Of(delete.Id) is [_, ..] holds =>
+                new(command.Length, MayUseSpare: !holds.Exists(hold => hold.KeepsAllTags)),
             _ => new(0),
         };
     }

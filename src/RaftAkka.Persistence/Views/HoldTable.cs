@@ -7,6 +7,11 @@ internal sealed record NamedHold(byte[] Name, ViewSelection Selection, ViewHold 
 {
     public byte[] Key => ViewKeys.Named(ViewKeys.Holds, Name, Selection.Encode());
 
+    public bool KeepsAllTags => Hold.AwaitsSearch || Selection.Tag.Length == 0;
+
+    public bool Keeps(ReadOnlySpan<byte> id, ReadOnlySpan<byte> tags) =>
+        KeepsAllTags ? Selection.ReadsId(id) : Selection.Reads(id, tags);
+
     /// <exception cref="InvalidDataException">The pair is no hold.</exception>
     public static NamedHold Decode(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
@@ -24,16 +29,17 @@ internal sealed class HoldTable(IStateWriter state)
     public NamedHold? Find(ReadOnlyMemory<byte> name, ViewSelection selection) => All.FirstOrDefault(
         one => name.Span.SequenceEqual(one.Name) && one.Selection.Encode().SequenceEqual(selection.Encode()));
 
-    /// <summary>Whether a view reads an event.</summary>
+    /// <summary>Whether a hold keeps an event.</summary>
     public bool Selects(ReadOnlySpan<byte> id, ReadOnlySpan<byte> tags)
     {
         for (var at = 0; at < All.Count; at++)
-            if (All[at].Selection.Reads(id, tags)) return true;
+            if (All[at].Keeps(id, tags)) return true;
         return false;
     }
 
-    /// <summary>Whether a view may read events of an id. Any thread may ask.</summary>
-    public bool ReadsId(ReadOnlyMemory<byte> id) => All.Any(hold => hold.Selection.ReadsId(id.Span));
+    /// <summary>The holds that may keep events of an id. Any thread may ask.</summary>
+    public List<NamedHold> Of(ReadOnlyMemory<byte> id) =>
+        [.. All.Where(hold => hold.Selection.ReadsId(id.Span))];
 
     public void Put(NamedHold hold)
     {

@@ -14,7 +14,7 @@ internal sealed class ViewCommands(
     public JournalReply Apply(ViewCommand command, long now) => command switch
     {
         RegisterView register => Register(register),
-        ConfirmWhole confirm => Confirm(confirm),
+        EndSearch end => End(end),
         ReportCopy report => Report(report, now),
         ForgetCopy forget => Forget(forget),
         RemoveView remove => Remove(remove, now),
@@ -38,17 +38,18 @@ internal sealed class ViewCommands(
         if (holds.All.Count >= JournalLimits.ViewsMax) return new TooManyViews();
 
         var isWhole = holds.All.Any(other => other.Hold.IsWhole && other.Selection.Covers(selection));
-        var hold = new ViewHold(register.Token, isWhole);
+        var hold = new ViewHold(register.Token, isWhole) { AwaitsSearch = !isWhole };
         holds.Put(new NamedHold(register.Name.ToArray(), selection, hold));
         return new ViewRegistered(hold);
     }
 
-    private JournalReply Confirm(ConfirmWhole confirm)
+    private JournalReply End(EndSearch end)
     {
-        var known = holds.Find(confirm.Name, ViewSelection.Decode(confirm.Selection.Span));
-        if (known?.Hold.Token != confirm.Token) return new UnknownView();
+        var known = holds.Find(end.Name, ViewSelection.Decode(end.Selection.Span));
+        if (known?.Hold.Token != end.Token) return new UnknownView();
 
-        holds.Put(known with { Hold = known.Hold with { IsWhole = true } });
+        // A search that ends after another one may have taken events with other tags for a gap.
+        holds.Put(known with { Hold = new ViewHold(end.Token, known.Hold.IsWhole || !end.HasGaps) });
         return Done.Instance;
     }
 

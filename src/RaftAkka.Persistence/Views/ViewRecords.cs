@@ -15,16 +15,25 @@ namespace RaftAkka.Persistence.Views;
 /// <param name="IsWhole">Whether the journal is known to have all events of the selection.</param>
 internal sealed record ViewHold(long Token, bool IsWhole)
 {
+    /// <summary>
+    /// Whether the search for gaps has not ended. The search counts an id's kept events, and cannot know the
+    /// tags of the others. So until then, the hold keeps the events of its ids whatever their tags.
+    /// </summary>
+    public bool AwaitsSearch { get; init; }
+
     public static ViewHold Decode(ReadOnlySpan<byte> bytes)
     {
         var fields = new Unpacker(bytes);
-        return new(fields.Number(), fields.Number() > 0);
+        return new(fields.Number(), fields.Number() > 0)
+        {
+            AwaitsSearch = fields.HasMore && fields.Number() > 0,
+        };
     }
 
     public byte[] Encode()
     {
         using var fields = new Packer();
-        return fields.Number(Token).Number(IsWhole ? 1 : 0).ToArray();
+        return fields.Number(Token).Number(IsWhole ? 1 : 0).Number(AwaitsSearch ? 1 : 0).ToArray();
     }
 }
 

@@ -13,8 +13,9 @@ internal abstract record NamedViewCommand(ReadOnlyMemory<byte> Name) : ViewComma
 internal sealed record RegisterView(ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Selection, long Token)
     : NamedViewCommand(Name);
 
-/// <summary>Records that <see cref="FindDeleted"/> has found nothing since the hold got that token.</summary>
-internal sealed record ConfirmWhole(ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Selection, long Token)
+/// <summary>Records what <see cref="FindDeleted"/> has found since the hold got that token.</summary>
+internal sealed record EndSearch(
+    ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Selection, long Token, bool HasGaps = false)
     : NamedViewCommand(Name);
 
 /// <summary>Stores the report of a copy, if the view has a hold.</summary>

@@ -49,7 +49,7 @@ internal enum FrameKind
     StoreSnapshotAhead = 51,
 
     RegisterView = 64,
-    ConfirmWhole = 65,
+    EndSearch = 65,
     ReportCopy = 66,
     ForgetCopy = 67,
     RemoveView = 68,

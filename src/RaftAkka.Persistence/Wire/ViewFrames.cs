@@ -12,8 +12,12 @@ internal static class ViewFrames
     {
         RegisterView add =>
             Of(FrameKind.RegisterView, add.Name) with { N5 = add.Token, Data = add.Selection },
-        ConfirmWhole confirm =>
-            Of(FrameKind.ConfirmWhole, confirm.Name) with { N5 = confirm.Token, Data = confirm.Selection },
+        EndSearch end => Of(FrameKind.EndSearch, end.Name) with
+        {
+            N1 = end.HasGaps ? 1 : 0,
+            N5 = end.Token,
+            Data = end.Selection,
+        },
         ReportCopy report => OfReport(report),
         ForgetCopy forget => Of(FrameKind.ForgetCopy, forget.Name) with { Data = forget.Copy },
         RemoveView remove => Of(FrameKind.RemoveView, remove.Name) with { Data = remove.Selection },
@@ -45,7 +49,8 @@ internal static class ViewFrames
     public static JournalRequest? Decode(in RequestFrame frame) => frame.Kind switch
     {
         FrameKind.RegisterView => new RegisterView(frame.Name, Selection: frame.Data, Token: frame.N5),
-        FrameKind.ConfirmWhole => new ConfirmWhole(frame.Name, Selection: frame.Data, Token: frame.N5),
+        FrameKind.EndSearch =>
+            new EndSearch(frame.Name, Selection: frame.Data, Token: frame.N5, HasGaps: frame.N1 > 0),
         FrameKind.ReportCopy => ReportOf(frame),
         FrameKind.ForgetCopy => new ForgetCopy(frame.Name, Copy: frame.Data),
         FrameKind.RemoveView => new RemoveView(frame.Name, Selection: frame.Data),
@@ -73,7 +78,7 @@ internal static class ViewFrames
             throw new InvalidDataException("a copy's id is empty, too long, or has other characters");
 
         if (command is RegisterView register) ViewSelection.Decode(register.Selection.Span);
-        if (command is ConfirmWhole confirm) ViewSelection.Decode(confirm.Selection.Span);
+        if (command is EndSearch end) ViewSelection.Decode(end.Selection.Span);
         if (command is RemoveView remove) ViewSelection.Decode(remove.Selection.Span);
     }
 

@@ -7,6 +7,9 @@ using RaftAkka.Persistence.Views;
 
 namespace RaftAkka.Views.Following;
 
+/// <summary>The journal has answered, and cannot serve the view until an operator acts.</summary>
+internal sealed class ViewRefusedException(string message) : InvalidOperationException(message);
+
 /// <summary>Prepares the journal for a new file.</summary>
 internal static class ViewRegistration
 {
@@ -17,8 +20,8 @@ internal static class ViewRegistration
     {
         // A hold of a view that is refused would keep deleted events for ever.
         var holds = (await plan.Journal().ListViewsAsync(stop).ConfigureAwait(false)).Holds;
-        var isWhole = holds.Exists(one => one.Hold.IsWhole && one.Selection.Covers(plan.Selection));
-        if (!isWhole && !plan.AcceptsGaps && await FindGapAsync(plan, stop).ConfigureAwait(false) is { } id)
+        if (!IsWhole(plan, holds) && !plan.AcceptsGaps
+            && await FindGapAsync(plan, stop).ConfigureAwait(false) is { } id)
             throw Incomplete(id);
 
         foreach (var other in holds.Where(one => one.Name.SequenceEqual(plan.Key)))
@@ -32,7 +35,7 @@ internal static class ViewRegistration
         return await plan.Journal().ExecuteAsync(register, stop).ConfigureAwait(false) switch
         {
             ViewRegistered registered => registered.Hold,
-            TooManyViews => throw new InvalidOperationException(
+            TooManyViews => throw new ViewRefusedException(
                 $"The journal has its limit of {JournalLimits.ViewsMax} views. Remove one with "
                 + "'raftakka-journal views remove'."),
             _ => throw new InvalidOperationException("An import into the journal is unfinished."),
@@ -40,7 +43,7 @@ internal static class ViewRegistration
     }
 
     /// <returns>The position before the first event.</returns>
-    /// <exception cref="InvalidOperationException">The view would lack deleted events.</exception>
+    /// <exception cref="ViewRefusedException">The view would lack deleted events.</exception>
     public static async Task<ViewPosition> BeginAsync(ViewPlan plan, ViewHold hold, CancellationToken stop)
     {
         var journal = plan.Journal();
@@ -52,15 +55,20 @@ internal static class ViewRegistration
         return new ViewPosition(hold.Token, begunAt);
     }
 
-    // The hold is in force, so none of the view's events is deleted behind the search.
+    private static bool IsWhole(ViewPlan plan, List<NamedHold> holds) =>
+        holds.Exists(one => one.Hold.IsWhole && one.Selection.Covers(plan.Selection));
+
+    // The hold keeps all events of the view's ids until the search ends, so no delete makes a gap meanwhile.
     private static async Task CheckForGapsAsync(ViewPlan plan, ViewHold hold, CancellationToken stop)
     {
         var id = await FindGapAsync(plan, stop).ConfigureAwait(false);
+        var end = new EndSearch(plan.Key, plan.Selection.Encode(), hold.Token, HasGaps: id is not null);
+        await plan.Journal().ExecuteAsync(end, stop).ConfigureAwait(false);
         if (id is not null && !plan.AcceptsGaps) throw Incomplete(id);
-        if (id is not null) return;
 
-        var confirm = new ConfirmWhole(plan.Key, plan.Selection.Encode(), hold.Token);
-        await plan.Journal().ExecuteAsync(confirm, stop).ConfigureAwait(false);
+        // Frees the events with other tags that were kept for the search.
+        if (plan.Selection.Tag.Length > 0)
+            await plan.Journal().ReleaseEventsAsync(stop).ConfigureAwait(false);
     }
 
     // Returns an id with events that are deleted and not kept.
@@ -71,10 +79,14 @@ internal static class ViewRegistration
             search = await plan.Journal()
                 .QueryAsync(new FindDeleted(plan.Selection.Encode(), search.Place), stop)
                 .ConfigureAwait(false);
-        return search.Outcome == SearchOutcome.Found ? Encoding.UTF8.GetString(search.Place.Id.Span) : null;
+        if (search.Outcome != SearchOutcome.Found) return null;
+
+        // Another copy may have ended its search, and then events with other tags look like a gap.
+        var holds = (await plan.Journal().ListViewsAsync(stop).ConfigureAwait(false)).Holds;
+        return IsWhole(plan, holds) ? null : Encoding.UTF8.GetString(search.Place.Id.Span);
     }
 
-    private static InvalidOperationException Incomplete(string id) => new(
+    private static ViewRefusedException Incomplete(string id) => new(
         $"Events of \"{ProjectionText.Line(id, ShownIdBytesMax)}\" were deleted while no view kept them, so "
         + "this view may lack rows. Nothing was built. Set IdPrefixes if it does not read such ids, or "
         + "AcceptsGaps to build it from the events that are left.");

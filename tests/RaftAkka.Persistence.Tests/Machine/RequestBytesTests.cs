@@ -102,7 +102,7 @@ public sealed class RequestBytesTests
         (new StoreOffset(N, Worker: 3, Token: 5, Offset: 2, [new EditReminders(N, Data)]),
             "4A03 2202 016E 0002030005 04016E01DD00"),
         (new RegisterView(N, Selection: Data, Token: 5), "4A03 4002 016E 0000000005 DD"),
-        (new ConfirmWhole(N, Selection: Data, Token: 5), "4A03 4102 016E 0000000005 DD"),
+        (new EndSearch(N, Selection: Data, Token: 5), "4A03 4102 016E 0000000005 DD"),
         (new ReportCopy(N, Copy: N, Report, HasNewFolder: true),
             "4A03 4202 016E 0100000000 016E 0170 01DD 020301040506 0166"),
         (new ForgetCopy(N, Copy: Data), "4A03 4302 016E 0000000000 DD"),
