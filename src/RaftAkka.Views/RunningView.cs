@@ -16,6 +16,9 @@ internal sealed class RunningView(ViewPlan plan)
     // A canceled handler gets 2 s of it.
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(4);
 
+    // Below the timeout of the journal's circuit breaker, whose error would name no cause.
+    private static readonly TimeSpan DeleteTimeout = TimeSpan.FromSeconds(30);
+
     private static readonly ConcurrentDictionary<RunningView, bool> All = new();
     private static readonly Meter Meter = NewMeter();
 
@@ -35,7 +38,7 @@ internal sealed class RunningView(ViewPlan plan)
         // The source has no timer to free.
         var stop = new CancellationTokenSource();
         var runner = new ViewRunner(plan, Gate, _progress);
-        plan.Journal().DelayDeletesUntil(runner.Tried);
+        plan.Journal().Deletes.Add(runner.AllowsDeletes, DeleteTimeout, _progress.Describe);
         var run = Task.Run(() => runner.RunAsync(stop.Token));
         All[this] = true;
 

@@ -25,18 +25,12 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
 
     private static readonly Queueing Writes = Queueing.BeforeTimeout with { CancelsOnlyUnsent = true };
 
-    private readonly Lock _lock = new();
     private readonly SemaphoreSlim _largePlaces = new(LargeCallsMax);
     private volatile bool _hasStrictRules;
-    private volatile Task _viewsRegistered = Task.CompletedTask;
 
     public ReadAhead ReadAhead { get; } = new();
 
-    /// <summary>Delays this client's deletes until a view that starts has tried to register.</summary>
-    public void DelayDeletesUntil(Task tried)
-    {
-        lock (_lock) _viewsRegistered = Task.WhenAll(_viewsRegistered, tried);
-    }
+    public DeleteGuard Deletes { get; } = new();
 
     /// <param name="command">The request.</param>
     /// <param name="token">Only ends an unsent call: the next call of an id must see the outcome.</param>
@@ -154,7 +148,7 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
 
     private async Task<JournalReply> SendAsync(JournalCommand command, CancellationToken token)
     {
-        if (command is DeleteEvents) await _viewsRegistered.WaitAsync(token).ConfigureAwait(false);
+        if (command is DeleteEvents) await Deletes.WaitAsync(token).ConfigureAwait(false);
         if (!_hasStrictRules && NeedsStrictRules(command))
             await AdoptRulesAsync(token).ConfigureAwait(false);
 

@@ -27,6 +27,9 @@ internal sealed class ViewFollower(
     private string? _cleanUpFailure;
     private long _cleanUpFailedAt;
 
+    /// <summary>Is called for each page that shows that the journal has the file's hold.</summary>
+    public required Action OnValidPage { get; init; }
+
     /// <summary>Is called after each page that the file has taken.</summary>
     public required Action OnProgress { get; init; }
 
@@ -47,6 +50,7 @@ internal sealed class ViewFollower(
                 if (FaultOf(page, items) is { } fault) return fault;
 
                 _isChecked = true;
+                OnValidPage();
                 gate.AfterRead(page.LastOffset);
                 if (!await TakeAsync(items, stop).ConfigureAwait(false)) continue;
 

@@ -13,22 +13,29 @@ namespace RaftAkka.Views.Following;
 /// </summary>
 internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress progress)
 {
+    // Queries end a longer back-off, but must not make a view that fails try without a pause.
+    private static readonly TimeSpan PauseForQueries = TimeSpan.FromSeconds(1);
+
     private readonly CopyReporter _reporter = new(plan, progress);
-    private readonly TaskCompletionSource _tried = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _allowsDeletes =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ViewFile? _file;
     private ViewFollower? _follower;
     private bool _mayReuseFile = true;
     private int _errors;
 
-    /// <summary>Ends after the first attempt to make the journal keep the view's events.</summary>
-    public Task Tried => _tried.Task;
+    /// <summary>
+    /// Ends when the journal is known to keep the view's events, or has refused the view. It is canceled if
+    /// the view stops before that.
+    /// </summary>
+    public Task AllowsDeletes => _allowsDeletes.Task;
 
     /// <summary>Ends without an exception, when the token is canceled and the folder is free.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         var reporting = _reporter.RunAsync(stop);
         await KeepFileAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _tried.TrySetResult();
+        _allowsDeletes.TrySetCanceled(stop);
         gate.End();
         _file?.Dispose();
         _reporter.Folder?.Dispose();
@@ -52,9 +59,18 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
                 else OnError(e);
             }
 
-            _tried.TrySetResult();
-            await plan.DelayAsync(plan.Limits.Backoff(++_errors), stop).ConfigureAwait(false);
+            await BackOffAsync(plan.Limits.Backoff(++_errors), stop).ConfigureAwait(false);
         }
+    }
+
+    private async Task BackOffAsync(TimeSpan time, CancellationToken stop)
+    {
+        var pause = time < PauseForQueries ? time : PauseForQueries;
+        await plan.DelayAsync(pause, stop).ConfigureAwait(false);
+        await plan.EndsWithinAsync(gate.Wanted, time - pause, stop).ConfigureAwait(false);
+
+        // The next attempt serves these queries, so only later ones end the next back-off.
+        gate.BeforeRead();
     }
 
     private async Task<ViewFollower> StartFileAsync(CancellationToken stop)
@@ -68,15 +84,17 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         var folder = _reporter.Folder ??= new ViewFolder(plan.Folder);
         _file = TryOpen(folder) ?? await CreateAsync(folder, stop).ConfigureAwait(false);
         progress.Restart(_file.Position.Offset);
-        return new ViewFollower(plan, folder, _file, gate, progress) { OnProgress = () => _errors = 0 };
+        return new ViewFollower(plan, folder, _file, gate, progress)
+        {
+            OnValidPage = () => _allowsDeletes.TrySetResult(),
+            OnProgress = () => _errors = 0,
+        };
     }
 
     private ViewFile? TryOpen(ViewFolder folder)
     {
         if (!_mayReuseFile || folder.FindFile(plan.Fingerprint) is not { } path) return null;
 
-        // An earlier start has registered the view.
-        _tried.TrySetResult();
         try
         {
             return ViewFile.Open(path, plan.Fingerprint);
@@ -94,13 +112,13 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         folder.Delete(plan.Fingerprint);
         progress.OnAsking();
         var hold = await ViewRegistration.RegisterAsync(plan, stop).ConfigureAwait(false);
-        _tried.TrySetResult();
         progress.OnAnswer(lastOffset: 0);
 
         // A purge must know of the copy before it has any rows.
         progress.OnPurged(through: 0);
         await _reporter.SendAsync(stop).ConfigureAwait(false);
         var start = await ViewRegistration.BeginAsync(plan, hold, stop).ConfigureAwait(false);
+        _allowsDeletes.TrySetResult();
         progress.OnAnswer(start.BegunAt);
         var file = ViewFile.Create(folder.NewFile(plan.Fingerprint), plan.Fingerprint, start, CreateTables);
         plan.Log.Info("The view {0} builds {1}, up to offset {2}.", plan.Name, file.Path, start.BegunAt);
@@ -129,6 +147,8 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
 
     private void OnError(Exception error)
     {
+        if (error is ViewRefusedException) _allowsDeletes.TrySetResult();
+
         // Such a call has waited for the client's whole timeout, and the next one should not come late.
         if (error is RaftClientException { Kind: FailureKind.Unavailable }) _errors = 0;
         else progress.OnAnswer(progress.LastOffset);

@@ -49,6 +49,7 @@ public sealed class ViewStateTests : IDisposable
     {
         var selection = Selection("t", "order-");
         Register(selection);
+        _journal.Apply(new EndSearch(View, selection, Token));
         Write(id, 1, tag);
 
         _journal.Apply(new DeleteEvents(Name(id), To: 1));
@@ -93,7 +94,7 @@ public sealed class ViewStateTests : IDisposable
         Register(wide);
         Assert.False(Register(Selection("t", "order-eu-")).IsWhole);
 
-        _journal.Apply(new ConfirmWhole(View, wide, Token));
+        _journal.Apply(new EndSearch(View, wide, Token));
 
         Assert.True(Register(Selection("t", "order-us-")).IsWhole);
         Assert.False(Register(Selection("", "order-", "cart-")).IsWhole);
@@ -104,7 +105,7 @@ public sealed class ViewStateTests : IDisposable
     public async Task A_delete_waits_for_a_view_that_starts_in_its_process()
     {
         var tried = new TaskCompletionSource();
-        _journal.Client.DelayDeletesUntil(tried.Task);
+        _journal.Client.Deletes.Add(tried.Task, Timeout.InfiniteTimeSpan, () => "");
         Write("a", 1);
 
         var delete = _journal.Client.ExecuteAsync(new DeleteEvents(Name("a"), To: 1), default);
@@ -113,6 +114,48 @@ public sealed class ViewStateTests : IDisposable
         await delete;
 
         Assert.Equal(1, KeptCount());
+    }
+
+    [Fact]
+    public async Task A_delete_that_waits_too_long_for_a_view_fails_with_the_cause()
+    {
+        _journal.Client.Deletes.Add(new TaskCompletionSource().Task, TimeSpan.Zero, () => "It is stuck.");
+
+        var refusal = await Assert.ThrowsAsync<CommandNotAppliedException>(
+            () => _journal.Client.ExecuteAsync(new DeleteEvents(Name("a"), To: 1), default));
+
+        Assert.Contains("It is stuck.", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_delete_of_other_tags_during_the_search_is_no_gap_and_is_freed_after_it(bool hasGaps)
+    {
+        var selection = Selection("t");
+        Register(selection);
+        Write("a", 2, "other");
+        _journal.Apply(new DeleteEvents(Name("a"), To: 1));
+        Assert.Null(await FindDeletedAsync(selection));
+        Assert.Empty(await ItemsAsync(selection));
+
+        _journal.Apply(new EndSearch(View, selection, Token, hasGaps));
+        _journal.Apply(new DeleteEvents(Name("a"), To: 2));
+        Assert.Equal(1, KeptCount());
+        await _journal.Client.ReleaseEventsAsync(default);
+        Assert.Equal(0, KeptCount());
+
+        _journal.Apply(new EndSearch(View, selection, Token, HasGaps: true));
+        Assert.Equal(!hasGaps, Register(selection).IsWhole);
+    }
+
+    [Fact]
+    public void A_delete_that_keeps_only_a_tag_may_use_the_spare_room()
+    {
+        Register(Selection("t"));
+        _journal.Apply(new EndSearch(View, Selection("t"), Token));
+        Register(Selection("", "order-"));
+
+        Assert.True(GrowthOf("cart-1").MayUseSpare);
+        Assert.False(GrowthOf("order-1").MayUseSpare);
     }
 
     [Fact]
@@ -202,9 +245,6 @@ public sealed class ViewStateTests : IDisposable
         var refusal = await Assert.ThrowsAsync<CommandNotAppliedException>(
             () => _journal.Client.ExecuteAsync(new DeleteEvents(Name("order-1"), To: 1), default));
         Assert.Contains("a view reads", refusal.Message, StringComparison.Ordinal);
-
-        Growth GrowthOf(string id) =>
-            ((IGrowingMachine)_journal.Machine).GrowthOf(new DeleteEvents(Name(id), To: 1).Encode());
     }
 
     [Fact]
@@ -297,6 +337,9 @@ public sealed class ViewStateTests : IDisposable
         _journal.Apply(new RemoveView(View, selection));
         await _journal.Client.ReleaseEventsAsync(default);
     }
+
+    private Growth GrowthOf(string id) =>
+        ((IGrowingMachine)_journal.Machine).GrowthOf(new DeleteEvents(Name(id), To: 1).Encode());
 
     private int KeptCount() =>
         _journal.Dump().Count(pair => pair.StartsWith("V 566B", StringComparison.Ordinal));

@@ -1,0 +1,33 @@
+using System.Collections.Concurrent;
+using RaftAkka.Client;
+
+namespace RaftAkka.Persistence.Calls;
+
+/// <summary>
+/// Keeps a client's deletes from overtaking a view of its process that the journal may not know yet. All
+/// members are thread-safe.
+/// </summary>
+internal sealed class DeleteGuard
+{
+    private readonly ConcurrentQueue<(Task IsSafe, TimeSpan Timeout, Func<string> Describe)> _views = new();
+
+    /// <param name="isSafe">Ends when deletes cannot harm the view. If it is canceled, they fail.</param>
+    /// <param name="timeout">How long each delete waits for that.</param>
+    /// <param name="describe">Says how the view is doing.</param>
+    public void Add(Task isSafe, TimeSpan timeout, Func<string> describe) =>
+        _views.Enqueue((isSafe, timeout, describe));
+
+    /// <exception cref="CommandNotAppliedException">The delete could harm a view.</exception>
+    public async Task WaitAsync(CancellationToken token)
+    {
+        foreach (var (isSafe, timeout, describe) in _views)
+        {
+            await isSafe.WaitAsync(timeout, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            token.ThrowIfCancellationRequested();
+            if (!isSafe.IsCompletedSuccessfully)
+                throw new CommandNotAppliedException(
+                    "Nothing was deleted, because the journal has not confirmed that it keeps the events for "
+                    + $"a view of this process. {describe()} Delete again once the view runs.");
+        }
+    }
+}
