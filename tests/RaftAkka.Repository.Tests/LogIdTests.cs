@@ -20,7 +20,7 @@ public sealed partial class LogIdTests
         | where Raft runs | where the log goes |
         |---|---|
         | `raftakka node` | standard error; `--log-format json` adds the event's id and name |
-        | `AddRaft`, `WithRaft`, and their clients | the application's `ILogger`, with event ids, in categories that begin with `RaftAkka`; a line names its group unless that is `raft` |
+        | `AddRaft`, `WithRaft`, and their clients | your `ILogger`, with event ids, in categories that begin with `RaftAkka` |
         | `WithRaftInSharedSystem`, `WithRaftClientInSharedSystem` | the loggers of your actor system |
 
         `--log-level` sets how much a server process logs. SIGUSR1 switches a running server to `debug`, and the next one switches back.
