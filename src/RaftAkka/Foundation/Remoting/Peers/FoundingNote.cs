@@ -18,6 +18,7 @@ internal sealed class FoundingNote(string directory)
     private readonly string _file = Path.Combine(directory, "peers", "founding");
     private readonly Lock _writing = new();
     private long _latest;
+    private FoundingId _flushed;
 
     /// <returns>None if the file is missing or invalid.</returns>
     public FoundingId Read()
@@ -49,8 +50,11 @@ internal sealed class FoundingNote(string directory)
         {
             lock (_writing)
             {
-                // A data directory that was deleted meanwhile must not come back.
                 var founding = new FoundingId(Interlocked.Read(ref _latest));
+                if (founding == _flushed) return;
+
+                // A data directory that was deleted meanwhile must not come back.
+                _flushed = founding;
                 if (!Directory.Exists(directory) || Read() == founding) return;
 
                 FileSystems.Current.CreateDirectory(_folder, isOwnerOnly: true);
