@@ -12,7 +12,7 @@ internal sealed class SimulatedScheduler(Config config, ILoggingAdapter log)
 
     public override TimeSpan MonotonicClock => _host.ReadClock();
 
-    // Only metrics read this clock. So it draws nothing from the seed: a run is the same with and without them.
+    // Metrics read this clock. So it draws nothing from the seed: a run is the same with and without them.
     public override TimeSpan HighResMonotonicClock => _host.Clock;
 
     protected override DateTimeOffset TimeNow => SimulatedClock.Epoch + _host.Clock + _host.CalendarOffset;

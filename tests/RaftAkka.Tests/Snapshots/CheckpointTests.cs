@@ -1,8 +1,11 @@
+using RaftAkka.Backups;
 using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Protocol.Engines;
+using RaftAkka.Server.Archiving;
 using RaftAkka.Snapshots;
 using RaftAkka.TestKit.Disks;
+using RaftAkka.Testing.Disks;
 using static RaftAkka.Tests.Snapshots.SnapshotRig;
 
 namespace RaftAkka.Tests.Snapshots;
@@ -49,6 +52,25 @@ public sealed class CheckpointTests : IDisposable
         }
 
         Assert.Equal(operations, _rig.Disk.Operations);
+    }
+
+    [Fact]
+    public void A_full_backup_scans_its_checkpoint_once()
+    {
+        for (var key = 0; key < 5; key++) _copy.Put([1, (byte)key], Pattern(700_000, key));
+        var engine = new CountedEngine(_engine);
+        _rig.Store.State = new StateStorage(() => engine);
+        using var target = new MemoryTarget();
+        var name = new FullBackupName(new GroupName("raft"), default, Last(7), default);
+        var file = new FullBackupFile(new(null!, target, null!, null!, null!, default), name);
+        using var export = _rig.Store.Export(Checkpoint(7));
+
+        Assert.True(file.Upload(export).Count() > 2, "it takes short steps");
+
+        Assert.Equal(1, engine.Reads);
+        var bytes = new byte[export.Measure()!.Bytes];
+        export.ReadExactly(0, bytes);
+        Assert.True(bytes.AsSpan().SequenceEqual(target[name.Path]));
     }
 
     [Fact]
@@ -146,4 +168,25 @@ public sealed class CheckpointTests : IDisposable
 
     private StoredSnapshot Checkpoint(long index) =>
         Write(_rig.Store, Head(index, Members()), _rig.Store.Checkpoint(_copy, Last(index)));
+
+    private sealed class CountedEngine(IStorageEngine engine) : IStorageEngine
+    {
+        public int Reads { get; private set; }
+
+        public IReadOnlyList<LogIndex> ListCheckpoints() => engine.ListCheckpoints();
+
+        public IWorkingCopy Open(LogIndex checkpoint) => engine.Open(checkpoint);
+
+        public IWorkingCopy Import(IStateCursor pairs) => engine.Import(pairs);
+
+        public IStateView Read(LogIndex checkpoint)
+        {
+            Reads++;
+            return engine.Read(checkpoint);
+        }
+
+        public void Delete(LogIndex checkpoint) => engine.Delete(checkpoint);
+
+        public void Dispose() => engine.Dispose();
+    }
 }

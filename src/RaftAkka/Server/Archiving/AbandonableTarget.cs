@@ -66,8 +66,9 @@ internal sealed class AbandonableTarget(IBackupTarget target) : IBackupTarget
 
         public override int Read(Span<byte> buffer)
         {
-            if (_bytes.Length != buffer.Length) _bytes = new byte[buffer.Length];
-            var count = Run(() => content.Read(_bytes), cancellation);
+            var length = buffer.Length;
+            if (_bytes.Length < length) _bytes = new byte[length];
+            var count = Run(() => content.Read(_bytes, 0, length), cancellation);
             _bytes.AsSpan(0, count).CopyTo(buffer);
             return count;
         }
@@ -85,9 +86,10 @@ internal sealed class AbandonableTarget(IBackupTarget target) : IBackupTarget
 
         public void Write(ReadOnlySpan<byte> bytes)
         {
-            if (_bytes.Length != bytes.Length) _bytes = new byte[bytes.Length];
+            var length = bytes.Length;
+            if (_bytes.Length < length) _bytes = new byte[length];
             bytes.CopyTo(_bytes);
-            Run(() => upload.Write(_bytes), cancellation);
+            Run(() => upload.Write(_bytes.AsSpan(0, length)), cancellation);
         }
 
         public void Commit() => Run(upload.Commit, cancellation);

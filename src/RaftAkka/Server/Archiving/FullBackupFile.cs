@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using RaftAkka.Backups;
 using RaftAkka.Log;
@@ -8,8 +9,8 @@ using RaftAkka.Targets;
 namespace RaftAkka.Server.Archiving;
 
 /// <summary>
-/// Writes and verifies one full backup in a target. Both take short steps, between which their caller can
-/// give up. A snapshot file ends with the CRC-32C of all bytes before.
+/// Writes and verifies one full backup in a target. Both take steps of about 1 MiB, between which their
+/// caller can pause or give up. A snapshot file ends with the CRC-32C of all bytes before.
 /// </summary>
 internal sealed class FullBackupFile(ArchivingContext context, FullBackupName name)
 {
@@ -19,23 +20,20 @@ internal sealed class FullBackupFile(ArchivingContext context, FullBackupName na
     /// <exception cref="DiskException">The snapshot cannot be read, or is damaged.</exception>
     public IEnumerable<long> Upload(IOutgoingSnapshot source)
     {
-        StoredSnapshot? snapshot;
-        while ((snapshot = source.Measure()) is null) yield return 0;
-
         using var upload = context.Target.Begin(name.Path, context.Stopping);
-        var (buffer, checksum) = (new byte[Math.Min(StepBytes, snapshot.Bytes)], 0u);
-        for (var offset = 0L; offset < snapshot.Bytes; offset += buffer.Length)
+        var step = new ArrayBufferWriter<byte>();
+        var length = 0L;
+        foreach (var _ in source.CopyTo(bytes => step.Write(bytes)))
         {
-            var chunk = buffer.AsSpan(0, (int)Math.Min(buffer.Length, snapshot.Bytes - offset));
-            source.ReadExactly(offset, chunk);
-            var summed = (int)Math.Clamp(snapshot.Bytes - ChecksumBytes - offset, 0, chunk.Length);
-            checksum = Crc32C.Continue(checksum, chunk[..summed]);
-            upload.Write(chunk);
-            yield return offset;
+            if (step.WrittenCount < StepBytes) continue;
+
+            upload.Write(step.WrittenSpan);
+            yield return length += step.WrittenCount;
+            step.ResetWrittenCount();
         }
 
-        if (checksum != snapshot.Checksum)
-            throw new DiskException($"The {snapshot} is damaged on this server's disk", DiskFailure.Broken);
+        upload.Write(step.WrittenSpan);
+        yield return length + step.WrittenCount;
         upload.Commit();
     }
 
@@ -47,7 +45,8 @@ internal sealed class FullBackupFile(ArchivingContext context, FullBackupName na
         var (buffer, held, checksum, length) = (new byte[StepBytes], 0, 0u, 0L);
         using (var content = context.Target.Open(name.Path, context.Stopping))
         {
-            while (content.Read(buffer.AsSpan(held)) is > 0 and var count)
+            while (content.ReadAtLeast(buffer.AsSpan(held), StepBytes - held, throwOnEndOfStream: false)
+                is > 0 and var count)
             {
                 length += count;
                 var summed = Math.Max(0, held + count - ChecksumBytes);

@@ -49,6 +49,7 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store)
             case Shipped shipped: OnShipped(shipped.Piece); break;
             case ShippingEnded: OnShippingEnded(); break;
             case Step(var job) when job == _job: Attempt(job, () => OnStep(job)); break;
+            case CommitState state: Pause(_job!, state); break;
             case LogOverdue(var job) when job == _job && job.Steps is null:
                 Fail("The backup of the log has not reached its snapshot in time");
                 break;
@@ -100,16 +101,18 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store)
 
     private void Run(Job job, IEnumerable<long> steps)
     {
-        job.Steps = steps.GetEnumerator();
+        (job.Steps, job.Pace) = (steps.GetEnumerator(), new BackupPace(job.Name!.Last.Index));
         Self.Tell(new Step(job));
     }
 
     private void OnStep(Job job)
     {
+        var began = Scheduler.HighResMonotonicClock;
         if (job.Steps!.MoveNext())
         {
             job.Bytes = job.Steps.Current;
-            Self.Tell(new Step(job));
+            job.Pace!.OnStep(Scheduler.HighResMonotonicClock - began);
+            context.Server.Tell(new AskCommitState());
             return;
         }
 
@@ -118,6 +121,14 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store)
             context.Settings.Server, job.Name, context.Target.Location, job.Bytes);
         context.Succeed(BackupJob.FullBackup);
         End(hasFailed: false);
+    }
+
+    private void Pause(Job job, CommitState state)
+    {
+        var pause = job.Pace!.PauseAt(state.Commit.Index);
+        job.Timer?.Cancel();
+        if (pause == TimeSpan.Zero) Self.Tell(new Step(job));
+        else job.Timer = Scheduler.TellAfter(pause, Self, new Step(job));
     }
 
     private void Attempt(Job job, Action step)
@@ -171,6 +182,8 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store)
         public ICancelable? Timer { get; set; }
 
         public IEnumerator<long>? Steps { get; set; }
+
+        public BackupPace? Pace { get; set; }
 
         public long Bytes { get; set; }
 

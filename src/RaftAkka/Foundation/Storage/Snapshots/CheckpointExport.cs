@@ -1,5 +1,6 @@
 using RaftAkka.Log;
 using RaftAkka.Protocol.Engines;
+using RaftAkka.Protocol.Entries;
 
 namespace RaftAkka.Snapshots;
 
@@ -16,12 +17,35 @@ internal interface IOutgoingSnapshot : IDisposable
     /// <summary>Fills the buffer with bytes from any offset within the measured snapshot.</summary>
     /// <exception cref="DiskException">The snapshot's file cannot be read.</exception>
     void ReadExactly(long offset, Span<byte> buffer);
+
+    /// <summary>Passes on all bytes in order. Each move of the result passes on a few, or none.</summary>
+    /// <exception cref="DiskException">The snapshot cannot be read, or is damaged.</exception>
+    IEnumerable<bool> CopyTo(Action<ReadOnlySpan<byte>> append)
+    {
+        StoredSnapshot? snapshot;
+        while ((snapshot = Measure()) is null) yield return true;
+
+        var (buffer, checksum) = (new byte[Math.Min(64 * 1024, snapshot.Bytes)], 0u);
+        var summedEnd = snapshot.Bytes - SnapshotFileBlocks.ChecksumBytes;
+        for (var offset = 0L; offset < snapshot.Bytes; offset += buffer.Length)
+        {
+            var chunk = buffer.AsSpan(0, (int)Math.Min(buffer.Length, snapshot.Bytes - offset));
+            ReadExactly(offset, chunk);
+            var summed = (int)Math.Clamp(summedEnd - offset, 0, chunk.Length);
+            checksum = Crc32C.Continue(checksum, chunk[..summed]);
+            append(chunk);
+            yield return true;
+        }
+
+        if (checksum != snapshot.Checksum)
+            throw new DiskException($"The {snapshot} is damaged on this server's disk", DiskFailure.Broken);
+    }
 }
 
 /// <summary>
 /// The snapshot file that a checkpoint stands for. It is never written: one pass over the checkpoint finds
 /// its length and checksum, and a second one produces the bytes as they are sent. Only the latest bytes stay
-/// in memory, so a read before them starts the pass again.
+/// in memory, so a read before them starts the pass again. <see cref="CopyTo"/> needs only one pass.
 /// </summary>
 /// <param name="pin">The checkpoint's own snapshot file, which is not deleted while it is open.</param>
 /// <param name="reopen">Opens that file for one pass.</param>
@@ -68,6 +92,12 @@ internal sealed class CheckpointExport(
         }
     }
 
+    public IEnumerable<bool> CopyTo(Action<ReadOnlySpan<byte>> append)
+    {
+        using var pass = Pass(append).GetEnumerator();
+        while (Advance(pass)) yield return true;
+    }
+
     public void Dispose()
     {
         _pass?.Dispose();
@@ -83,10 +113,17 @@ internal sealed class CheckpointExport(
 
     private void ProduceUpTo(long end)
     {
-        _pass ??= Pass().GetEnumerator();
+        _pass ??= Pass(Add).GetEnumerator();
+        while (_end < end)
+            if (!Advance(_pass)) return;
+    }
+
+    private bool Advance(IEnumerator<bool> pass)
+    {
+        storage.ThrowIfStopping();
         try
         {
-            while (_end < end && _pass.MoveNext()) storage.ThrowIfStopping();
+            return pass.MoveNext();
         }
         catch (DamagedSnapshotException e)
         {
@@ -94,13 +131,13 @@ internal sealed class CheckpointExport(
         }
     }
 
-    private IEnumerable<bool> Pass()
+    private IEnumerable<bool> Pass(Action<ReadOnlySpan<byte>> append)
     {
         using var file = reopen();
         using var sessions = file.Open(SnapshotSection.Sessions);
         var head = file.Head with { CheckpointBytes = null };
         var header = new SnapshotFileHeader(identity.Cluster, identity.Group, head);
-        var encoder = new SnapshotEncoder(header, Add);
+        var encoder = new SnapshotEncoder(header, append);
         using (var section = encoder.Begin(SnapshotSection.Sessions)) sessions.CopyTo(section);
 
         using var state = storage.Engine.Read(head.Last.Index);
