@@ -29,11 +29,16 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
     /// <summary>The usual time between two listings.</summary>
     public TimeSpan ListingInterval => 6 * settings.BackupLossMax;
 
-    /// <summary>The last moment to which the cluster can be restored; null if none is known.</summary>
-    public DateTimeOffset? LastRestorable =>
+    /// <summary>The piece with the last restorable moment; null if none is known.</summary>
+    public PieceName? LastPiece =>
         (_listed, _shipped) is ({ } listed, { } shipped) && listed.History == shipped.History
-            ? shipped.Time
-            : _listed?.Time;
+            ? shipped
+            : _listed;
+
+    /// <summary>The last moment to which the cluster can be restored; null if none is known.</summary>
+    public DateTimeOffset? LastRestorable => LastPiece?.Time;
+
+    public FullBackupName? LastFull => _full;
 
     /// <summary>The age of that moment; without one, the time since the server's start.</summary>
     public TimeSpan Age => TimeSpan.FromTicks(Math.Max(0, (clock.Now - (LastRestorable ?? _started)).Ticks));
@@ -88,6 +93,17 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
     /// <param name="run">This cluster's last log that has a full backup; null if there is none.</param>
     public void OnListed(LogRun? run) =>
         (_listed, _full) = (run?.Pieces[^1], run?.FullBackups.MaxBy(full => full.Time));
+
+    /// <summary>Takes the last restorable piece and its full backup from the leader.</summary>
+    /// <returns>Whether they are of the history that this server has listed.</returns>
+    public bool TryAdvanceTo(PieceName piece, FullBackupName full)
+    {
+        if (_listed is not { } listed || listed.History != piece.History) return false;
+
+        if (piece.Last.Index >= listed.Last.Index) _listed = piece;
+        if (full.Time > _full?.Time) _full = full;
+        return true;
+    }
 
     /// <param name="piece">The piece that this server has just stored; null if it no longer writes.</param>
     public void OnShipped(PieceName? piece)

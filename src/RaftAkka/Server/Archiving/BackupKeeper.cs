@@ -17,7 +17,9 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
     // Each attempt may cost a snapshot and a whole upload, so each failure doubles the pause before the next.
     private const int DoublingsMax = 7;
 
+    private readonly LargeTarget _large = new(context);
     private ICancelable? _timer;
+    private bool _needsListing;
     private IActorRef _shipper = ActorRefs.Nobody;
     private ShippingBegun? _shipping;
     private bool _hasShipped;
@@ -45,10 +47,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
             case ListingDue: context.Server.Tell(new AskCommitState()); break;
             case CommitState state: OnListingDue(state); break;
             case ShippingBegun begun: (_shipper, _shipping, _hasShipped) = (Sender, begun, false); break;
-            case Shipped:
-                if (!_hasShipped) ListAfter(TimeSpan.Zero);
-                _hasShipped = true;
-                break;
+            case Shipped: OnShipped(); break;
             case ShippingEnded:
                 _shipping = null;
                 context.Health.Forget(BackupJob.Retention);
@@ -58,15 +57,19 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         }
     }
 
+    private void OnShipped()
+    {
+        if (!_hasShipped) ListNow();
+        _hasShipped = true;
+        context.Attempt(BackupJob.Listing, _large.WriteNote);
+    }
+
     private void OnListingDue(CommitState state)
     {
         var isListed = context.Attempt(BackupJob.Listing, () =>
         {
-            var catalogue = BackupCatalogue.Read(context.Target, context.Settings.Group, context.Stopping);
+            if (IsListingDue() || !_large.TryFollowNote()) List(state);
             context.Succeed(BackupJob.Listing);
-            var own = catalogue.Ranges.LastOrDefault(range => range.History.Founding == state.Founding);
-            context.Health.OnListed(own?.Run);
-            if (_shipping is { } shipping && shipping.Term == state.Leads) Maintain(catalogue, shipping);
         });
 
         var (settings, health) = (context.Settings, context.Health);
@@ -74,6 +77,27 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
             && health.Age <= 3 * settings.BackupLossMax;
         var pause = isWell ? health.ListingInterval : settings.BackupLossMax;
         ListAfter(pause < settings.BackupInterval ? pause : settings.BackupInterval);
+    }
+
+    private bool IsListingDue()
+    {
+        var (now, interval) = (Scheduler.MonotonicClock, context.Settings.BackupInterval);
+        var seeksFullBackup = _shipping is not null && !_awaitsFullBackup && now >= _pausesUntil
+            && (_failures > 0 || !(Scheduler.Now - context.Health.LastFull?.Time < interval));
+        return _needsListing || seeksFullBackup || !_large.DefersListing(now);
+    }
+
+    private void List(CommitState state)
+    {
+        var group = context.Settings.Group;
+        var listing = context.Target.List(BackupName.FolderOf(group), context.Stopping);
+        _needsListing = false;
+        _large.OnListed(listing.Count, Scheduler.MonotonicClock);
+
+        var catalogue = new BackupCatalogue(group, listing);
+        var own = catalogue.Ranges.LastOrDefault(range => range.History.Founding == state.Founding);
+        context.Health.OnListed(own?.Run);
+        if (_shipping is { } shipping && shipping.Term == state.Leads) Maintain(catalogue, shipping);
     }
 
     private void Maintain(BackupCatalogue catalogue, ShippingBegun shipping)
@@ -145,7 +169,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         _failures = hasFailed ? _failures + 1 : 0;
         _pausesUntil =
             Scheduler.MonotonicClock + (context.PieceInterval * (1 << Math.Min(_failures, DoublingsMax)));
-        ListAfter(TimeSpan.Zero);
+        ListNow();
     }
 
     // No problem in the status, because such backups still undo a wrong command.
@@ -161,6 +185,12 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
                 "raft {0}: the backups in {1} are on the same file system as the data. They take its space, "
                 + "and are lost with it. Check that the target's volume is mounted.",
                 context.Settings.Server, context.Target.Location);
+    }
+
+    private void ListNow()
+    {
+        _needsListing = true;
+        ListAfter(TimeSpan.Zero);
     }
 
     private void ListAfter(TimeSpan delay)

@@ -1,0 +1,63 @@
+using RaftAkka.Backups;
+using RaftAkka.TestKit.Engine;
+using RaftAkka.Testing.Disks;
+
+namespace RaftAkka.Simulation.Scenarios;
+
+/// <summary>The work that backups take from a cluster.</summary>
+public sealed class BackupCosts
+{
+    private static readonly TimeSpan Work = TimeSpan.FromMilliseconds(10);
+
+    [Theory, InlineData(true, 9, 15), InlineData(false, 1, 2)]
+    public void A_full_backup_works_a_tenth_of_the_time_unless_the_cluster_is_idle(
+        bool isBusy, int slowdownMin, int slowdownMax)
+    {
+        var cluster = new BackupStory(settings: node => node with { BackupInterval = Story.Second });
+        TimeSpan? began = null, ended = null;
+        cluster.Started().IsBackedUp().Target.Fails = (step, name) =>
+        {
+            if (BackupName.Parse(name) is not FullBackupName) return false;
+            if (step == TargetStep.Open && began is not null) ended ??= Host.Running.Clock;
+            if (step != TargetStep.Write) return false;
+
+            began ??= Host.Running.Clock;
+            Host.Running.Stall(Work);
+            return false;
+        };
+
+        if (isBusy) cluster.Story.Puts("ann", "a", times: 400, pause: Work / 2);
+        cluster.Story.RunUntil(() => ended is not null, "the backup is read back");
+
+        Assert.InRange((ended - began)!.Value / Work, slowdownMin, slowdownMax);
+    }
+
+    [Fact]
+    public void A_large_target_is_rarely_listed_and_all_servers_still_know_its_last_moment()
+    {
+        var cluster = new BackupStory().Started().IsBackedUp();
+        for (var i = 0; i < 20_000; i++) cluster.Target[$"raft/more/{i}"] = [];
+        cluster.RunFor(seconds: 7);
+        var listings = 0;
+        cluster.Target.Fails = (step, _) => step == TargetStep.List && ++listings < 0;
+
+        cluster.Story.Puts("ann", "a", times: 30, pause: Story.Second);
+
+        Assert.Equal(0, listings);
+        var now = SimulatedClock.Epoch + cluster.World.Loop.Now;
+        Assert.All(cluster.World.Servers, server => Assert.InRange(
+            cluster.StatusOf(server).LastRestorable!.Value, now - (7 * Story.Second), now));
+    }
+
+    [Fact]
+    public void A_large_target_gets_its_full_backups_in_time()
+    {
+        var cluster = new BackupStory(settings: node => node with { BackupInterval = 20 * Story.Second });
+        for (var i = 0; i < 20_000; i++) cluster.Target[$"raft/more/{i}"] = [];
+
+        cluster.Started().RunFor(seconds: 30);
+
+        Assert.Equal(2, cluster.Catalogue.Head!.FullBackups.Count);
+        Assert.All(cluster.World.Servers, server => Assert.Empty(cluster.ProblemsOf(server)));
+    }
+}
