@@ -137,17 +137,26 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
     /// </param>
     private void ChooseHistory(CommitState state, HistoryId? lost)
     {
-        var (head, piece) = _succession.Read(state);
-        if (piece is not { End: var end } || head!.Id == lost || end.Id.Index > state.Commit.Index)
-            BeginHistory(state, head, lost);
-        else if (end.Id == state.Base)
-            Continue(state, head, end);
+        var target = _succession.Read(state);
+        if (target is not { Head: { } head, Piece.End: var end } || head.Id == lost)
+            BeginHistory(state, target, lost);
+        else if (end.Id.Index > state.Commit.Index)
+            OnCompared(isInLog: false);
+        else if (end.Id.Index == state.Base.Index)
+            OnCompared(end.Id == state.Base);
         else
             Read(state, end.Id.Index, end.Id.Index, own =>
             {
-                if (own is [var entry] && LogPosition.Of(entry).Matches(end)) Continue(state, head, end);
-                else BeginHistory(state, head, lost);
+                if (own is [var entry]) OnCompared(LogPosition.Of(entry).Matches(end));
+                else BeginHistory(state, target, lost);   // The entry is compacted.
             });
+
+        void OnCompared(bool isInLog)
+        {
+            if (!isInLog) _succession.OnForked();
+            if (isInLog && target.IsWhole) Continue(state, target.Head!, target.Piece!.End);
+            else BeginHistory(state, target, lost);
+        }
     }
 
     // The writer of the last piece is gone if this server has followed it, and leads now. But after a start,
@@ -165,9 +174,14 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
         return false;
     }
 
-    private void BeginHistory(CommitState state, BackupHistory? head, HistoryId? lost)
+    private void BeginHistory(CommitState state, TargetEnd target, HistoryId? lost)
     {
-        if (head is not null && head.Id != lost && !HasEnded(head, pieces: 2.5)) return;
+        var head = target.Head;
+        if (head is not null && head.Id != lost)
+        {
+            if (!HasEnded(head, pieces: 2.5)) return;
+            if (target.Piece is { } last) _succession.RefuseFork(state, last);
+        }
 
         var history = new HistoryId((head?.Id.Number ?? 0) + 1, state.Founding, _term!.Value);
         context.Log.Info(
@@ -219,7 +233,7 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
 
     private void Store(CommitState state, List<LogEntry> entries, DateTimeOffset time)
     {
-        var piece = _writer!.Append(entries, time, state.Addresses);
+        var piece = _writer!.Append(entries, time, state);
         context.Succeed(BackupJob.Log);
         context.Health.OnShipped(piece);
         foreach (var listener in listeners) listener.Tell(new Shipped(piece));

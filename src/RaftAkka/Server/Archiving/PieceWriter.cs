@@ -29,8 +29,7 @@ internal sealed class PieceWriter(ArchivingContext context, HistoryId history, L
     /// <summary>
     /// Stores the entries after <see cref="End"/>, and reads them back. A failure changes nothing.
     /// </summary>
-    public PieceName Append(
-        IReadOnlyList<LogEntry> entries, DateTimeOffset time, IReadOnlyList<string> addresses)
+    public PieceName Append(IReadOnlyList<LogEntry> entries, DateTimeOffset time, CommitState state)
     {
         var bytes = entries.Sum(entry => entry.Record.Length);
         var isFull = bytes + _recent.Sum(one => one.Piece.Entries.RecordBytes) >= MergedBytesMax;
@@ -42,7 +41,7 @@ internal sealed class PieceWriter(ArchivingContext context, HistoryId history, L
         var all = LogSlice.Of([.. _recent.Skip(kept).SelectMany(one => one.Piece.Entries), .. entries]);
         var name = new PieceName(
             context.Settings.Group, history, after.Id.Index, all.IsEmpty ? after.Id : all.Last.Id, time);
-        var piece = new LogPiece(name, after, addresses, all);
+        var piece = new LogPiece(name, after, state.Addresses, all) { Recovery = state.Recovery };
         Store(piece);
 
         End = piece.End;

@@ -1,12 +1,14 @@
 using RaftAkka.Backups;
 using RaftAkka.Protocol.Membership;
+using RaftAkka.Targets;
 
 namespace RaftAkka.Server.Archiving;
 
 /// <summary>How a target ends.</summary>
 /// <param name="Head">Its latest history; null if it is empty.</param>
-/// <param name="Piece">The piece after which this cluster may continue if its log has that end.</param>
-internal sealed record TargetEnd(BackupHistory? Head, LogPiece? Piece);
+/// <param name="Piece">That history's last sound piece, if a cluster with this founding id wrote it.</param>
+/// <param name="IsWhole">Whether a log that has the end of that piece may continue after it.</param>
+internal sealed record TargetEnd(BackupHistory? Head, LogPiece? Piece, bool IsWhole);
 
 /// <summary>
 /// Decides whether a leader may write to a target. It keeps out other clusters, and copies and rehearsals of
@@ -23,6 +25,9 @@ internal sealed class TargetSuccession(ArchivingContext context)
     private (HashSet<PieceName> Pieces, TimeSpan Since)? _watched;
     private int _changes;
 
+    // Lasts as long as the watch. A deposed leader lacks entries, too, but its next round ends the watch.
+    private bool _isForked;
+
     // Lasts until a restart, or a forgotten rehearsal would take over the target when the original is lost.
     private HistoryId? _rival;
 
@@ -31,7 +36,7 @@ internal sealed class TargetSuccession(ArchivingContext context)
     {
         RefuseUnfit(state);
         var catalogue = BackupCatalogue.Read(context.Target, context.Settings.Group, context.Stopping);
-        if (catalogue.Head is not { } head) return new TargetEnd(null, null);
+        if (catalogue.Head is not { } head) return new TargetEnd(null, null, IsWhole: false);
 
         var other = catalogue.Histories.FirstOrDefault(one => !one.Id.Founding.IsRelatedTo(state.Founding));
         if (other is not null)
@@ -58,7 +63,42 @@ internal sealed class TargetSuccession(ArchivingContext context)
         var isWhole = piece is not null && piece.Name == head.LastPiece && catalogue.Ambiguity is null
             && head.Contradiction is null
             && head.Objects.All(name => name.Last.Index <= piece.Name.Last.Index);
-        return new TargetEnd(head, isWhole && head.Id.Founding == state.Founding ? piece : null);
+        var own = head.Id.Founding == state.Founding ? piece : null;
+        if (own is not null && own.Recovery.IsLaterThan(state.Recovery))
+            throw new UnusableBackupException(
+                $"Its history {catalogue.Group}/{head.Id} comes from a recovery that this cluster's log "
+                + $"lacks. So this cluster may have outdated data. {OwnTarget}.");
+        return new TargetEnd(head, own, isWhole);
+    }
+
+    /// <summary>Call when the log is known to lack the last entry of the target's last piece.</summary>
+    public void OnForked() => _isForked = true;
+
+    /// <summary>
+    /// Call before a new history, once the last one has ended. Only a recovery excuses a log that has lost
+    /// committed entries. After a compaction, no server can compare its log any more, and the log looks like
+    /// one that the target has missed. So the first server that finds the fork leaves a note in the target,
+    /// which counts until the original continues.
+    /// </summary>
+    /// <exception cref="UnusableBackupException">The log does not continue the piece.</exception>
+    public void RefuseFork(CommitState state, LogPiece last)
+    {
+        if (state.Recovery.IsLaterThan(last.Recovery)) return;
+
+        var name = last.Name;
+        var note = $"{name.Group}/{name.History}/forked-at-{name.Last.Index.Value}";
+        if (!context.Target.Has(note, context.Stopping))
+        {
+            if (!_isForked) return;
+            context.Target.Put(note, [], context.Stopping);
+        }
+
+        throw new UnusableBackupException(
+            $"Its history {name.Group}/{name.History} ends with entry {name.Last} at "
+            + $"{BackupCatalogue.Text(name.Time)}, which a cluster with this founding id has lacked. So this "
+            + "cluster may run on old volumes, or on copies, and gets no backups there. To get the newer "
+            + "writes back, stop all servers, and restore. To keep this cluster, give it a "
+            + "raft.backup.target of its own.");
     }
 
     /// <summary>
@@ -79,7 +119,7 @@ internal sealed class TargetSuccession(ArchivingContext context)
     }
 
     /// <summary>Call when the server has chosen its history, or no longer leads.</summary>
-    public void EndWatch() => (_watched, _changes) = (null, 0);
+    public void EndWatch() => (_watched, _changes, _isForked) = (null, 0, false);
 
     private void RefuseUnfit(CommitState state)
     {

@@ -38,6 +38,20 @@ internal static class BackupTargets
         upload.Commit();
     }
 
+    /// <summary>Whether an object exists.</summary>
+    public static bool Has(this IBackupTarget target, string name, CancellationToken cancellation)
+    {
+        try
+        {
+            target.Open(name, cancellation).Dispose();
+            return true;
+        }
+        catch (BackupTargetException missing) when (missing.IsNotFound)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Reads a small object.</summary>
     public static byte[] Get(this IBackupTarget target, string name, CancellationToken cancellation)
     {
