@@ -15,6 +15,7 @@ public sealed class RefusedStartTests
     public async Task A_server_that_sees_backups_does_not_vote_for_an_empty_one_that_sees_none()
     {
         await using var cluster = new BackedUpCluster(2, listsMembers: true);
+        Directory.CreateDirectory(cluster.Target);
         new SampleBackups(new FolderTarget(cluster.Target)).WriteAll();
 
         await Task.WhenAll(

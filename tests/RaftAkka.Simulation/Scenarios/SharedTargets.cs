@@ -61,18 +61,38 @@ public sealed class SharedTargets
         Assert.Contains("Another cluster kept writing", rehearsal.LeadersProblems, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_cluster_that_has_lost_writes_and_repeats_their_terms_begins_a_new_history()
+    [Theory, InlineData(0), InlineData(10)]
+    public void Old_volumes_never_become_the_latest_backup_even_after_they_have_compacted_their_log(
+        int writes)
     {
-        var recovered = new BackupStory(_original.Target).After(_original);
-        recovered.Target.Fails = (_, _) => true;
-        recovered.World.StartServers();
-        recovered.Story.Puts("bob", "b", times: 10);
-        recovered.Target.Fails = (_, _) => false;
+        var (old, latest) = (new BackupStory(_original.Target), _original.Catalogue.PlansForLatest()[0]);
+        old.Target.Fails = (_, _) => true;
+        old.After(_original).World.StartServers();
+        old.Story.Puts("bob", "b", writes);
+        old.Target.Fails = (_, _) => false;
+        old.RunFor(seconds: 4);
+        Assert.Contains("may run on old volumes", old.LeadersProblems, StringComparison.Ordinal);
 
-        recovered.RunFor(seconds: 4);
+        old.Story.Puts("bob", "b", times: 200);
+        old.Story.LosesAllPower("and forgets what it has seen");
+        old.World.StartServers();
+        old.RunFor(seconds: 6);
 
-        Assert.Equal(2, recovered.Catalogue.PlansForLatest()[0].Full.History.Number);
+        Assert.Contains("may run on old volumes", old.LeadersProblems, StringComparison.Ordinal);
+        Assert.Equal(latest.Pieces, old.Catalogue.PlansForLatest()[0].Pieces);
+    }
+
+    [Fact]
+    public void A_cluster_that_began_on_an_unmounted_share_changes_nothing_when_the_share_returns()
+    {
+        var empty = new BackupStory(founding: new FoundingId(0x8_0000_0001)).Started().IsBackedUp();
+
+        foreach (var name in empty.Target.Names) empty.Target.Delete(name, default);
+        foreach (var name in _original.Target.Names) empty.Target[name] = _original.Target[name];
+
+        empty.Story.Puts("bob", "b", times: 8, pause: Story.Second);
+        Assert.Equal(_original.Target.Names, empty.Target.Names);
+        Assert.Contains("is another cluster's", empty.LeadersProblems, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -104,6 +104,7 @@ public sealed class RestoreAtStartTests : IDisposable
     public async Task A_missing_folder_is_only_empty_for_a_server_that_would_not_restore_it()
     {
         var folder = new FolderTarget(_folder["backups"]);
+        Directory.CreateDirectory(Data);
 
         Assert.False(await new RestoreAtStart(Settings(restore: null), () => folder).HasBackupsAsync());
         await Assert.ThrowsAsync<BackupTargetException>(

@@ -7,6 +7,10 @@ public sealed class FolderTargetTests : TargetContract, IDisposable
 {
     private readonly TempFolder _folder = new();
 
+    public FolderTargetTests() => File.WriteAllBytes(Neighbour, []);
+
+    private string Neighbour => _folder["neighbour"];
+
     private protected override IBackupTarget Target => BackupTargets.At(Root);
 
     private string Root => Path.Combine(_folder.Path, "backups");
@@ -19,7 +23,7 @@ public sealed class FolderTargetTests : TargetContract, IDisposable
 
         var others = ~(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         Assert.All(
-            Directory.GetFileSystemEntries(_folder.Path, "*", SearchOption.AllDirectories),
+            Directory.GetFileSystemEntries(Root, "*", SearchOption.AllDirectories).Append(Root),
             path => Assert.Equal(UnixFileMode.None, new FileInfo(path).UnixFileMode & others));
     }
 
@@ -28,6 +32,19 @@ public sealed class FolderTargetTests : TargetContract, IDisposable
     {
         Assert.Empty(Target.List("", Never));
         Assert.False(Directory.Exists(Root));
+    }
+
+    [Theory, InlineData("backups"), InlineData("share/backups")]
+    public void A_folder_below_what_may_be_an_unmounted_share_is_neither_empty_nor_created(string path)
+    {
+        File.Delete(Neighbour);
+        using var target = new FolderTarget(_folder[path]);
+
+        var refusal = Assert.Throws<BackupTargetException>(() => target.List("raft/", Never));
+        Assert.Throws<BackupTargetException>(() => target.Put("raft/a", [1], Never));
+
+        Assert.Contains("Mount it", refusal.Message);
+        Assert.Empty(Directory.GetFileSystemEntries(_folder.Path));
     }
 
     [Fact]

@@ -103,7 +103,8 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
     private void Maintain(BackupCatalogue catalogue, ShippingBegun shipping)
     {
         // A full target takes no first piece before it is pruned.
-        var precedesOwn = !_hasShipped && (catalogue.Head?.Id.Number ?? 0) < shipping.History.Number;
+        var precedesOwn = !_hasShipped && (catalogue.Head?.Id.Number ?? 0) < shipping.History.Number
+            && catalogue.Histories.All(one => one.Id.Founding.IsRelatedTo(shipping.History.Founding));
         if (catalogue is { Ambiguity: null, Head: { Contradiction: null, Runs: [.., var run] } head }
             && head.Id == shipping.History && run.Last.Term <= shipping.Term)
         {

@@ -125,7 +125,8 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
 
     private void OnLeading(CommitState state)
     {
-        if (state.Leads != _term || _isDoubted) Leave();   // Another leader may have written meanwhile.
+        // Another leader may have written meanwhile.
+        if (state.Leads != _term || _isDoubted || _writer?.HasLostItsEnd() == true) Leave();
         (_term, _isDoubted) = (state.Leads, false);
         if (_writer is null) ChooseHistory(state, lost: null);
         else Collect(state, []);

@@ -18,10 +18,17 @@ internal sealed class PieceWriter(ArchivingContext context, HistoryId history, L
     private const int MergedBytesMax = 4 * 1024 * 1024;
 
     private readonly List<(LogPiece Piece, int Level)> _recent = [];
+    private PieceName? _last;
 
     public HistoryId History => history;
 
     public LogPosition End { get; private set; } = end;
+
+    /// <summary>
+    /// Whether the target no longer has the last piece. It may be another one now, such as a share that was
+    /// mounted late and has another cluster's backups.
+    /// </summary>
+    public bool HasLostItsEnd() => _last is not null && !context.Target.Has(_last.Path, context.Stopping);
 
     /// <summary>Keeps earlier entries out of later pieces, so that retention can delete them.</summary>
     public void Seal() => _recent.Clear();
@@ -44,7 +51,7 @@ internal sealed class PieceWriter(ArchivingContext context, HistoryId history, L
         var piece = new LogPiece(name, after, state.Addresses, all) { Recovery = state.Recovery };
         Store(piece);
 
-        End = piece.End;
+        (End, _last) = (piece.End, name);
         _recent.RemoveRange(kept, _recent.Count - kept);
         if (isFull) Seal();
         else if (entries.Count > 0) _recent.Add((piece, level));

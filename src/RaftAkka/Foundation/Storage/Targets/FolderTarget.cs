@@ -20,6 +20,7 @@ internal sealed class FolderTarget(string path) : IBackupTarget
         {
             if (ObjectNames.IsValid(name)) found.Add(new TargetObject(prefix + name));
         }, cancellation);
+        if (found.Count == 0) Guarded(RefuseUnmounted, cancellation);
         return [.. found.OrderBy(item => item.Name, StringComparer.Ordinal)];
     }
 
@@ -36,6 +37,7 @@ internal sealed class FolderTarget(string path) : IBackupTarget
     {
         var file = PathOf(name);
         var folder = Location;
+        RefuseUnmounted();
         DirectoryHandle.Create(folder);
         foreach (var part in name.Split('/')[..^1])
         {
@@ -105,6 +107,27 @@ internal sealed class FolderTarget(string path) : IBackupTarget
         {
             IsNotFound = failure.Failure == DiskFailure.NotFound,
         };
+
+    // Where a share is not mounted, its mount point is missing, or is an empty folder on its parent's device.
+    // A target that is the mount point itself looks like a folder that was made for a first start.
+    private void RefuseUnmounted()
+    {
+        using var own = TryOpen(Location);
+        if (own is not null || Path.GetDirectoryName(Location) is not { } place) return;
+
+        using var parent = TryOpen(place);
+        if (parent is not null && (parent.Names().Count > 0 || IsMountPoint(parent))) return;
+
+        throw new BackupTargetException(
+            $"There is no folder {Location}, and {place} is {(parent is null ? "missing" : "empty")}, as if "
+            + "a share were not mounted. Mount it. For a new target, create the folder.");
+    }
+
+    private static bool IsMountPoint(DirectoryHandle folder)
+    {
+        using var above = DirectoryHandle.Open(Path.Combine(folder.Location, ".."));
+        return folder.Status?.Device != above.Status?.Device;
+    }
 
     private string PathOf(string name) => Path.Combine([Location, .. ObjectNames.Checked(name).Split('/')]);
 
