@@ -17,8 +17,8 @@ public interface ILeaderService
     /// with a greater token.
     /// </summary>
     /// <param name="fencingToken">
-    /// A number that is greater than that of every earlier run, on any server: the index of an entry that this leader has
-    /// committed. Only restoring or recovering the cluster can make it smaller.
+    /// A number that is greater than that of every earlier run, on any server. After a restore or a recovery, it jumps
+    /// ahead to a number that is derived from the time.
     /// </param>
     /// <param name="stoppingToken">Canceled when this server may no longer lead, or when the application stops.</param>
     Task RunAsync(long fencingToken, CancellationToken stoppingToken);

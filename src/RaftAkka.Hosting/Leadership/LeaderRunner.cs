@@ -3,7 +3,7 @@ namespace RaftAkka.Hosting.Leadership;
 /// <summary>Asks the server in this process to prove its leadership.</summary>
 internal interface ILeadershipProof
 {
-    /// <summary>Commits an entry as the leader, and returns its index; null if this server cannot.</summary>
+    /// <summary>Commits an entry as the leader, and returns its token; null if this server cannot.</summary>
     Task<long?> ClaimAsync(TimeSpan timeout, CancellationToken cancellationToken);
 
     /// <summary>Whether a majority still followed this server at some moment after the call.</summary>

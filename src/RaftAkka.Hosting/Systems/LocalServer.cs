@@ -2,6 +2,7 @@ using Akka.Actor;
 using RaftAkka.Hosting.Leadership;
 using RaftAkka.Machine;
 using RaftAkka.Protocol.Entries;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Server.Messages;
 
@@ -43,7 +44,8 @@ internal sealed class LocalServer(ICanTell server) : ILeadershipProof
     {
         var claim = new Propose(0, EntryKind.NoOp, ReadOnlyMemory<byte>.Empty);
         return await AskAsync(claim, timeout, cancellationToken).ConfigureAwait(false) is ProposalApplied applied
-            ? applied.Index.Value
+            && await AskAsync(new AskTokenOffset(), timeout, cancellationToken).ConfigureAwait(false) is TokenOffset offset
+            ? offset.TokenAt(applied.Index)
             : null;
     }
 

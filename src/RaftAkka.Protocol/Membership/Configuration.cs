@@ -18,9 +18,9 @@ public sealed class Configuration
 
     private Configuration(
         ImmutableArray<Member> members, ImmutableArray<Member> outgoing, ImmutableArray<ServerId> removed,
-        FoundingId founding = default, RecoveryMark recovery = default)
+        ClusterMarks marks = default)
     {
-        (Members, Outgoing, Removed, Founding, Recovery) = (members, outgoing, removed, founding, recovery);
+        (Members, Outgoing, Removed, Marks) = (members, outgoing, removed, marks);
         Incoming = Voters(members);
         OutgoingVoters = Voters(outgoing);
         Servers = [.. members.Concat(outgoing.Where(old => members.All(member => member.Id != old.Id)))
@@ -50,11 +50,13 @@ public sealed class Configuration
     /// <summary>Whether there are no voters.</summary>
     public bool IsEmpty => Incoming is null;
 
+    internal ClusterMarks Marks { get; }
+
     /// <summary>The cluster's founding id, which all later configurations keep.</summary>
-    internal FoundingId Founding { get; }
+    internal FoundingId Founding => Marks.Founding;
 
     /// <summary>The latest recovery, which later configurations keep until the next one.</summary>
-    internal RecoveryMark Recovery { get; }
+    internal RecoveryMark Recovery => Marks.Recovery;
 
     /// <summary>The sets of voters that each need a majority: two in a joint configuration.</summary>
     internal IEnumerable<VoterSet> VoterSets => new[] { Incoming, OutgoingVoters }.OfType<VoterSet>();
@@ -135,7 +137,7 @@ public sealed class Configuration
     {
         Invariant.Holds(IsJoint, "the configuration must be joint");
         var gone = Outgoing.Select(member => member.Id).Where(id => Members.All(member => member.Id != id));
-        return new Configuration(Members, [], [.. Removed.Union(gone).Order()], Founding, Recovery);
+        return new Configuration(Members, [], [.. Removed.Union(gone).Order()], Marks);
     }
 
     /// <summary>Returns a copy with the disks of members whose disk was unknown.</summary>
@@ -143,7 +145,7 @@ public sealed class Configuration
     public Configuration WithDisks(Func<ServerId, DiskId> diskOf)
     {
         ArgumentNullException.ThrowIfNull(diskOf);
-        return new Configuration([.. Members.Select(Named)], [.. Outgoing.Select(Named)], Removed, Founding, Recovery);
+        return new Configuration([.. Members.Select(Named)], [.. Outgoing.Select(Named)], Removed, Marks);
 
         Member Named(Member member) =>
             member.Disk == DiskId.Unknown ? member with { Disk = diskOf(member.Id) } : member;
@@ -169,14 +171,14 @@ public sealed class Configuration
     /// <summary>Returns a copy with a limited number of removed servers, for display.</summary>
     /// <param name="most">The maximum number of removed servers.</param>
     public Configuration WithRemovedAtMost(int most) =>
-        Removed.Length <= most ? this : new Configuration(Members, Outgoing, Removed[^most..], Founding, Recovery);
+        Removed.Length <= most ? this : new Configuration(Members, Outgoing, Removed[^most..], Marks);
 
     /// <summary>Returns a copy with another disk for one member.</summary>
     /// <param name="server">The member.</param>
     /// <param name="disk">The member's new disk.</param>
     public Configuration WithDisk(ServerId server, DiskId disk)
     {
-        return new Configuration([.. Members.Select(Named)], [.. Outgoing.Select(Named)], Removed, Founding, Recovery);
+        return new Configuration([.. Members.Select(Named)], [.. Outgoing.Select(Named)], Removed, Marks);
 
         Member Named(Member member) => member.Id == server ? member with { Disk = disk } : member;
     }
@@ -196,27 +198,33 @@ public sealed class Configuration
         next = keepsVoters
             ? Of(next.Members, [], Removed.Union(gone))
             : Of(next.Members, voters, Removed.Union(gone.Where(id => !IsVoter(id))));
-        return next.WithFounding(Founding).WithRecovery(Recovery);
+        return next.WithMarks(Marks);
     }
 
     /// <summary>Returns a copy in which the servers have other addresses.</summary>
     internal Configuration WithAddresses(Func<Member, string> addressOf)
     {
-        return new Configuration([.. Members.Select(Moved)], [.. Outgoing.Select(Moved)], Removed, Founding, Recovery);
+        return new Configuration([.. Members.Select(Moved)], [.. Outgoing.Select(Moved)], Removed, Marks);
 
         Member Moved(Member member) => member with { Address = addressOf(member) };
     }
 
-    internal Configuration WithFounding(FoundingId founding) => new(Members, Outgoing, Removed, founding, Recovery);
+    internal Configuration WithFounding(FoundingId founding) => WithMarks(Marks with { Founding = founding });
 
-    internal Configuration WithRecovery(RecoveryMark recovery) => new(Members, Outgoing, Removed, Founding, recovery);
+    internal Configuration WithRecovery(RecoveryMark recovery) => WithMarks(Marks with { Recovery = recovery });
+
+    /// <summary>Returns a copy for a log that has lost all entries after one.</summary>
+    internal Configuration AfterLoss(LogIndex last, DateTimeOffset now) =>
+        WithMarks(Marks with { Tokens = Marks.Tokens.AfterLoss(last, now) });
+
+    internal Configuration WithMarks(ClusterMarks marks) => new(Members, Outgoing, Removed, marks);
 
     /// <summary>Whether another configuration is equal.</summary>
     public bool IsSameAs(Configuration other)
     {
         ArgumentNullException.ThrowIfNull(other);
         return Members.SequenceEqual(other.Members) && Outgoing.SequenceEqual(other.Outgoing)
-            && Removed.SequenceEqual(other.Removed) && Founding == other.Founding && Recovery == other.Recovery;
+            && Removed.SequenceEqual(other.Removed) && Marks == other.Marks;
     }
 
     /// <summary>The members by id, for a reader: learners marked with <c>+</c>, replicas with <c>~</c>.</summary>

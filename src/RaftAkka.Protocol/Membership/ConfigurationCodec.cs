@@ -39,9 +39,7 @@ public static class ConfigurationCodec
         bytes.WriteByte(Version);
         Write(bytes, configuration.Members);
         Write(bytes, configuration.Outgoing);
-        var removed = configuration.Removed;
-        if (configuration.Founding != FoundingId.None) removed = removed.Add(configuration.Founding.ToRemoved());
-        if (configuration.Recovery != RecoveryMark.None) removed = removed.Add(configuration.Recovery.ToRemoved());
+        var removed = configuration.Removed.AddRange(configuration.Marks.ToRemoved());
         WriteNumber(bytes, removed.Length, sizeof(uint));
         foreach (var id in removed.Sort()) WriteText(bytes, id.Value, lengthBytes: 1);
         return bytes.ToArray();
@@ -60,7 +58,7 @@ public static class ConfigurationCodec
             if (ReadMembers(ref rest) is not { } members || ReadMembers(ref rest) is not { } outgoing) return false;
 
             var count = rest.Number(sizeof(uint));
-            if (count is < 0 or > Configuration.RemovedMax + 2) return false;
+            if (count is < 0 or > Configuration.RemovedMax + ClusterMarks.Count) return false;
             var removed = new List<ServerId>();
             for (var i = 0; i < count; i++)
             {
@@ -70,11 +68,9 @@ public static class ConfigurationCodec
 
             if (!rest.IsEmpty) return false;
 
-            var founding = removed.Select(FoundingId.FromRemoved).FirstOrDefault(id => id != FoundingId.None);
-            if (founding != FoundingId.None) removed.Remove(founding.ToRemoved());
-            var recovery = removed.Select(RecoveryMark.FromRemoved).FirstOrDefault(mark => mark != RecoveryMark.None);
-            if (recovery != RecoveryMark.None) removed.Remove(recovery.ToRemoved());
-            configuration = Configuration.Of(members, outgoing, removed).WithFounding(founding).WithRecovery(recovery);
+            var marks = ClusterMarks.FromRemoved(removed);
+            foreach (var mark in marks.ToRemoved()) removed.Remove(mark);
+            configuration = Configuration.Of(members, outgoing, removed).WithMarks(marks);
             return true;
         }
         catch (ArgumentException)

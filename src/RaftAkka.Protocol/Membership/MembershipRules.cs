@@ -78,7 +78,7 @@ public static class MembershipRules
     private static MembershipDecision.Refused? Add(
         Member added, Dictionary<ServerId, Member> members, Configuration current)
     {
-        if (FoundingId.FromRemoved(added.Id) != FoundingId.None || RecoveryMark.FromRemoved(added.Id) != RecoveryMark.None)
+        if (ClusterMarks.IsMark(added.Id))
             return No(MembershipRefusal.IdUsedBefore, $"'{added.Id}' has a form that the cluster reserves; give the server another id");
         if (current.Removed.Contains(added.Id))
             return No(MembershipRefusal.IdUsedBefore, $"'{added.Id}' was removed from the cluster; give the server another id");

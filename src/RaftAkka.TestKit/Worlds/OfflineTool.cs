@@ -10,13 +10,15 @@ internal sealed class OfflineTool(World world, SimulatedDisk log, SimulatedDisk 
 {
     private LogSettings Settings => new() { SegmentBytes = world.Settings.Node.SegmentBytes };
 
+    private DateTimeOffset Now => SimulatedClock.Epoch + world.Loop.Now;
+
     /// <summary>Inspects copies, because an inspection needs disks that ignore its changes.</summary>
     public DataReport Inspect() => DataDirectory.Inspect(CopyOf(log), CopyOf(snapshots));
 
     /// <summary><c>recover</c>, with <c>--address</c> unless that is null.</summary>
     /// <returns>Whether the command has succeeded.</returns>
     public bool TryRecover(string? address) =>
-        Try(disk => LostQuorum.Run(disk, LostQuorum.Plan(Inspect(), address), Settings));
+        Try(disk => LostQuorum.Run(disk, LostQuorum.Plan(Inspect(), address, Now), Settings));
 
     /// <summary><c>recover --end-doubt</c>.</summary>
     /// <returns>Whether the command has succeeded.</returns>

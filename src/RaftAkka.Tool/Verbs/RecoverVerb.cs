@@ -54,7 +54,7 @@ internal static class RecoverVerb
                     : EndDoubt(console, directory, isConfirmed: result.GetValue(yes));
 
             var report = DataDirectory.Inspect(directory);
-            var plan = LostQuorum.Plan(report, result.GetValue(address)?.SingleOrDefault());
+            var plan = LostQuorum.Plan(report, result.GetValue(address)?.SingleOrDefault(), DateTimeOffset.UtcNow);
             console.Error.WriteLine(Announcement(directory, plan));
             if (InspectionText.LastOffset(report) is { } offset)
                 console.Error.WriteLine($"The journal has the {offset}.");

@@ -27,6 +27,9 @@ internal sealed class BackedUpCluster(int size, bool listsMembers = false) : IAs
     /// <summary>The setting for the next starts.</summary>
     public string? Restore { get; set; }
 
+    /// <summary>Adds to the application at the next starts.</summary>
+    public Action<RaftBuilder> More { get; set; } = _ => { };
+
     public BackupCatalogue Backups => BackupCatalogue.Read(new FolderTarget(Target), new("raft"), default);
 
     private int[] All => [.. Enumerable.Range(0, size)];
@@ -70,7 +73,7 @@ internal sealed class BackedUpCluster(int size, bool listsMembers = false) : IAs
     {
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Logging.AddProvider(new Warnings(_logs[server] = new()));
-        builder.Services.AddRaft(options => Configure(options, server, target ?? Target));
+        More(builder.Services.AddRaft(options => Configure(options, server, target ?? Target)));
         return (_hosts[server] = builder.Build()).StartAsync();
     }
 

@@ -81,7 +81,8 @@ internal sealed class Disaster(World world)
         var report = DataDirectory.Inspect(log.Mount(tool), snapshots.Mount(tool));
         if (report.Members?.Find(server.Id) is null) return null;
 
-        LostQuorum.Run(log.Mount(tool), LostQuorum.Plan(report, address: null), _logSettings);
+        var plan = LostQuorum.Plan(report, address: null, SimulatedClock.Epoch + world.Loop.Now);
+        LostQuorum.Run(log.Mount(tool), plan, _logSettings);
         return world.SettingsOf(server.Id);
     }
 

@@ -18,7 +18,7 @@ public sealed class InspectionTests : IDisposable
     {
         File.WriteAllBytes(Path.Combine(_data.Snapshots, "outvoted-at-41"), []);
 
-        var refusal = Assert.Throws<OperationRefusedException>(() => LostQuorum.Plan(_data.Inspect(), "h1:1"));
+        var refusal = Assert.Throws<OperationRefusedException>(() => LostQuorum.Plan(_data.Inspect(), "h1:1", default));
 
         Assert.Contains("outvoted at index 41", refusal.Message, StringComparison.Ordinal);
     }

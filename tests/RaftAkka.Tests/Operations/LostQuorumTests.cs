@@ -96,7 +96,7 @@ public sealed class LostQuorumTests : IDisposable
         rig.Disk.Damage(SnapshotRig.NameOf(damaged), ^1);
 
         var report = DataDirectory.Inspect(_disk.AfterKill(), rig.Disk);
-        var refused = Record.Exception(() => LostQuorum.Plan(report, address: "ann:1"));
+        var refused = Record.Exception(() => LostQuorum.Plan(report, "ann:1", now: default));
 
         Assert.Equal(isPossible, refused is null);
         Assert.Equal(DataVerdict.Damaged, report.Verdict);
@@ -135,7 +135,7 @@ public sealed class LostQuorumTests : IDisposable
         var last = SnapshotRig.Last(800);
 
         var report = DataDirectory.Inspect(_disk.AfterKill(), rig.Disk.AfterKill());
-        var plan = LostQuorum.Plan(report, address: null);
+        var plan = LostQuorum.Plan(report, address: null, now: default);
         LostQuorum.Run(_disk, plan, Small);
 
         Assert.Equal((last, new EntryId(new Term(3), new LogIndex(2))), (report.Last, report.LogLast));
@@ -182,7 +182,7 @@ public sealed class LostQuorumTests : IDisposable
     }
 
     private LostQuorumPlan Plan(string? address = null) =>
-        LostQuorum.Plan(DataDirectory.Inspect(_disk.AfterKill(), snapshots: null), address);
+        LostQuorum.Plan(DataDirectory.Inspect(_disk.AfterKill(), snapshots: null), address, now: default);
 
     private void Write(params Member[] members) =>
         Write(members.Length == 0 ? null : Configuration.Of(members));

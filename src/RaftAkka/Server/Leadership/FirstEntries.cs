@@ -36,7 +36,10 @@ internal static class FirstEntries
         }
 
         if (founders is null) Add(EntryKind.NoOp, []);
-        else Add(EntryKind.Configuration, ConfigurationCodec.Encode(founders));
+        else if (!isRestored) Add(EntryKind.Configuration, ConfigurationCodec.Encode(founders));
+        else
+            Add(EntryKind.Configuration, ConfigurationCodec.Encode(
+                founders.AfterLoss(server.State.Log.Last.Index, server.CalendarTime)));
         return LogSlice.Of([.. entries]);
 
         void Add(EntryKind kind, ReadOnlySpan<byte> payload) => entries.Add(LogEntry.Create(

@@ -63,5 +63,8 @@ internal sealed record AskBackupProblems : INoSerializationVerificationNeeded;
 /// <summary>A health check asks for the server's <see cref="HealingStep"/>.</summary>
 internal sealed record AskHealingStep : INoSerializationVerificationNeeded;
 
+/// <summary>A leader service asks for the cluster's <see cref="TokenOffset"/>.</summary>
+internal sealed record AskTokenOffset : INoSerializationVerificationNeeded;
+
 /// <summary>The server has recovered its log and takes part in its group.</summary>
 internal sealed record ServerReady(LogIndex Last);

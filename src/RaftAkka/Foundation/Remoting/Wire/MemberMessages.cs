@@ -167,7 +167,7 @@ internal static class MemberMessages
     // long. The last ones are included for display. Earlier releases would show the founding id among them.
     private static ByteString ToProto(Configuration members) => UnsafeByteOperations.UnsafeWrap(
         ConfigurationCodec.Encode(
-            members.WithRemovedAtMost(WireLimits.RemovedMax).WithFounding(FoundingId.None).WithRecovery(RecoveryMark.None)));
+            members.WithRemovedAtMost(WireLimits.RemovedMax).WithMarks(default)));
 
     public static Configuration Members(string manifest, ByteString bytes) =>
         ConfigurationCodec.TryDecode(bytes.Span, out var members)

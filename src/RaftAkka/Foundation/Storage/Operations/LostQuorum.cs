@@ -22,11 +22,13 @@ internal static class LostQuorum
     /// The recovery is impossible; the message says why. Nothing was changed.
     /// </exception>
     /// <exception cref="DiskException">The disk failed.</exception>
+#pragma warning disable RS0030 // Only real directories have a path.
     public static LostQuorumPlan Plan(string directory, string? address) =>
-        Plan(DataDirectory.Inspect(directory), address);
+        Plan(DataDirectory.Inspect(directory), address, DateTimeOffset.UtcNow);
+#pragma warning restore RS0030
 
     /// <summary>Determines what the recovery would do, from the result of an inspection.</summary>
-    public static LostQuorumPlan Plan(DataReport report, string? address)
+    public static LostQuorumPlan Plan(DataReport report, string? address, DateTimeOffset now)
     {
         if (!report.IsUsable || report.Identity is not { } identity)
             throw new OperationRefusedException(Problem(report) + " Nothing was changed.");
@@ -60,8 +62,8 @@ internal static class LostQuorum
         var gone = before.Servers.Select(server => server.Id).Where(id => id != identity.Server).ToArray();
         return new LostQuorumPlan(
             identity, report.LogLast, report.SnapshotBeyondLog, report.HardState.Term, gone,
-            Configuration.Of([member], before.Removed.Union(gone)).WithFounding(before.Founding)
-                .WithRecovery(new RecoveryMark(report.HardState.Term.Next)));
+            Configuration.Of([member], before.Removed.Union(gone)).WithMarks(before.Marks)
+                .WithRecovery(new RecoveryMark(report.HardState.Term.Next)).AfterLoss(report.Last.Index, now));
     }
 
     /// <summary>Executes the plan. A crash before the end leaves the data unchanged.</summary>
