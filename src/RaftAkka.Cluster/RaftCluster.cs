@@ -41,7 +41,7 @@ public sealed class RaftCluster : IExtension
         plan.CheckDirectory(system.Settings.Config);
         var store = GroupPlan.Read(
             plan.Store.WithFallback($"akka.loglevel = {system.Settings.LogLevel}"), ClusterPlan.Section)
-            .FoundedByApplication(plan.MayFound);
+            .FoundedByApplication(plan.MayFound).BeginningAsAfterLoss();
         var log = Logging.GetLogger(system, typeof(RaftCluster));
         log.Info(
             plan.IsEmbedded ? "This node is alone, with embedded Raft servers."

@@ -33,6 +33,11 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
         return this with { Server = Server with { Settings = settings } };
     }
 
+    /// <summary>Lets a new group's numbers begin beyond those of any group that it replaces.</summary>
+    public GroupPlan BeginningAsAfterLoss() => Server is null
+        ? this
+        : this with { Server = Server with { Settings = Server.Settings with { BeginsAsAfterLoss = true } } };
+
     /// <summary>Whether a section says where the journal is.</summary>
     public static bool IsSet(Config? section) =>
         ((string[])["data-directory", "config-file", "members", "servers", "client.seeds"])

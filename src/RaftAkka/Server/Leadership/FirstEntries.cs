@@ -18,29 +18,34 @@ internal static class FirstEntries
         ServerContext server, Members members, Configuration? founders, OffsetMarker? end)
     {
         var entries = new List<LogEntry>();
+        var (log, last) = (server.State.Log, server.State.Log.Last.Index);
 
         // First, because any other entry hides the loss from the next leader.
-        var isRestored = founders is not null && server.State.Log.Base.Index > LogIndex.Zero;
-        if ((isRestored || IsRecovered(server, members)) && server.Parts.Features?.Value.IsLossAware == true)
+        var isRestored = founders is not null && log.Base.Index > LogIndex.Zero;
+        if (isRestored || IsRecovered(server, members)) AddLoss(isRecovered: !isRestored);
+        if (isRestored) founders = founders!.AfterLoss(last, server.CalendarTime);
+        if (founders is not null) Add(EntryKind.Configuration, ConfigurationCodec.Encode(founders));
+
+        // Always the second entry, also if the first leader has only stored the members.
+        if (server.Settings.BeginsAsAfterLoss && last.Value + entries.Count == 1) AddLoss(isRecovered: false);
+        if (founders is null) Add(EntryKind.NoOp, []);
+        return LogSlice.Of([.. entries]);
+
+        void AddLoss(bool isRecovered)
         {
+            if (server.Parts.Features?.Value is not { IsLossAware: true } features) return;
+
             var now = (server.CalendarTime - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
             var (stateStart, lastLoss) = server.State.Stored;
             var number = server.Parts.Managed?.NumberAfterLoss(now, stateStart, lastLoss);
             var notice = new LeaderCommand(LeaderCommandKind.SkipRevisions, number ?? now);
 
             // A marker from before the log has missed what release 0.2.0 applied.
-            if (!isRestored && end?.Index >= server.State.Log.Base.Index)
+            if (isRecovered && end?.Index >= log.Base.Index)
                 notice = notice with { CommittedOffset = end.Offset };
-            else if (!isRestored && server.Parts.Features.Value.Journal is not null) server.Events.LacksEnd();
+            else if (isRecovered && features.Journal is not null) server.Events.LacksEnd();
             Add(EntryKind.LeaderCommand, notice.Encode());
         }
-
-        if (founders is null) Add(EntryKind.NoOp, []);
-        else if (!isRestored) Add(EntryKind.Configuration, ConfigurationCodec.Encode(founders));
-        else
-            Add(EntryKind.Configuration, ConfigurationCodec.Encode(
-                founders.AfterLoss(server.State.Log.Last.Index, server.CalendarTime)));
-        return LogSlice.Of([.. entries]);
 
         void Add(EntryKind kind, ReadOnlySpan<byte> payload) => entries.Add(LogEntry.Create(
             new EntryId(server.State.Term, server.State.Log.Last.Index + entries.Count + 1), kind, payload));

@@ -54,6 +54,11 @@ public sealed record RaftNodeSettings
     /// <summary>Whether the application forbids an empty cluster, even if the target has no backups.</summary>
     internal bool IsFoundedByRestoreOnly { get; init; }
 
+    /// <summary>
+    /// Whether a new cluster tells its machine of a loss, because it may replace one that no backup shows.
+    /// </summary>
+    internal bool BeginsAsAfterLoss { get; init; }
+
     /// <summary>The seeds of a client in this server's process.</summary>
     internal IReadOnlyList<string> Seeds =>
         [.. Members.Select(member => member.Address).Union(new ServerList(Servers).Seeds)];
