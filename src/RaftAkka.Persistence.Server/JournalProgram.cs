@@ -31,7 +31,7 @@ internal static class JournalProgram
                 + "cluster with raftakka.",
             [
                 node, InitVerb.Make(console, Name, ClientVerb.Cluster),
-                CheckVerb.Make(console, machine, Name),
+                CheckVerb.Make(console, machine, Name), BackupsVerbs.Make(console, Name, machine),
                 read.Ids(), read.Events(), read.Snapshots(), read.LastOffset(), ReminderVerb.Make(console),
                 new ProjectionVerbs(console).Make(), new ViewVerbs(console).Make(),
                 EraseVerbs.Erase(console), EraseVerbs.Purge(console),

@@ -18,7 +18,8 @@ internal sealed class CommandLine
 
     /// <summary>The command line of another program.</summary>
     public CommandLine(
-        ToolConsole console, string program, string description, IEnumerable<Verb> verbs, string[] examples)
+        ToolConsole console, string program, string description, IEnumerable<Command> verbs,
+        string[] examples)
         : this(console, program, description)
     {
         foreach (var verb in verbs) _root.Add(verb);
@@ -51,7 +52,7 @@ internal sealed class CommandLine
         _root.Add(CheckVerb.Make(console, Node.NodeMachine.Store, "raftakka"));
         _root.Add(DataVerbs.Inspect(console));
         _root.Add(DataVerbs.Restore(console));
-        _root.Add(BackupsVerbs.Make(console));
+        _root.Add(BackupsVerbs.Make(console, "raftakka", onDisk: null));
         _root.Add(RecoverVerb.Make(console));
         _root.Add(CertificateVerbs.Make(console));
         _root.Add(BenchVerb.Make(services));

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using RaftAkka.KeyValue;
 using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Protocol.Membership;
@@ -15,7 +16,11 @@ public sealed class BackupsVerbTests : IDisposable
     private readonly Calling _call = new();
     private readonly SampleBackups _journal;
 
-    public BackupsVerbTests() => _journal = Write("raft");
+    public BackupsVerbTests()
+    {
+        Directory.CreateDirectory(Target);
+        _journal = Write("raft");
+    }
 
     private string Target => Path.Combine(_folder, "backups");
 
@@ -151,6 +156,22 @@ public sealed class BackupsVerbTests : IDisposable
         Assert.Equal(1, called.Status);
         Assert.StartsWith("restorable: group raft", called.Out);
         Assert.Contains($"{_journal.Full(20)} is damaged", called.Error);
+    }
+
+    [Fact]
+    public void A_check_fails_for_a_store_that_no_server_can_start_and_names_a_state_that_it_cannot_run()
+    {
+        Assert.Contains("not replayed: group raft", _call.With("backups", "check", Target).Out);
+
+        // The sample's bytes are sound, but are no sessions and no commands.
+        using var state = new MemoryStream();
+        new KeyValueMachine().CaptureSnapshot().WriteTo(state);
+        using var target = new FolderTarget(Target);
+        new SampleBackups(target) { State = state.ToArray() }.WriteAll();
+        var called = _call.With("backups", "check", Target);
+
+        Assert.Equal((1, ""), (called.Status, called.Out));
+        Assert.Contains("A server cannot start from group raft", called.Error);
     }
 
     [Fact]

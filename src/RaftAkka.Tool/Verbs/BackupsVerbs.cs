@@ -7,6 +7,7 @@ using RaftAkka.Protocol;
 using RaftAkka.Settings;
 using RaftAkka.Targets;
 using RaftAkka.Tool.Cli;
+using RaftAkka.Tool.Node;
 using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Tool.Verbs;
@@ -14,10 +15,13 @@ namespace RaftAkka.Tool.Verbs;
 /// <summary>The verbs that read a backup target: <c>backups</c>, and <c>restore</c> from a target.</summary>
 internal static class BackupsVerbs
 {
-    public static Command Make(ToolConsole console) =>
+    /// <param name="console">The console.</param>
+    /// <param name="program">The program's name.</param>
+    /// <param name="onDisk">Its state machine on disk, if it has one.</param>
+    public static Command Make(ToolConsole console, string program, NodeMachine? onDisk) =>
         new("backups", "Shows and checks the backups that a cluster has taken by itself. Changes nothing.")
         {
-            List(console), Check(console),
+            List(console, program), Check(console, program, onDisk),
         };
 
     /// <summary>Whether an argument names a target, and so no backup file.</summary>
@@ -57,7 +61,7 @@ internal static class BackupsVerbs
             throw ToolException.Usage("Option '--cluster' is required unless FILE is a folder or s3://.");
     }
 
-    private static Verb List(ToolConsole console)
+    private static Verb List(ToolConsole console, string program)
     {
         var location = TargetArgument();
         var json = new Option<bool>("--json") { Description = "Write one JSON document to standard output." };
@@ -65,7 +69,7 @@ internal static class BackupsVerbs
             "list",
             "Lists the times to which each group can be restored, in UTC. Exit status 0: the latest moment "
             + "of each group is among them; 1: it is not, and standard error says why.",
-            "raftakka backups list s3://backups/shop")
+            $"{program} backups list s3://backups/shop")
         {
             location, json,
         };
@@ -83,29 +87,30 @@ internal static class BackupsVerbs
         return verb;
     }
 
-    private static Verb Check(ToolConsole console)
+    private static Verb Check(ToolConsole console, string program, NodeMachine? onDisk)
     {
         var (location, time) = (TargetArgument(), TimeOption());
         var verb = new Verb(
             "check",
-            "Restores all groups into a temporary directory, reads that as a start would, and deletes it. It "
-            + "verifies every byte, but runs no state machine. TMPDIR needs room for twice the full backup, "
-            + "and for the log. Exit status 0: all is sound; 1: an object is damaged or missing.",
-            "raftakka backups check s3://backups/shop",
-            "raftakka backups check /mnt/backups --to 2026-03-01T12:00:00Z")
+            "Restores all groups into a temporary directory, verifies every byte, and replays the stores. "
+            + "raftakka-journal also replays journals. TMPDIR needs room for twice the full backup, and for "
+            + "the log. Exit status 0: all is sound; 1: an object is damaged or missing, or a replay fails.",
+            $"{program} backups check s3://backups/shop",
+            $"{program} backups check /mnt/backups --to 2026-03-01T12:00:00Z")
         {
             location, time,
         };
-        verb.SetAction((result, stop) =>
+        verb.SetAction(async (result, stop) =>
         {
             using var target = Open(result.GetRequiredValue(location));
             var restore = new DirectoryRestore(target) { Time = result.GetValue(time) };
-            return Task.FromResult(Check(restore, console, stop));
+            return await CheckAsync(restore, onDisk, console, stop);
         });
         return verb;
     }
 
-    private static int Check(DirectoryRestore restore, ToolConsole console, CancellationToken stop)
+    private static async Task<int> CheckAsync(
+        DirectoryRestore restore, NodeMachine? onDisk, ToolConsole console, CancellationToken stop)
     {
         var copy = Directory.CreateTempSubdirectory("raftakka-check-");
         try
@@ -115,7 +120,16 @@ internal static class BackupsVerbs
             {
                 var report = DataDirectory.Inspect(place);
                 damages.AddRange([.. group.Damages, .. report.Damages]);
-                if (report.Verdict == DataVerdict.Valid) console.Out.WriteLine($"restorable: {group}");
+                if (report.Verdict != DataVerdict.Valid) continue;
+
+                if (TrialServer.MachineOf(report, onDisk) is not { } machine)
+                    console.Out.WriteLine(
+                        $"restorable: {group}\nnot replayed: group {group.Identity.Group}, because no state "
+                        + "machine of this program reads its state. For a journal, use raftakka-journal.");
+                else if (await TrialServer.ReplayAsync(report, machine, console, stop) is { } problem)
+                    damages.Add($"A server cannot start from {group}: {problem}");
+                else
+                    console.Out.WriteLine($"restorable: {group}\nreplayed: group {group.Identity.Group}");
             }
 
             if (damages.Count > 0) throw ToolException.Failed(string.Join('\n', damages));

@@ -1,7 +1,11 @@
+using Akka.Actor;
 using Akka.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Backups;
 using RaftAkka.Cluster.Tests.Groups;
+using RaftAkka.KeyValue;
 using RaftAkka.Operations;
+using RaftAkka.Persistence.Tests.Tool;
 using RaftAkka.Targets;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
@@ -16,6 +20,7 @@ public sealed class RestoreTests : IDisposable
     private const string Warning = "takes no backups";
 
     private readonly TempFolder _folder = new();
+    private long _revision;   // Of the leases' store, at the end of the last run.
 
     private string Target => _folder["backups"];
 
@@ -65,7 +70,22 @@ public sealed class RestoreTests : IDisposable
             options.Servers.Add($"127.0.0.1:{FreePorts.Find(1)[0]}");
         });
         Assert.Equal(2, count);
+        var lines = await new JournalTool().LinesAsync("backups", "check", Target);
+        Assert.Equal(2, lines.Count(line => line.StartsWith("replayed: ", StringComparison.Ordinal)));
         Assert.Equal(before, target.List("", default));
+    }
+
+    [Fact]
+    public async Task Tokens_grow_although_the_leases_have_no_backups()
+    {
+        await AddAndBackUpAsync(options => options.DataDirectory = _folder["lost"]);
+        var before = _revision;
+
+        Directory.Delete(Path.Combine(Target, "leases"), recursive: true);
+        await AddAsync(
+            options => (options.DataDirectory, options.BackupRestore) = (_folder["new"], "latest"));
+
+        Assert.True(_revision > before + 1000, $"{_revision} follows {before}");
     }
 
     [Theory, InlineData("Production", false, 1), InlineData("Production", true, 0)]
@@ -104,6 +124,10 @@ public sealed class RestoreTests : IDisposable
             }));
         var count = await CountingEntity.AddAsync(host, "apples");
         if (beforeStop is not null) await beforeStop();
+        var store = new KeyValueClient(
+            RaftCluster.Get(host.Services.GetRequiredService<ActorSystem>()).StoreClient);
+        await store.PutAsync("last", "");
+        _revision = (await store.GetAsync("last"))!.ModRevision;
         await host.StopAsync();
         return count;
     }

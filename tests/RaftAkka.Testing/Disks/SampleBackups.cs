@@ -20,6 +20,9 @@ internal sealed class SampleBackups(IBackupTarget target, string group = "raft")
 
     public HistoryId History { get; init; } = new(1, new FoundingId(0x1234_0000_0001), new Term(1));
 
+    /// <summary>The machine's state in the full backups.</summary>
+    public byte[] State { get; init; } = new byte[100_000];
+
     public static DateTimeOffset At(int second) =>
         new DateTimeOffset(2026, 3, 1, 12, 0, 0, TimeSpan.Zero).AddSeconds(second);
 
@@ -71,7 +74,7 @@ internal sealed class SampleBackups(IBackupTarget target, string group = "raft")
         var encoder =
             new SnapshotEncoder(new SnapshotFileHeader(Cluster, new GroupName(group), head), bytes.Write);
         using (var sessions = encoder.Begin(SnapshotSection.Sessions)) sessions.Write([1, 2, 3]);
-        using (var machine = encoder.Begin(SnapshotSection.Machine)) machine.Write(new byte[100_000]);
+        using (var machine = encoder.Begin(SnapshotSection.Machine)) machine.Write(State);
         encoder.Finish();
         return bytes.ToArray();
     }

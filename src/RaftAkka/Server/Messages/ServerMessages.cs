@@ -66,5 +66,11 @@ internal sealed record AskHealingStep : INoSerializationVerificationNeeded;
 /// <summary>A leader service asks for the cluster's <see cref="TokenOffset"/>.</summary>
 internal sealed record AskTokenOffset : INoSerializationVerificationNeeded;
 
+/// <summary>A check of backups asks for the <see cref="MachineSuspension"/>.</summary>
+internal sealed record AskSuspension : INoSerializationVerificationNeeded;
+
+/// <summary>Why the server's machine applies no more entries; null if it does.</summary>
+internal sealed record MachineSuspension(string? Reason) : INoSerializationVerificationNeeded;
+
 /// <summary>The server has recovered its log and takes part in its group.</summary>
 internal sealed record ServerReady(LogIndex Last);

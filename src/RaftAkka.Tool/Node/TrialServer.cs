@@ -1,0 +1,102 @@
+using Akka.Actor;
+using RaftAkka.Hosting.Systems;
+using RaftAkka.Hosts;
+using RaftAkka.KeyValue;
+using RaftAkka.Log;
+using RaftAkka.Operations;
+using RaftAkka.Peers;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Server.Messages;
+using RaftAkka.Settings;
+using RaftAkka.Snapshots;
+using RaftAkka.Tool.Output;
+
+namespace RaftAkka.Tool.Node;
+
+/// <summary>
+/// Runs a server on a restored directory that is thrown away afterwards. It has no port and no backup target.
+/// </summary>
+internal static class TrialServer
+{
+    private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AskEvery = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>The machine that has written a state; null if this program does not have it.</summary>
+    /// <param name="data">The restored directory.</param>
+    /// <param name="onDisk">This program's machine on disk, if it has one.</param>
+    public static NodeMachine? MachineOf(DataReport data, NodeMachine? onDisk)
+    {
+        using var place = ReadOnlyDisk.Unlocked(Path.Combine(data.Directory, SnapshotFileNames.Directory));
+        var backup = Backup.Open(place, data.Snapshots[0].Name);
+        if (onDisk is not null && Reads(backup, state => StatePairs.Read(state).Dispose())) return onDisk;
+        return Reads(backup, new KeyValueMachine().Restore) ? NodeMachine.Store : null;
+    }
+
+    /// <summary>Opens the state, and applies the whole log.</summary>
+    /// <returns>Why that has failed; null if it has not.</returns>
+    public static async Task<string?> ReplayAsync(
+        DataReport data, NodeMachine machine, ToolConsole console, CancellationToken stop)
+    {
+        var settings = new RaftNodeSettings
+        {
+            Cluster = data.Identity!.Cluster,
+            Group = data.Identity.Group,
+            Server = data.Identity.Server,
+            Members = [new(data.Identity.Server, Addresses.Placeholder)],
+            DataDirectory = data.Directory,
+            Heals = false,
+        };
+        var share = ServerHosts.WithoutPort(settings, machine.Defaults, new HostOwner(data, Log: _ => { }));
+        var server =
+            HostedGroup.Start(share, machine.Defaults, machine.Create, (_, _) => { }, machine.Memory);
+        try
+        {
+            var actor = server.System.ActorSelection($"/user/{settings.Group}/{MemberAddresses.ServerName}");
+            var local = new LocalServer(actor);
+            string[] obstacles = [];
+            while (server.Failure is null)
+            {
+                if (await local.CatchUpAsync(AskTimeout, stop) is null) return null;
+                if (await SuspensionAsync(actor, stop) is { } suspension) return suspension;
+
+                // Such as a full disk, for which the server would wait without a word.
+                if (obstacles is [] && server.View.Leader is not null)
+                    console.Warn(obstacles = await local.ProblemsAsync(AskTimeout, stop));
+                await Task.Delay(AskEvery, stop);
+            }
+
+            return server.Failure.Message;
+        }
+        finally
+        {
+            await server.LeaveAsync(handsOver: false);
+        }
+    }
+
+    private static async Task<string?> SuspensionAsync(ICanTell server, CancellationToken stop)
+    {
+        try
+        {
+            return (await server.Ask<MachineSuspension>(new AskSuspension(), AskTimeout, stop)).Reason;
+        }
+        catch (AskTimeoutException)
+        {
+            return null;
+        }
+    }
+
+    private static bool Reads(Backup backup, Action<Stream> read)
+    {
+        using var file = backup.Read();
+        using var state = file.Open(SnapshotSection.Machine);
+        try
+        {
+            read(state);
+            return true;
+        }
+        catch (InvalidDataException)
+        {
+            return false;
+        }
+    }
+}
