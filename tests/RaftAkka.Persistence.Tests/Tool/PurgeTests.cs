@@ -66,6 +66,20 @@ public sealed class PurgeTests : IDisposable
     }
 
     [Fact]
+    public async Task A_purge_fails_if_a_purged_server_gets_old_files_before_the_end()
+    {
+        await using var application = Start(At(_folder["n1"]));
+        await WriteSecretsAsync(application);
+        var copy = Path.Combine(_folder["n1"], "set-aside", "000000000000000a");
+        var purge = new JournalPurge(application.Client, new JournalClient(application.Client));
+
+        var failed = await Assert.ThrowsAsync<PurgeFailedException>(
+            () => purge.RunAsync(onPurged: _ => Directory.CreateDirectory(copy), CancellationToken.None));
+
+        Assert.Contains("set-aside", failed.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_purge_beside_a_writer_succeeds_only_once_it_reaches_every_server()
     {
         await using DiaryApplication n1 = Server(1), n2 = Server(2), n3 = Server(3);
