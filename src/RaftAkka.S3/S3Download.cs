@@ -1,4 +1,5 @@
 using Amazon.S3.Model;
+using RaftAkka.Log;
 using RaftAkka.Targets;
 
 namespace RaftAkka.S3;
@@ -7,7 +8,7 @@ namespace RaftAkka.S3;
 /// An object that is being read from S3. The SDK does not retry within a body, and a full backup takes long,
 /// so after a failure this asks for the rest of the same object.
 /// </summary>
-internal sealed class S3Download : ObjectStream
+internal sealed class S3Download : ReadOnlyStream
 {
     private const int FailuresInARowMax = 3;
 

@@ -1,3 +1,4 @@
+using RaftAkka.Log;
 using RaftAkka.Targets;
 
 namespace RaftAkka.Testing.Disks;
@@ -95,7 +96,7 @@ internal sealed class MemoryTarget : IBackupTarget
     }
 
     // Cannot seek, like the content of a real target.
-    private sealed class Content(Stream bytes) : ObjectStream
+    private sealed class Content(Stream bytes) : ReadOnlyStream
     {
         public override int Read(Span<byte> buffer) => bytes.Read(buffer);
     }

@@ -1,3 +1,4 @@
+using RaftAkka.Log;
 using RaftAkka.Targets;
 
 namespace RaftAkka.Server.Archiving;
@@ -60,7 +61,7 @@ internal sealed class AbandonableTarget(IBackupTarget target) : IBackupTarget
     }
 
     // Both copy the bytes, because an abandoned call may outlive its caller's buffer.
-    private sealed class Content(Stream content, CancellationToken cancellation) : ObjectStream
+    private sealed class Content(Stream content, CancellationToken cancellation) : ReadOnlyStream
     {
         private byte[] _bytes = [];
 

@@ -10,14 +10,12 @@ namespace RaftAkka.Operations;
 /// </summary>
 internal sealed class BackupFile : IDisposable
 {
-    private const long SyncEveryBytes = 8 * 1024 * 1024;   // So that the last sync is short.
-
     private readonly IDisk _disk;
     private readonly string _name;
     private readonly string _unfinishedName;
     private readonly bool _overwrites;
     private IDiskFile? _file;
-    private long _synced;
+    private FileAppender? _appender;
     private bool _isFinished;
 
     /// <param name="disk">The directory, which is disposed with this object.</param>
@@ -34,7 +32,7 @@ internal sealed class BackupFile : IDisposable
     }
 
     /// <summary>The number of received bytes.</summary>
-    public long Length { get; private set; }
+    public long Length => _appender?.Length ?? 0;
 
     /// <summary>The last offset, once the backup of a journal is finished.</summary>
     public long? LastOffset { get; private set; }
@@ -43,11 +41,7 @@ internal sealed class BackupFile : IDisposable
     public void Write(ReadOnlySpan<byte> bytes)
     {
         _file ??= _disk.Create(_unfinishedName);
-        _file.Write(Length, bytes);
-        Length += bytes.Length;
-        if (Length - _synced < SyncEveryBytes) return;
-        _file.Sync();
-        _synced = Length;
+        (_appender ??= new FileAppender(_file)).Append(bytes);
     }
 
     /// <summary>Verifies all bytes, makes them durable, and gives the file its final name.</summary>

@@ -34,7 +34,6 @@ internal sealed class TargetRestore
     public const string DownloadName = "restore-download";
 
     private const int ChunkBytes = 64 * 1024;
-    private const long SyncEveryBytes = 8 * 1024 * 1024;
 
     private readonly IBackupTarget _target;
     private readonly BackupCatalogue _catalogue;
@@ -149,16 +148,7 @@ internal sealed class TargetRestore
     {
         using var content = _target.Open(full.Path, cancellation);
         using var file = snapshots.Create(DownloadName);
-        var chunk = new byte[ChunkBytes];
-        var (length, synced) = (0L, 0L);
-        while (content.Read(chunk) is > 0 and var count)
-        {
-            file.Write(length, chunk.AsSpan(0, count));
-            length += count;
-            if (length - synced < SyncEveryBytes) continue;
-
-            file.Sync();   // Gigabytes of unwritten pages would stall the syncs of another group's log.
-            synced = length;
-        }
+        var (appender, chunk) = (new FileAppender(file), new byte[ChunkBytes]);
+        while (content.Read(chunk) is > 0 and var count) appender.Append(chunk.AsSpan(0, count));
     }
 }

@@ -59,23 +59,9 @@ internal sealed class SnapshotFileReader(
         onClosed?.Invoke(this);
     }
 
-    private sealed class SectionStream(SnapshotFileBlocks blocks, SnapshotSection section) : Stream
+    private sealed class SectionStream(SnapshotFileBlocks blocks, SnapshotSection section) : ReadOnlyStream
     {
         private int _taken;
-
-        public override bool CanRead => true;
-
-        public override bool CanSeek => false;
-
-        public override bool CanWrite => false;
-
-        public override long Length => throw new NotSupportedException();
-
-        public override long Position
-        {
-            get => throw new NotSupportedException();
-            set => throw new NotSupportedException();
-        }
 
         public override int Read(Span<byte> buffer)
         {
@@ -92,22 +78,10 @@ internal sealed class SnapshotFileReader(
             return count;
         }
 
-        public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
-
         public override int ReadByte()
         {
             Span<byte> one = stackalloc byte[1];
             return Read(one) == 0 ? -1 : one[0];
         }
-
-        public override void Flush()
-        {
-        }
-
-        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-        public override void SetLength(long value) => throw new NotSupportedException();
-
-        public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
     }
 }

@@ -9,16 +9,12 @@ namespace RaftAkka.Snapshots;
 /// </summary>
 internal sealed class SnapshotFileWriter : IDisposable
 {
-    // A single sync of hundreds of megabytes would delay the syncs of the log on the same disk.
-    private const long SyncEveryBytes = 8 * 1024 * 1024;
-
     private readonly IDisk _disk;
     private readonly IDiskFile _file;
+    private readonly FileAppender _appender;
     private readonly string _name;
     private readonly string _unfinishedName;
     private readonly SnapshotEncoder _encoder;
-    private long _length;
-    private long _synced;
     private bool _isCommitted;
     private DiskException? _error;
 
@@ -26,6 +22,7 @@ internal sealed class SnapshotFileWriter : IDisposable
     {
         (_disk, _name, _unfinishedName) = (disk, name, unfinishedName);
         _file = disk.Create(unfinishedName);
+        _appender = new FileAppender(_file);
         try
         {
             _encoder = new SnapshotEncoder(new SnapshotFileHeader(identity.Cluster, identity.Group, head), Append);
@@ -85,12 +82,7 @@ internal sealed class SnapshotFileWriter : IDisposable
     {
         try
         {
-            _file.Write(_length, bytes);
-            _length += bytes.Length;
-            if (_length - _synced < SyncEveryBytes) return;
-
-            _file.Sync();
-            _synced = _length;
+            _appender.Append(bytes);
         }
         catch (DiskException e)
         {

@@ -158,7 +158,7 @@ internal sealed class FolderTarget(string path) : IBackupTarget
         }
     }
 
-    private sealed class Content(IDiskFile file, CancellationToken cancellation) : ObjectStream
+    private sealed class Content(IDiskFile file, CancellationToken cancellation) : ReadOnlyStream
     {
         private long _offset;
 

@@ -11,22 +11,19 @@ internal sealed class FolderUpload : IUpload
     /// <summary>The start of temporary names. No object's name begins with a dot.</summary>
     public const string Prefix = ".unfinished-";
 
-    // The folder may be on the log's disk, where one long sync would stall the log's.
-    private const long SyncEveryBytes = 8 * 1024 * 1024;
-
     private readonly FileDisk _disk;
     private readonly IDiskFile _file;
+    private readonly FileAppender _appender;
     private readonly string _name;
     private readonly string _temporaryName = $"{Prefix}{Incarnations.Draw():x16}";
     private readonly CancellationToken _cancellation;
-    private long _length;
-    private long _synced;
     private bool _isRenamed;
 
     private FolderUpload(FileDisk disk, string name, CancellationToken cancellation)
     {
         (_disk, _name, _cancellation) = (disk, name, cancellation);
         _file = disk.Create(_temporaryName);
+        _appender = new FileAppender(_file);
     }
 
     /// <summary>Begins the file at a path, whose directory must exist.</summary>
@@ -50,12 +47,7 @@ internal sealed class FolderUpload : IUpload
         _cancellation.ThrowIfCancellationRequested();
         try
         {
-            _file.Write(_length, bytes);
-            _length += bytes.Length;
-            if (_length - _synced < SyncEveryBytes) return;
-
-            _file.Sync();
-            _synced = _length;
+            _appender.Append(bytes);
         }
         catch (DiskException failure)
         {

@@ -1,7 +1,7 @@
-namespace RaftAkka.Targets;
+namespace RaftAkka.Log;
 
-/// <summary>The content of an object, which can only be read, from its start to its end.</summary>
-internal abstract class ObjectStream : Stream
+/// <summary>A stream that can only be read, from its start to its end.</summary>
+internal abstract class ReadOnlyStream : Stream
 {
     public override bool CanRead => true;
 
