@@ -2,7 +2,6 @@ using Akka.Actor;
 using RaftAkka.Hosting.Leadership;
 using RaftAkka.Machine;
 using RaftAkka.Protocol.Entries;
-using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Server.Messages;
 
@@ -44,8 +43,7 @@ internal sealed class LocalServer(ICanTell server) : ILeadershipProof
     {
         var claim = new Propose(0, EntryKind.NoOp, ReadOnlyMemory<byte>.Empty);
         return await AskAsync(claim, timeout, cancellationToken).ConfigureAwait(false) is ProposalApplied applied
-            && await AskAsync(new AskTokenOffset(), timeout, cancellationToken).ConfigureAwait(false) is TokenOffset offset
-            ? offset.TokenAt(applied.Index)
+            ? await AskAsync(new AskToken(applied.Index), timeout, cancellationToken).ConfigureAwait(false) as long?
             : null;
     }
 

@@ -291,7 +291,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
                 return true;
             case AskBackupProblems: Sender.Tell(ServerReports.BackupProblems(_context, _backups).ToArray()); return true;
             case AskCommitState: Sender.Tell(ServerReports.ForBackups(_context, _role)); return true;
-            case AskTokenOffset: Sender.Tell(_context.Members.Current.Marks.Tokens); return true;
+            case AskToken ask: Sender.Tell(_context.Members.Current.Marks.Tokens.TokenAt(ask.Index)); return true;
             case AskSuspension: Sender.Tell(new MachineSuspension(_context.Server.MachineHealth.Suspension)); return true;
             case AskHealingStep: Sender.Tell(ServerReports.Healing(_context)); return true;
             case AskMembers: Sender.Tell(ServerReports.Members(_context, _role)); return true;

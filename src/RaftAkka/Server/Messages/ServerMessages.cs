@@ -63,8 +63,8 @@ internal sealed record AskBackupProblems : INoSerializationVerificationNeeded;
 /// <summary>A health check asks for the server's <see cref="HealingStep"/>.</summary>
 internal sealed record AskHealingStep : INoSerializationVerificationNeeded;
 
-/// <summary>A leader service asks for the cluster's <see cref="TokenOffset"/>.</summary>
-internal sealed record AskTokenOffset : INoSerializationVerificationNeeded;
+/// <summary>A leader service asks for the token of an entry. Answered with the number.</summary>
+internal sealed record AskToken(LogIndex Index) : INoSerializationVerificationNeeded;
 
 /// <summary>A check of backups asks for the <see cref="MachineSuspension"/>.</summary>
 internal sealed record AskSuspension : INoSerializationVerificationNeeded;
