@@ -106,6 +106,16 @@ public sealed class SharedTargets
     }
 
     [Fact]
+    public void An_original_stays_superseded_after_its_own_backups_have_expired()
+    {
+        var own = _original.Target.Names;
+        new BackupStory(_original.Target, Restored).After(_original).Started().RunFor(seconds: 3);
+        foreach (var name in own) _original.Target.Delete(name, default);
+
+        ChangesNothing(_original, "A restored cluster has succeeded this one");
+    }
+
+    [Fact]
     public void A_copy_of_an_idle_cluster_at_the_same_addresses_changes_nothing()
     {
         // The same seed writes the same log.

@@ -161,6 +161,9 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
             _sweepsAt = Scheduler.MonotonicClock + (60 * context.Health.ListingInterval);
             context.Target.DeleteAbandoned(BackupName.FolderOf(context.Settings.Group), context.Stopping);
         }
+
+        // Last, because a full target must be pruned first.
+        TargetSuccession.NoteSucceeded(context, catalogue);
     }
 
     private void OnFullBackupEnded(bool hasFailed)

@@ -46,7 +46,8 @@ internal sealed class TargetSuccession(ArchivingContext context)
                 + $"{OwnTarget}.");
 
         if (head.Id.Founding != state.Founding
-            && catalogue.Histories.Any(one => one.Id.Founding == state.Founding))
+            && (catalogue.Histories.Any(one => one.Id.Founding == state.Founding)
+                || context.Target.Has(SucceededNote(catalogue, state.Founding), context.Stopping)))
             throw new UnusableBackupException(
                 $"A restored cluster has succeeded this one there, as {catalogue.Group}/{head.Id}. "
                 + $"So this cluster may have outdated data. {OwnTarget}, or move the other's histories out.");
@@ -69,6 +70,19 @@ internal sealed class TargetSuccession(ArchivingContext context)
                 $"Its history {catalogue.Group}/{head.Id} comes from a recovery that this cluster's log "
                 + $"lacks. So this cluster may have outdated data. {OwnTarget}.");
         return new TargetEnd(head, own, isWhole);
+    }
+
+    /// <summary>
+    /// Leaves a note for each cluster that the latest has succeeded. Once its histories have expired, its old
+    /// volumes would look like a successor.
+    /// </summary>
+    public static void NoteSucceeded(ArchivingContext context, BackupCatalogue catalogue)
+    {
+        var notes = catalogue.Histories.Select(history => history.Id.Founding).Distinct()
+            .Where(founding => founding != catalogue.Head!.Id.Founding)
+            .Select(founding => SucceededNote(catalogue, founding));
+        foreach (var note in notes.Where(note => !context.Target.Has(note, context.Stopping)))
+            context.Target.Put(note, [], context.Stopping);
     }
 
     /// <summary>Call when the log is known to lack the last entry of the target's last piece.</summary>
@@ -120,6 +134,9 @@ internal sealed class TargetSuccession(ArchivingContext context)
 
     /// <summary>Call when the server has chosen its history, or no longer leads.</summary>
     public void EndWatch() => (_watched, _changes, _isForked) = (null, 0, false);
+
+    private static string SucceededNote(BackupCatalogue catalogue, FoundingId founding) =>
+        $"{catalogue.Group}/succeeded-{founding}";
 
     private void RefuseUnfit(CommitState state)
     {
