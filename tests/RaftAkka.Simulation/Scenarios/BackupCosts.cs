@@ -60,4 +60,16 @@ public sealed class BackupCosts
         Assert.Equal(2, cluster.Catalogue.Head!.FullBackups.Count);
         Assert.All(cluster.World.Servers, server => Assert.Empty(cluster.ProblemsOf(server)));
     }
+
+    [Fact]
+    public void Followers_list_a_large_target_that_refuses_the_leaders_note()
+    {
+        var cluster = new BackupStory();
+        for (var i = 0; i < 20_000; i++) cluster.Target[$"raft/more/{i}"] = [];
+        cluster.Target.Fails = (step, name) => step == TargetStep.Begin && name == "raft/latest";
+
+        cluster.Started().RunFor(seconds: 20);
+
+        Assert.All(cluster.World.Servers, server => Assert.Empty(cluster.ProblemsOf(server)));
+    }
 }

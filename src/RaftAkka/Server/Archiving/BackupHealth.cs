@@ -25,6 +25,7 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
     private volatile PieceName? _listed;
     private volatile PieceName? _shipped;
     private volatile FullBackupName? _full;
+    private volatile int _names;
 
     /// <summary>The usual time between two listings.</summary>
     public TimeSpan ListingInterval => 6 * settings.BackupLossMax;
@@ -39,6 +40,9 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
     public DateTimeOffset? LastRestorable => LastPiece?.Time;
 
     public FullBackupName? LastFull => _full;
+
+    /// <summary>The number of names in the last listing.</summary>
+    public int ListedNames => _names;
 
     /// <summary>The age of that moment; without one, the time since the server's start.</summary>
     public TimeSpan Age => TimeSpan.FromTicks(Math.Max(0, (clock.Now - (LastRestorable ?? _started)).Ticks));
@@ -91,8 +95,9 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
     public void Forget(BackupJob job) => _failures.TryRemove(job, out _);
 
     /// <param name="run">This cluster's last log that has a full backup; null if there is none.</param>
-    public void OnListed(LogRun? run) =>
-        (_listed, _full) = (run?.Pieces[^1], run?.FullBackups.MaxBy(full => full.Time));
+    /// <param name="names">The number of names in the listing.</param>
+    public void OnListed(LogRun? run, int names) =>
+        (_listed, _full, _names) = (run?.Pieces[^1], run?.FullBackups.MaxBy(full => full.Time), names);
 
     /// <summary>Takes the last restorable piece and its full backup from the leader.</summary>
     /// <returns>Whether they are of the history that this server has listed.</returns>

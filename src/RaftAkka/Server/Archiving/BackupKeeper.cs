@@ -18,17 +18,15 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
     private const int DoublingsMax = 7;
 
     private readonly LargeTarget _large = new(context);
+    private readonly Pruner _pruner = new(context);
     private ICancelable? _timer;
-    private bool _needsListing;
     private IActorRef _shipper = ActorRefs.Nobody;
     private ShippingBegun? _shipping;
     private bool _hasShipped;
-    private HashSet<PieceName> _covered = [];
     private object? _lastRequest;
     private bool _awaitsFullBackup;
     private int _failures;
     private TimeSpan _pausesUntil;
-    private TimeSpan _sweepsAt;
 
     public static Props Props(ArchivingContext context, IActorRef fullBackups) =>
         Akka.Actor.Props.Create(() => new BackupKeeper(context, fullBackups))
@@ -61,7 +59,6 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
     {
         if (!_hasShipped) ListNow();
         _hasShipped = true;
-        context.Attempt(BackupJob.Listing, _large.WriteNote);
     }
 
     private void OnListingDue(CommitState state)
@@ -81,22 +78,26 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
 
     private bool IsListingDue()
     {
-        var (now, interval) = (Scheduler.MonotonicClock, context.Settings.BackupInterval);
-        var seeksFullBackup = _shipping is not null && !_awaitsFullBackup && now >= _pausesUntil
-            && (_failures > 0 || !(Scheduler.Now - context.Health.LastFull?.Time < interval));
-        return _needsListing || seeksFullBackup || !_large.DefersListing(now);
+        var now = Scheduler.MonotonicClock;
+        if (!_large.DefersListing(now)) return true;
+        if (_shipping is not { } shipping) return false;
+
+        // The target may be full, and only a listing prunes it.
+        if (context.Health.FailureOf(BackupJob.Log) is not null) return true;
+
+        var hasFullBackup = context.Health.LastFull is { } full && full.History == shipping.History
+            && Scheduler.Now - full.Time < context.Settings.BackupInterval;
+        return (_failures > 0 || !hasFullBackup) && !_awaitsFullBackup && now >= _pausesUntil;
     }
 
     private void List(CommitState state)
     {
         var group = context.Settings.Group;
         var listing = context.Target.List(BackupName.FolderOf(group), context.Stopping);
-        _needsListing = false;
-        _large.OnListed(listing.Count, Scheduler.MonotonicClock);
-
         var catalogue = new BackupCatalogue(group, listing);
         var own = catalogue.Ranges.LastOrDefault(range => range.History.Founding == state.Founding);
-        context.Health.OnListed(own?.Run);
+        context.Health.OnListed(own?.Run, listing.Count);
+        _large.OnListed(Scheduler.MonotonicClock);
         if (_shipping is { } shipping && shipping.Term == state.Leads) Maintain(catalogue, shipping);
     }
 
@@ -116,7 +117,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
             return;
         }
 
-        if (context.Attempt(BackupJob.Retention, () => Prune(catalogue)))
+        if (context.Attempt(BackupJob.Retention, () => _pruner.Prune(catalogue, Scheduler)))
             context.Succeed(BackupJob.Retention);
     }
 
@@ -146,26 +147,6 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
             || head.Objects.Any(name => name.Time > latest && name.Last.Index > recent.Last.Index);
     }
 
-    // A listing is not atomic. If a covered piece went at once, a listing could miss it and its successor.
-    private void Prune(BackupCatalogue catalogue)
-    {
-        var before = _covered;
-        _covered = [.. Retention.Covered(catalogue)];
-        var start = Retention.Start(catalogue, Scheduler.Now, context.Settings);
-        var covered = Retention.Covered(catalogue).Where(before.Contains);
-        foreach (var name in Retention.Expired(catalogue, start).Union(covered))
-            context.Target.Delete(name.Path, context.Stopping);
-
-        if (Scheduler.MonotonicClock >= _sweepsAt || context.Health.Failures.Any())
-        {
-            _sweepsAt = Scheduler.MonotonicClock + (60 * context.Health.ListingInterval);
-            context.Target.DeleteAbandoned(BackupName.FolderOf(context.Settings.Group), context.Stopping);
-        }
-
-        // Last, because a full target must be pruned first.
-        TargetSuccession.NoteSucceeded(context, catalogue);
-    }
-
     private void OnFullBackupEnded(bool hasFailed)
     {
         if (!hasFailed && _shipping is not null) context.Attempt(BackupJob.Listing, WarnOfOwnDisk);
@@ -193,7 +174,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
 
     private void ListNow()
     {
-        _needsListing = true;
+        _large.EndDeferral();
         ListAfter(TimeSpan.Zero);
     }
 

@@ -13,36 +13,65 @@ internal sealed class LargeTarget(ArchivingContext context)
 {
     private const int NamesPerInterval = 1000;
 
-    private readonly string _note = $"{BackupName.FolderOf(context.Settings.Group)}latest";
-    private int _names;
-    private TimeSpan _listedAt;
+    private TimeSpan _deferredUntil;
     private HistoryId? _noted;
+    private bool _wasRecent;
 
-    public void OnListed(int names, TimeSpan now) => (_names, _listedAt) = (names, now);
-
-    /// <summary>Whether the last listing was so long that the next has to wait.</summary>
-    public bool DefersListing(TimeSpan now) =>
-        now < _listedAt + (_names / NamesPerInterval * context.Health.ListingInterval);
+    private bool IsRecent => context.Health.Age <= 3 * context.Settings.BackupLossMax;
 
     /// <summary>Call when this server has stored a piece.</summary>
-    public void WriteNote()
+    public static void WriteNote(ArchivingContext context)
     {
         // Earlier than the followers need it, because their listings are of other times.
-        if (_names >= NamesPerInterval / 2 && context.Health is { LastPiece: { } piece, LastFull: { } full })
-            context.Target.Put(_note, Encoding.UTF8.GetBytes($"{piece} {full}"), context.Stopping);
+        if (context.Health is not
+            { ListedNames: >= NamesPerInterval / 2, LastPiece: { } piece, LastFull: { } full })
+            return;
+
+        try
+        {
+            context.Target.Put(NoteOf(context), Encoding.UTF8.GetBytes($"{piece} {full}"), context.Stopping);
+        }
+        catch (BackupTargetException)
+        {
+            // The followers find an old note, and list the target instead.
+        }
     }
 
-    /// <returns>False if the note names a new history, about which only a listing tells.</returns>
+    public void OnListed(TimeSpan now)
+    {
+        var intervals = context.Health.ListedNames / NamesPerInterval;
+        (_deferredUntil, _wasRecent) = (now + (intervals * context.Health.ListingInterval), IsRecent);
+    }
+
+    /// <summary>Whether the last listing was so long that the next has to wait.</summary>
+    public bool DefersListing(TimeSpan now) => now < _deferredUntil;
+
+    public void EndDeferral() => _deferredUntil = TimeSpan.MinValue;
+
+    /// <returns>False if only a listing can tell: the note names a new history, or has become old.</returns>
     public bool TryFollowNote()
     {
-        if (!context.Target.Has(_note, context.Stopping)) return true;
+        if (ReadNote() is [PieceName piece, FullBackupName full])
+        {
+            var isKnown = context.Health.TryAdvanceTo(piece, full) || piece.History == _noted;
+            _noted = piece.History;
+            if (!isKnown) return false;
+        }
 
-        var text = Encoding.UTF8.GetString(context.Target.Get(_note, context.Stopping));
-        if (text.Split(' ').Select(BackupName.Parse).ToArray() is not [PieceName piece, FullBackupName full])
-            return true;
+        if (_wasRecent && !IsRecent) return false;
 
-        var isKnown = context.Health.TryAdvanceTo(piece, full) || piece.History == _noted;
-        _noted = piece.History;
-        return isKnown;
+        _wasRecent = IsRecent;
+        return true;
+    }
+
+    private static string NoteOf(ArchivingContext context) =>
+        $"{BackupName.FolderOf(context.Settings.Group)}latest";
+
+    private BackupName?[] ReadNote()
+    {
+        if (!context.Target.Has(NoteOf(context), context.Stopping)) return [];
+
+        var text = Encoding.UTF8.GetString(context.Target.Get(NoteOf(context), context.Stopping));
+        return [.. text.Split(' ').Select(BackupName.Parse)];
     }
 }

@@ -238,6 +238,7 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
         context.Succeed(BackupJob.Log);
         context.Health.OnShipped(piece);
         foreach (var listener in listeners) listener.Tell(new Shipped(piece));
+        LargeTarget.WriteNote(context);
         EndRound();
     }
 
