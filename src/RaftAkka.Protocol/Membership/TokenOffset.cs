@@ -19,6 +19,8 @@ internal readonly record struct TokenOffset(long Value)
 
     private static readonly DateTimeOffset Start = new(2025, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
+    public bool IsLaterThan(TokenOffset other) => Value > other.Value;
+
     public long TokenAt(LogIndex index) => Value + index.Value;
 
     /// <summary>The offset for a log that has lost all entries after one.</summary>

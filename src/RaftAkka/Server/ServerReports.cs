@@ -73,7 +73,7 @@ internal static class ServerReports
         return new CommitState(leads ? state.Term : null, server.View.Founding, state.Log.Base, commit)
         {
             Addresses = [.. context.Members.Current.Members.Select(member => member.Address)],
-            Recovery = context.Members.Current.Recovery,
+            Tokens = context.Members.Current.Marks.Tokens,
             IsDisplaced = context.Members.IsDisplaced,
             Replaceable = context.Snapshots.Replaceable,
         };

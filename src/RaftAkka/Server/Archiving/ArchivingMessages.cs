@@ -19,7 +19,8 @@ internal sealed record CommitState(Term? Leads, FoundingId Founding, EntryId Bas
     /// <summary>The members' addresses in the log.</summary>
     public required IReadOnlyList<string> Addresses { get; init; }
 
-    public RecoveryMark Recovery { get; init; }
+    /// <summary>Orders the recoveries of a cluster by their time, whatever their volumes.</summary>
+    public TokenOffset Tokens { get; init; }
 
     /// <summary>Whether the server runs at another address than its log says, and so may be a copy.</summary>
     public bool IsDisplaced { get; init; }

@@ -156,7 +156,7 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
         {
             if (!isInLog) _succession.OnForked();
             if (isInLog && target.IsWhole) Continue(state, target.Head!, target.Piece!.End);
-            else BeginHistory(state, target, lost);
+            else BeginHistory(state, isInLog ? target with { Piece = null } : target, lost);
         }
     }
 

@@ -48,7 +48,7 @@ internal sealed class PieceWriter(ArchivingContext context, HistoryId history, L
         var all = LogSlice.Of([.. _recent.Skip(kept).SelectMany(one => one.Piece.Entries), .. entries]);
         var name = new PieceName(
             context.Settings.Group, history, after.Id.Index, all.IsEmpty ? after.Id : all.Last.Id, time);
-        var piece = new LogPiece(name, after, state.Addresses, all) { Recovery = state.Recovery };
+        var piece = new LogPiece(name, after, state.Addresses, all) { Tokens = state.Tokens };
         Store(piece);
 
         (End, _last) = (piece.End, name);

@@ -65,7 +65,7 @@ internal sealed class TargetSuccession(ArchivingContext context)
             && head.Contradiction is null
             && head.Objects.All(name => name.Last.Index <= piece.Name.Last.Index);
         var own = head.Id.Founding == state.Founding ? piece : null;
-        if (own is not null && own.Recovery.IsLaterThan(state.Recovery))
+        if (own is not null && own.Tokens.IsLaterThan(state.Tokens))
             throw new UnusableBackupException(
                 $"Its history {catalogue.Group}/{head.Id} comes from a recovery that this cluster's log "
                 + $"lacks. So this cluster may have outdated data. {OwnTarget}.");
@@ -97,22 +97,23 @@ internal sealed class TargetSuccession(ArchivingContext context)
     /// <exception cref="UnusableBackupException">The log does not continue the piece.</exception>
     public void RefuseFork(CommitState state, LogPiece last)
     {
-        if (state.Recovery.IsLaterThan(last.Recovery)) return;
+        if (state.Tokens.IsLaterThan(last.Tokens)) return;
 
         var name = last.Name;
         var note = $"{name.Group}/{name.History}/forked-at-{name.Last.Index.Value}";
-        if (!context.Target.Has(note, context.Stopping))
-        {
-            if (!_isForked) return;
-            context.Target.Put(note, [], context.Stopping);
-        }
+        var isNoted = context.Target.Has(note, context.Stopping);
+        if (!isNoted && !_isForked) return;
+        if (!isNoted) context.Target.Put(note, [], context.Stopping);
 
-        throw new UnusableBackupException(
-            $"Its history {name.Group}/{name.History} ends with entry {name.Last} at "
-            + $"{BackupCatalogue.Text(name.Time)}, which a cluster with this founding id has lacked. So this "
-            + "cluster may run on old volumes, or on copies, and gets no backups there. To get the newer "
-            + "writes back, stop all servers, and restore. To keep this cluster, give it a "
-            + "raft.backup.target of its own.");
+        var facts = $"Its history {name.Group}/{name.History} ends with entry {name.Last} at "
+            + BackupCatalogue.Text(name.Time);
+        throw new UnusableBackupException(_isForked
+            ? $"{facts}, which this cluster's log lacks. So it may run on old volumes, or on copies, and "
+                + "gets no backups there. To keep its state, give it a raft.backup.target of its own. To "
+                + "replace its state by that of the backups, stop all servers, and restore."
+            : $"{facts}, which this server has compacted. A cluster with this founding id has lacked that "
+                + "entry, so this one may run on old volumes. If so, give it a raft.backup.target of its "
+                + $"own. If this is the original, stop the copy, and delete the object {note}.");
     }
 
     /// <summary>

@@ -31,7 +31,7 @@ internal readonly record struct LogPosition(EntryId Id, uint Checksum)
 /// text  the object's name
 /// i64   term of the entry before the first
 /// u32   checksum of that entry's record, or 0
-/// i64   term of the cluster's latest recovery, or 0
+/// i64   the cluster's <see cref="TokenOffset"/>
 /// u8    number of addresses, then a text for each
 ///       the records, as in <see cref="RecordCodec"/>
 /// u32   CRC-32C of all before
@@ -48,8 +48,8 @@ internal sealed record LogPiece(
 {
     private const uint Version = 1;
 
-    /// <summary>The latest recovery. Only after a later one may the log lack these entries.</summary>
-    public RecoveryMark Recovery { get; init; }
+    /// <summary>Each recovery raises it. Only after a later one may the log lack these entries.</summary>
+    public TokenOffset Tokens { get; init; }
 
     public LogPosition End => Entries.IsEmpty ? After : LogPosition.Of(Entries.Last);
 
@@ -91,7 +91,7 @@ internal sealed record LogPiece(
             writer.Write(Name.Path);
             writer.Write(After.Id.Term.Value);
             writer.Write(After.Checksum);
-            writer.Write(Recovery.Term.Value);
+            writer.Write(Tokens.Value);
             writer.Write(checked((byte)Addresses.Count));
             foreach (var address in Addresses) writer.Write(address);
         }
@@ -111,13 +111,13 @@ internal sealed record LogPiece(
 
         var after =
             new LogPosition(new EntryId(new Term(reader.ReadInt64()), name.After), reader.ReadUInt32());
-        var recovery = new RecoveryMark(new Term(reader.ReadInt64()));
+        var tokens = new TokenOffset(reader.ReadInt64());
         var addresses = new string[reader.ReadByte()];
         for (var i = 0; i < addresses.Length; i++) addresses[i] = reader.ReadString();
         if (!LogSlice.TryDecode(bytes[(int)reader.BaseStream.Position..], out var entries))
             throw Damaged(name, "it has an invalid record, or one of a later release");
 
-        var piece = new LogPiece(name, after, addresses, entries) { Recovery = recovery };
+        var piece = new LogPiece(name, after, addresses, entries) { Tokens = tokens };
         return piece.End.Id == name.Last && entries.Count == name.Last.Index.Value - name.After.Value
             ? piece
             : throw Damaged(name, $"it has the entries {entries}");
