@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Akka.Actor;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Hosts;
@@ -9,7 +10,6 @@ using RaftAkka.Protocol.Membership;
 using RaftAkka.Server.Messages;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
-using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Tool.Node;
 
@@ -20,6 +20,7 @@ internal static class TrialServer
 {
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AskEvery = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     /// <summary>The machine that has written a state; null if this program does not have it.</summary>
     /// <param name="data">The restored directory.</param>
@@ -35,7 +36,7 @@ internal static class TrialServer
     /// <summary>Opens the state, and applies the whole log.</summary>
     /// <returns>Why that has failed; null if it has not.</returns>
     public static async Task<string?> ReplayAsync(
-        DataReport data, NodeMachine machine, ToolConsole console, CancellationToken stop)
+        DataReport data, NodeMachine machine, CancellationToken stop)
     {
         var settings = new RaftNodeSettings
         {
@@ -51,21 +52,7 @@ internal static class TrialServer
             HostedGroup.Start(share, machine.Defaults, machine.Create, (_, _) => { }, machine.Memory);
         try
         {
-            var actor = server.System.ActorSelection($"/user/{settings.Group}/{MemberAddresses.ServerName}");
-            var local = new LocalServer(actor);
-            string[] obstacles = [];
-            while (server.Failure is null)
-            {
-                if (await local.CatchUpAsync(AskTimeout, stop) is null) return null;
-                if (await SuspensionAsync(actor, stop) is { } suspension) return suspension;
-
-                // Such as a full disk, for which the server would wait without a word.
-                if (obstacles is [] && server.View.Leader is not null)
-                    console.Warn(obstacles = await local.ProblemsAsync(AskTimeout, stop));
-                await Task.Delay(AskEvery, stop);
-            }
-
-            return server.Failure.Message;
+            return await AwaitReplayAsync(server, stop);
         }
         finally
         {
@@ -73,11 +60,35 @@ internal static class TrialServer
         }
     }
 
-    private static async Task<string?> SuspensionAsync(ICanTell server, CancellationToken stop)
+    private static async Task<string?> AwaitReplayAsync(HostedGroup server, CancellationToken stop)
+    {
+        var actor =
+            server.System.ActorSelection($"/user/{server.Settings.Group}/{MemberAddresses.ServerName}");
+        var (local, still) = (new LocalServer(actor), Stopwatch.StartNew());
+        ReplayProgress? before = null;
+        while (server.Failure is null)
+        {
+            if (await local.CatchUpAsync(AskTimeout, stop) is null) return null;
+
+            var progress = await ProgressAsync(actor, stop) ?? before;
+            if (progress?.Suspension is { } suspension) return suspension;
+            if (progress != before) still.Restart();
+            before = progress;
+
+            // A large state takes long to open, so time alone is no failure. A full disk is one.
+            if (still.Elapsed > Patience && await local.ProblemsAsync(AskTimeout, stop) is [_, ..] problems)
+                return $"it has applied nothing for a minute. {string.Join(' ', problems)}";
+            await Task.Delay(AskEvery, stop);
+        }
+
+        return server.Failure.Message;
+    }
+
+    private static async Task<ReplayProgress?> ProgressAsync(ICanTell server, CancellationToken stop)
     {
         try
         {
-            return (await server.Ask<MachineSuspension>(new AskSuspension(), AskTimeout, stop)).Reason;
+            return await server.Ask<ReplayProgress>(new AskReplayProgress(), AskTimeout, stop);
         }
         catch (AskTimeoutException)
         {

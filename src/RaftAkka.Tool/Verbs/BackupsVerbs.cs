@@ -126,7 +126,7 @@ internal static class BackupsVerbs
                     console.Out.WriteLine(
                         $"restorable: {group}\nnot replayed: group {group.Identity.Group}, because no state "
                         + "machine of this program reads its state. For a journal, use raftakka-journal.");
-                else if (await TrialServer.ReplayAsync(report, machine, console, stop) is { } problem)
+                else if (await TrialServer.ReplayAsync(report, machine, stop) is { } problem)
                     damages.Add($"A server cannot start from {group}: {problem}");
                 else
                     console.Out.WriteLine($"restorable: {group}\nreplayed: group {group.Identity.Group}");

@@ -292,7 +292,9 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
             case AskBackupProblems: Sender.Tell(ServerReports.BackupProblems(_context, _backups).ToArray()); return true;
             case AskCommitState: Sender.Tell(ServerReports.ForBackups(_context, _role)); return true;
             case AskToken ask: Sender.Tell(_context.Members.Current.Marks.Tokens.TokenAt(ask.Index)); return true;
-            case AskSuspension: Sender.Tell(new MachineSuspension(_context.Server.MachineHealth.Suspension)); return true;
+            case AskReplayProgress:
+                Sender.Tell(new ReplayProgress(_context.Applier.AppliedIndex, Server.MachineHealth.Suspension));
+                return true;
             case AskHealingStep: Sender.Tell(ServerReports.Healing(_context)); return true;
             case AskMembers: Sender.Tell(ServerReports.Members(_context, _role)); return true;
             default: return false;

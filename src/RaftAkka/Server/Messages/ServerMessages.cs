@@ -66,11 +66,11 @@ internal sealed record AskHealingStep : INoSerializationVerificationNeeded;
 /// <summary>A leader service asks for the token of an entry. Answered with the number.</summary>
 internal sealed record AskToken(LogIndex Index) : INoSerializationVerificationNeeded;
 
-/// <summary>A check of backups asks for the <see cref="MachineSuspension"/>.</summary>
-internal sealed record AskSuspension : INoSerializationVerificationNeeded;
+/// <summary>A check of backups asks for the <see cref="ReplayProgress"/>.</summary>
+internal sealed record AskReplayProgress : INoSerializationVerificationNeeded;
 
-/// <summary>Why the server's machine applies no more entries; null if it does.</summary>
-internal sealed record MachineSuspension(string? Reason) : INoSerializationVerificationNeeded;
+/// <summary>The last applied entry, and why the machine applies no more; null if it does.</summary>
+internal sealed record ReplayProgress(LogIndex Applied, string? Suspension) : INoSerializationVerificationNeeded;
 
 /// <summary>The server has recovered its log and takes part in its group.</summary>
 internal sealed record ServerReady(LogIndex Last);
