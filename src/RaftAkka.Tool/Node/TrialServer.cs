@@ -24,13 +24,26 @@ internal static class TrialServer
 
     /// <summary>The machine that has written a state; null if this program does not have it.</summary>
     /// <param name="data">The restored directory.</param>
-    /// <param name="onDisk">This program's machine on disk, if it has one.</param>
-    public static NodeMachine? MachineOf(DataReport data, NodeMachine? onDisk)
+    /// <param name="journal">This program's journal, if it has one.</param>
+    public static NodeMachine? MachineOf(DataReport data, NodeMachine? journal)
     {
         using var place = ReadOnlyDisk.Unlocked(Path.Combine(data.Directory, SnapshotFileNames.Directory));
         var backup = Backup.Open(place, data.Snapshots[0].Name);
-        if (onDisk is not null && Reads(backup, state => StatePairs.Read(state).Dispose())) return onDisk;
-        return Reads(backup, new KeyValueMachine().Restore) ? NodeMachine.Store : null;
+        if (data.JournalEnd is not null || Reads(backup, HasNoKeys)) return journal;
+        return Reads(backup, IsStore) ? NodeMachine.Store : null;
+
+        // A journal's first backup may precede its first write.
+        static bool HasNoKeys(Stream state)
+        {
+            using var pairs = StatePairs.Read(state);
+            return !pairs.MoveNext();
+        }
+
+        static bool IsStore(Stream state)
+        {
+            new KeyValueMachine().Restore(state);
+            return true;
+        }
     }
 
     /// <summary>Opens the state, and applies the whole log.</summary>
@@ -96,14 +109,13 @@ internal static class TrialServer
         }
     }
 
-    private static bool Reads(Backup backup, Action<Stream> read)
+    private static bool Reads(Backup backup, Func<Stream, bool> read)
     {
         using var file = backup.Read();
         using var state = file.Open(SnapshotSection.Machine);
         try
         {
-            read(state);
-            return true;
+            return read(state);
         }
         catch (InvalidDataException)
         {

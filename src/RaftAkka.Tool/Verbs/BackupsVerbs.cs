@@ -17,11 +17,11 @@ internal static class BackupsVerbs
 {
     /// <param name="console">The console.</param>
     /// <param name="program">The program's name.</param>
-    /// <param name="onDisk">Its state machine on disk, if it has one.</param>
-    public static Command Make(ToolConsole console, string program, NodeMachine? onDisk) =>
+    /// <param name="journal">Its journal, if it has one.</param>
+    public static Command Make(ToolConsole console, string program, NodeMachine? journal) =>
         new("backups", "Shows and checks the backups that a cluster has taken by itself. Changes nothing.")
         {
-            List(console, program), Check(console, program, onDisk),
+            List(console, program), Check(console, program, journal),
         };
 
     /// <summary>Whether an argument names a target, and so no backup file.</summary>
@@ -87,7 +87,7 @@ internal static class BackupsVerbs
         return verb;
     }
 
-    private static Verb Check(ToolConsole console, string program, NodeMachine? onDisk)
+    private static Verb Check(ToolConsole console, string program, NodeMachine? journal)
     {
         var (location, time) = (TargetArgument(), TimeOption());
         var verb = new Verb(
@@ -104,13 +104,13 @@ internal static class BackupsVerbs
         {
             using var target = Open(result.GetRequiredValue(location));
             var restore = new DirectoryRestore(target) { Time = result.GetValue(time) };
-            return await CheckAsync(restore, onDisk, console, stop);
+            return await CheckAsync(restore, journal, console, stop);
         });
         return verb;
     }
 
     private static async Task<int> CheckAsync(
-        DirectoryRestore restore, NodeMachine? onDisk, ToolConsole console, CancellationToken stop)
+        DirectoryRestore restore, NodeMachine? journal, ToolConsole console, CancellationToken stop)
     {
         var copy = Directory.CreateTempSubdirectory("raftakka-check-");
         try
@@ -122,7 +122,7 @@ internal static class BackupsVerbs
                 damages.AddRange([.. group.Damages, .. report.Damages]);
                 if (report.Verdict != DataVerdict.Valid) continue;
 
-                if (TrialServer.MachineOf(report, onDisk) is not { } machine)
+                if (TrialServer.MachineOf(report, journal) is not { } machine)
                     console.Out.WriteLine(
                         $"restorable: {group}\nnot replayed: group {group.Identity.Group}, because no state "
                         + "machine of this program reads its state. For a journal, use raftakka-journal.");
