@@ -72,4 +72,37 @@ public sealed class BackupCosts
 
         Assert.All(cluster.World.Servers, server => Assert.Empty(cluster.ProblemsOf(server)));
     }
+
+    [Fact]
+    public void A_failed_delete_in_a_large_target_is_soon_retried()
+    {
+        var cluster = new BackupStory();
+        for (var i = 0; i < 20_000; i++) cluster.Target[$"raft/more/{i}"] = [];
+        cluster.Target.Fails = (step, _) => step == TargetStep.Delete;
+        cluster.Started().RunFor(seconds: 4);
+        Assert.Contains("deleting old backups fails", cluster.LeadersProblems, StringComparison.Ordinal);
+
+        cluster.Target.Fails = (_, _) => false;
+        cluster.RunFor(seconds: 7);
+
+        Assert.Empty(cluster.LeadersProblems);
+    }
+
+    [Fact]
+    public void Followers_repeat_a_failed_listing_of_a_new_history_in_a_large_target()
+    {
+        var cluster = new BackupStory();
+        for (var i = 0; i < 20_000; i++) cluster.Target[$"raft/more/{i}"] = [];
+        cluster.Started().IsBackedUp().RunFor(seconds: 7);
+        cluster.Target.Fails = (step, _) => step == TargetStep.Begin;
+        cluster.Story.Puts("ann", "a", times: 200);
+        cluster.RunFor(seconds: 10);
+
+        HashSet<Host?> haveListed = [null];
+        cluster.Target.Fails = (step, _) => step == TargetStep.List && haveListed.Add(Host.RunningOrNull);
+        cluster.RunFor(seconds: 20);
+
+        Assert.Equal(2, cluster.Catalogue.Ranges.Count());
+        Assert.All(cluster.World.Servers, server => Assert.Empty(cluster.ProblemsOf(server)));
+    }
 }

@@ -34,6 +34,20 @@ public sealed class ScheduledBackups
     }
 
     [Fact]
+    public void A_full_backup_that_only_seemed_to_fail_leaves_no_problem()
+    {
+        var cluster = new BackupStory();
+        var lost = 0;
+        cluster.Target.Fails = (step, name) =>
+            step == TargetStep.Acknowledge && BackupName.Parse(name) is VerifiedName && ++lost == 1;
+
+        cluster.Started().RunFor(seconds: 10);
+
+        Assert.Equal(1, lost);
+        Assert.Empty(cluster.LeadersProblems);
+    }
+
+    [Fact]
     public void Hundreds_of_pieces_become_a_few_objects_and_an_idle_cluster_adds_none()
     {
         // A full backup, three levels of pieces, and the covered pieces of two listings.

@@ -83,7 +83,9 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         if (_shipping is not { } shipping) return false;
 
         // The target may be full, and only a listing prunes it.
-        if (context.Health.FailureOf(BackupJob.Log) is not null) return true;
+        if (context.Health.FailureOf(BackupJob.Log) is not null
+            || context.Health.FailureOf(BackupJob.Retention) is not null)
+            return true;
 
         var hasFullBackup = context.Health.LastFull is { } full && full.History == shipping.History
             && Scheduler.Now - full.Time < context.Settings.BackupInterval;
@@ -92,6 +94,8 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
 
     private void List(CommitState state)
     {
+        // Only a listing that succeeds defers the next.
+        _large.EndDeferral();
         var group = context.Settings.Group;
         var listing = context.Target.List(BackupName.FolderOf(group), context.Stopping);
         var catalogue = new BackupCatalogue(group, listing);
@@ -128,12 +132,22 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         // A leader may have stopped between an upload and its verification. But the object may be unreadable.
         var check =
             run.FullBackups is [.., var last] && !head.IsVerified(last) ? new VerifyFullBackup(last) : null;
-        if (check is not null && !check.Equals(_lastRequest)) _lastRequest = check;
-        else if (IsFullBackupDue(head, run)) _lastRequest = new TakeFullBackup(head.Id);
-        else return;
+        if (check is not null && !check.Equals(_lastRequest)) Request(check);
+        else if (IsFullBackupDue(head, run)) Request(new TakeFullBackup(head.Id));
+        else ForgetFailures();
+    }
 
-        _awaitsFullBackup = true;
-        fullBackups.Tell(_lastRequest);
+    private void Request(object request)
+    {
+        (_lastRequest, _awaitsFullBackup) = (request, true);
+        fullBackups.Tell(request);
+    }
+
+    // An earlier leader may have finished its backup, or only the target's answer was lost.
+    private void ForgetFailures()
+    {
+        _failures = 0;
+        context.Succeed(BackupJob.FullBackup);
     }
 
     // A full backup also ends the moments that a clock which was ahead has made ambiguous.
