@@ -25,7 +25,7 @@ internal readonly record struct TokenOffset(long Value)
 
     /// <summary>The offset for a log that has lost all entries after one.</summary>
     public TokenOffset AfterLoss(LogIndex last, DateTimeOffset now) =>
-        new(Math.Max(Value, ((now - Start).Ticks / TicksPerToken) - last.Value));
+        new(Math.Max(Value + 1, ((now - Start).Ticks / TicksPerToken) - last.Value));
 
     /// <summary>The offset as it is stored, for the reason in <see cref="FoundingId.ToRemoved"/>.</summary>
     public ServerId ToRemoved() => new(Prefix + Value.ToString(CultureInfo.InvariantCulture));
