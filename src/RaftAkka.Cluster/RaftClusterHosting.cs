@@ -2,6 +2,7 @@ using Akka.Cluster.Hosting;
 using Akka.Configuration;
 using Akka.Discovery;
 using Akka.Hosting;
+using Microsoft.Extensions.Configuration;
 using RaftAkka.Cluster.Formation;
 using RaftAkka.Cluster.Groups;
 using RaftAkka.Cluster.Reminders;
@@ -51,6 +52,26 @@ public static class RaftClusterHosting
         {
             (options.DataDirectory, options.Address) = (dataDirectory, address);
             options.Servers.Add(servers);
+        });
+    }
+
+    /// <summary>Gives a node the journal, the lease, reminders and its Akka cluster.</summary>
+    /// <param name="builder">The builder of the application's actor system.</param>
+    /// <param name="section">
+    /// Its keys are named like the <see cref="RaftClusterOptions"/>, and any other key is a mistake.
+    /// <c>Servers</c> is a list, or one text with commas.
+    /// </param>
+    /// <param name="configure">Changes the options afterwards; null to leave them.</param>
+    /// <returns>The same builder.</returns>
+    public static AkkaConfigurationBuilder WithRaftCluster(
+        this AkkaConfigurationBuilder builder, IConfigurationSection section,
+        Action<RaftClusterOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(section);
+        return builder.WithRaftCluster(options =>
+        {
+            options.Read(section);
+            configure?.Invoke(options);
         });
     }
 

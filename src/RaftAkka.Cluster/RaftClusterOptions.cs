@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Akka.Persistence.Hosting;
+using Microsoft.Extensions.Configuration;
 using RaftAkka.Cluster.Groups;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting.Configuration;
@@ -50,6 +51,34 @@ public sealed class RaftClusterOptions
 
     /// <summary>Adds event adapters and a health check to the journal. Default: none.</summary>
     public Action<AkkaPersistenceJournalBuilder>? Journal { get; set; }
+
+    /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
+    internal void Read(IConfigurationSection section)
+    {
+        var mistakes = new List<string>();
+        new SettingsSection(new SettingValues(), mistakes)
+            .Text(nameof(DataDirectory), text => DataDirectory = text)
+            .Texts(nameof(Servers), AddServers)
+            .Text(nameof(Address), text => Address = text)
+            .Text(nameof(Listen), text => Listen = text)
+            .Text(nameof(Cluster), text => Cluster = text)
+            .Text(nameof(ConfigFile), text => ConfigFile = text)
+            .Text(nameof(BackupTarget), text => BackupTarget = text)
+            .Text(nameof(BackupRestore), text => BackupRestore = text)
+            .Switch(nameof(AutoInitialize), isOn => AutoInitialize = isOn)
+            .Read(section);
+        SettingRules.Require($"The section {section.Path}", mistakes);
+
+        // After an empty variable, each copy would be a cluster of its own.
+        void AddServers(string[] texts)
+        {
+            foreach (var server in ServerList.Split(texts)) Servers.Add(server);
+            if (Servers.Count == 0)
+                mistakes.Add(
+                    $"{section.Path}:{nameof(Servers)} is empty. List the servers' addresses, or remove the "
+                    + "setting for one embedded server.");
+        }
+    }
 
     internal Config ToSection()
     {

@@ -63,7 +63,6 @@ public sealed class DeploymentTests
             StringComparison.Ordinal);
     }
 
-    // The binder ignores a variable that names no option.
     [Theory]
     [InlineData(Application)]
     [InlineData(Unit)]

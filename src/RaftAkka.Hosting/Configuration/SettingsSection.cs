@@ -44,6 +44,16 @@ internal sealed class SettingsSection(SettingValues values, List<string> mistake
         read(section);
     });
 
+    /// <summary>Adds an option that is a single value or a list. If it is both, the value wins.</summary>
+    public SettingsSection Texts(string name, Action<string[]> set) => Add(name, section =>
+    {
+        if (!string.IsNullOrEmpty(section.Value)) set([section.Value]);
+        else if (section.Exists()) set([.. section.GetChildren().Select(item => item.Value ?? "")]);
+    });
+
+    /// <summary>Reads all keys of a section that has only options. Any other key is a mistake.</summary>
+    public void Read(IConfigurationSection section) => Read(section, new SettingTable<object>());
+
     /// <summary>Reads all keys of a section. A key that is neither an option nor a setting is a mistake.</summary>
     public void Read<TSettings>(IConfigurationSection section, SettingTable<TSettings> table)
     {

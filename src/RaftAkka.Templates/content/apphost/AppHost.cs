@@ -7,7 +7,7 @@ for (var number = 1; number <= servers.Length; number++)
     builder.AddProject<Projects.App>($"copy{number}", launchProfileName: null)
         .WithHttpEndpoint(port: 5000 + number)
         .WithHttpHealthCheck("/ready")
-        .WithEnvironment("RaftCluster__Servers__0", string.Join(',', servers))
+        .WithEnvironment("RaftCluster__Servers", string.Join(',', servers))
         .WithEnvironment("RaftCluster__Address", servers[number - 1])
         .WithEnvironment("RaftCluster__DataDirectory", "../data/aspire-" + number)
         .WithEnvironment("RaftCluster__BackupTarget", "../data/aspire-backups");
