@@ -54,7 +54,9 @@ public sealed class RaftLeases : IExtension
         // Not a phase of coordinated shutdown: singletons and entities of a downed node can run until the last phase.
         // Registered at the very end, because Akka runs the last callback first, and waits for no earlier one.
         SystemEnd.Run(system, () => system.RegisterOnTermination(Stop));
-        _ = TestUntilItWorksAsync(NewTestLease());
+
+        // A given store may not be bootstrapped yet. Its node's membership is a lease, and reports failures.
+        if (given is null) _ = TestUntilItWorksAsync(NewTestLease());
     }
 
     internal IRaftClient Raft { get; }

@@ -12,7 +12,9 @@ internal sealed class HostedNode(IHost host) : IAsyncDisposable
 {
     public ActorSystem System => host.Services.GetRequiredService<ActorSystem>();
 
-    public IEnumerable<string> Log => System.WithExtension<Lines, LinesProvider>();
+    public IEnumerable<LogEvent> Events => System.WithExtension<Lines, LinesProvider>();
+
+    public IEnumerable<string> Log => Events.Select(line => $"{line.Message}");
 
     public static async Task<HostedNode> StartAsync(
         Action<AkkaConfigurationBuilder> configure, string environment = "Development", string name = "shop")
@@ -49,7 +51,7 @@ internal sealed class HostedNode(IHost host) : IAsyncDisposable
         host.Dispose();
     }
 
-    private sealed class Lines : ConcurrentQueue<string>, IExtension;
+    private sealed class Lines : ConcurrentQueue<LogEvent>, IExtension;
 
     private sealed class LinesProvider : ExtensionIdProvider<Lines>
     {
@@ -61,8 +63,7 @@ internal sealed class HostedNode(IHost host) : IAsyncDisposable
         protected override void OnReceive(object message)
         {
             if (message is InitializeLogger) Sender.Tell(new LoggerInitialized());
-            if (message is LogEvent line)
-                Context.System.WithExtension<Lines, LinesProvider>().Enqueue($"{line.Message}");
+            if (message is LogEvent line) Context.System.WithExtension<Lines, LinesProvider>().Enqueue(line);
         }
     }
 }

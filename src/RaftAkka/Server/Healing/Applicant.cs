@@ -236,7 +236,14 @@ internal sealed class Applicant
     private void LogStep()
     {
         if (_server.Now - _begunAt < 4 * _server.Settings.ElectionTimeoutMax) return;
-        if (Step()?.Text is { } step) _server.Events.AwaitsCluster(step);
+        if (Step() is not var (step, text)) return;
+
+        // Every first start of an application has these steps, and the application warns if they last.
+        if (_server.Settings.IsFoundedByApplication && step == HealingStep.Searching && Founding.IsPossible
+            && Founding.RestoreStep is null)
+            _server.Events.AwaitsFirstStart(text);
+        else
+            _server.Events.AwaitsCluster(text);
     }
 
     /// <summary>The applicant's timer.</summary>

@@ -328,6 +328,11 @@ internal sealed class ServerEvents(
         if (_peerWarnings.TryTake(step, out _)) log.Warning(LogId.AwaitingCluster, "{0}: {1}", Prefix, step);
     }
 
+    public void AwaitsFirstStart(string step)
+    {
+        if (_peerWarnings.TryTake(step, out _)) log.Info(LogId.AwaitingCluster, "{0}: {1}", Prefix, step);
+    }
+
     public void SeesSecondCluster(string problem)
     {
         if (_peerWarnings.TryTake(problem, out _)) log.Error(LogId.SecondCluster, "{0}: {1}", Prefix, problem);
