@@ -33,10 +33,7 @@ internal static class LifetimeHosting
         if (delay < TimeSpan.Zero || delay > StopDelayMax)
             mistakes.Add($"raft.{ClusterPlan.StopDelay} is {delay.TotalSeconds} s; expected 0 s to 1 h.");
         SettingRules.Require(ClusterPlan.Owner, mistakes);
-
-        // No other copy could take the requests of a node that is alone.
-        var isAlone = system.HasExtension<RaftCluster>() && RaftCluster.Get(system).IsEmbedded;
-        return isAlone ? TimeSpan.Zero : delay;
+        return delay;
     }
 
     private static async Task<HealthCheckResult> CheckHealthAsync(ActorSystem system, CancellationToken stop)

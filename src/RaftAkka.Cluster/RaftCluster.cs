@@ -169,7 +169,11 @@ public sealed class RaftCluster : IExtension
     private async Task StopAsync()
     {
         if (IsServer && _departure is not null) await _departure.WaitForOthersAsync().ConfigureAwait(false);
-        await Task.WhenAll(_journalHost.StopAsync(), _store.StopAsync()).ConfigureAwait(false);
+
+        // The release of the leases has waited for any election. Still no leader means that there is no
+        // majority, as for the last copy that stops, so open calls would wait in vain.
+        var drains = _store.Server is not { View.Leader: null };
+        await Task.WhenAll(_journalHost.StopAsync(drains), _store.StopAsync(drains)).ConfigureAwait(false);
     }
 
     // Only this process can reach an embedded store, so the holders are dead, and nobody has to wait.

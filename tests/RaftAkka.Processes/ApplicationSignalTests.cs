@@ -52,7 +52,25 @@ public sealed class ApplicationSignalTests : IDisposable
         Assert.Equal(0, copy.ExitCode);
     }
 
-    private Child Start() => new(_folder["copy.log"], _setup.CommandOf(copy: 0, release: 1), line =>
+    [FactOn(Systems.Linux)]
+    public async Task The_last_copy_does_not_wait_for_the_load_balancer()
+    {
+        using var copy = Start(_setup with { Hocon = "akka.raft-cluster.stop-delay = 3600 s" });
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        await AwaitLineAsync("Now listening on");
+        await Within.Eventually(
+            "it is ready", () => http.GetAsync($"http://{_setup.Hosts[0].Http}/ready"),
+            answer => answer.IsSuccessStatusCode);
+
+        copy.Signal("TERM");
+
+        await copy.WaitForExitAsync().WaitAsync(Within.Deadline);
+        Assert.Equal(0, copy.ExitCode);
+    }
+
+    private Child Start() => Start(_setup);
+
+    private Child Start(DeploySetup setup) => new(_folder["copy.log"], setup.CommandOf(0, release: 1), line =>
     {
         _log.Enqueue(line);
         return false;

@@ -75,7 +75,7 @@ internal sealed class HostStop
     {
         if (_host is null)
             StopActorSystem();
-        else if (_readiness.BeginStop() && _readiness.WasReady && _delay > TimeSpan.Zero)
+        else if (_readiness.BeginStop() && _readiness.WasReady && _delay > TimeSpan.Zero && !IsAlone())
         {
             Logging.GetLogger(_system, typeof(HostStop)).Info(
                 "This node has received SIGTERM. It is not ready from now on, and stops in {0} s.",
@@ -83,6 +83,9 @@ internal sealed class HostStop
             _host.ApplicationStopping.WaitHandle.WaitOne(_delay);
         }
     }
+
+    // No other copy could take the requests of the only member.
+    private bool IsAlone() => Akka.Cluster.Cluster.Get(_system).State.Members.Count <= 1;
 
     private void OnProcessExit(object? sender, EventArgs exit) => StopActorSystem();
 

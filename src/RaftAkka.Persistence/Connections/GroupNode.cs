@@ -62,9 +62,10 @@ internal sealed class GroupNode
     public Exception? Failure => _refusal ?? Server?.Failure;
 
     /// <summary>Ends when the open calls have their results, and the directory is free.</summary>
-    public async Task StopAsync()
+    /// <param name="drains">Whether to wait for those results. Otherwise the calls fail at once.</param>
+    public async Task StopAsync(bool drains = true)
     {
-        await Client.StopAsync(_plan.Client.DrainTimeout).ConfigureAwait(false);
+        await Client.StopAsync(drains ? _plan.Client.DrainTimeout : TimeSpan.Zero).ConfigureAwait(false);
         if (_client is not null) await _client.Ended.ConfigureAwait(false);
         if (Server is not null) await Server.LeaveAsync(handsOver: !IsEmbedded).ConfigureAwait(false);
     }
