@@ -51,7 +51,8 @@ internal sealed class Copy(ActorSystem system, IServiceProvider services)
         {
             try
             {
-                return (await orders.Ask<OrderState>(command, AttemptTimeout)).Status;
+                var state = await orders.Ask<OrderState>(command, AttemptTimeout);
+                return $"{state.Status}".ToLowerInvariant();
             }
             catch (AskTimeoutException)
             {

@@ -26,7 +26,7 @@ public sealed class CampaignVerdictTests
 
     [Fact]
     public void A_paid_order_may_not_expire() =>
-        Assert.Contains("has the events", Assert.Single(Judge([.. Sound, new Expired(5)])));
+        Assert.Contains("has the events", Assert.Single(Judge([.. Sound, new Expired()])));
 
     [Fact]
     public void The_projection_must_be_exact() =>

@@ -15,7 +15,7 @@ public sealed record GetState(string Id) : OrderCommand(Id);
 // The journal stores events as JSON, with the names of their classes. So do not rename or move these.
 public abstract record OrderEvent;
 public sealed record Placed(int Amount) : OrderEvent;
-public sealed record Paid : OrderEvent;
+public sealed record Paid(int Amount) : OrderEvent;
 public sealed record Expired : OrderEvent;
 
 public sealed record OrderState(OrderStatus Status, int Amount);
@@ -62,7 +62,7 @@ public sealed class Order : ReceivePersistentActor
     }
 
     private void OnPay(Pay pay) =>
-        this.Persist(new Paid(), [ReminderChange.Cancel(_recipient, Deadline)], ApplyAndAnswer);
+        this.Persist(new Paid(_state.Amount), [ReminderChange.Cancel(_recipient, Deadline)], ApplyAndAnswer);
 
     // A reminder can come twice, or just after its cancellation.
     private void OnDeadline(Reminder reminder)
