@@ -32,6 +32,8 @@ public sealed class TemplateTests(PackedFeed feed)
             Assert.Equal(HttpStatusCode.BadRequest, (await PlaceAsync(http, "apples", 0)).StatusCode);
             Assert.Equal(HttpStatusCode.NotFound, (await PayAsync(http, "apples")).StatusCode);
             Assert.Equal(HttpStatusCode.OK, (await PlaceAsync(http, "apples", 30)).StatusCode);
+            Assert.Equal(HttpStatusCode.Conflict, (await PlaceAsync(http, "apples", 31)).StatusCode);
+            Assert.Contains("raft-reminders", await http.GetStringAsync("health"), StringComparison.Ordinal);
             Assert.Equal(Paid, await (await PayAsync(http, "apples")).Content.ReadAsStringAsync());
         }
 
@@ -39,12 +41,13 @@ public sealed class TemplateTests(PackedFeed feed)
         using var again = await ClientOfReadyAsync(second);
         await PlaceAsync(again, "books", 50);
         await UntilAsync(async () => await again.GetStringAsync("orders?status=Expired") != "[]");
+        Assert.Equal(HttpStatusCode.Conflict, (await PayAsync(again, "books")).StatusCode);
         Assert.Equal(Paid, await again.GetStringAsync("orders/apples"));
         Assert.Equal(
             """[{"id":"books","amount":50,"status":"Expired"},{"id":"apples","amount":30,"status":"Paid"}]""",
             await again.GetStringAsync("orders"));
         await UntilAsync(() => Task.FromResult(
-            Repository.Files(Path.Combine(folder, "data/alone-backups"), ".backup").Any()));
+            Repository.Files(Path.Combine(folder, "backups"), ".backup").Any()));
     }
 
     [Fact]
@@ -109,7 +112,7 @@ public sealed class TemplateTests(PackedFeed feed)
 
     private RunningApplication Run(string folder, string payWithin) => feed.LaunchDotNet(
         folder, "run", "--no-build", "--project", "app", "--",
-        "--urls=http://127.0.0.1:0", $"--PayWithin={payWithin}");
+        "--urls=http://127.0.0.1:0", $"--PayWithin={payWithin}", "--RaftCluster:BackupTarget=../backups");
 
     private string NewApplication(string name, string inPlaceOfNuGetOrg)
     {

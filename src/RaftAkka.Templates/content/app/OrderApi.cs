@@ -15,12 +15,26 @@ public static class OrderApi
 
         // The caller chooses the id, so a repeated request places no second order.
         var order = app.MapGroup("/orders/{id:maxlength(40)}");
-        order.MapPut("", async (string id, int amount, IRequiredActor<Order> orders) => amount > 0
-            ? await AskAsync(orders, new Place(id, amount, payWithin))
-            : Results.Problem("The amount must be at least 1.", statusCode: 400));
-        order.MapPost("/pay", (string id, IRequiredActor<Order> orders) => AskAsync(orders, new Pay(id)));
-        order.MapGet("", (string id, IRequiredActor<Order> orders) => AskAsync(orders, new GetState(id)));
+        order.MapPut("", (string id, int amount, IRequiredActor<Order> orders) =>
+            PlaceAsync(orders, new Place(id, amount, payWithin)));
+        order.MapPost("/pay", PayAsync);
+        order.MapGet("", (string id, IRequiredActor<Order> orders) =>
+            AskAsync(orders, new GetState(id), Results.Ok));
     }
+
+    private static async Task<IResult> PlaceAsync(IRequiredActor<Order> orders, Place place)
+    {
+        if (place.Amount < 1) return Results.Problem("The amount must be at least 1.", statusCode: 400);
+
+        return await AskAsync(orders, place, state => state.Amount == place.Amount
+            ? Results.Ok(state)
+            : Results.Problem($"That order exists, with the amount {state.Amount}.", statusCode: 409));
+    }
+
+    private static Task<IResult> PayAsync(string id, IRequiredActor<Order> orders) =>
+        AskAsync(orders, new Pay(id), state => state.Status == OrderStatus.Paid
+            ? Results.Ok(state)
+            : Results.Problem("That order has expired.", statusCode: 409));
 
     private static async Task<IResult> ListAsync(OrderList list, OrderStatus? status, ushort page = 0)
     {
@@ -35,12 +49,13 @@ public static class OrderApi
     }
 
     // Ask, not Tell: RaftAkka repeats an Ask that meets the move of its order during a deploy.
-    private static async Task<IResult> AskAsync(IRequiredActor<Order> orders, OrderCommand command)
+    private static async Task<IResult> AskAsync(
+        IRequiredActor<Order> orders, OrderCommand command, Func<OrderState, IResult> answer)
     {
         try
         {
             var state = await orders.ActorRef.Ask<OrderState>(command, AskTimeout);
-            return state.Status == OrderStatus.Unknown ? Results.NotFound() : Results.Ok(state);
+            return state.Status == OrderStatus.Unknown ? Results.NotFound() : answer(state);
         }
         catch (AskTimeoutException)
         {

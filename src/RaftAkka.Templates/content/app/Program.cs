@@ -18,10 +18,12 @@ var builder = WebApplication.CreateBuilder(args);
 var cluster = builder.Configuration.GetSection("RaftCluster");
 var dataDirectory = cluster["DataDirectory"]
     ?? throw new InvalidOperationException("The setting RaftCluster:DataDirectory is missing.");
+var payWithin = builder.Configuration.GetValue<TimeSpan?>("PayWithin") ?? throw new InvalidOperationException(
+    "The setting PayWithin is missing. Start in the folder with appsettings.json, or set --contentRoot.");
 
 builder.Services.AddAkka("shop", akka => akka
     .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLogger<RaftLogger>())
-    .WithRaftCluster(options => cluster.Bind(options, binder => binder.ErrorOnUnknownConfiguration = true))
+    .WithRaftCluster(cluster)
     .WithShardRegion<Order>(Order.Region, Order.Create, Order.Extractor, new ShardOptions()));
 
 builder.Services.AddView<OrderList, OrderListHandler>("orders", Path.Combine(dataDirectory, "views"), view =>
@@ -41,9 +43,16 @@ if (builder.Configuration["OTEL_EXPORTER_OTLP_ENDPOINT"] is not null)
 
 var app = builder.Build();
 app.UseFileServer();
-app.MapOrders(app.Configuration.GetValue<TimeSpan>("PayWithin"));
+app.MapOrders(payWithin);
 
 // The load balancer asks /ready. /live checks nothing, because a restart cannot bring back a quorum.
 app.MapHealthChecks("/ready", new() { Predicate = check => check.Name == "raft-cluster" });
 app.MapHealthChecks("/live", new() { Predicate = _ => false });
+
+// For your monitoring: all checks with their reasons, also those of the reminders and the view.
+app.MapHealthChecks("/health", new()
+{
+    ResponseWriter = (http, report) => http.Response.WriteAsJsonAsync(report.Entries.ToDictionary(
+        check => check.Key, check => new { Status = $"{check.Value.Status}", check.Value.Description })),
+});
 app.Run();
