@@ -32,7 +32,9 @@ readme() {
 
   mkdir "$work/client" && cd "$work/client"
   dotnet new console
-  dotnet add package RaftAkka.KeyValue
+  # The README says this in words, too.
+  cp -r "$work/RaftAkka/packages" "$work/RaftAkka/src/RaftAkka.Templates/content/nuget.config" .
+  dotnet add package RaftAkka.KeyValue $(grep -o -m1 -e '--version [0-9.]*' "$work/RaftAkka/README.md")
   block csharp KeyValueClientActor >Program.cs
   dotnet build
   free '405[123]'
