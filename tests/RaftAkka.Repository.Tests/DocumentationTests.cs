@@ -181,7 +181,7 @@ public sealed partial class DocumentationTests : IDisposable
         Repository.Files(Repository.PathOf("tests"), ".csproj")
             .Where(project => File.ReadAllText(project).Contains("\"Microsoft.NET.Test.Sdk\"", StringComparison.Ordinal))
             .Select(project => Repository.Shown(Path.GetDirectoryName(project)!)).Order(StringComparer.Ordinal),
-        MarkdownPage.Read("docs/internals/contributing.md").Rows("project", "what it tests")
+        MarkdownPage.Read("tests/README.md").Rows("project", "what it tests")
             .Select(row => row[0].Trim('`')).Order(StringComparer.Ordinal));
 
     [Fact]

@@ -6,6 +6,17 @@ namespace RaftAkka.Simulation.Exhaustive;
 /// The promises hold in every state of each model. <c>docs/internals/rules.md</c> lists these bounds.
 /// EXHAUSTIVE=1 adds the larger ones.
 /// </summary>
+/// <remarks>
+/// The models of the bootstrap lose any number of disks, but only "losses" of them while an election runs.
+/// Those of joint doubts, identities and spares begin with an elected leader, and their logs also have each
+/// leader's first entry and the changes of members. With identities and spares, the leader may take any
+/// member for silent and promote any learner, which allows more than the product does.
+/// <para>
+/// No model has delays between a request and its answer, or the votes that a doubtful server gives to a
+/// candidate of an earlier release. All but those of the bootstrap leave out failed elections, and the work
+/// of the last term's leader. Only <see cref="DoubtModel"/> has a leader's unsynced entries.
+/// </para>
+/// </remarks>
 public sealed class SearchTests(ITestOutputHelper output)
 {
     [Theory]

@@ -18,6 +18,8 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
 
     // A leader sends heartbeats to a member that has lost its disk, and other survivors ask for its vote.
+    // After a host has vanished silently, a leader can need longer: 5 s to close the dead connection, and
+    // connection-timeout for a dial that gets no answer.
     private readonly TimeSpan _listensUntil = server.Now + (2 * server.Settings.ElectionTimeoutMax);
 
     private TimeSpan _toldUntil;
