@@ -46,7 +46,7 @@ public sealed class RaftCluster : IExtension
         log.Info(
             plan.IsEmbedded ? "This node is alone, with embedded Raft servers."
             : plan.MayFound ? $"This node hosts Raft servers at {plan.Address}. If all servers are up and "
-                + "empty, they found their groups by themselves."
+                + "empty, they bootstrap their groups by themselves."
             : plan.IsListed ? $"This node hosts Raft servers at {plan.Address}."
             : "This node is a Raft client: it is not in the list of servers, or has no data directory.");
         if (plan.IsEmbedded) LoneNode.Prepare(system, log);

@@ -14,6 +14,7 @@ namespace RaftAkka.Coordination;
 /// The extension behind the <see cref="RaftLease"/>s of an actor system. It tests the cluster when it starts, logs the result, and
 /// releases the leases when the actor system terminates. Only the lease of lease-majority is left to expire,
 /// after at least <c>release-after</c>, because the other side of the split may not have asked for it yet.
+/// Under <c>WithRaftCluster</c>, the node's membership takes the place of that test.
 /// </summary>
 public sealed class RaftLeases : IExtension
 {
