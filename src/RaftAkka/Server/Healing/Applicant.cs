@@ -16,6 +16,8 @@ namespace RaftAkka.Server.Healing;
 /// </summary>
 internal sealed class Applicant
 {
+    private static readonly TimeSpan FirstStartTime = TimeSpan.FromSeconds(30);
+
     private readonly ServerContext _server;
     private readonly Members _members;
     private readonly DiskIdentity _identity;
@@ -238,9 +240,9 @@ internal sealed class Applicant
         if (_server.Now - _begunAt < 4 * _server.Settings.ElectionTimeoutMax) return;
         if (Step() is not var (step, text)) return;
 
-        // Every first start of an application has these steps, and the application warns if they last.
+        // Every first start of an application has these steps. If they last, a copy or a volume is missing.
         if (_server.Settings.IsFoundedByApplication && step == HealingStep.Searching && Founding.IsPossible
-            && Founding.RestoreStep is null)
+            && Founding.RestoreStep is null && _server.Now - _begunAt < FirstStartTime)
             _server.Events.AwaitsFirstStart(text);
         else
             _server.Events.AwaitsCluster(text);

@@ -330,7 +330,8 @@ internal sealed class ServerEvents(
 
     public void AwaitsFirstStart(string step)
     {
-        if (_peerWarnings.TryTake(step, out _)) log.Info(LogId.AwaitingCluster, "{0}: {1}", Prefix, step);
+        if (_peerWarnings.TryTake($"first start: {step}", out _))
+            log.Info(LogId.AwaitingCluster, "{0}: {1}", Prefix, step);
     }
 
     public void SeesSecondCluster(string problem)
