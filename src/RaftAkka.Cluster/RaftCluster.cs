@@ -170,9 +170,10 @@ public sealed class RaftCluster : IExtension
     {
         if (IsServer && _departure is not null) await _departure.WaitForOthersAsync().ConfigureAwait(false);
 
-        // The release of the leases has waited for any election. Still no leader means that there is no
-        // majority, as for the last copy that stops, so open calls would wait in vain.
-        var drains = _store.Server is not { View.Leader: null };
+        // The release of the leases has given an election time. If neither server knows a leader even now, as
+        // in the last copy that stops, open calls would wait in vain.
+        var drains = _store.Server is not { View.Leader: null }
+            || _journalHost.Server is not { View.Leader: null };
         await Task.WhenAll(_journalHost.StopAsync(drains), _store.StopAsync(drains)).ConfigureAwait(false);
     }
 
