@@ -57,7 +57,7 @@ public sealed class RaftClusterOptions
     {
         var mistakes = new List<string>();
         new SettingsSection(new SettingValues(), mistakes)
-            .Text(nameof(DataDirectory), text => DataDirectory = text)
+            .Text(nameof(DataDirectory), SetDirectory)
             .Texts(nameof(Servers), AddServers)
             .Text(nameof(Address), text => Address = text)
             .Text(nameof(Listen), text => Listen = text)
@@ -68,6 +68,16 @@ public sealed class RaftClusterOptions
             .Switch(nameof(AutoInitialize), isOn => AutoInitialize = isOn)
             .Read(section);
         SettingRules.Require($"The section {section.Path}", mistakes);
+
+        // After an empty variable, a server would become a client.
+        void SetDirectory(string text)
+        {
+            DataDirectory = text;
+            if (text.Length == 0)
+                mistakes.Add(
+                    $"{section.Path}:{nameof(DataDirectory)} is empty. Name the directory, or remove the "
+                    + "setting for a client.");
+        }
 
         // After an empty variable, each copy would be a cluster of its own.
         void AddServers(string[] texts)

@@ -28,6 +28,7 @@ public sealed class ConfiguredOptionsTests
 
     [Theory]
     [InlineData("Servers=", "RaftCluster:Servers is empty")]
+    [InlineData("DataDirectory=", "RaftCluster:DataDirectory is empty")]
     [InlineData("Server=a:1", "Did you mean RaftCluster:Servers?")]
     [InlineData("AutoInitialize=never", "Expected true or false")]
     public void A_mistake_is_refused(string settings, string expected) => Assert.Contains(
