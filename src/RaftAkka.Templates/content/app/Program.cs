@@ -50,6 +50,7 @@ app.MapHealthChecks("/ready", new() { Predicate = check => check.Name == "raft-c
 app.MapHealthChecks("/live", new() { Predicate = _ => false });
 
 // For your monitoring: all checks with their reasons, also those of the reminders and the view.
+// The reasons name directories and errors, so keep this route from the public.
 app.MapHealthChecks("/health", new()
 {
     ResponseWriter = (http, report) => http.Response.WriteAsJsonAsync(report.Entries.ToDictionary(

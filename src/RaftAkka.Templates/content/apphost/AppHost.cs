@@ -8,6 +8,7 @@ for (var number = 1; number <= servers.Length; number++)
         .WithHttpEndpoint(port: 5000 + number)
         .WithHttpHealthCheck("/ready")
         .WithEnvironment("OTEL_METRIC_EXPORT_INTERVAL", "2000")   // Milliseconds. The default is a minute.
+        .WithEnvironment("Logging__LogLevel__Microsoft.Extensions.Diagnostics.HealthChecks", "Critical")
         .WithEnvironment("RaftCluster__Servers", string.Join(',', servers))
         .WithEnvironment("RaftCluster__Address", servers[number - 1])
         .WithEnvironment("RaftCluster__DataDirectory", "../data/aspire-" + number)
