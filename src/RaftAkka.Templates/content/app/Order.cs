@@ -61,6 +61,7 @@ public sealed class Order : ReceivePersistentActor
         this.Persist(new Placed(place.Amount), [deadline], ApplyAndAnswer);
     }
 
+    // A reminder can be late, such as after a restart. A payment that comes before it still counts.
     private void OnPay(Pay pay) =>
         this.Persist(new Paid(_state.Amount), [ReminderChange.Cancel(_recipient, Deadline)], ApplyAndAnswer);
 
