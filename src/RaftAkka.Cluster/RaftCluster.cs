@@ -46,7 +46,7 @@ public sealed class RaftCluster : IExtension
         log.Info(
             plan.IsEmbedded ? "This node is alone, with embedded Raft servers."
             : plan.MayFound ? $"This node hosts Raft servers at {plan.Address}. If all servers are up and "
-                + "empty, they found their groups by themselves."
+                + "empty, they bootstrap their groups by themselves."
             : plan.IsListed ? $"This node hosts Raft servers at {plan.Address}."
             : "This node is a Raft client: it is not in the list of servers, or has no data directory.");
         if (plan.IsEmbedded) LoneNode.Prepare(system, log);
@@ -169,7 +169,12 @@ public sealed class RaftCluster : IExtension
     private async Task StopAsync()
     {
         if (IsServer && _departure is not null) await _departure.WaitForOthersAsync().ConfigureAwait(false);
-        await Task.WhenAll(_journalHost.StopAsync(), _store.StopAsync()).ConfigureAwait(false);
+
+        // The release of the leases has given an election time. If neither server knows a leader even now, as
+        // in the last copy that stops, open calls would wait in vain.
+        var drains = _store.Server is not { View.Leader: null }
+            || _journalHost.Server is not { View.Leader: null };
+        await Task.WhenAll(_journalHost.StopAsync(drains), _store.StopAsync(drains)).ConfigureAwait(false);
     }
 
     // Only this process can reach an embedded store, so the holders are dead, and nobody has to wait.
