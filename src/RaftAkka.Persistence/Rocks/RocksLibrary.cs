@@ -35,12 +35,18 @@ internal sealed class RocksLibrary
 
         // Tables are opened on demand, so a large state opens as fast as a small one. They have to fit into
         // the file descriptors that clients leave.
-        $"max_open_files={Math.Min(256, LibC.OpenFilesMax() / 16)}", "table_cache_numshardbits=2",
+        $"max_open_files={Math.Min(1024, LibC.OpenFilesMax() / 16)}", "table_cache_numshardbits=2",
         "skip_stats_update_on_db_open=true", "max_file_opening_threads=1",
 
         // One thread flushes and one compacts. Reads get slower for a long time before writes have to wait.
         "max_background_jobs=2", "level0_slowdown_writes_trigger=40", "level0_stop_writes_trigger=60",
         $"target_file_size_base={TableBytes}", "compression=kLZ4Compression", $"bytes_per_sync={SyncBytes}",
+
+        // A flushed table has all kinds of keys, so it overlaps the whole first level, which is therefore small.
+        // From there on, each first byte has its own tables. Those of ascending keys, such as a journal's
+        // events, then overlap nothing, and move to the last level without another rewrite.
+        "max_bytes_for_level_base=32M",
+        "sst_partitioner_factory={id=SstPartitionerFixedPrefixFactory;length=1}",
 
         // One thread writes. The first read after a deleted range sorts all such ranges of the memtable.
         "allow_concurrent_memtable_write=false", "memtable_max_range_deletions=1000",
