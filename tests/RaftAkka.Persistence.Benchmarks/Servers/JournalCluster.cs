@@ -32,6 +32,11 @@ internal sealed class JournalCluster : IDisposable
     /// <summary>Whether the servers run <c>raftakka</c>, and so the key-value store.</summary>
     public bool IsStore { get; init; }
 
+    /// <summary>Further lines of the section <c>raft</c>, for the servers that start from now on.</summary>
+    public string Settings { get; set; } = "";
+
+    public TimeSpan StartTimeout { get; init; } = Within.Deadline;
+
     public IEnumerable<string> Seeds => _addresses.Take(_founders);
 
     /// <summary>The most resident memory that a running server has had, in millions of bytes.</summary>
@@ -66,6 +71,7 @@ internal sealed class JournalCluster : IDisposable
               join = {{(server > _founders ? "on" : "off")}}
               members = [{{string.Join(", ", members)}}]
               data-directory = n{{server}}
+              {{Settings}}
             }
             """);
         var (log, ready) = (Path.ChangeExtension(file, "log"), new TaskCompletionSource());
@@ -74,7 +80,7 @@ internal sealed class JournalCluster : IDisposable
             if (line.Contains("ready", StringComparison.Ordinal)) ready.TrySetResult();
             return false;
         });
-        if (await Task.WhenAny(ready.Task, child.WaitForExitAsync()).WaitAsync(Within.Deadline) != ready.Task)
+        if (await Task.WhenAny(ready.Task, child.WaitForExitAsync()).WaitAsync(StartTimeout) != ready.Task)
             throw new InvalidOperationException($"n{server} has ended: {File.ReadAllText(log)}");
     }
 
@@ -83,5 +89,7 @@ internal sealed class JournalCluster : IDisposable
         if (_servers.Remove(server, out var child)) child.Dispose();
     }
 
-    public void Dispose() => _servers.Keys.ToList().ForEach(Kill);
+    public void KillAll() => _servers.Keys.ToList().ForEach(Kill);
+
+    public void Dispose() => KillAll();
 }

@@ -16,8 +16,13 @@ internal static class SizeRun
 {
     public static readonly TimeSpan Patience = TimeSpan.FromHours(1);
 
+    /// <summary>So many ids are erased, from the first on.</summary>
+    public const int Erased = 100;
+
+    /// <summary>A comparison of the states is measured apart, so that it falls into no other figure.</summary>
+    public const string Settings = "verify-interval = 0 s";
+
     private const int Rounds = 3;
-    private const int Erased = 100;
 
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(5);
 
@@ -47,9 +52,21 @@ internal static class SizeRun
 
     private static async Task MeasureAsync(string directory, Action<string, double> report)
     {
-        using var cluster = new JournalCluster(directory, founders: 1);
-        await cluster.StartAsync();
-        await using var application = Application.OnRaft(cluster.Seeds);
+        var backups = new Backups(directory, report);
+        using (var cluster = new JournalCluster(directory, founders: 1) { Settings = Settings })
+        {
+            await cluster.StartAsync();
+            await using var application = Application.OnRaft(cluster.Seeds);
+            await MeasureRunningAsync(cluster, application, report);
+            await backups.MeasureBackupAsync(cluster, application);
+        }
+
+        await backups.MeasureRestoreAsync();
+    }
+
+    private static async Task MeasureRunningAsync(
+        JournalCluster cluster, Application application, Action<string, double> report)
+    {
         await Joins.MeasureAsync(cluster, application, report);
         for (var round = 0; round < Rounds; round++)
         {
@@ -57,6 +74,7 @@ internal static class SizeRun
             report("seconds to restart", await RestartAsync(cluster, application.Raft));
         }
 
+        report("seconds to compare the states", await CompareStatesAsync(application.Raft));
         report("ms to erase an id", await EraseAsync(application));
         await LiveQueries.MeasureAsync(application, report);
         report("most resident MB of a server", cluster.PeakMegabytes);
@@ -74,6 +92,15 @@ internal static class SizeRun
         await Within.Eventually("the server has its state", () => client.StatusAsync(), status =>
             status.Servers.Any(member => member.Address == address && member.Status?.AppliedIndex >= index));
         return clock.Elapsed.TotalSeconds;
+    }
+
+    private static async Task<double> CompareStatesAsync(RaftClient client)
+    {
+        var clock = Stopwatch.StartNew();
+        var comparison = await new RaftAdminClient(client).VerifyAsync(Patience);
+        return comparison.AreEqual
+            ? clock.Elapsed.TotalSeconds
+            : throw new InvalidOperationException($"The states are not all equal: {comparison}");
     }
 
     private static async Task<double> EraseAsync(Application application)

@@ -1,0 +1,92 @@
+using System.Diagnostics;
+using System.Text;
+using RaftAkka.Persistence.Benchmarks.Load;
+using RaftAkka.Persistence.Benchmarks.Servers;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Testing;
+
+namespace RaftAkka.Persistence.Benchmarks.Size;
+
+/// <summary>Turns on the backups of a running cluster, loses its volumes, and restores it.</summary>
+/// <param name="directory">The cluster's directory, in which the target is a folder.</param>
+/// <param name="report">Gets each figure.</param>
+internal sealed class Backups(string directory, Action<string, double> report)
+{
+    private const string LastId = "before-the-loss";
+
+    private readonly string _target = Path.Combine(directory, "backups");
+
+    private string Setting => $"backup.target = \"{_target}\"";
+
+    private bool IsVerified => Directory.EnumerateFiles(_target, "*.verified", SearchOption.AllDirectories).Any();
+
+    public async Task MeasureBackupAsync(JournalCluster cluster, Application application)
+    {
+        await RestartAsync(cluster, application, settings: "");
+        await MeasureWritesAsync("without backups", application);
+
+        Directory.CreateDirectory(_target);
+        var clock = Stopwatch.StartNew();
+        await RestartAsync(cluster, application, Setting);
+        await MeasureWritesAsync("beside a full backup", application);
+        if (IsVerified) Console.Error.WriteLine("The full backup has ended before those writes.");
+        await Within.Eventually("the full backup is verified", () => IsVerified, SizeRun.Patience);
+        report("seconds to store a full backup and read it back", clock.Elapsed.TotalSeconds);
+        await MeasureWritesAsync("beside the backup of the log", application);
+        report("most resident MB of a server with backups", cluster.PeakMegabytes);
+
+        await using (var writer = await application.StartAsync(LastId, 1)) await writer.AskAsync(new Write(null));
+        var written = DateTimeOffset.UtcNow;
+        await Within.Eventually(
+            "the last write is restorable", () => application.Raft.StatusAsync(),
+            status => status.Servers.Any(member => member.Status?.LastRestorable > written));
+    }
+
+    /// <summary>Restores one server. Others would join it, which is measured apart.</summary>
+    public async Task MeasureRestoreAsync()
+    {
+        using var cluster = new JournalCluster(directory, founders: 1)
+        {
+            Settings = $"{Setting}\nbackup.restore = latest",
+            StartTimeout = SizeRun.Patience,
+        };
+        for (var server = 1; server <= 3; server++) Directory.Delete(cluster.DataOf(server), recursive: true);
+
+        var clock = Stopwatch.StartNew();
+        await cluster.StartAsync();
+        await using var application = Application.OnRaft(cluster.Seeds);
+        await Within.Eventually(
+            "the server has applied its log", () => application.Raft.StatusAsync(),
+            status => status.Servers is [{ Status: { } own }] && status.Leader is not null
+                && own.AppliedIndex == own.LastIndex,
+            SizeRun.Patience);
+        await RequireEventsAsync(application, JournalFill.IdOf(SizeRun.Erased), JournalFill.EventsOfId);
+        await RequireEventsAsync(application, $"{LastId}-0", 1);
+        report("seconds to restore a server", clock.Elapsed.TotalSeconds);
+        report("most resident MB of that server", cluster.PeakMegabytes);
+    }
+
+    private static async Task RequireEventsAsync(Application application, string id, long count)
+    {
+        var page = await new JournalClient(application.Raft)
+            .ReadAsync(Source.Id, Encoding.UTF8.GetBytes(id), 0, long.MaxValue, CancellationToken.None);
+        if (page.Head != count)
+            throw new InvalidOperationException($"{id} has {page.Head} of {count} events after the restore.");
+    }
+
+    // Both rates are those of new processes, after the same warm-up.
+    private static async Task RestartAsync(JournalCluster cluster, Application application, string settings)
+    {
+        cluster.KillAll();
+        cluster.Settings = $"{SizeRun.Settings}\n{settings}";
+        await Task.WhenAll(Enumerable.Range(1, 3).Select(cluster.StartAsync));
+        await SizeRun.WriteRateAsync(application);
+    }
+
+    private async Task MeasureWritesAsync(string when, Application application)
+    {
+        for (var turn = 0; turn < 2; turn++)
+            report($"events a second {when}", await SizeRun.WriteRateAsync(application));
+    }
+}
