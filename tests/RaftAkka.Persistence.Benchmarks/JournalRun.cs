@@ -72,8 +72,13 @@ internal static class JournalRun
         table.Print();
         await using var alone = Application.WithoutStorage();
         await WarmUpAsync(alone);
-        foreach (var (row, measure) in Loads[^2..])
-            Console.WriteLine($"Akka without storage, {row}: {await measure(alone):N0}");
+        foreach (var (row, measure) in Loads)
+        {
+            var cores = new BusyCores();
+            var rate = await measure(alone);
+            var each = cores.Mean().Own / rate * 1e6;
+            Console.WriteLine($"Akka without storage, {row}: {rate:N0}, {each:F1} µs of CPU for each");
+        }
     }
 
     private static async Task<double> RecoverSavedAsync(Application application) =>
