@@ -42,11 +42,15 @@ internal sealed class RocksLibrary
         "max_background_jobs=2", "level0_slowdown_writes_trigger=40", "level0_stop_writes_trigger=60",
         $"target_file_size_base={TableBytes}", "compression=kLZ4Compression", $"bytes_per_sync={SyncBytes}",
 
-        // A flushed table has all kinds of keys, so it overlaps the whole first level, which is therefore small.
-        // From there on, each first byte has its own tables. Those of ascending keys, such as a journal's
-        // events, then overlap nothing, and move to the last level without another rewrite.
-        "max_bytes_for_level_base=32M",
+        // A flushed table has all kinds of keys, so it overlaps the whole next level, which is therefore
+        // small. From there on, each first byte has its own tables. Those of ascending keys, such as events,
+        // then overlap nothing, and move to the last level without another rewrite.
+        "max_bytes_for_level_base=96M",
         "sst_partitioner_factory={id=SstPartitionerFixedPrefixFactory;length=1}",
+
+        // Their bytes are to decide when flushed tables are compacted. By their number, a backlog would
+        // always come first, and the next level would grow, and be rewritten each time.
+        "level0_file_num_compaction_trigger=16",
 
         // One thread writes. The first read after a deleted range sorts all such ranges of the memtable.
         "allow_concurrent_memtable_write=false", "memtable_max_range_deletions=1000",
