@@ -19,24 +19,22 @@ internal sealed class Backups(string directory, Action<string, double> report)
 
     private string Setting => $"backup.target = \"{_target}\"";
 
-    private bool IsVerified => Directory.EnumerateFiles(_target, "*.verified", SearchOption.AllDirectories).Any();
+    private bool IsVerified =>
+        Directory.EnumerateFiles(_target, "*.verified", SearchOption.AllDirectories).Any();
 
     public async Task MeasureBackupAsync(JournalCluster cluster, Application application)
     {
-        await RestartAsync(cluster, application, settings: "");
-        await MeasureWritesAsync("without backups", application);
-
         Directory.CreateDirectory(_target);
+        cluster.KillAll();
+        cluster.Settings = $"{SizeRun.Settings}\n{Setting}";
         var clock = Stopwatch.StartNew();
-        await RestartAsync(cluster, application, Setting);
-        await MeasureWritesAsync("beside a full backup", application);
-        if (IsVerified) Console.Error.WriteLine("The full backup has ended before those writes.");
+        await Task.WhenAll(Enumerable.Range(1, 3).Select(cluster.StartAsync));
         await Within.Eventually("the full backup is verified", () => IsVerified, SizeRun.Patience);
         report("seconds to store a full backup and read it back", clock.Elapsed.TotalSeconds);
-        await MeasureWritesAsync("beside the backup of the log", application);
         report("most resident MB of a server with backups", cluster.PeakMegabytes);
 
-        await using (var writer = await application.StartAsync(LastId, 1)) await writer.AskAsync(new Write(null));
+        await using (var writer = await application.StartAsync(LastId, 1))
+            await writer.AskAsync(new Write(null));
         var written = DateTimeOffset.UtcNow;
         await Within.Eventually(
             "the last write is restorable", () => application.Raft.StatusAsync(),
@@ -73,20 +71,5 @@ internal sealed class Backups(string directory, Action<string, double> report)
             .ReadAsync(Source.Id, Encoding.UTF8.GetBytes(id), 0, long.MaxValue, CancellationToken.None);
         if (page.Head != count)
             throw new InvalidOperationException($"{id} has {page.Head} of {count} events after the restore.");
-    }
-
-    // Both rates are those of new processes, after the same warm-up.
-    private static async Task RestartAsync(JournalCluster cluster, Application application, string settings)
-    {
-        cluster.KillAll();
-        cluster.Settings = $"{SizeRun.Settings}\n{settings}";
-        await Task.WhenAll(Enumerable.Range(1, 3).Select(cluster.StartAsync));
-        await SizeRun.WriteRateAsync(application);
-    }
-
-    private async Task MeasureWritesAsync(string when, Application application)
-    {
-        for (var turn = 0; turn < 2; turn++)
-            report($"events a second {when}", await SizeRun.WriteRateAsync(application));
     }
 }

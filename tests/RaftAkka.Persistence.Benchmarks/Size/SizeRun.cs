@@ -62,6 +62,7 @@ internal static class SizeRun
         }
 
         await backups.MeasureRestoreAsync();
+        await BackupCost.MeasureAsync(directory, report);
     }
 
     private static async Task MeasureRunningAsync(

@@ -1,0 +1,46 @@
+using RaftAkka.Persistence.Benchmarks.Load;
+using RaftAkka.Persistence.Benchmarks.Servers;
+
+namespace RaftAkka.Persistence.Benchmarks.Size;
+
+/// <summary>
+/// The writers' rate on one server, in turns without backups and with them. A turn with backups begins with
+/// an empty target, so the server takes a full backup, and stores its log, until the turn ends.
+/// </summary>
+internal static class BackupCost
+{
+    private const int Pairs = 5;
+
+    public static async Task MeasureAsync(string directory, Action<string, double> report)
+    {
+        var target = Path.Combine(directory, "unfinished-backups");
+        using var cluster = new JournalCluster(directory, founders: 1);
+        await using var application = Application.OnRaft(cluster.Seeds);
+        for (var pair = 0; pair < Pairs; pair++)
+        {
+            var without = await MeasureTurnAsync(cluster, application, setting: "");
+            Directory.CreateDirectory(target);
+            var with = await MeasureTurnAsync(cluster, application, $"backup.target = \"{target}\"");
+            if (Directory.EnumerateFiles(target, "*.verified", SearchOption.AllDirectories).Any())
+                Console.Error.WriteLine("The full backup has ended before its turn.");
+            Directory.Delete(target, recursive: true);
+            report("write rate beside backups, relative to none", with / without);
+        }
+    }
+
+    private static async Task<double> MeasureTurnAsync(
+        JournalCluster cluster, Application application, string setting)
+    {
+        cluster.Settings = $"{SizeRun.Settings}\n{setting}";
+        await cluster.StartAsync();
+
+        // The first rate is that of a new process.
+        await SizeRun.WriteRateAsync(application);
+        var rate = await SizeRun.WriteRateAsync(application);
+
+        // Then the next start replays no log.
+        await application.Raft.TakeSnapshotAsync(cluster.AddressOf(1), SizeRun.Patience);
+        cluster.KillAll();
+        return rate;
+    }
+}
