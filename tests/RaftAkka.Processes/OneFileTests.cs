@@ -23,7 +23,7 @@ public sealed class OneFileTests : IDisposable
 
         var founded = await RunAsync("init");
         Assert.True(founded.Status == 0, $"{founded}\n{first}\n{second}\n{third}");
-        Assert.Contains("ok, founded cluster demo", founded.Error);
+        Assert.Contains("ok, bootstrapped cluster demo", founded.Error);
         Assert.Equal(0, (await RunAsync("put", "greeting", "hello")).Status);
 
         // Only a voter can take over the leadership.

@@ -46,7 +46,7 @@ internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggi
             }
             catch (RaftClientException e) when (e is NotPermittedException || e.Kind == FailureKind.Permanent)
             {
-                log.Warning("This node founds no Raft group: {0}", e.Message);
+                log.Warning("This node bootstraps no Raft group: {0}", e.Message);
                 return;
             }
             catch (Exception e)
@@ -86,7 +86,7 @@ internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggi
     private async Task<bool> InitAsync(RaftClient group, string name)
     {
         var isNew = await new RaftAdminClient(group).InitAsync(timeout: Timeout).ConfigureAwait(false);
-        if (isNew) log.Info("All servers were empty, and have founded {0}.", name);
+        if (isNew) log.Info("All servers were empty, and have bootstrapped {0}.", name);
         return isNew;
     }
 }

@@ -18,7 +18,7 @@ internal static class DataVerbs
         + "with the same FILE and NAME and with the server's own id and directory. Then start the servers as "
         + "usual, with the new name in their files. They start with the state of the backup and with its client "
         + "sessions, so a command that was applied before is not applied again. The members are those of the servers' "
-        + "files; with raft.servers, 'raftakka init' then founds the cluster. "
+        + "files; with raft.servers, 'raftakka init' then bootstraps the cluster. "
         + "A file is verified before anything is written, and a directory that is not empty is "
         + "refused. After an interrupted restore, no node starts with the directory: run the restore again. "
         + "Keys keep their revisions; the store's own revision jumps ahead, so that fencing tokens do not repeat. "

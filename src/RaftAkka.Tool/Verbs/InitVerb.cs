@@ -14,10 +14,11 @@ internal static class InitVerb
     {
         var verb = new Verb(
             "init",
-            "Founds a new cluster. Its servers have raft.servers, and must all run. Waits for them, and then "
-                + "for a leader. Safe to repeat, but never let it run by itself: after the loss of all "
-                + "disks, it would found an empty cluster. Exit status 0: founded, or the cluster exists; "
-                + "1: refused; 2: wrong usage; 3: no leader in time, by default 1m; 4: not permitted.",
+            "Bootstraps a new cluster. Its servers have raft.servers, and must all run. Waits for them, "
+                + "and then for a leader. Safe to repeat, but never let it run by itself: after the loss of "
+                + "all disks, it would bootstrap an empty cluster. Exit status 0: bootstrapped, or the "
+                + "cluster exists; 1: refused; 2: wrong usage; 3: no leader in time, by default 1m; "
+                + "4: not permitted.",
             $"{program} init --config hocon/local.conf");
         var options = new ClientOptions(fallbackCluster);
         options.AddTo(verb);
@@ -29,8 +30,8 @@ internal static class InitVerb
                 var isNew = await new RaftAdminClient(cluster.Client)
                     .InitAsync(new Changes(console), ClientOptions.Timeout(line), stop);
                 if (options.IsJson(line)) console.WriteBytes(JsonLine.Of(Json(cluster.Name, isNew)));
-                else if (isNew) console.Error.WriteLine($"ok, founded cluster {cluster.Name}");
-                else console.Error.WriteLine($"ok, cluster {cluster.Name} exists; nothing was founded");
+                else if (isNew) console.Error.WriteLine($"ok, bootstrapped cluster {cluster.Name}");
+                else console.Error.WriteLine($"ok, cluster {cluster.Name} exists; nothing was bootstrapped");
                 return ExitCode.Done;
             }
             catch (MembersNotChangedException late) when (late.Kind == FailureKind.Unavailable)

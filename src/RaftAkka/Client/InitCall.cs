@@ -9,7 +9,7 @@ namespace RaftAkka.Client;
 /// <summary>A request to found the cluster. Its result says whether it did.</summary>
 internal sealed class InitCall(TimeSpan timeout) : AdminCall<bool>(timeout)
 {
-    public const string Unknown = "It is unknown whether this call has founded the cluster.";
+    public const string Unknown = "It is unknown whether this call has bootstrapped the cluster.";
     public const string Advice = "Check the status of the servers. It is safe to ask again.";
 
     public IProgress<string>? Progress { get; set; }
@@ -92,7 +92,7 @@ internal sealed class InitRequest(InitCall call, RaftClientSettings settings, IS
         _unanswered--;
         _isFounding |= answer.Outcome == InitOutcome.Founding;
         if (answer.Outcome == InitOutcome.Refused)
-            GiveUp($"{answer.Server} cannot found a cluster: {answer.Facts}.", FailureKind.Permanent);
+            GiveUp($"{answer.Server} cannot bootstrap a cluster: {answer.Facts}.", FailureKind.Permanent);
         else if (answer.Outcome == InitOutcome.Exists && !_isFounding) OnExists();
         else if (answer.Outcome == InitOutcome.Waiting) Report($"{answer.Server} waits: {answer.Facts}");
         else Report($"{answer.Server} waits for the first election: {answer.Facts}");
@@ -115,7 +115,7 @@ internal sealed class InitRequest(InitCall call, RaftClientSettings settings, IS
     private void GiveUp(string facts, FailureKind kind = FailureKind.Unavailable) => call.Fail(
         _isFounding || _unanswered > 0
             ? new OutcomeUnknownException($"{facts} {InitCall.Unknown} {InitCall.Advice}")
-            : new MembersNotChangedException(null, $"{facts} Nothing was founded. {InitCall.Advice}")
+            : new MembersNotChangedException(null, $"{facts} Nothing was bootstrapped. {InitCall.Advice}")
             {
                 Kind = kind,
             });

@@ -19,7 +19,7 @@ public sealed class FirstStartTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData(true, "the application then founds it", LogLevel.InfoLevel)]
+    [InlineData(true, "the application then bootstraps it", LogLevel.InfoLevel)]
     [InlineData(false, "run 'raftakka init'", LogLevel.WarningLevel)]
     public async Task A_server_that_waits_for_the_others_only_warns_and_advises_init_if_that_is_needed(
         bool autoInitialize, string expected, LogLevel level)

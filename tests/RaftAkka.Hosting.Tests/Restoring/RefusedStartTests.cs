@@ -21,7 +21,7 @@ public sealed class RefusedStartTests
         await Task.WhenAll(
             cluster.StartAsync(0, target: $"{cluster.Target}-unshared"), cluster.StartAsync(1));
 
-        await cluster.LogsAsync(1, "has backups, so it founds no new cluster");
+        await cluster.LogsAsync(1, "has backups, so it bootstraps no new cluster");
         await Within.Eventually(
             "n0 is refused",
             async () => string.Join(

@@ -57,7 +57,7 @@ public sealed class InitTests : ClientTest
     }
 
     [Theory]
-    [InlineData(false, "Nothing was founded")]
+    [InlineData(false, "Nothing was bootstrapped")]
     [InlineData(true, "It is unknown whether")]
     public void A_timeout_names_what_was_missing_and_the_outcome(bool hasBegun, string outcome)
     {

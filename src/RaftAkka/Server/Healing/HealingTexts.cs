@@ -11,7 +11,7 @@ internal static class HealingTexts
 
     public const string WaitsForAllServers =
         "It belongs to no cluster, and has found none. If this is a new cluster, start all of its "
-        + "servers: the application then founds it.";
+        + "servers: the application then bootstraps it.";
 
     public const string WaitsForLeader =
         "It waits for a leader of 0.3.0 or later, which needs a majority of sound voters. "
@@ -50,19 +50,19 @@ internal static class HealingTexts
 
     public static string WillRejoin(string sender) =>
         $"It will rejoin the existing cluster for which {sender} has written to it, and looks for the "
-        + "leader. It founds no new cluster, which would lack all the data, because its data directory is "
-        + "empty.";
+        + "leader. It bootstraps no new cluster, which would lack all the data, because its data directory "
+        + "is empty.";
 
     public static string FoundsNoTwin(string sender) =>
         $"The existing cluster for which {sender} has written to it has no place for it. Compare its "
-        + "settings with 'raftakka member list'. It founds no new cluster, which would lack all the data, "
-        + "because its data directory is empty.";
+        + "settings with 'raftakka member list'. It bootstraps no new cluster, which would lack all the "
+        + "data, because its data directory is empty.";
 
     public static string Unanswered(IEnumerable<string> addresses) =>
         $"No answer from {string.Join(", ", addresses)}.";
 
     public static string Founds(Configuration founders) =>
-        $"It founds a cluster with the members {founders}.";
+        $"It bootstraps a cluster with the members {founders}.";
 
     public static string IsDamaged(string damage) => $"Its log is damaged: {damage}";
 

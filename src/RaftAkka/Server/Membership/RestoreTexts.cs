@@ -4,22 +4,22 @@ namespace RaftAkka.Server.Membership;
 internal static class RestoreTexts
 {
     public const string AwaitsFounders =
-        "It has restored a backup, and founds the cluster once the others answer with empty directories.";
+        "It has restored a backup, and bootstraps the cluster once the others answer with empty directories.";
 
     public static string AreUnknown(string? failure) =>
-        "It founds no cluster until it knows that its backup target has no "
+        "It bootstraps no cluster until it knows that its backup target has no "
         + $"backups of an earlier one. {failure ?? "The target has not answered yet."}";
 
     public static string AreNotRestored(string target) =>
-        $"Its data directory is empty, but {target} has backups, so it founds no new cluster, which would "
-        + "lack their data. If a volume is not mounted, mount it. If all servers have lost their data, set "
-        + $"backup.restore = latest beside backup.target, or run 'raftakka restore {target}' for one server. "
-        + "To begin an empty cluster, give it another target.";
+        $"Its data directory is empty, but {target} has backups, so it bootstraps no new cluster, which "
+        + "would lack their data. If a volume is not mounted, mount it. If all servers have lost their data, "
+        + $"set backup.restore = latest beside backup.target, or run 'raftakka restore {target}' for one "
+        + "server. To begin an empty cluster, give it another target.";
 
     public static string HasOtherData(string target) =>
-        $"It founds no cluster beside the backups in {target}, because its data was not restored from there. "
-        + "If it is a restored file, give the cluster another target. If it is a part of what a restored "
-        + "server has sent, start that server, or empty this directory and restore again.";
+        $"It bootstraps no cluster beside the backups in {target}, because its data was not restored from "
+        + "there. If it is a restored file, give the cluster another target. If it is a part of what a "
+        + "restored server has sent, start that server, or empty this directory and restore again.";
 
     public static string AreMissing(string target) =>
         $"backup.restore is set, but {target} has no backups of this group, so a new cluster begins empty. "
@@ -33,7 +33,7 @@ internal static class RestoreTexts
         $"All servers have empty data directories, and it is restoring the backups in {target}.";
 
     public static string Failed(string failure) =>
-        $"It could not restore the backups, and founds no cluster without them. {failure}";
+        $"It could not restore the backups, and bootstraps no cluster without them. {failure}";
 
     public static string OldClusterRuns(string address) =>
         $"It has a restored backup, but {address} still runs the cluster of those backups, so it takes no "

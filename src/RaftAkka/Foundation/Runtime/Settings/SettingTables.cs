@@ -123,7 +123,7 @@ internal static class SettingTables
         .Relate(
             nameof(RaftNodeSettings.BackupRestore), nameof(RaftNodeSettings.Joins),
             s => s.BackupRestore is null || !s.Joins,
-            (_, restore, join) => $"{restore} is set, but with {join} on, the server founds no cluster. Remove one.")
+            (_, restore, join) => $"{restore} is set, but with {join} on, the server bootstraps no cluster. Remove one.")
         .Relate(
             nameof(RaftNodeSettings.ElectionTimeoutMin), nameof(RaftNodeSettings.ElectionTimeoutMax),
             s => s.ElectionTimeoutMin < s.ElectionTimeoutMax,
