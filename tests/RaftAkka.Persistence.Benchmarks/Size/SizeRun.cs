@@ -19,7 +19,7 @@ internal static class SizeRun
     /// <summary>So many ids are erased, from the first on.</summary>
     public const int Erased = 100;
 
-    /// <summary>A comparison of the states is measured apart, so that it falls into no other figure.</summary>
+    /// <summary>States are compared only on request, so that this falls into no other figure.</summary>
     public const string Settings = "verify-interval = 0 s";
 
     private const int Rounds = 3;

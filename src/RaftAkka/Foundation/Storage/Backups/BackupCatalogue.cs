@@ -126,8 +126,8 @@ internal sealed class BackupCatalogue
         if (later is not null)
             throw new UnusableBackupException(
                 $"{Describe(head)} succeeds {Describe(later)}, but that has a later time. Two clusters have "
-                + $"written to the target, or a clock was wrong. Restore to a time, or move the wrong history "
-                + $"out of the target. {DescribeRanges()}");
+                + $"written to the target, or a clock was wrong. Restore to a time, or move the wrong "
+                + $"history out of the target. {DescribeRanges()}");
         return PlansIn(range.Run, range.Until, cut: null);
     }
 
