@@ -145,8 +145,8 @@ wait
 for name in $projects; do
   sed -nE '/<UnitTestResult .*outcome="Failed"/,/<\/UnitTestResult>/{
     s/.*testName="([^"]*)".*/FAILED \1/p
-    s/^ *<Message>(.{0,400}).*/  \1/p
-  }' "$results/$name.trx" | head -20
+    s/^ *<Message>/  /p
+  }' "$results/$name.trx" | cut -c1-400 | head -20
 done
 
 printf '\n%-28s %6s %6s %6s %6s\n' 'stage (in seconds)' start time CPU status
