@@ -44,10 +44,11 @@ $when_idle true 2>/dev/null || when_idle='nice -n 19'
 
 # stage NAME COMMAND...: runs the command, and records its time and its exit status.
 # The CPU time leaves out processes that outlive the command, such as the compiler's server.
+# Outside a subshell, it would include each background job that ends meanwhile.
 stage() {
   local name=$1 began=$SECONDS TIMEFORMAT='%0U %0S' status user system
   shift
-  { time "$@" 2>&3 3>&-; } 3>&2 2>"$results/$name.time"
+  (time "$@" 2>&3 3>&-) 3>&2 2>"$results/$name.time"
   status=$?
   read -r user system < <(tail -1 "$results/$name.time")
   printf '%-28s %6d %6d %6d %6d\n' "$name" $began $((SECONDS - began)) $((user + system)) $status \
