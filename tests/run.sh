@@ -114,7 +114,7 @@ run_tests() {
 }
 
 # These do not depend on real time.
-idle="RaftAkka.Simulation $sweeps"
+idle="RaftAkka.Simulation RaftAkka.Protocol.Tests $sweeps"
 # These start many servers at once, with time limits. So only the idle jobs run beside them.
 alone='RaftAkka.Processes RaftAkka.Coordination.Tests'
 # The others often wait, so they run in two lanes. Each lane begins with long projects, then takes what is left.
