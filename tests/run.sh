@@ -115,13 +115,15 @@ run_tests() {
 
 # These do not depend on real time.
 idle="RaftAkka.Simulation RaftAkka.Protocol.Tests $sweeps"
-# These start many servers at once, with time limits. So only the idle jobs run beside them.
-alone='RaftAkka.Processes RaftAkka.Coordination.Tests'
+# This starts many servers at once, with time limits. So only the idle jobs run beside it.
+alone=RaftAkka.Processes
+# These mostly wait, and together need less than two cores. So they run at the same time.
+waiting='RaftAkka.Coordination.Tests RaftAkka.Etcd.Tests RaftAkka.Hosting.Tests'
 # The others often wait, so they run in two lanes. Each lane begins with long projects, then takes what is left.
 # The tests that build applications come early, because the compiler's server ends after ten idle minutes.
 first='RaftAkka.Repository.Tests RaftAkka.Persistence.Tests'
 second=RaftAkka.Tests
-rest=$(printf '%s\n' $projects | grep -vxFf <(printf '%s\n' $idle $alone $first $second))
+rest=$(printf '%s\n' $projects | grep -vxFf <(printf '%s\n' $idle $alone $waiting $first $second))
 
 # These run long enough that recompiling .NET's own code pays, and need no collections in the background.
 for name in $idle; do
@@ -139,6 +141,12 @@ run_tests $first
 $all && stage etcd env -u DOTNET_EnableWriteXorExecute -u DOTNET_TC_CallCountThreshold BUILT=1 tests/etcd/run.sh quick
 run_tests $rest
 wait $second_lane
+lanes=()
+for name in $waiting; do
+  run_tests "$name" &
+  lanes+=($!)
+done
+wait "${lanes[@]}"
 run_tests $alone
 wait
 
