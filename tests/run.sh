@@ -44,10 +44,11 @@ $when_idle true 2>/dev/null || when_idle='nice -n 19'
 
 # stage NAME COMMAND...: runs the command, and records its time and its exit status.
 # The CPU time leaves out processes that outlive the command, such as the compiler's server.
+# Outside a subshell, it would include each background job that ends meanwhile.
 stage() {
   local name=$1 began=$SECONDS TIMEFORMAT='%0U %0S' status user system
   shift
-  { time "$@" 2>&3 3>&-; } 3>&2 2>"$results/$name.time"
+  (time "$@" 2>&3 3>&-) 3>&2 2>"$results/$name.time"
   status=$?
   read -r user system < <(tail -1 "$results/$name.time")
   printf '%-28s %6d %6d %6d %6d\n' "$name" $began $((SECONDS - began)) $((user + system)) $status \
@@ -113,14 +114,16 @@ run_tests() {
 }
 
 # These do not depend on real time.
-idle="RaftAkka.Simulation $sweeps"
-# These start many servers at once, with time limits. So only the idle jobs run beside them.
-alone='RaftAkka.Processes RaftAkka.Coordination.Tests'
+idle="RaftAkka.Simulation RaftAkka.Protocol.Tests $sweeps"
+# This starts many servers at once, with time limits. So only the idle jobs run beside it.
+alone=RaftAkka.Processes
+# These mostly wait, and together need less than two cores. So they run at the same time.
+waiting='RaftAkka.Coordination.Tests RaftAkka.Etcd.Tests RaftAkka.Hosting.Tests'
 # The others often wait, so they run in two lanes. Each lane begins with long projects, then takes what is left.
 # The tests that build applications come early, because the compiler's server ends after ten idle minutes.
 first='RaftAkka.Repository.Tests RaftAkka.Persistence.Tests'
 second=RaftAkka.Tests
-rest=$(printf '%s\n' $projects | grep -vxFf <(printf '%s\n' $idle $alone $first $second))
+rest=$(printf '%s\n' $projects | grep -vxFf <(printf '%s\n' $idle $alone $waiting $first $second))
 
 # These run long enough that recompiling .NET's own code pays, and need no collections in the background.
 for name in $idle; do
@@ -138,6 +141,12 @@ run_tests $first
 $all && stage etcd env -u DOTNET_EnableWriteXorExecute -u DOTNET_TC_CallCountThreshold BUILT=1 tests/etcd/run.sh quick
 run_tests $rest
 wait $second_lane
+lanes=()
+for name in $waiting; do
+  run_tests "$name" &
+  lanes+=($!)
+done
+wait "${lanes[@]}"
 run_tests $alone
 wait
 
@@ -145,8 +154,8 @@ wait
 for name in $projects; do
   sed -nE '/<UnitTestResult .*outcome="Failed"/,/<\/UnitTestResult>/{
     s/.*testName="([^"]*)".*/FAILED \1/p
-    s/^ *<Message>(.{0,400}).*/  \1/p
-  }' "$results/$name.trx" | head -20
+    s/^ *<Message>/  /p
+  }' "$results/$name.trx" | cut -c1-400 | head -20
 done
 
 printf '\n%-28s %6s %6s %6s %6s\n' 'stage (in seconds)' start time CPU status
