@@ -20,6 +20,12 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
     /// <summary>The connection string for stock Akka; null for RaftAkka.</summary>
     public string? Postgres { get; init; }
 
+    /// <summary>Without it and without <see cref="Postgres"/>, the events stay in memory.</summary>
+    public bool HasData { get; init; } = true;
+
+    /// <summary>Whether the copy gets no list of servers. With data, it then has an embedded node.</summary>
+    public bool IsAlone { get; init; }
+
     /// <summary>Settings that differ from the defaults.</summary>
     public string? Hocon { get; init; }
 
@@ -34,14 +40,18 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
     public string[] CommandOf(int copy, int release)
     {
         var host = Hosts[copy];
-        string[] storage = Postgres is null ? ["--Data", $"data-{copy}"] : ["--Postgres", Postgres];
+        string[] storage = Postgres is not null ? ["--Postgres", Postgres]
+            : HasData ? ["--Data", $"data-{copy}"]
+            : [];
+        string[] servers = IsAlone
+            ? []
+            : ["--Servers", string.Join(',', Hosts.Take(Servers).Select(server => server.Cluster))];
         string[] hocon = Hocon is null ? [] : ["--Hocon", Hocon];
         return
         [
             .. host.Prefix, "dotnet", Path.Combine(FolderOf(release), "Wallets.dll"),
             "--urls", $"http://{host.Http}", "--Address", host.Cluster,
-            "--Servers", string.Join(',', Hosts.Take(Servers).Select(server => server.Cluster)),
-            .. storage, .. hocon,
+            .. servers, .. storage, .. hocon,
         ];
     }
 

@@ -23,6 +23,9 @@ internal sealed class Postgres(string host = "127.0.0.1") : IDisposable
 
     public string ConnectionString => $"Host={host};Port={_port};Username=postgres;Max Auto Prepare=50";
 
+    /// <summary>The parent of all its other processes.</summary>
+    public int Process => _server!.Id;
+
     private string Log => Path.Combine(_directory, "log");
 
     /// <returns>Its version and its settings for syncs.</returns>

@@ -21,31 +21,47 @@ internal interface IBackend
     ICurrentEventsByPersistenceIdQuery QueriesOf(ActorSystem system);
 }
 
-internal sealed class RaftBackend(string data, string servers, string address) : IBackend
+/// <summary>Without servers, the copy is alone, with an embedded node.</summary>
+internal sealed class RaftBackend(string data, string? servers, string address) : IBackend
 {
     public string ReadinessCheck => "raft-cluster";
 
-    public void AddTo(AkkaConfigurationBuilder akka) => akka.WithRaftCluster(data, servers, address);
+    public void AddTo(AkkaConfigurationBuilder akka) =>
+        _ = servers is null ? akka.WithRaftCluster(data) : akka.WithRaftCluster(data, servers, address);
 
     public ICurrentEventsByPersistenceIdQuery QueriesOf(ActorSystem system) =>
         system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier);
 }
 
-/// <summary>Akka.Cluster with seed nodes, and Akka.Persistence.Sql on PostgreSQL.</summary>
-internal sealed class StockBackend(string connection, string seeds, string address) : IBackend
+/// <summary>The service without storage: Akka.Cluster with seed nodes, and events in memory.</summary>
+internal class MemoryBackend(string seeds, string address) : IBackend
 {
     public string ReadinessCheck => "akka.cluster.join";
 
-    public void AddTo(AkkaConfigurationBuilder akka)
+    public virtual void AddTo(AkkaConfigurationBuilder akka)
     {
         var own = System.Net.IPEndPoint.Parse(address);
-        var database = $$"""{ connection-string = "{{connection}}", provider-name = "PostgreSQL.15" }""";
         akka.WithRemoting($"{own.Address}", own.Port)
             .WithClustering(new ClusterOptions
             {
                 SeedNodes = [.. seeds.Split(',').Select(seed => $"akka.tcp://wallets@{seed}")],
             })
-            .WithAkkaClusterReadinessCheck()
+            .WithAkkaClusterReadinessCheck();
+    }
+
+    public virtual ICurrentEventsByPersistenceIdQuery QueriesOf(ActorSystem system) =>
+        throw new NotSupportedException("Without --Data or --Postgres, the service has no queries.");
+}
+
+/// <summary>The same cluster with Akka.Persistence.Sql on PostgreSQL.</summary>
+internal sealed class StockBackend(string connection, string seeds, string address)
+    : MemoryBackend(seeds, address)
+{
+    public override void AddTo(AkkaConfigurationBuilder akka)
+    {
+        base.AddTo(akka);
+        var database = $$"""{ connection-string = "{{connection}}", provider-name = "PostgreSQL.15" }""";
+        akka
             .AddHocon(
                 $$"""
                 akka.persistence {
@@ -60,6 +76,6 @@ internal sealed class StockBackend(string connection, string seeds, string addre
             .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append);
     }
 
-    public ICurrentEventsByPersistenceIdQuery QueriesOf(ActorSystem system) =>
+    public override ICurrentEventsByPersistenceIdQuery QueriesOf(ActorSystem system) =>
         system.ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier);
 }

@@ -7,15 +7,19 @@ using Akka.Streams.Dsl;
 using Wallets;
 
 // An ordinary service: it keeps all defaults, and never retries. Do not work around a failed request here.
-// Settings: --urls, --Servers, --Address, either --Data or --Postgres, and optionally --Hocon.
+// Settings: --urls and --Address; optionally --Servers, either --Data or --Postgres, --Hocon and --Jobs.
 var builder = WebApplication.CreateBuilder(args);
 builder.Logging
     .AddSimpleConsole(console => (console.SingleLine, console.TimestampFormat) = (true, "HH:mm:ss.fff "))
     .AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
 
-IBackend backend = builder.Configuration["Postgres"] is { } connection
-    ? new StockBackend(connection, Setting("Servers"), Setting("Address"))
-    : new RaftBackend(Setting("Data"), Setting("Servers"), Setting("Address"));
+var address = builder.Configuration["Address"]
+    ?? throw new InvalidOperationException("--Address is missing.");
+var servers = builder.Configuration["Servers"];
+IBackend backend =
+    builder.Configuration["Data"] is { } data ? new RaftBackend(data, servers, address)
+    : builder.Configuration["Postgres"] is { } sql ? new StockBackend(sql, servers ?? address, address)
+    : new MemoryBackend(servers ?? address, address);
 
 builder.Services.AddHealthChecks();
 builder.Services.AddAkka("wallets", akka =>
@@ -23,8 +27,10 @@ builder.Services.AddAkka("wallets", akka =>
     akka.ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory());
     if (builder.Configuration["Hocon"] is { } hocon) akka.AddHocon(hocon, HoconAddMode.Prepend);
     backend.AddTo(akka);
-    akka.WithShardRegion<Wallet>("wallets", Wallet.Create, Wallet.Extractor, new ShardOptions())
-        .WithSingleton<Job>("singleton", Job.Create("singleton"), createProxyToo: false)
+    akka.WithShardRegion<Wallet>("wallets", Wallet.Create, Wallet.Extractor, new ShardOptions());
+    if (!builder.Configuration.GetValue("Jobs", defaultValue: true)) return;
+
+    akka.WithSingleton<Job>("singleton", Job.Create("singleton"), createProxyToo: false)
         .WithShardedDaemonProcess<Job>("workers", 3, (_, _, _) => number => Job.Create($"worker-{number}"));
 });
 
@@ -48,9 +54,6 @@ new Thread(() =>
 { IsBackground = true }.Start();
 
 app.Run();
-
-string Setting(string name) =>
-    builder.Configuration[name] ?? throw new InvalidOperationException($"--{name} is missing.");
 
 static async Task<IResult> AskAsync<T>(IRequiredActor<Wallet> wallets, IWalletCommand command)
 {

@@ -1,0 +1,128 @@
+using RaftAkka.Persistence.Benchmarks.Deploys;
+using RaftAkka.Persistence.Benchmarks.Servers;
+using RaftAkka.Persistence.Benchmarks.Serving;
+using RaftAkka.Testing.Disks;
+
+namespace RaftAkka.Persistence.Benchmarks;
+
+/// <summary>The speed and the cost of the service in <c>tests/wallets</c>, beside stock Akka.</summary>
+internal static class ApplicationRun
+{
+    private const int Callers = 100;
+    private const int LightRate = 36;
+    private const int Turns = 3;
+    private const double WarmCompilerPercent = 20;
+    private const string TunedSql = "akka.persistence.journal.sql.batch-size = 1000";
+
+    private static readonly TimeSpan Turn = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    /// <summary>Three copies with RaftAkka, and three with PostgreSQL. One system runs at a time.</summary>
+    public static async Task RunAsync(int rounds)
+    {
+        var table = new PairedFigures("RaftAkka", "Akka.Cluster and PostgreSQL");
+        for (var round = 0; round < rounds; round++)
+        {
+            await MeasureAsync(table, postgres: null);
+            using var postgres = new Postgres();
+            Console.Error.WriteLine(await postgres.StartAsync());
+            await MeasureAsync(table, postgres);
+        }
+
+        table.Print();
+    }
+
+    /// <summary>The start of one copy with an embedded node, and of one without any storage.</summary>
+    public static async Task RunStartsAsync(int rounds)
+    {
+        var table = new PairedFigures("embedded node", "no storage");
+        for (var round = 0; round < rounds; round++)
+        {
+            using var folder = new TempFolder();
+            var setup = new DeploySetup(folder.Path, DeploySetup.OnLoopback()[..1]) { IsAlone = true };
+            foreach (var start in (string[])["first start", "start after kill -9"])
+            {
+                foreach (var isRaft in (bool[])[true, false])
+                {
+                    using var service = new WalletService(setup with { HasData = isRaft });
+                    await MeasureStartAsync(
+                        service, new(service), (row, value) => table.Add($"{start}: {row}", isRaft, value));
+                }
+            }
+        }
+
+        table.Print();
+    }
+
+    private static async Task MeasureAsync(PairedFigures table, Postgres? postgres)
+    {
+        using var folder = new TempFolder();
+        var setup = new DeploySetup(folder.Path, DeploySetup.OnLoopback()[..DeploySetup.Servers])
+        {
+            Postgres = postgres?.ConnectionString,
+            Hocon = postgres is null ? null : TunedSql,
+        };
+        using var service = new WalletService(setup);
+        var deposits = new MeasuredDeposits(service);
+        int[] processes = postgres is null ? service.Processes : [.. service.Processes, postgres.Process];
+        await MeasureStartAsync(service, deposits, Add);
+        await WarmUpAsync(service, deposits);
+        for (var turn = 0; turn < Turns; turn++)
+        {
+            await MeasureLoadAsync("full load", () => deposits.SaturateAsync(Callers, Turn));
+            await Task.Delay(Pause);
+            await MeasureLoadAsync("light load", () => deposits.PaceAsync(LightRate, Turn));
+            await MeasureLoadAsync("idle", IdleAsync);
+        }
+
+        await deposits.ReadBackAsync();
+
+        void Add(string row, double value) => table.Add(row, isLeft: postgres is null, value);
+
+        async Task MeasureLoadAsync(string name, Func<Task<double[]>> load)
+        {
+            var began = DeployClock.Now;
+            var cpu = new CpuMeter(processes);
+            var latencies = await load();
+            var (elapsed, all, compiler) = (DeployClock.Now - began, cpu.All, cpu.Compiler);
+            Add($"{name}: % of a core", all);
+            Add($"{name}: % of a core without .NET's compiler", all - compiler);
+            if (latencies.Length == 0) return;
+
+            Add($"{name}: requests a second", latencies.Length / elapsed.TotalSeconds);
+            Add($"{name}: median ms", PairedFigures.Percentile(latencies, 50));
+            Add($"{name}: p99 ms", PairedFigures.Percentile(latencies, 99));
+        }
+    }
+
+    // .NET compiles busy methods twice more, even precompiled ones. Light load leaves the cores to that.
+    private static async Task WarmUpAsync(WalletService service, MeasuredDeposits deposits)
+    {
+        CpuMeter cpu;
+        do
+        {
+            cpu = new CpuMeter(service.Processes);
+            await deposits.SaturateAsync(Callers, Turn / 2);
+            await deposits.PaceAsync(LightRate, Turn / 2);
+        }
+        while (cpu.Compiler > WarmCompilerPercent);
+
+        Console.Error.WriteLine($"The copies are warm after {service.Age.TotalSeconds:F0} s.");
+    }
+
+    private static async Task<double[]> IdleAsync()
+    {
+        await Task.Delay(Turn);
+        return [];
+    }
+
+    // Akka's readiness check waits neither for the journal nor for shards, so the first deposit counts, too.
+    private static async Task MeasureStartAsync(
+        WalletService service, MeasuredDeposits deposits, Action<string, double> add)
+    {
+        await service.WaitUntilReadyAsync();
+        add("s until ready", service.Age.TotalSeconds);
+        await deposits.SendAsync();
+        add("s until the first deposit is stored", service.Age.TotalSeconds);
+    }
+}
