@@ -77,6 +77,20 @@ public sealed class StandbyThreadsTests
         await Task.WhenAll(all.Select(work => work.Ended));
     }
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, true)]
+    public async Task A_servers_work_waits_for_a_pool_that_may_be_starved(long waiting, bool isOnPool)
+    {
+        var threads = new StandbyThreads(threadsMax: 1, TimeSpan.Zero) { WaitingOnPool = () => waiting };
+        var work = new Work(() => { });
+
+        threads.RunIfPoolIsIdle(work);
+
+        await work.Ended;
+        Assert.Equal(isOnPool, work.WasOnPool);
+    }
+
     private sealed class Work(Action run) : IThreadPoolWorkItem
     {
         private readonly TaskCompletionSource<Thread> _ended =

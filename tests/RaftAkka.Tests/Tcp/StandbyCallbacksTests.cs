@@ -11,6 +11,8 @@ public sealed class StandbyCallbacksTests
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
 
-        Assert.Equal(!OperatingSystem.IsWindows(), StandbyCallbacks.TryUse(new PlainChannel(socket), socket));
+        var isUsed = StandbyCallbacks.TryUse(new PlainChannel(socket), socket, InboundMessages.Replies);
+
+        Assert.Equal(!OperatingSystem.IsWindows(), isUsed);
     }
 }

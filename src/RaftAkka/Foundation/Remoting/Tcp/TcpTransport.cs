@@ -388,8 +388,7 @@ internal class TcpTransport : Transport, IDisposable
         {
             Identity = identity, IsIncoming = isIncoming,
         };
-        if (tls is null && Settings.Accepted == InboundMessages.Replies)
-            StandbyCallbacks.TryUse(channel, socket);
+        if (tls is null) StandbyCallbacks.TryUse(channel, socket, Settings.Accepted);
         var isOneTooMany = isIncoming && _limits.Exceeds(identity);
         _connections[connection] = socket;
         if (isOneTooMany) connection.CloseAsOneTooMany();

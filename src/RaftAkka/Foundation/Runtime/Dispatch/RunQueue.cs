@@ -80,9 +80,16 @@ internal sealed class RunQueue
     /// <summary>Call instead of <see cref="Drain"/> on a thread that must not run actors.</summary>
     public void DrainOnStandby()
     {
+        if (Leave() is { } rest) StandbyThreads.Shared.Run(rest);
+    }
+
+    /// <summary>Closes the queue without running it.</summary>
+    /// <returns>Its items, which the caller must pass to another thread; null if it has none.</returns>
+    public IThreadPoolWorkItem? Leave()
+    {
         Flush();
         _isDraining = false;
-        if (TakeRest() is { } rest) StandbyThreads.Shared.Run(rest);
+        return TakeRest();
     }
 
     private bool TryRunNext()

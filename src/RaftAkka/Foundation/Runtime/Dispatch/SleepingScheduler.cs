@@ -83,10 +83,22 @@ internal sealed class SleepingScheduler : ActionScheduler, IDateTimeOffsetNowTim
 
     private void RunTimers()
     {
-        while (AwaitDue() is { } action) Delays.RunLogged(action, Log);
+        while (AwaitDue() is { } action)
+        {
+            // Without a run queue, each heartbeat would wake the pool.
+            RunQueue.TryEnter();
+            Delays.RunLogged(action, Log);
+            Delays.RunLogged(HandOverReceivers, Log);
+        }
 
         // Nothing can add a timer any more.
         foreach (var remaining in _timers.TakeAll()) Delays.RunLogged(remaining, Log);
+    }
+
+    // On this thread, a slow actor would delay the timers of all groups.
+    private static void HandOverReceivers()
+    {
+        if (RunQueue.Current!.Leave() is { } receivers) StandbyThreads.Shared.RunIfPoolIsIdle(receivers);
     }
 
     private Action? AwaitDue()

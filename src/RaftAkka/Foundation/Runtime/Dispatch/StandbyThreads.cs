@@ -4,9 +4,9 @@
 namespace RaftAkka.Dispatch;
 
 /// <summary>
-/// A few threads that the clients of a process use before .NET's thread pool. A thread of the pool spins
-/// after each work item, which costs more system calls than a write takes on three servers, and only a
-/// setting of the whole process turns that off. These threads sleep at once.
+/// A few threads that the clients and servers of a process use before .NET's thread pool. A thread of the
+/// pool spins after each work item, which costs more system calls than a write takes on three servers, and
+/// only a setting of the whole process turns that off. These threads sleep at once.
 /// </summary>
 /// <remarks>
 /// There is no queue: work goes to an idle thread, or else to the pool. So work that blocks delays no other.
@@ -23,8 +23,22 @@ internal sealed class StandbyThreads(int threadsMax, TimeSpan idleTimeout)
     /// <summary>One thread each for a reply and a request, and two for continuations that block.</summary>
     public static StandbyThreads Shared { get; } = new(threadsMax: 4, TimeSpan.FromSeconds(5));
 
+    /// <summary>Counts the work items that wait for a thread of the pool.</summary>
+    public Func<long> WaitingOnPool { get; init; } = static () => ThreadPool.PendingWorkItemCount;
+
     /// <summary>Runs the client's own work, which never blocks, on another thread.</summary>
     public void Run(IThreadPoolWorkItem work) => HandOver(new Job(work, MayBlock: false));
+
+    /// <summary>Runs the work of a timer or of a server's socket, but only while the pool is idle.</summary>
+    /// <remarks>
+    /// A busy pool is awake anyway. And a server whose pool is starved must fall silent: its state machine
+    /// does not run, so the others have to elect a leader, and its clients have to leave.
+    /// </remarks>
+    public void RunIfPoolIsIdle(IThreadPoolWorkItem work)
+    {
+        if (WaitingOnPool() == 0) Run(work);
+        else ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
+    }
 
     /// <summary>Runs work that may block, such as a caller's continuation.</summary>
     /// <param name="work">The work.</param>
