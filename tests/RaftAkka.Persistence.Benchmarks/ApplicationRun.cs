@@ -23,13 +23,13 @@ internal static class ApplicationRun
         var table = new PairedFigures("RaftAkka", "Akka.Cluster and PostgreSQL");
         for (var round = 0; round < rounds; round++)
         {
-            await MeasureAsync(table, postgres: null);
-            using var postgres = new Postgres();
-            Console.Error.WriteLine(await postgres.StartAsync());
-            await MeasureAsync(table, postgres);
+            var isRaftFirst = round % 2 == 0;
+            if (isRaftFirst) await MeasureAsync(table, postgres: null);
+            await MeasureStockAsync(table);
+            if (!isRaftFirst) await MeasureAsync(table, postgres: null);
         }
 
-        table.Print();
+        Print(table);
     }
 
     /// <summary>The start of one copy with an embedded node, and of one without any storage.</summary>
@@ -51,7 +51,20 @@ internal static class ApplicationRun
             }
         }
 
+        Print(table);
+    }
+
+    private static void Print(PairedFigures table)
+    {
+        Console.WriteLine($"The service is the build in {DeploySetup.FolderOf(release: 1)}.");
         table.Print();
+    }
+
+    private static async Task MeasureStockAsync(PairedFigures table)
+    {
+        using var postgres = new Postgres();
+        Console.Error.WriteLine(await postgres.StartAsync());
+        await MeasureAsync(table, postgres);
     }
 
     private static async Task MeasureAsync(PairedFigures table, Postgres? postgres)
@@ -82,7 +95,7 @@ internal static class ApplicationRun
         async Task MeasureLoadAsync(string name, Func<Task<double[]>> load)
         {
             var began = DeployClock.Now;
-            var cpu = new CpuMeter(processes);
+            var cpu = new CpuShare(processes);
             var latencies = await load();
             var (elapsed, all, compiler) = (DeployClock.Now - began, cpu.All, cpu.Compiler);
             Add($"{name}: % of a core", all);
@@ -98,10 +111,10 @@ internal static class ApplicationRun
     // .NET compiles busy methods twice more, even precompiled ones. Light load leaves the cores to that.
     private static async Task WarmUpAsync(WalletService service, MeasuredDeposits deposits)
     {
-        CpuMeter cpu;
+        CpuShare cpu;
         do
         {
-            cpu = new CpuMeter(service.Processes);
+            cpu = new CpuShare(service.Processes);
             await deposits.SaturateAsync(Callers, Turn / 2);
             await deposits.PaceAsync(LightRate, Turn / 2);
         }

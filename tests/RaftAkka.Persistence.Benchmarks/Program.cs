@@ -8,8 +8,9 @@ using RaftAkka.Persistence.Benchmarks.Size;
 const string Usage = """
     Usage: one of
       journal [ROUNDS]          three servers beside Akka.Persistence.Sql on PostgreSQL (default: 3 rounds)
-      application [ROUNDS]      three copies of a web service, beside stock Akka on PostgreSQL (default: 1)
+      application [ROUNDS]      three copies of a web service, beside stock Akka on PostgreSQL (default: 3)
       start [ROUNDS]            that service's start with an embedded node, and without storage (default: 5)
+                                both need the variable WALLETS to run a precompiled build
       recovery [ACTORS] [DIR]   time and memory while actors of ten events recover (default: 1000000)
       size [MB] [DIRECTORY]     a cluster with MB of events (default: 20000) beside one with a tenth of that
       fill MB DIRECTORY         only fills those two clusters, for a later 'size' in the same directory
@@ -31,7 +32,7 @@ switch (args)
     case ["journal", ..] when args.Length <= 2 && Number(1, 3) is > 0 and var rounds:
         await JournalRun.RunAsync(rounds);
         return 0;
-    case ["application", ..] when args.Length <= 2 && Number(1, 1) is > 0 and var rounds:
+    case ["application", ..] when args.Length <= 2 && Number(1, 3) is > 0 and var rounds:
         await ApplicationRun.RunAsync(rounds);
         return 0;
     case ["start", ..] when args.Length <= 2 && Number(1, 5) is > 0 and var rounds:

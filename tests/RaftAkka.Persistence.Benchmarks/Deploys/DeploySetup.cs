@@ -55,7 +55,7 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
         ];
     }
 
-    private static string FolderOf(int release)
+    public static string FolderOf(int release)
     {
         if (Environment.GetEnvironmentVariable("WALLETS") is { Length: > 0 } published)
             return Path.GetFullPath(Path.Combine(published, $"Release{release}"));

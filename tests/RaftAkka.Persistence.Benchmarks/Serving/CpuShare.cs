@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace RaftAkka.Persistence.Benchmarks.Serving;
 
 /// <summary>The CPU time of processes and their children since its creation, in % of a core.</summary>
-internal sealed class CpuMeter(int[] processes)
+internal sealed class CpuShare(int[] processes)
 {
     private const string CompilerThread = ".NET Tiered Com";
 
