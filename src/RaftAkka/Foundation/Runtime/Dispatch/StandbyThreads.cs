@@ -20,7 +20,7 @@ internal sealed class StandbyThreads(int threadsMax, TimeSpan idleTimeout)
     private readonly List<Worker> _idle = [];
     private int _threads;
 
-    /// <summary>One thread each for a reply and a request, and two for continuations that block.</summary>
+    /// <summary>Two threads for packets, requests and timers, and two for continuations that block.</summary>
     public static StandbyThreads Shared { get; } = new(threadsMax: 4, TimeSpan.FromSeconds(5));
 
     /// <summary>Counts the work items that wait for a thread of the pool.</summary>
