@@ -27,8 +27,9 @@ internal sealed class LeaderReads(
     /// <summary>The latest round. No follower can have answered a later one.</summary>
     public ReadRound LatestRound => rounds.Latest;
 
-    public void OnRead(SendQueries read, IActorRef from)
+    public void OnRead(ValidatedQueries queries, IActorRef from)
     {
+        var read = queries.Request;
         if (read.Consistency == ReadConsistency.Stale)
         {
             reads.AnswerStale(read, from);
@@ -43,7 +44,8 @@ internal sealed class LeaderReads(
             return;
         }
 
-        rounds.Add(queued);
+        if (MayAnswerEarly(queries)) rounds.Add(reads.AnswerAndHold(server.State.CommitIndex, queued));
+        else rounds.Add(queued);
         BeginRoundSoon();
     }
 
@@ -123,11 +125,19 @@ internal sealed class LeaderReads(
     {
         foreach (var readers in rounds.All)
         {
+            if (readers.Held is { } held) reads.Refuse(held);
             reads.Refuse(readers.Local);
             foreach (var (follower, id) in readers.Followers) server.Tell(follower, new ReadIndexRefused(server.Header, id));
             foreach (var requester in readers.Requesters) requester.Tell(LeadershipNotConfirmed.Instance);
         }
     }
+
+    // Deviation: the machine answers during the round instead of after it, and the answer waits for the round. It
+    // reflects the commit index at the read's arrival, and the round shows that no other server led by then.
+    // This is only for the read that ends a pause: the machine would be idle, and one answer at most is held.
+    private bool MayAnswerEarly(ValidatedQueries queries) =>
+        queries is { HasQueries: true, Request.IsLongPoll: false }
+        && server.State.HasCommittedInTerm && !rounds.IsInFlight && !rounds.HasWaiting;
 
     private void AskWhetherItLeads()
     {
@@ -149,6 +159,7 @@ internal sealed class LeaderReads(
     {
         while (rounds.TryTake(IsConfirmed, out var index, out var readers))
         {
+            if (readers.Held is { } held) reads.Release(held);
             reads.Answer(index, readers.Local);
             foreach (var (follower, id) in readers.Followers) Reply(follower, id, index);
             foreach (var requester in readers.Requesters) requester.Tell(LeadershipConfirmed.Instance);

@@ -22,4 +22,7 @@ internal sealed record ValidatedQueries(SendQueries Request) : INoSerializationV
     /// </summary>
     public static readonly ValidatedQueries Barrier = new(
         new SendQueries(Batch: 1, CommandBatch.Encode(new SessionId(0), new SequenceNumber(0), [])));
+
+    /// <summary>Whether the machine has anything to compute, unlike for a <see cref="Barrier"/>.</summary>
+    public bool HasQueries => Request.Payload.Length > Barrier.Request.Payload.Length;
 }

@@ -31,6 +31,13 @@ internal sealed class ReadIndexRounds
 
     public void Add(QueuedRead read) => _waiting.Local.Add(read);
 
+    /// <summary>Adds a read that the machine already has. It must be the first for its round.</summary>
+    public void Add(HeldAnswer answer)
+    {
+        Invariant.Holds(!HasWaiting, "a round holds back one answer at most");
+        _waiting.Held = answer;
+    }
+
     /// <summary>
     /// Adds a follower's request. It replaces an earlier request of the same follower, whose reads it covers.
     /// </summary>
@@ -92,6 +99,9 @@ internal sealed class ReadIndexRounds
     /// <summary>The waiting reads of one round.</summary>
     internal sealed class Readers
     {
+        /// <summary>The answer to a read that the machine got before the round; null for none.</summary>
+        public HeldAnswer? Held { get; set; }
+
         public List<QueuedRead> Local { get; } = [];
 
         public List<FollowerRead> Followers { get; } = [];
@@ -99,7 +109,7 @@ internal sealed class ReadIndexRounds
         /// <summary>Actors that only ask whether this server leads.</summary>
         public List<IActorRef> Requesters { get; } = [];
 
-        public bool IsEmpty => Local.Count == 0 && Followers.Count == 0 && Requesters.Count == 0;
+        public bool IsEmpty => Held is null && Local.Count == 0 && Followers.Count == 0 && Requesters.Count == 0;
 
         public void Add(FollowerRead read)
         {

@@ -105,6 +105,22 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
         _ahead.Enqueue((reads, server.Now), index.Value);
     }
 
+    /// <summary>The same for a read that is not confirmed yet. Pass the result to <see cref="Release"/>, or refuse it.</summary>
+    public HeldAnswer AnswerAndHold(LogIndex index, QueuedRead read)
+    {
+        var held = new HeldAnswer(read.From, read.Batch);
+        Answer(index, [read with { Held = held }]);
+        return held;
+    }
+
+    /// <summary>Call when the read of a held answer is confirmed.</summary>
+    public void Release(HeldAnswer held)
+    {
+        // The answer may come from a state that has turned out to be wrong since.
+        if (server.MachineHealth.Suspension is null) held.OnConfirmed();
+        else Refuse(held);
+    }
+
     /// <summary>Call when the entries up to an index were passed to the machine.</summary>
     public void OnDispatched(LogIndex through)
     {
@@ -136,14 +152,19 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     /// </summary>
     public void Refuse(IEnumerable<QueuedRead> reads)
     {
-        var suspension = server.MachineHealth.Suspension;
         foreach (var read in reads)
         {
             if (read.Polls is { } polls) polls.Return(QueuedRead.BytesOfPoll(read.Payload.Length));
             else _quota.Return(read.Payload.Length);
-            server.Refuse(
-                read.From, read.Batch, suspension is null ? RefusalReason.NotLeader : RefusalReason.Busy, suspension ?? "");
+            if (read.Held is { } held) Refuse(held);
+            else Refuse(read.From, read.Batch);
         }
+    }
+
+    /// <summary>Refuses the read of a held answer. Its bytes count until the machine has answered or returned it.</summary>
+    public void Refuse(HeldAnswer held)
+    {
+        if (held.TryDiscard()) Refuse(held.Reader, held.Batch);
     }
 
     /// <summary>Refuses the reads that wait for entries, because the machine is suspended.</summary>
@@ -151,6 +172,12 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     {
         Refuse(_ahead.UnorderedItems.SelectMany(waiting => waiting.Element.Reads));
         _ahead.Clear();
+    }
+
+    private void Refuse(IActorRef reader, long batch)
+    {
+        var suspension = server.MachineHealth.Suspension;
+        server.Refuse(reader, batch, suspension is null ? RefusalReason.NotLeader : RefusalReason.Busy, suspension ?? "");
     }
 
     // A read does not wait here if another server can answer it. An impaired leader hands over by itself.

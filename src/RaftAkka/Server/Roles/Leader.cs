@@ -118,7 +118,7 @@ internal sealed class Leader : Role
             case AppendAccepted accepted: OnAppendAccepted(accepted); break;
             case AppendRejected rejected: OnAppendRejected(rejected); break;
             case HeartbeatTimer timer when timer.Role == this: OnHeartbeatTimer(timer); break;
-            case ValidatedQueries(var read): _reads.OnRead(read, Sender); break;
+            case ValidatedQueries queries: _reads.OnRead(queries, Sender); break;
             case AskReadIndex ask: _reads.OnAskReadIndex(ask); break;
             case ConfirmLeadership when !Context.Replica.IsOutvoted: _reads.OnConfirmLeadership(Sender); break;
             case SelfTick tick when tick == _reads.RoundTick: _reads.OnRoundTick(); break;

@@ -38,6 +38,9 @@ internal class Listener(TestProbe probe, Func<IActorRef> server)
     public void Reads(long batch, ReadConsistency consistency = ReadConsistency.Linearizable, int bytes = 3) =>
         Says(new ValidatedQueries(new SendQueries(batch, new byte[bytes], consistency)));
 
+    /// <summary>A linearizable read that is long enough to contain queries.</summary>
+    public void Queries(long batch) => Reads(batch, bytes: 50);
+
     /// <summary>Proposes a number of batches, starting with the first.</summary>
     public void ProposesBatches(int count, string payload = "put")
     {

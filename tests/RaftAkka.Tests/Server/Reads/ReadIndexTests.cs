@@ -325,6 +325,7 @@ public sealed class ReadIndexTests : ServerStory
     {
         Settings = Settings with { ReadsWaitingBytesMax = 100 };
         LeadsInHarmony(term: 5);
+        Clem.Reads(batch: 1, bytes: 0);   // Cora's read waits for the next round, and not at the machine.
         Cora.Reads(batch: 1, bytes: 100);
         Ann.Beats(term: 6, previous: Id(1, 5));
         Cora.HearsAll();

@@ -64,6 +64,9 @@ internal readonly record struct QueuedRead(IActorRef From, long Batch, ReadOnlyM
     /// <summary>Counts a long poll until it is answered (<see cref="BytesOfPoll"/>); null for other queries.</summary>
     public ReadQuota? Polls { get; init; }
 
+    /// <summary>Gets the answer in place of <see cref="From"/>; null if the read needs no more confirmation.</summary>
+    public HeldAnswer? Held { get; init; }
+
     /// <summary>The memory that a waiting poll takes, in bytes: its payload, and about half a KiB of objects.</summary>
     public static int BytesOfPoll(int payload) => payload + 512;
 }

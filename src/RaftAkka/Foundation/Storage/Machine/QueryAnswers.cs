@@ -72,7 +72,9 @@ internal sealed class QueryAnswers(
     {
         disk?.ThrowIfFailed();   // The node stops, and the client asks another server.
         open.ReturnQuota();
-        open.Read.From.Tell(new QueriesAnswered(open.Read.Batch, results, bytes, _unsent), host);
+        var answer = new QueriesAnswered(open.Read.Batch, results, bytes, _unsent);
+        if (open.Read.Held is { } held) held.OnAnswered(answer, host);
+        else open.Read.From.Tell(answer, host);
         return bytes;
     }
 
