@@ -11,9 +11,10 @@ internal static class Usage
           handshakes [SECONDS]           TLS handshakes with one node, and their CPU time (10 s)
           reads [SECONDS]                linearizable reads, likewise
           compare [--seconds N] [--repeats N] [--plot FILE] [--only NAME,NAME] [--cases NAME,NAME] [--builds FILE,FILE]
-                                         RaftAkka, etcd, dotNext, RaftAkka-etcd (our endpoint) and other builds of raftakka in
-                                         turn, beside the floor; a table, and a plot (10 s, 3 repeats, compare.svg). The cases are
-                                         first, writes1, writes100, writes1000, reads1, reads100 and reads1000
+                                         RaftAkka, etcd, dotNext, RaftAkka-etcd (our endpoint), RaftAkka-lease (lease reads) and
+                                         other builds of raftakka in turn, beside the floor; a table, and a plot (10 s, 3 repeats,
+                                         compare.svg). The cases are first, writes1, writes100, writes1000, reads1, reads100 and
+                                         reads1000
           pairs [PAIRS] [--of NAME,NAME] [--cases NAME,NAME]
                                          the ratios of two warm clusters that take turns of half a second. A name is a system
                                          of compare, RaftAkka-TLS, or a file of raftakka (15 pairs, RaftAkka,dotNext)

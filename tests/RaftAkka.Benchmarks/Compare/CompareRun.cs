@@ -52,7 +52,7 @@ internal sealed class CompareRun(IReadOnlyList<PeerKind> peers, IReadOnlyList<Ca
         await using var peer = await kind.Start();
         using var cpu = new CpuMeter();
         foreach (var (name, process) in peer.Processes) cpu.Add(name, process);
-        foreach (var one in cases)
+        foreach (var one in cases.Where(one => one.Reads || kind.DiffersInWrites))
         {
             var load = settings with
             {

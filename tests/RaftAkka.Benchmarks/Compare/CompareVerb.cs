@@ -8,7 +8,8 @@ namespace RaftAkka.Benchmarks.Compare;
 /// <summary>Runs the comparison that the command line selects, and prints the report.</summary>
 internal static class CompareVerb
 {
-    private static readonly PeerKind[] Systems = [RaftAkkaPeer.Kind, EtcdPeer.Kind, DotNextPeer.Kind, EtcdPeer.KindOfEndpoint];
+    private static readonly PeerKind[] Systems =
+        [RaftAkkaPeer.Kind, EtcdPeer.Kind, DotNextPeer.Kind, EtcdPeer.KindOfEndpoint, RaftAkkaPeer.KindWithLeases];
 
     /// <summary>Measures only RaftAkka, once.</summary>
     public static Task OursAsync(bool reads, int seconds, int valueBytes) =>

@@ -18,4 +18,8 @@ internal interface IPeer : IAsyncDisposable
 /// <param name="Name">What the tables call it.</param>
 /// <param name="Start">Starts it on a fresh directory, and ends when it serves.</param>
 /// <param name="How">What exactly is compared, in a line.</param>
-internal sealed record PeerKind(string Name, Func<Task<IPeer>> Start, string How);
+internal sealed record PeerKind(string Name, Func<Task<IPeer>> Start, string How)
+{
+    /// <summary>False for a variant that writes like another system, so that a comparison only measures its reads.</summary>
+    public bool DiffersInWrites { get; init; } = true;
+}

@@ -12,6 +12,13 @@ internal sealed class RaftAkkaPeer : IPeer
     public static readonly PeerKind KindWithTls = new(
         "RaftAkka-TLS", async () => new RaftAkkaPeer(await NodeFleet.StartWithTlsAsync()), $"{Kind.How}; mutual TLS");
 
+    public static readonly PeerKind KindWithLeases = new(
+        "RaftAkka-lease", async () => new RaftAkkaPeer(await NodeFleet.StartAsync(count: 3, "reads = lease")),
+        $"{Kind.How}; but raft.reads = lease")
+    {
+        DiffersInWrites = false,
+    };
+
     private readonly NodeFleet _fleet;
     private readonly RaftTarget _target;
 
