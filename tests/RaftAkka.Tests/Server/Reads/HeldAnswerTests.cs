@@ -8,6 +8,8 @@ namespace RaftAkka.Tests.Server.Reads;
 /// <summary>The machine answers a batch of queries during its round, and the answer waits for it.</summary>
 public sealed class HeldAnswerTests : ServerStory
 {
+    private ReadQuota _quota = null!;
+
     [Fact]
     public void An_early_answer_leaves_when_a_majority_has_confirmed_the_leader()
     {
@@ -98,6 +100,7 @@ public sealed class HeldAnswerTests : ServerStory
 
         Assert.Equal((7, RefusalReason.NotLeader), Refusal(Cora.Hears<ProposalRefused>()));
         Cora.HearsNothing();
+        Assert.Equal(0, _quota.Bytes);
     }
 
     [Fact]
@@ -110,6 +113,7 @@ public sealed class HeldAnswerTests : ServerStory
         Ann.Beats(term: 6, previous: Id(1, 5));
 
         Assert.IsType<ProposalRefused>(Assert.Single(Cora.HearsAll()));
+        Assert.Equal(0, _quota.Bytes);
     }
 
     [Fact]
@@ -123,18 +127,20 @@ public sealed class HeldAnswerTests : ServerStory
         Ann.Accepts(term: 5, matched: 1, round: 1);
 
         Assert.IsType<ProposalRefused>(Assert.Single(Cora.HearsAll()));
+        Assert.Equal(0, _quota.Bytes);
     }
 
     private QueuedRead MachineGets(int at)
     {
         var queries = Machine.Hears<AnswerQueries>();
         Assert.Equal(At(at), queries.At);
+        _quota = queries.Quota;
         return Assert.Single(queries.Reads);
     }
 
     private void Answer(QueuedRead read)
     {
         var answers = new QueryAnswers(Machine.Ref, new ServerId("sam"), failures: null!);
-        answers.Send(new OpenRead(read, new ReadQuota(bytesMax: 100)), [], bytes: 0);
+        answers.Send(new OpenRead(read, _quota), [], bytes: 0);
     }
 }
