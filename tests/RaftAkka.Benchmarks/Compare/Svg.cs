@@ -6,7 +6,7 @@ namespace RaftAkka.Benchmarks.Compare;
 /// <summary>The elements of the plots.</summary>
 internal static class Svg
 {
-    public static readonly string[] Colours = ["#0b6e4f", "#c8553d", "#3d5a80", "#8d6a9f"];
+    public static readonly string[] Colours = ["#0b6e4f", "#c8553d", "#3d5a80", "#8d6a9f", "#b8860b"];
 
     public static string Head(double width, double height) => Invariant(
         $"<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width:F0} {height:F0}\"")
