@@ -9,8 +9,8 @@ public sealed class BackupCosts
 {
     private static readonly TimeSpan Work = TimeSpan.FromMilliseconds(10);
 
-    [Theory, InlineData(true, 9, 15), InlineData(false, 1, 2)]
-    public void A_full_backup_works_a_tenth_of_the_time_unless_the_cluster_is_idle(
+    [Theory, InlineData(true, 19, 25), InlineData(false, 1, 2)]
+    public void A_full_backup_works_a_twentieth_of_the_time_unless_the_cluster_is_idle(
         bool isBusy, int slowdownMin, int slowdownMax)
     {
         var cluster = new BackupStory(settings: node => node with { BackupInterval = Story.Second });
@@ -26,7 +26,7 @@ public sealed class BackupCosts
             return false;
         };
 
-        if (isBusy) cluster.Story.Puts("ann", "a", times: 400, pause: Work / 2);
+        if (isBusy) cluster.Story.Puts("ann", "a", times: 800, pause: Work / 2);
         cluster.Story.RunUntil(() => ended is not null, "the backup is read back");
 
         Assert.InRange((ended - began)!.Value / Work, slowdownMin, slowdownMax);

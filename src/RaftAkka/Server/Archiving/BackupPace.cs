@@ -3,17 +3,17 @@ using RaftAkka.Protocol;
 namespace RaftAkka.Server.Archiving;
 
 /// <summary>
-/// The pauses between the steps of a full backup. Beside writers, it works a tenth of the time, whether the
-/// processor, the disk or the network is the limit. It pauses only after a step during or before which the
-/// cluster has committed an entry, so a nearly idle cluster takes its backup at nearly full speed.
+/// The pauses between the steps of a full backup. Beside writers, it works a twentieth of the time, whether
+/// the processor, the disk or the network is the limit. It pauses only after a step during or before which
+/// the cluster has committed an entry, so a nearly idle cluster takes its backup at nearly full speed.
 /// </summary>
 /// <param name="committed">The backup's last entry.</param>
 internal sealed class BackupPace(LogIndex committed)
 {
-    private const int PausePerWork = 9;
+    private const int PausePerWork = 19;
 
-    // Or a slow target would need days. This adds at most 43 minutes to 20 GiB, and as much to read it back.
-    private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(125);
+    // Or a slow target would need days. This adds at most 85 minutes to 20 GiB, and as much to read it back.
+    private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(250);
 
     private LogIndex _committed = committed;
     private TimeSpan _work;
