@@ -9,7 +9,7 @@ using RaftAkka.Testing.Disks;
 namespace RaftAkka.Persistence.Benchmarks.Size;
 
 /// <summary>
-/// A large journal beside one with a tenth of its events, one after the other. It needs a disk of about five
+/// A large journal beside one with a tenth of its events, one after the other. It needs a disk of about seven
 /// times the larger one's size, and uses up the filled directories.
 /// </summary>
 internal static class SizeRun
