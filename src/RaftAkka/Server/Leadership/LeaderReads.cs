@@ -1,7 +1,6 @@
 using Akka.Actor;
 using RaftAkka.Dispatch;
 using RaftAkka.Protocol;
-using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.Messages;
