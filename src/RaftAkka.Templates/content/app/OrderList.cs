@@ -32,7 +32,7 @@ public sealed class OrderList(DbContextOptions<OrderList> options) : DbContext(o
 }
 
 /// <summary>Every copy runs this for every event, so it must do nothing but change rows.</summary>
-public sealed class OrderListHandler : IViewHandler<OrderList>
+public sealed class OrderListHandler : IErasingViewHandler<OrderList>
 {
     public async Task HandleAsync(EventEnvelope envelope, OrderList list, CancellationToken token)
     {
@@ -56,5 +56,12 @@ public sealed class OrderListHandler : IViewHandler<OrderList>
         }
 
         Task<OrderRow> FindAsync() => list.Orders.SingleAsync(order => order.Id == id, token);
+    }
+
+    /// <summary>Without this method, each erase of an order would build the whole list again.</summary>
+    public Task EraseAsync(string persistenceId, OrderList list, CancellationToken token)
+    {
+        var id = persistenceId[Order.IdPrefix.Length..];
+        return list.Orders.Where(order => order.Id == id).ExecuteDeleteAsync(token);
     }
 }

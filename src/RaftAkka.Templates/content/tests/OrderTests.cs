@@ -1,7 +1,9 @@
 using Akka.Actor;
 using Akka.TestKit;
 using Akka.TestKit.Xunit2;
+using Microsoft.EntityFrameworkCore;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence;
 using RaftAkka.TestKit;
 using RaftAkka.Views;
 using Xunit;
@@ -64,8 +66,7 @@ public sealed class OrderTests : TestKit
     [Fact]
     public async Task The_list_begins_with_the_newest_order_and_filters_by_status()
     {
-        var lists = RaftViews.Get(Sys).Start<OrderList, OrderListHandler>(
-            "orders", "views", new ViewOptions { IdPrefixes = [Order.IdPrefix] });
+        var lists = StartList();
         PayOrder(PlaceOrder("apples"), "apples");
         PlaceOrder("books");
 
@@ -75,6 +76,24 @@ public sealed class OrderTests : TestKit
         Assert.Equal(["books", "apples"], (await list.NewestAsync(null, page: 0)).Select(row => row.Id));
         Assert.Equal("apples", Assert.Single(await list.NewestAsync(OrderStatus.Paid, page: 0)).Id);
     }
+
+    [Fact]
+    public async Task An_erased_order_leaves_the_list()
+    {
+        var lists = StartList();
+        PlaceOrder("books");
+        await PlaceOrder("apples").GracefulStop(TimeSpan.FromMinutes(1));
+        await JournalTestKit.Get(Sys).RunViewAsync("orders");
+
+        await RaftPersistence.Get(Sys).EraseAsync(Order.IdPrefix + "apples");
+        await JournalTestKit.Get(Sys).RunViewAsync("orders");
+
+        await using var list = lists.CreateDbContext();
+        Assert.Equal("books", Assert.Single(await list.NewestAsync(null, page: 0)).Id);
+    }
+
+    private IDbContextFactory<OrderList> StartList() => RaftViews.Get(Sys).Start<OrderList, OrderListHandler>(
+        "orders", "views", new ViewOptions { IdPrefixes = [Order.IdPrefix] });
 
     private IActorRef PlaceOrder(string id)
     {
