@@ -1,5 +1,3 @@
-using RaftAkka.Protocol.Membership;
-
 namespace RaftAkka.Protocol.Tests.Membership;
 
 public sealed class TokenOffsetTests
