@@ -8,13 +8,16 @@ namespace RaftAkka.Server.Archiving;
 /// the cluster has committed an entry, so a nearly idle cluster takes its backup at nearly full speed.
 /// </summary>
 /// <param name="committed">The backup's last entry.</param>
-internal sealed class BackupPace(LogIndex committed)
+/// <param name="interval">The time between two full backups.</param>
+internal sealed class BackupPace(LogIndex committed, TimeSpan interval)
 {
     private const int PausePerWork = 19;
 
     // Or a slow target would need days. This adds at most 85 minutes to 20 GiB, and as much to read it back.
     private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(250);
 
+    // Longer pauses in all would make the next backup overdue.
+    private TimeSpan _allowance = interval / 4;
     private LogIndex _committed = committed;
     private TimeSpan _work;
 
@@ -25,6 +28,9 @@ internal sealed class BackupPace(LogIndex committed)
     {
         var pause = commit > _committed ? PausePerWork * _work : TimeSpan.Zero;
         _committed = commit;
-        return pause < PauseMax ? pause : PauseMax;
+        if (pause > PauseMax) pause = PauseMax;
+        if (pause > _allowance) pause = _allowance;
+        _allowance -= pause;
+        return pause;
     }
 }

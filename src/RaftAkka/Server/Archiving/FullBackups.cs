@@ -101,7 +101,8 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store)
 
     private void Run(Job job, IEnumerable<long> steps)
     {
-        (job.Steps, job.Pace) = (steps.GetEnumerator(), new BackupPace(job.Name!.Last.Index));
+        job.Steps = steps.GetEnumerator();
+        job.Pace = new BackupPace(job.Name!.Last.Index, context.Settings.BackupInterval);
         Self.Tell(new Step(job));
     }
 
