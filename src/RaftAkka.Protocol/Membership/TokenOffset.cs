@@ -14,7 +14,7 @@ internal readonly record struct TokenOffset(long Value)
 
     private const string Prefix = "tokens.offset.";
 
-    // Like the store's revisions: until 2040, a token is below 10^14.
+    // Until 2040, a token is below 10^14.
     private const long TicksPerToken = 5 * TimeSpan.TicksPerMicrosecond;
 
     private static readonly DateTimeOffset Start = new(2025, 1, 1, 0, 0, 0, TimeSpan.Zero);
