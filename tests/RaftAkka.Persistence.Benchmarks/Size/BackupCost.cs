@@ -31,16 +31,24 @@ internal static class BackupCost
     private static async Task<double> MeasureTurnAsync(
         JournalCluster cluster, Application application, string setting)
     {
+        await SettleAsync(cluster, application);
         cluster.Settings = $"{SizeRun.Settings}\n{setting}";
         await cluster.StartAsync();
 
         // The first rate is that of a new process.
         await SizeRun.WriteRateAsync(application);
         var rate = await SizeRun.WriteRateAsync(application);
-
-        // Then the next start replays no log.
-        await application.Raft.TakeSnapshotAsync(cluster.AddressOf(1), SizeRun.Patience);
         cluster.KillAll();
         return rate;
+    }
+
+    // Each turn begins without a log to replay, and without the compactions that the last one has left.
+    private static async Task SettleAsync(JournalCluster cluster, Application application)
+    {
+        cluster.Settings = SizeRun.Settings;
+        await cluster.StartAsync();
+        await BusyCores.WaitForIdleAsync();
+        await application.Raft.TakeSnapshotAsync(cluster.AddressOf(1), SizeRun.Patience);
+        cluster.KillAll();
     }
 }
