@@ -13,7 +13,8 @@ internal static class BackupCost
 
     public static async Task MeasureAsync(string directory, Action<string, double> report)
     {
-        var target = Path.Combine(directory, "unfinished-backups");
+        // Memory stands for another machine's disk.
+        var target = $"/dev/shm/raftakka-backups-{Guid.NewGuid():N}";
         using var cluster = new JournalCluster(directory, founders: 1);
         await using var application = Application.OnRaft(cluster.Seeds);
         for (var pair = 0; pair < Pairs; pair++)
