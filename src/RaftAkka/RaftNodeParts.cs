@@ -39,7 +39,7 @@ internal sealed record RaftNodeParts
         _ => throw new NotSupportedException("this server has no place for a state machine on disk");
 
     /// <summary>Runs the state machine's long requests.</summary>
-    public IMachineExecutor Executor { get; init; } = PoolExecutor.Instance;
+    public IMachineExecutor Executor { get; init; } = ThreadExecutor.Instance;
 
     /// <summary>Creates the object that sends messages to the other servers.</summary>
     public required Func<ActorSystem, IPeers> Peers { get; init; }

@@ -61,7 +61,7 @@ public sealed class ServerThreadsTests()
         base.AfterAll();
     }
 
-    private static bool IsStandby(string thread) => thread == "raft-client";
+    private static bool IsStandby(string thread) => thread == StandbyThreads.Shared.Name;
 
     private void StartServer()
     {

@@ -23,13 +23,16 @@ internal sealed class StandbyThreads(int threadsMax, TimeSpan idleTimeout)
     /// <summary>Two threads for packets, requests and timers, and two for continuations that block.</summary>
     public static StandbyThreads Shared { get; } = new(threadsMax: 4, TimeSpan.FromSeconds(5));
 
+    /// <summary>The threads' name in debuggers and profiles.</summary>
+    public string Name { get; init; } = "raft-standby";
+
     /// <summary>Counts the work items that wait for a thread of the pool.</summary>
     public Func<long> WaitingOnPool { get; init; } = static () => ThreadPool.PendingWorkItemCount;
 
     /// <summary>Runs the client's own work, which never blocks, on another thread.</summary>
     public void Run(IThreadPoolWorkItem work) => HandOver(new Job(work, MayBlock: false));
 
-    /// <summary>Runs the work of a timer or of a server's socket, but only while the pool is idle.</summary>
+    /// <summary>Runs actors or the work of a server's socket, but only while the pool is idle.</summary>
     /// <remarks>
     /// A busy pool is awake anyway. And a server whose pool is starved must fall silent: its state machine
     /// does not run, so the others have to elect a leader, and its clients have to leave.
@@ -80,7 +83,7 @@ internal sealed class StandbyThreads(int threadsMax, TimeSpan idleTimeout)
     {
         try
         {
-            new Thread(new Worker(this, job).Run) { IsBackground = true, Name = "raft-client" }.UnsafeStart();
+            new Thread(new Worker(this, job).Run) { IsBackground = true, Name = Name }.UnsafeStart();
             return true;
         }
         catch (Exception e) when (e is OutOfMemoryException or ThreadStartException)

@@ -16,15 +16,21 @@ internal interface IMachineExecutor
     void Run(Action work);
 }
 
-/// <summary>Runs work on the thread pool.</summary>
-internal sealed class PoolExecutor : IMachineExecutor
+/// <summary>Runs work on threads of its own, so that .NET's pool stays free for the protocol.</summary>
+internal sealed class ThreadExecutor : IMachineExecutor
 {
-    public static readonly PoolExecutor Instance = new();
+    public static readonly ThreadExecutor Instance = new();
 
-    // The other half of the pool stays free for the protocol.
-    public int ReadersMax { get; } = Math.Max(1, Environment.ProcessorCount / 2);
+    private readonly StandbyThreads _threads;
+
+    // A reader is free before its thread is, so there are more threads. Further work goes to the pool.
+    private ThreadExecutor() =>
+        _threads = new(threadsMax: 2 * ReadersMax, TimeSpan.FromSeconds(5)) { Name = "raft-machine" };
+
+    // With two, one read runs while the answer of another is sent.
+    public int ReadersMax { get; } = Math.Max(2, Environment.ProcessorCount / 2);
 
     public bool SharesThreads(MessageDispatcher dispatcher) => dispatcher is CallerRunsDispatcher;
 
-    public void Run(Action work) => RunQueue.RunOnPool(work);
+    public void Run(Action work) => _threads.RunUserCode(new ActionRunnable(work), mayFollow: false);
 }

@@ -50,7 +50,7 @@ internal sealed class MachineActor : UntypedActor
     }
 
     public static Props Props(Func<IStateMachine> create, MachineSnapshots? snapshots = null) =>
-        Props(() => new MachineFeatures(create()), snapshots ?? MachineSnapshots.None, PoolExecutor.Instance);
+        Props(() => new MachineFeatures(create()), snapshots ?? MachineSnapshots.None, ThreadExecutor.Instance);
 
     public static Props Props(
         Func<MachineFeatures> create, MachineSnapshots snapshots, IMachineExecutor executor) =>
