@@ -46,6 +46,21 @@ public sealed class SleepingSchedulerTests : IDisposable
         await Within.Eventually("it has run three times", () => Volatile.Read(ref runs) >= 3);
     }
 
+    // An application's timer may block on a call of a client.
+    [Fact]
+    public async Task An_action_can_wait_for_an_actor_that_runs_on_its_senders_thread()
+    {
+        var system = ActorSystem.Create("timers", ReferenceConfig.Default);
+        var echo = system.ActorOf(Props.Create<Echo>().WithDispatcher(CallerRunsDispatcher.Name));
+        var answered = new TaskCompletionSource<bool>();
+        await echo.Ask<string>("started", Within.Deadline);
+
+        _scheduler.RunAfter(Moment, () => answered.SetResult(echo.Ask<string>("hello").Wait(Within.Deadline)));
+
+        Assert.True(await answered.Task);
+        await system.Terminate();
+    }
+
     [Fact]
     public async Task The_end_runs_the_remaining_timers_once_and_refuses_new_ones()
     {
@@ -59,5 +74,10 @@ public sealed class SleepingSchedulerTests : IDisposable
         await last.WaitAsync(Within.Deadline);
         Assert.Equal(1, runs);
         Assert.Throws<SchedulerException>(() => _scheduler.RunAfter(Moment, () => { }));
+    }
+
+    private sealed class Echo : UntypedActor
+    {
+        protected override void OnReceive(object message) => Sender.Tell(message);
     }
 }

@@ -1,7 +1,5 @@
 using Akka.Configuration;
 using Akka.Dispatch;
-// A thread without a run queue passes the work to the thread pool, as Akka's own dispatchers do.
-#pragma warning disable RS0030
 
 namespace RaftAkka.Dispatch;
 
@@ -18,7 +16,7 @@ internal class CallerRunsDispatcherConfigurator : MessageDispatcherConfigurator
 
 /// <summary>
 /// Runs an actor on the thread that sent it a message, after the actors that this thread already has in its
-/// <see cref="RunQueue"/>. A thread without a run queue passes the actor to .NET's thread pool. Each actor
+/// <see cref="RunQueue"/>. A thread without a run queue passes the actor to another thread. Each actor
 /// still handles one message at a time, and actors with messages from different threads run in parallel.
 /// </summary>
 /// <remarks>
@@ -72,7 +70,7 @@ internal sealed class CallerRunsDispatcher : MessageDispatcher
     protected override void ExecuteTask(IRunnable run)
     {
         if (RunQueue.Current is { } queue) queue.Enqueue(new RunQueue.WorkItem(this, run), _isDeferred);
-        else ThreadPool.UnsafeQueueUserWorkItem(new Start(this, run), preferLocal: true);
+        else StandbyThreads.Shared.RunIfPoolIsIdle(new Start(this, run));
     }
 
     protected override void Shutdown()

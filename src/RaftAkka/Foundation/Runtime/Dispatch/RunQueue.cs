@@ -14,7 +14,7 @@ namespace RaftAkka.Dispatch;
 /// <remarks>
 /// A thread calls <see cref="TryEnter"/> first and <see cref="Drain"/> last, which runs the items: an item
 /// never runs inside another one. A thread that did not call <see cref="TryEnter"/> has no run queue, and what
-/// it sends runs on the pool.
+/// it sends runs on another thread.
 /// </remarks>
 internal sealed class RunQueue
 {
@@ -80,16 +80,9 @@ internal sealed class RunQueue
     /// <summary>Call instead of <see cref="Drain"/> on a thread that must not run actors.</summary>
     public void DrainOnStandby()
     {
-        if (Leave() is { } rest) StandbyThreads.Shared.Run(rest);
-    }
-
-    /// <summary>Closes the queue without running it.</summary>
-    /// <returns>Its items, which the caller must pass to another thread; null if it has none.</returns>
-    public IThreadPoolWorkItem? Leave()
-    {
         Flush();
         _isDraining = false;
-        return TakeRest();
+        if (TakeRest() is { } rest) StandbyThreads.Shared.Run(rest);
     }
 
     private bool TryRunNext()

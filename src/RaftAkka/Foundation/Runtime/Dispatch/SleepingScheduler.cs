@@ -7,8 +7,9 @@ using Akka.Event;
 namespace RaftAkka.Dispatch;
 
 /// <summary>
-/// The scheduler of the actor systems that only RaftAkka uses. Its thread sleeps until the next timer is due.
-/// Akka's own wakes several threads at each tick of 10 ms, which is most of an idle server's CPU time.
+/// The scheduler of RaftAkka's actor systems, and of applications that host a cluster's servers. Its thread
+/// sleeps until the next timer is due. Akka's own wakes several threads at each tick of 10 ms, which is most
+/// of an idle server's CPU time.
 /// </summary>
 /// <remarks>
 /// As with Akka's, a timer runs at the first tick from its time on, so that close timers share a wake-up, and
@@ -83,22 +84,11 @@ internal sealed class SleepingScheduler : ActionScheduler, IDateTimeOffsetNowTim
 
     private void RunTimers()
     {
-        while (AwaitDue() is { } action)
-        {
-            // Without a run queue, each heartbeat would wake the pool.
-            RunQueue.TryEnter();
-            Delays.RunLogged(action, Log);
-            Delays.RunLogged(HandOverReceivers, Log);
-        }
+        // This thread has no run queue, so an action may wait for the actors that it sends messages to.
+        while (AwaitDue() is { } action) Delays.RunLogged(action, Log);
 
         // Nothing can add a timer any more.
         foreach (var remaining in _timers.TakeAll()) Delays.RunLogged(remaining, Log);
-    }
-
-    // On this thread, a slow actor would delay the timers of all groups.
-    private static void HandOverReceivers()
-    {
-        if (RunQueue.Current!.Leave() is { } receivers) StandbyThreads.Shared.RunIfPoolIsIdle(receivers);
     }
 
     private Action? AwaitDue()
