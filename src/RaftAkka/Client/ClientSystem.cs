@@ -35,6 +35,7 @@ internal static class ClientSystem
           actor.provider = remote
           log-dead-letters = off
           scheduler.implementation = "RaftAkka.Dispatch.SleepingScheduler, RaftAkka"
+          remote.system-message-ack-piggyback-timeout = 4 s   # As in node.conf.
           coordinated-shutdown.run-by-clr-shutdown-hook = off
         }
         """;
