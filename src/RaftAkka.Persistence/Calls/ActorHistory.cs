@@ -161,15 +161,17 @@ internal sealed class ActorHistory(string id)
         }
     }
 
+    /// <summary>Sends a command with the actor's <see cref="Offset"/>, which it must have.</summary>
     /// <exception cref="WriterConflictException">The actor knows of events that are lost.</exception>
-    public async Task<JournalReply> ExecuteAsync(
-        ActorCommand command, Func<ActorCommand, Task<JournalReply>> send)
+    public async Task<JournalReply> ExecuteAsync(ActorCommand command, CancellationToken token)
     {
-        while (Offset is { } offset)
+        while (true)
         {
+            var offset = Offset!.Value;
             if (_doubtsSnapshot && command is DeleteEvents or RemoveSnapshots)
                 await CheckSnapshotAsync().ConfigureAwait(false);
-            var reply = await send(command with { KnownOffset = offset }).ConfigureAwait(false);
+            var reply = await _journal!.SendAsync(command with { KnownOffset = offset }, token)
+                .ConfigureAwait(false);
             if (reply is HistoryLost lost) await RequireSameEventsAsync(offset, lost).ConfigureAwait(false);
             lock (_changing)
             {
@@ -180,8 +182,6 @@ internal sealed class ActorHistory(string id)
                 if (_offset == offset) Accept(changed);
             }
         }
-
-        return await send(command).ConfigureAwait(false);
     }
 
     // An actor that began in the lost time may know an id that was erased and begun anew. The events that

@@ -31,22 +31,13 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
 
     /// <summary>Serializes the events before it returns. Call it from one thread at a time.</summary>
     /// <returns>Null, or for each write the reason for its rejection or null.</returns>
-    public async Task<IImmutableList<Exception?>?> WriteAsync(
+    public Task<IImmutableList<Exception?>?> WriteAsync(
         IEnumerable<AtomicWrite> writes, CancellationToken token)
     {
         var (commands, rejections) = Encode([.. writes]);
-        if (commands.TrueForAll(command => command.Id == commands[0].Id))
-        {
-            if (commands.Count > 0) await SendAsync(commands, rejections, token).ConfigureAwait(false);
-        }
-        else
-        {
-            var ids = commands.GroupBy(command => command.Id);
-            await Task.WhenAll(ids.Select(ofId => SendAsync([.. ofId], rejections, token)))
-                .ConfigureAwait(false);
-        }
-
-        return rejections?.ToImmutableList();
+        return IsForOneId(commands)
+            ? SendAsync(commands, rejections, token)
+            : SendForEachIdAsync(commands, rejections, token);
     }
 
     public async Task DeleteAsync(string id, long to, CancellationToken token)
@@ -80,32 +71,51 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
             client().ExecuteAsync(new DeleteEvents(name, bound), cancel);
     }
 
-    // One after the other, so that a failed command leaves no hole before a later one.
-    private Task SendAsync(List<WriteCommand> commands, Exception?[]? rejections, CancellationToken token) =>
-        _writes.RunAsync(commands[0].Id, async () =>
-        {
-            var stored = 0L;
-            try
-            {
-                foreach (var command in commands)
-                {
-                    var journal = client();
-                    var request = Stamp(command, journal);
-                    var reply = await journal.ExecuteAsync(request, token).ConfigureAwait(false);
-                    if (reply is WriterConflict conflict)
-                        throw new WriterConflictException(command.Id, request.Known, conflict.Highest);
+    private static bool IsForOneId(List<WriteCommand> commands)
+    {
+        foreach (var command in commands)
+            if (command.Id != commands[0].Id) return false;
+        return commands.Count > 0;
+    }
 
-                    if (reply is JournalRefusal refusal)
-                        rejections![command.Reminding!.Index] = command.Reminding.Explain(refusal);
-                    else _stored.Set(command.Id, stored = command.Last);
-                }
-            }
-            catch (CommandNotAppliedException e) when (stored > 0)
+    private async Task<IImmutableList<Exception?>?> SendForEachIdAsync(
+        List<WriteCommand> commands, Exception?[]? rejections, CancellationToken token)
+    {
+        var ids = commands.GroupBy(command => command.Id);
+        await Task.WhenAll(ids.Select(ofId => SendAsync([.. ofId], rejections, token))).ConfigureAwait(false);
+        return rejections?.ToImmutableList();
+    }
+
+    // One after the other, so that a failed command leaves no hole before a later one.
+    private async Task<IImmutableList<Exception?>?> SendAsync(
+        List<WriteCommand> commands, Exception?[]? rejections, CancellationToken token)
+    {
+        using var turn = _writes.Take(commands[0].Id);
+        await turn.Begun.ConfigureAwait(false);
+        var stored = 0L;
+        try
+        {
+            foreach (var command in commands)
             {
-                // Akka reports one failure for all events of a call.
-                throw new OutcomeUnknownException($"Only events up to {stored} are stored. {e.Message}", e);
+                var journal = client();
+                var request = Stamp(command, journal);
+                var reply = await journal.ExecuteAsync(request, token).ConfigureAwait(false);
+                if (reply is WriterConflict conflict)
+                    throw new WriterConflictException(command.Id, request.Known, conflict.Highest);
+
+                if (reply is JournalRefusal refusal)
+                    rejections![command.Reminding!.Index] = command.Reminding.Explain(refusal);
+                else _stored.Set(command.Id, stored = command.Last);
             }
-        });
+        }
+        catch (CommandNotAppliedException e) when (stored > 0)
+        {
+            // Akka reports one failure for all events of a call.
+            throw new OutcomeUnknownException($"Only events up to {stored} are stored. {e.Message}", e);
+        }
+
+        return rejections?.ToImmutableList();
+    }
 
     // After a rejected event, the write skips a number, and must fail if another writer has used that.
     private WriteEvents Stamp(WriteCommand command, JournalClient journal)

@@ -35,8 +35,8 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
     /// <param name="command">The request.</param>
     /// <param name="token">Only ends an unsent call: the next call of an id must see the outcome.</param>
     public Task<JournalReply> ExecuteAsync(JournalCommand command, CancellationToken token) =>
-        command is ActorCommand own && ActorHistory.Of(this, own.Id.Span) is { } actor
-            ? actor.ExecuteAsync(own, stamped => SendAsync(stamped, token))
+        command is ActorCommand own && ActorHistory.Of(this, own.Id.Span) is { Offset: not null } actor
+            ? actor.ExecuteAsync(own, token)
             : SendAsync(command, token);
 
     /// <exception cref="EventsLostException">The query has a position that the journal has lost.</exception>
@@ -146,7 +146,8 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
             : new InvalidOperationException(message, cause);
     }
 
-    private async Task<JournalReply> SendAsync(JournalCommand command, CancellationToken token)
+    /// <summary>Sends a command as it is, without what its actor knows.</summary>
+    public async Task<JournalReply> SendAsync(JournalCommand command, CancellationToken token)
     {
         if (command is DeleteEvents) await Deletes.WaitAsync(token).ConfigureAwait(false);
         if (!_hasStrictRules && NeedsStrictRules(command))
@@ -157,7 +158,8 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
         if (isLarge) await _largePlaces.WaitAsync(token).ConfigureAwait(false);
         try
         {
-            var sent = Writes.RunAsync(() => raft.ExecuteAsync(bytes, null, token));
+            Task<ReadOnlyMemory<byte>> sent;
+            using (Writes.Enter()) sent = raft.ExecuteAsync(bytes, null, token);
             var reply = ReplyCodec.Decode(command, await sent.ConfigureAwait(false));
 
             // A restore may have brought the old rules back. It ends all claims, and outdates all actors.

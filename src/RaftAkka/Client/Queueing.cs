@@ -31,15 +31,20 @@ internal sealed record Queueing
     /// <summary>Runs a function whose calls to the cluster queue.</summary>
     public Task<T> RunAsync<T>(Func<Task<T>> calls)
     {
-        var outer = Ambient.Value;
+        using (Enter()) return calls();
+    }
+
+    /// <summary>Makes calls queue until the result is disposed.</summary>
+    public Scope Enter()
+    {
+        var scope = new Scope(Ambient.Value);
         Ambient.Value = this;
-        try
-        {
-            return calls();
-        }
-        finally
-        {
-            Ambient.Value = outer;
-        }
+        return scope;
+    }
+
+    /// <summary>Returns to the earlier choice.</summary>
+    internal readonly ref struct Scope(Queueing? outer)
+    {
+        public void Dispose() => Ambient.Value = outer;
     }
 }
