@@ -13,34 +13,23 @@ public sealed class ConnectionBuffersTests : IMemoryPoolFeature
     public MemoryPool<byte> MemoryPool => MemoryPool<byte>.Shared;
 
     [Fact]
-    public void This_version_of_Kestrel_shows_its_streams() => Assert.True(KestrelStreams.AreKnown);
-
-    [Fact]
-    public void A_stream_counts_unless_its_call_does()
+    public void A_stream_counts_until_the_last_block_of_its_answer_returns()
     {
-        var (total, streams) = (0L, (Open: 1, Pooled: 0));
+        var total = 0L;
         using var memory = new ConnectionMemory(MemoryPool, change => total += change);
-        memory.Streams = () => streams;
-
-        memory.OnHeaders();
-        Assert.Equal((6 + 128) * KiB, Total());   // Its headers may have any size.
-        memory.OnRequest(headBytes: 2 * KiB);
-        memory.OnCallBegun();
-        Assert.Equal(0, Total());
+        var streams = new ConnectionStreams(memory.Add) { IsReading = true };
+        streams.OnHeaders(1);
+        streams.OnFinished(1);
+        streams.OnRequest(headBytes: 2 * KiB);
         var answer = memory.Rent(4 * KiB);
-        memory.OnCallEnded();
+        ConnectionMemory.ReportAnswered(answer.Memory[100..], streams, 1);
+
+        for (var second = 0; second < 60; second++) streams.OnHeartbeat();
         Assert.Equal((6 + 2 + 4) * KiB, total);
         answer.Dispose();
-        streams = (0, 1);
-        Assert.Equal((6 + 2) * KiB, Total());
-        memory.Dispose();
-        Assert.Equal(0, Total());
-
-        long Total()
-        {
-            memory.Update();
-            return total;
-        }
+        Assert.Equal((6 + 2) * KiB, total);
+        for (var second = 0; second < 14; second++) streams.OnHeartbeat();
+        Assert.Equal(0, total);
     }
 
     [Fact]
@@ -50,21 +39,16 @@ public sealed class ConnectionBuffersTests : IMemoryPoolFeature
         var buffers = new ConnectionBuffers(
             () => 1000 * KiB, (connection, text) => closed.SetResult($"{connection.ConnectionId}: {text}"));
         var (earlier, larger, smaller) = (Open("earlier"), Open("larger"), Open("smaller"));
-        Keep(earlier, streams: 160);
-        earlier.Streams = null;
+        earlier.Add(960 * KiB);
+        earlier.Add(-960 * KiB);
 
-        Keep(larger, streams: 100);
-        Keep(smaller, streams: 60);
-        Keep(smaller, streams: 70);
+        larger.Add(600 * KiB);
+        smaller.Add(360 * KiB);
+        smaller.Add(60 * KiB);
+        larger.Add(-6 * KiB);   // A closed connection counts as nothing.
 
         Assert.StartsWith("larger: it holds 600 KiB", await closed.Task.WaitAsync(Within.Deadline));
         Assert.Equal([0, 0, 420 * KiB], [earlier.Held, larger.Held, smaller.Held]);
-
-        static void Keep(ConnectionMemory memory, int streams)
-        {
-            memory.Streams = () => (streams, 0);
-            memory.Update();
-        }
 
         ConnectionMemory Open(string name)
         {

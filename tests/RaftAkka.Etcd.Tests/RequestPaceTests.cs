@@ -10,19 +10,19 @@ public sealed class RequestPaceTests
 {
     private const int PrefaceBytes = 24;
 
-    private static MemoryPool<byte> Blocks => MemoryPool<byte>.Shared;
+    private static readonly byte[] Request = [0, 0, 0, 1, 0, 0, 0, 0, 1];
+
+    private static byte[] Burst =>
+        [.. new byte[PrefaceBytes], .. Enumerable.Repeat(Request, 500).SelectMany(one => one)];
 
     [Fact]
     public async Task A_burst_waits_until_the_pool_has_reached_its_first_requests()
     {
-        byte[] request = [0, 0, 0, 1, 0, 0, 0, 0, 1];
-        byte[] burst = [.. new byte[PrefaceBytes], .. Enumerable.Repeat(request, 500).SelectMany(one => one)];
         var pool = new BusyPool();
-        using var memory = new ConnectionMemory(Blocks, _ => { });
-        var reader = new RequestPace(pool).Apply(PipeReader.Create(new(burst)), memory);
+        var reader = new RequestPace(pool).Apply(PipeReader.Create(new(Burst)), new(_ => { }));
 
         var first = await reader.ReadAsync();
-        Assert.Equal((PrefaceBytes + (64 * request.Length), false), (first.Buffer.Length, first.IsCompleted));
+        Assert.Equal((PrefaceBytes + (64 * Request.Length), false), (first.Buffer.Length, first.IsCompleted));
         reader.AdvanceTo(first.Buffer.End);
         var next = reader.ReadAsync().AsTask();
         Assert.False(next.IsCompleted);
@@ -30,7 +30,54 @@ public sealed class RequestPaceTests
         pool.Queued.First()();
 
         var passed = (await next.WaitAsync(Within.Deadline)).Buffer.Length;
-        Assert.InRange(passed / request.Length, 1, 32);
+        Assert.InRange(passed / Request.Length, 1, 32);
+    }
+
+    [Fact]
+    public async Task Further_requests_wait_until_Kestrel_has_taken_the_earlier_ones()
+    {
+        var streams = new ConnectionStreams(_ => { });
+        var reader = new RequestPace(PipeScheduler.Inline).Apply(PipeReader.Create(new(Burst)), streams);
+
+        var first = (await reader.ReadAsync()).Buffer;
+        Assert.Equal(PrefaceBytes + (64 * Request.Length), first.Length);
+        reader.AdvanceTo(first.GetPosition(first.Length - 1));
+
+        Assert.Equal(1, (await reader.ReadAsync()).Buffer.Length);
+    }
+
+    [Fact]
+    public async Task Kestrel_counts_as_reading_only_while_it_waits_for_input()
+    {
+        var (pipe, streams) = (new Pipe(), new ConnectionStreams(_ => { }));
+        var reading = new RequestPace(PipeScheduler.Inline).Apply(pipe.Reader, streams).ReadAsync();
+        Assert.True(streams.IsReading);
+
+        await pipe.Writer.WriteAsync(Burst);
+        await reading;
+
+        Assert.False(streams.IsReading);
+    }
+
+    // DATA, HEADERS, RST_STREAM and PING, whose first flag has another meaning.
+    [Theory, InlineData(0, 0, false), InlineData(0, 1, true), InlineData(1, 4, false), InlineData(1, 5, true)]
+    [InlineData(3, 0, true), InlineData(6, 1, false)]
+    public async Task The_end_of_a_stream_or_a_reset_finishes_a_request(byte type, byte flags, bool finishes)
+    {
+        var bytes = 0L;
+        var streams = new ConnectionStreams(change => bytes += change);
+        if (type != 1) streams.OnHeaders(0x0301);
+        byte[] input = [.. new byte[PrefaceBytes], 0, 0, 0, type, flags, 0x80, 0, 3, 1];
+
+        await new RequestPace(PipeScheduler.Inline).Apply(PipeReader.Create(new(input)), streams).ReadAsync();
+
+        // A finished stream goes to the pool, where the next request finds it.
+        streams.OnRequest(headBytes: 0);
+        streams.OnAnswered(0x0301);
+        streams.OnInput();
+        streams.OnHeaders(0x0303);
+        streams.OnRequest(headBytes: 0);
+        Assert.Equal((finishes ? 1 : 2) * 6 * 1024, bytes);
     }
 
     [Theory, InlineData(1, 3), InlineData(2, 40), InlineData(3, 5000), InlineData(4, 100_000)]
@@ -46,9 +93,8 @@ public sealed class RequestPaceTests
         }
 
         sent.Add(0);   // The input ends within a frame.
-        using var memory = new ConnectionMemory(Blocks, _ => { }) { Streams = () => (10, 1990) };
-        var pipe = new Pipe();
-        var reader = new RequestPace(PipeScheduler.ThreadPool).Apply(pipe.Reader, memory);
+        var (pipe, bytes) = (new Pipe(), 0L);
+        var reader = new RequestPace(PipeScheduler.ThreadPool).Apply(pipe.Reader, new(one => bytes += one));
         var received = new List<byte>();
         var reading = ReadAsync();
         for (var rest = sent.ToArray().AsMemory(); !rest.IsEmpty;)
@@ -61,9 +107,8 @@ public sealed class RequestPaceTests
         await pipe.Writer.CompleteAsync();
         await reading.WaitAsync(Within.Deadline);
 
-        memory.Update();
         Assert.Equal(sent, received);
-        Assert.Equal(((2000 * 6) + (requests * 128)) * 1024, memory.Held);
+        Assert.Equal(requests * (6 + 128) * 1024, bytes);
 
         // As Kestrel does, it takes only a part of what it gets.
         async Task ReadAsync()

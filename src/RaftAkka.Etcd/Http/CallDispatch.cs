@@ -31,12 +31,27 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
 
     private readonly StatusPages _pages = new(backend);
 
-    public Task DispatchAsync(HttpContext context)
+    public async Task DispatchAsync(HttpContext context)
+    {
+        var (streams, headBytes) = (context.Features.Get<ConnectionStreams>(), BytesOfHead(context));
+        streams?.OnRequest(headBytes);
+        try
+        {
+            await RouteAsync(context, streams, headBytes);
+        }
+        finally
+        {
+            // The memory for a further write is in the answer's last block, which an empty answer gets here.
+            if (streams is not null)
+                ConnectionMemory.ReportAnswered(
+                    context.Response.BodyWriter.GetMemory(), streams,
+                    context.Features.GetRequiredFeature<IHttp2StreamIdFeature>().StreamId);
+        }
+    }
+
+    private Task RouteAsync(HttpContext context, ConnectionStreams? streams, long headBytes)
     {
         var (request, path) = (context.Request, context.Request.Path.Value ?? "");
-        var connection = context.Features.GetRequiredFeature<ConnectionMemory>();
-        var headBytes = BytesOfHead(context);
-        connection.OnRequest(headBytes);
         var isGrpc =
             request.ContentType?.StartsWith(GrpcResponses.ContentType, StringComparison.Ordinal) is true;
         if (!isGrpc && StatusPages.Has(path)) return _pages.AnswerAsync(path, context);   // Without a budget.
@@ -55,7 +70,7 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         }
 
         if (HttpMethods.IsPost(request.Method))
-            return ServeAsync(context, method, isGrpc, connection, headBytes);
+            return ServeAsync(context, method, isGrpc, streams, headBytes);
 
         context.Response.Headers.Allow = HttpMethods.Post;
         var refusal = request.Headers.SecWebSocketKey.Count > 0
@@ -123,7 +138,7 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         : backend.Guests;
 
     private async Task ServeAsync(
-        HttpContext context, BoundRoute method, bool isGrpc, ConnectionMemory connection, long headBytes)
+        HttpContext context, BoundRoute method, bool isGrpc, ConnectionStreams? streams, long headBytes)
     {
         var (route, headers, began) = (method.Route, context.Request.Headers, Stopwatch.GetTimestamp());
         var (origin, ownLimit) = (context.Features.GetRequiredFeature<CallOrigin>(), headers.GrpcTimeout);
@@ -142,13 +157,13 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
             Timeout = timeout,
         };
         method.Metrics.Started.Add();
-        connection.OnCallBegun();
+        streams?.OnCallBegun();
         try
         {
             call.Reserve((route.IsLasting ? LastingCallBytes : CallBytes) + headBytes);
             if (needsRole) await EtcdRoutes.AdmitAsync(route, call);
             if (!caller.IsGuest) call.MoveTo(BudgetOf(route));
-            if (!caller.IsGuest) connection.IsTrusted = true;
+            if (!caller.IsGuest) context.Features.GetRequiredFeature<ConnectionMemory>().IsTrusted = true;
 
             // Before the first read. HTTP/2 measures the rate for all calls of a connection together.
             if (route.IsLasting && context.Features.Get<IHttpMinRequestBodyDataRateFeature>() is { } rate)
@@ -186,7 +201,7 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         }
         finally
         {
-            connection.OnCallEnded();
+            streams?.OnCallEnded();
             var duration = Stopwatch.GetElapsedTime(began);
             method.Metrics.OnEnded(OutcomeOf(context, call), route.IsLasting ? null : duration);
         }

@@ -38,11 +38,7 @@ internal sealed class ConnectionBuffers(Func<long> max, Action<ConnectionContext
         if (Interlocked.Add(ref _held, bytes) <= max() || bytes <= 0) return;
 
         lock (_open)
-        {
-            // Nothing tells when Kestrel lets go of a stream.
-            foreach (var (one, _) in _open) Interlocked.Add(ref _held, one.Recount());
             if (Interlocked.Read(ref _held) > max()) CloseLargest();
-        }
     }
 
     private void CloseLargest()

@@ -1,32 +1,20 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Connections.Features;
 
 namespace RaftAkka.Etcd.Http;
 
 /// <summary>
 /// What Kestrel holds for one connection, beyond what its calls count: the blocks that it rents for unread
-/// requests and answers, and the streams without a running call. Thread-safe.
+/// requests and answers, and the <see cref="ConnectionStreams"/>. Thread-safe.
 /// </summary>
 /// <param name="blocks">Kestrel's pool.</param>
-/// <param name="changed">Gets each change of <see cref="Held"/>, except from <see cref="Recount"/>.</param>
+/// <param name="changed">Gets each change of <see cref="Held"/>.</param>
 internal sealed class ConnectionMemory(MemoryPool<byte> blocks, Action<long> changed)
     : MemoryPool<byte>, IMemoryPoolFeature
 {
-    public const int HeaderBytesMax = 32 * 1024;
-
-    // Kestrel's objects for one stream, without the texts of its request.
-    private const int StreamBytes = 6 * 1024;
-
-    // Kestrel reads up to twice its limit before it refuses headers, and keeps them in UTF-16.
-    private const int UnseenHeadBytes = 4 * HeaderBytesMax;
-
     private readonly Lock _gate = new();
     private long _held;
-    private long _rentedBytes;
-    private long _streamBytes;
-    private long _headBytesMax;
-    private long _unseenRequests;
-    private int _calls;
     private bool _isClosed;
 
     public long Held => Interlocked.Read(ref _held);
@@ -34,91 +22,61 @@ internal sealed class ConnectionMemory(MemoryPool<byte> blocks, Action<long> cha
     /// <summary>Whether a caller has shown a role. Other connections are closed first.</summary>
     public bool IsTrusted { get; set; }
 
-    /// <summary>Counts the connection's streams; null without HTTP/2.</summary>
-    public Func<(int Open, int Pooled)>? Streams { get; set; }
-
     public MemoryPool<byte> MemoryPool => this;
 
     public override int MaxBufferSize => blocks.MaxBufferSize;
 
+    /// <summary>Tells the streams when Kestrel returns the block that holds the end of an answer.</summary>
+    public static void ReportAnswered(Memory<byte> answerEnd, ConnectionStreams streams, int stream)
+    {
+        if (MemoryMarshal.TryGetMemoryManager<byte, Block>(answerEnd, out var block))
+            block.Ends = (streams, stream);
+        else streams.OnAnswered(stream);
+    }
+
     public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
     {
         var block = blocks.Rent(minBufferSize);
-        AddRented(block.Memory.Length);
+        Add(block.Memory.Length);
         return new Block(block, this);
     }
 
-    /// <summary>Kestrel gets the headers of a request. If it refuses them, the endpoint never does.</summary>
-    public void OnHeaders() => Interlocked.Increment(ref _unseenRequests);
-
-    /// <summary>The endpoint gets a request, whose path and headers take so many bytes.</summary>
-    public void OnRequest(long headBytes)
-    {
-        Interlocked.Decrement(ref _unseenRequests);
-        lock (_gate) _headBytesMax = Math.Max(_headBytesMax, headBytes);
-    }
-
-    /// <summary>A call begins to count its own stream.</summary>
-    public void OnCallBegun() => Interlocked.Increment(ref _calls);
-
-    public void OnCallEnded()
-    {
-        Interlocked.Decrement(ref _calls);
-        Update();
-    }
-
-    /// <summary>Counts the streams again, and reports the change.</summary>
-    public void Update() => changed(Recount());
-
-    /// <summary>Counts the streams again, and returns the change.</summary>
-    public long Recount()
+    public void Add(long bytes)
     {
         lock (_gate)
         {
-            var (open, pooled) = Streams?.Invoke() ?? default;
-            var withoutCall = Math.Max(0, open - Volatile.Read(ref _calls)) + pooled;
-
-            // Nothing tells which requests these streams had, so the connection's largest ones count.
-            var unseen = Math.Clamp(Interlocked.Read(ref _unseenRequests), 0, withoutCall);
-            _streamBytes = (withoutCall * (StreamBytes + _headBytesMax)) + (unseen * UnseenHeadBytes);
-            return Sum();
+            if (_isClosed) return;
+            _held += bytes;
         }
+
+        changed(bytes);
     }
 
     /// <summary>From now on, the connection counts as nothing.</summary>
     protected override void Dispose(bool disposing)
     {
         lock (_gate) _isClosed = true;
-        AddRented(0);
+        changed(-Interlocked.Exchange(ref _held, 0));
     }
 
-    private void AddRented(long bytes)
+    private sealed class Block(IMemoryOwner<byte> block, ConnectionMemory memory) : MemoryManager<byte>
     {
-        long change;
-        lock (_gate)
+        private readonly Memory<byte> _bytes = block.Memory;
+
+        public (ConnectionStreams Streams, int Stream)? Ends { get; set; }
+
+        public override Span<byte> GetSpan() => _bytes.Span;
+
+        public override MemoryHandle Pin(int elementIndex = 0) => _bytes[elementIndex..].Pin();
+
+        // The handle belongs to the rented block, which unpins itself.
+        public override void Unpin() => throw new NotSupportedException();
+
+        protected override void Dispose(bool disposing)
         {
-            _rentedBytes += bytes;
-            change = Sum();
-        }
-
-        changed(change);
-    }
-
-    // Sets Held, and returns its change.
-    private long Sum()
-    {
-        var held = _isClosed ? 0 : _rentedBytes + _streamBytes;
-        return held - Interlocked.Exchange(ref _held, held);
-    }
-
-    private sealed class Block(IMemoryOwner<byte> block, ConnectionMemory memory) : IMemoryOwner<byte>
-    {
-        public Memory<byte> Memory => block.Memory;
-
-        public void Dispose()
-        {
-            memory.AddRented(-block.Memory.Length);
+            memory.Add(-_bytes.Length);
             block.Dispose();
+            if (Ends is var (streams, stream)) streams.OnAnswered(stream);
         }
     }
 }

@@ -44,12 +44,6 @@ internal sealed class EtcdConnections(
 
     public void Configure(KestrelServerOptions kestrel, IEnumerable<IPEndPoint> addresses, WarmUp warmUp)
     {
-        if (!KestrelStreams.AreKnown)
-            warnings.Warn(
-                IPAddress.Any,
-                $"etcd endpoint: on .NET {Environment.Version}, raft.etcd.memory-max does not count streams "
-                + "whose calls have ended, so a client can fill the heap. Use a release of RaftAkka that "
-                + "was built for this runtime.");
         kestrel.AddServerHeader = false;
         kestrel.RequestHeaderEncodingSelector = AuthorityEncoding.Of;
         kestrel.AllowAlternateSchemes = true;   // A plain connection looks like one with TLS: see PlainHttp2.
@@ -60,7 +54,7 @@ internal sealed class EtcdConnections(
         kestrel.Limits.MinRequestBodyDataRate = RequestRateMin;
         kestrel.Limits.MinResponseDataRate = null;
         kestrel.Limits.MaxRequestLineSize = 2048;
-        kestrel.Limits.MaxRequestHeadersTotalSize = ConnectionMemory.HeaderBytesMax;
+        kestrel.Limits.MaxRequestHeadersTotalSize = ConnectionStreams.HeaderBytesMax;
 
         // So many small answers, at 11 KiB each, fit into the buffers. A client queues further calls.
         kestrel.Limits.Http2.MaxStreamsPerConnection = (int)Math.Min(10_000, MemoryPlan.ProcessHeap >> 17);
@@ -103,11 +97,12 @@ internal sealed class EtcdConnections(
             && protocol.Span.SequenceEqual(SslApplicationProtocol.Http2.Protocol.Span))
         {
             var held = connection.Features.GetRequiredFeature<ConnectionMemory>();
-            var streams =
-                new KestrelStreams(connection.Features.GetRequiredFeature<IConnectionHeartbeatFeature>());
-            connection.Features.Set<IConnectionHeartbeatFeature>(streams);
-            held.Streams = streams.Count;
-            connection.Transport = new HalfClose.Pipes(_pace.Apply(transport.Input, held), transport.Output);
+            var streams = new ConnectionStreams(held.Add);
+            connection.Features.Set(streams);
+            connection.Features.GetRequiredFeature<IConnectionHeartbeatFeature>()
+                .OnHeartbeat(_ => streams.OnHeartbeat(), streams);
+            var paced = _pace.Apply(transport.Input, streams);
+            connection.Transport = new HalfClose.Pipes(paced, transport.Output);
         }
 
         await next(connection);

@@ -1,0 +1,139 @@
+using System.Buffers.Binary;
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using RaftAkka.Testing;
+
+namespace RaftAkka.Etcd.Tests;
+
+/// <summary>
+/// The streams that Kestrel keeps after their calls, at an endpoint with 32 MiB. The requests have headers of
+/// 28 KB, so about 530 streams reach that limit.
+/// </summary>
+public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
+{
+    private const byte Data = 0, Headers = 1, Reset = 3, Settings = 4, Ping = 6, GoAway = 7, WindowUpdate = 8;
+    private const byte EndStream = 1, EndHeaders = 4;
+    private const int Requests = 800;
+
+    private readonly EndpointCluster _cluster = new(1) { Configure = etcd => etcd.MemoryMax = 32 << 20 };
+    private readonly TcpClient _client = new() { NoDelay = true };
+    private int _stream = -1;
+
+    public Task InitializeAsync() => _cluster.InitializeAsync();
+
+    public Task DisposeAsync() => _cluster.DisposeAsync();
+
+    public void Dispose() => _client.Dispose();
+
+    // Kestrel itself refuses 14 such headers.
+    [Theory, InlineData(7, 0), InlineData(14, EndStream)]
+    public async Task Unfinished_or_refused_requests_cost_their_connection(int largeHeaders, byte end)
+    {
+        await ConnectAsync(window: 1 << 20);
+
+        // All at once, since Kestrel keeps an unfinished request for only some seconds.
+        await Assert.ThrowsAnyAsync<IOException>(async () =>
+        {
+            var burst = Enumerable.Range(0, Requests).SelectMany(_ => Request("/version", largeHeaders, end));
+            await SendAsync([.. burst]);
+            while (true) await ReceiveAsync();
+        });
+
+        await _cluster.Connect().PutAsync("other");
+    }
+
+    // The value of the range takes a block of more than the usual 4 KiB.
+    [Theory, InlineData("/version", ""), InlineData("/v3/kv/range", """{"key":"YQ=="}""")]
+    public async Task Answers_that_are_not_read_cost_their_connection(string path, string body)
+    {
+        await _cluster.Connect().PutAsync("a", new string('v', 4000));
+        await ConnectAsync(window: 0);
+
+        await Assert.ThrowsAnyAsync<IOException>(async () =>
+        {
+            for (var sent = 0; sent < Requests; sent++)
+            {
+                // The largest request counts for all. A call with large headers would wait for its client.
+                var request = Request(path, largeHeaders: sent == 1 ? 7 : 0, end: 0);
+                await SendAsync([.. request, .. Frame(Data, EndStream, Encoding.ASCII.GetBytes(body))]);
+                await ReceiveAsync(Headers);
+            }
+        });
+
+        Assert.InRange(_stream / 2, 400, 600);
+    }
+
+    [Theory, InlineData("/version", Data), InlineData("/version", Reset), InlineData("/v3/watch", Reset)]
+    public async Task Requests_that_the_client_ends_cost_nothing(string path, byte end)
+    {
+        await ConnectAsync(window: 1 << 20);
+
+        for (var sent = 0; sent < Requests; sent++)
+        {
+            var request = Request(path, largeHeaders: 7, end: 0);
+            var last = end == Reset ? Frame(Reset, 0, [0, 0, 0, 8]) : Frame(Data, EndStream, []);
+            await SendAsync([.. request, .. last, .. Request("/version", largeHeaders: 0, EndStream)]);
+            await ReceiveAsync(Headers);
+        }
+
+        await SendAsync([0, 0, 8, Ping, 0, 0, 0, 0, 0, .. new byte[8]]);
+        await ReceiveAsync(Ping, stream: 0);
+    }
+
+    // RFC 7541, 6.2.2.
+    private static byte[] Field(string name, string value) =>
+        Encoding.ASCII.GetBytes($"\0{(char)name.Length}{name}{(char)value.Length}{value}");
+
+    // The first request puts a user-agent of 4,000 bytes into the table, which each byte 0xBE then repeats.
+    private byte[] Request(string path, int largeHeaders, byte end)
+    {
+        _stream += 2;
+        byte[] large = _stream == 1
+            ? [0x40 + 58, 0x7F, 0xA1, 0x1E, .. Enumerable.Repeat((byte)'h', 4000)]
+            : [.. Enumerable.Repeat((byte)0xBE, largeHeaders)];
+        return Frame(Headers, (byte)(EndHeaders | end), [
+            .. Field(":method", "POST"), .. Field(":scheme", "http"), .. Field(":authority", "tests"),
+            .. Field(":path", path), .. large,
+        ]);
+    }
+
+    private byte[] Frame(byte type, byte flags, byte[] payload) =>
+        [.. Number(payload.Length)[1..], type, flags, .. Number(Math.Max(0, _stream)), .. payload];
+
+    private static byte[] Number(int value) => BitConverter.GetBytes(IPAddress.HostToNetworkOrder(value));
+
+    private async Task ConnectAsync(int window)
+    {
+        await _client.ConnectAsync(IPEndPoint.Parse(_cluster.AddressOf(0)));
+        await SendAsync([
+            .. "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8, .. Frame(Settings, 0, [0, 4, .. Number(window)]),
+            .. Frame(WindowUpdate, 0, Number(1 << 30)),
+        ]);
+    }
+
+    private Task SendAsync(byte[] bytes) =>
+        _client.GetStream().WriteAsync(bytes).AsTask().WaitAsync(Within.Deadline);
+
+    private async Task ReceiveAsync(byte type, int? stream = null)
+    {
+        while (await ReceiveAsync() != (type, stream ?? _stream))
+        {
+        }
+    }
+
+    private async Task<(byte Type, int Stream)> ReceiveAsync()
+    {
+        var head = await ReadAsync(9);
+        await ReadAsync(BinaryPrimitives.ReadInt32BigEndian(head) >>> 8);
+        Assert.False(head[3] == GoAway, "Kestrel itself has ended the connection.");
+        return (head[3], BinaryPrimitives.ReadInt32BigEndian(head.AsSpan(5)));
+    }
+
+    private async Task<byte[]> ReadAsync(int count)
+    {
+        var bytes = new byte[count];
+        await _client.GetStream().ReadExactlyAsync(bytes).AsTask().WaitAsync(Within.Deadline);
+        return bytes;
+    }
+}
