@@ -26,14 +26,28 @@ public sealed class ConnectionStreamsTests
     }
 
     [Fact]
-    public void A_request_that_never_reaches_the_endpoint_counts_as_long_as_its_connection()
+    public void A_request_that_never_reaches_the_endpoint_counts_until_a_later_answer_is_sent()
     {
-        _streams.OnHeaders(1);
-        _streams.OnFinished(1);
+        _streams.OnHeaders(_last += 2);
+        _streams.OnFinished(_last);
 
         Wait(seconds: 600);
-
         Assert.Equal((6 + 128) * KiB, _bytes);
+
+        Answer(1, areFinished: true);
+        Wait(seconds: 21);
+        Assert.Equal(0, _bytes);
+    }
+
+    [Fact]
+    public void Trailers_are_no_further_request()
+    {
+        _streams.OnHeaders(1);
+        _streams.OnRequest(headBytes: 2 * KiB);
+
+        _streams.OnHeaders(1);
+
+        Assert.Equal(StreamBytes, _bytes);
     }
 
     [Fact]

@@ -87,8 +87,9 @@ public sealed class RequestPaceTests
         for (var frame = 0; frame < 1000; frame++)
         {
             var (length, type) = (random.Next(10) == 0 ? random.Next(600) : 0, (byte)random.Next(3));
-            sent.AddRange([0, (byte)(length >> 8), (byte)length, type]);
-            sent.AddRange(Enumerable.Repeat((byte)1, 5 + length));
+            sent.AddRange([0, (byte)(length >> 8), (byte)length, type, 1]);
+            sent.AddRange([0, 0, (byte)((frame + 1) >> 8), (byte)(frame + 1)]);
+            sent.AddRange(Enumerable.Repeat((byte)1, length));
             if (type == 1) requests++;
         }
 

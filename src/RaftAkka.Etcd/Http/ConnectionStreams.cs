@@ -23,6 +23,7 @@ internal sealed class ConnectionStreams(Action<long> changed)
     private const int LingerSeconds = 7;
 
     private readonly Lock _gate = new();
+    private readonly UnseenRequests _unseen = new();
     private readonly HashSet<int> _unfinished = [];
 
     // The unfinished streams whose answers are sent, each with the second at which it ends.
@@ -31,9 +32,6 @@ internal sealed class ConnectionStreams(Action<long> changed)
     private long _seconds;
     private long _bytes;
     private long _headBytesMax;
-
-    // Requests that have not reached the endpoint. One that Kestrel refuses stays in this count.
-    private long _unseen;
     private int _unanswered;
     private int _calls;
 
@@ -58,7 +56,8 @@ internal sealed class ConnectionStreams(Action<long> changed)
     {
         using (Change())
         {
-            _unseen++;
+            if (!_unseen.TryAdd(stream)) return;
+
             _unfinished.Add(stream);
             _pooled = Math.Max(0, _pooled - 1);
             _pooledMin = Math.Min(_pooledMin, _pooled);
@@ -80,7 +79,7 @@ internal sealed class ConnectionStreams(Action<long> changed)
     {
         using (Change())
         {
-            _unseen--;
+            _unseen.OnSeen();
             _unanswered++;
             _headBytesMax = Math.Max(_headBytesMax, headBytes);
         }
@@ -103,6 +102,7 @@ internal sealed class ConnectionStreams(Action<long> changed)
         using (Change())
         {
             _unanswered--;
+            _unseen.OnAnswerSent();
             if (_unfinished.Remove(stream)) _draining[stream] = _seconds + LingerSeconds;
             else _ended++;
         }
@@ -121,6 +121,7 @@ internal sealed class ConnectionStreams(Action<long> changed)
             PoolEnded();
             if (_seconds % LingerSeconds != 0) return;
 
+            _unseen.Expire();
             _pooled -= _pooledMin;
             _pooledMin = _pooled;
         }
@@ -142,7 +143,7 @@ internal sealed class ConnectionStreams(Action<long> changed)
     {
         // Nothing tells which requests these streams had, so the connection's largest one counts.
         var withoutCall = _unanswered - _calls + _draining.Count + _ended + _pooled;
-        var bytes = (withoutCall * (StreamBytes + _headBytesMax)) + (_unseen * UnseenBytes);
+        var bytes = (withoutCall * (StreamBytes + _headBytesMax)) + (_unseen.Count * UnseenBytes);
         var change = bytes - _bytes;
         _bytes = bytes;
         _gate.Exit();
