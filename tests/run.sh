@@ -99,7 +99,7 @@ prefix=
 # run_tests NAME...: runs the projects that no other lane has begun, behind the words in $prefix.
 # Each writes a result file. The output is no source of counts: a failed test may print the summary of another run.
 run_tests() {
-  local name project filter folder
+  local name project filter folder gen0
   for name in "$@"; do
     mkdir "$results/$name.begun" 2>/dev/null || continue
     case $name in
@@ -108,7 +108,9 @@ run_tests() {
       *) project=$name filter= ;;
     esac
     folder=$(dirname "$(grep -F "/$project.csproj" <<<"$files")")
-    stage "$name" $with_signals ${prefix:-} dotnet test "$folder/bin/Release/net10.0/$project.dll" $filter \
+    # This project allocates over 70 GB that die young. .NET takes the size of that generation only from the environment.
+    gen0=; [ "$project" != RaftAkka.Tests ] || gen0=DOTNET_GCgen0size=0x8000000
+    stage "$name" $with_signals $gen0 ${prefix:-} dotnet test "$folder/bin/Release/net10.0/$project.dll" $filter \
       --nologo --logger "trx;LogFileName=$name.trx" --results-directory "$results"
   done
 }
