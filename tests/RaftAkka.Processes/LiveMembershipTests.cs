@@ -23,9 +23,9 @@ public sealed class LiveMembershipTests : IDisposable
 
         var history = await recorder.DuringAsync(async () =>
         {
-            for (var server = 2; server <= 5; server++) await DoneAsync(up, recorder, "add");
+            for (var server = 2; server <= 5; server++) await AddAsync(up, recorder, $"n{server}");
             Assert.Equal(["n1", "n2", "n3", "n4", "n5"], await VotersAsync());
-            for (var server = 1; server <= 4; server++) await DoneAsync(up, recorder, $"remove n{server}");
+            for (var server = 1; server <= 4; server++) await RemoveAsync(up, recorder, $"n{server}");
         });
 
         Assert.Equal(["n5"], await VotersAsync());
@@ -45,13 +45,14 @@ public sealed class LiveMembershipTests : IDisposable
         {
             for (var server = 1; server <= 3; server++)
             {
-                await DoneAsync(up, recorder, "add");
-                await DoneAsync(up, recorder, $"remove n{server}");
+                await AddAsync(up, recorder, $"n{server + 3}");
+                await RemoveAsync(up, recorder, $"n{server}");
             }
 
             for (var server = 1; server <= 3; server++)
             {
                 using var left = RunningTool.Start("node", _folder[$"n{server}-left.conf"]);
+                await recorder.SlowUntilAsync(left.ComplainsAsync("starting RaftAkka"));
                 await left.ComplainsAsync("was removed from the cluster");
                 await recorder.MoreAcknowledgedAsync(Some);
             }
@@ -116,11 +117,25 @@ public sealed class LiveMembershipTests : IDisposable
         return up;
     }
 
-    /// <summary>Runs a command line, and checks that the cluster still serves.</summary>
-    private async Task DoneAsync(RunningTool up, Recorder recorder, string line)
+    // The change of members begins when the new server is ready, and has the full load.
+    private async Task AddAsync(RunningTool up, Recorder recorder, string id)
+    {
+        up.Type("add");
+        await recorder.SlowUntilAsync(up.ComplainsAsync($"{id} is ready at "));
+        await DoneAsync(up, recorder);
+    }
+
+    private Task RemoveAsync(RunningTool up, Recorder recorder, string id)
+    {
+        up.Type($"remove {id}");
+        return DoneAsync(up, recorder);
+    }
+
+    /// <summary>Waits for the last command line, and checks that the cluster still serves.</summary>
+    private async Task DoneAsync(RunningTool up, Recorder recorder)
     {
         var step = $"step-{++_steps}";
-        up.Type(line, $"get {step}");
+        up.Type($"get {step}");
         await up.ComplainsAsync($"{step}: no such key");
         await recorder.MoreAcknowledgedAsync(Some);
     }
