@@ -32,7 +32,7 @@ public sealed class PackedFeed : SdkFolder
             """);
         try
         {
-            RunDotNet("msbuild", projects, "-t:Pack", "-nologo", "-v:q", "-nodeReuse:false");
+            RunDotNet("msbuild", projects, "-t:Pack", "-m:1", "-nologo", "-v:q", "-nodeReuse:false");
         }
         catch
         {
