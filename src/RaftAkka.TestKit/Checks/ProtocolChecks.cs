@@ -21,6 +21,7 @@ internal sealed partial class ProtocolChecks
     private readonly List<(EntryStamp Stamp, Term In)> _committed = [];
     private readonly ShadowLog _committedLog = new();
     private readonly List<LogIndex> _sessions = [];
+    private Term _latestReign;
 
     public ProtocolChecks(Violations violations, Configuration initial)
     {
@@ -40,7 +41,7 @@ internal sealed partial class ProtocolChecks
     public IReadOnlyList<LogIndex> Sessions => _sessions;
 
     /// <summary>The leader of the latest term that had one.</summary>
-    public ServerId? LatestLeader => _reigns.Count == 0 ? null : _reigns.MaxBy(reign => reign.Key).Value.Leader;
+    public ServerId? LatestLeader => LeaderOf(_latestReign);
 
     /// <summary>The leader of a term; null if there was none.</summary>
     public ServerId? LeaderOf(Term term) => _reigns.GetValueOrDefault(term)?.Leader;
@@ -124,6 +125,7 @@ internal sealed partial class ProtocolChecks
         {
             reign = new LeaderTerm(shadow, append.LeaderCommit);
             _reigns.Add(term, reign);
+            if (term > _latestReign) _latestReign = term;
             shadow.Promise(term);
             CheckElected(shadow, term);
             CheckCompleteness(term, reign);
