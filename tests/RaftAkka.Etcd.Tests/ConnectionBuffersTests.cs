@@ -20,7 +20,7 @@ public sealed class ConnectionBuffersTests : IMemoryPoolFeature
         var streams = new ConnectionStreams(memory.Add) { IsReading = true };
         streams.OnHeaders(1);
         streams.OnFinished(1);
-        streams.OnRequest(headBytes: 2 * KiB);
+        streams.OnRequest(1, headBytes: 2 * KiB);
         var answer = memory.Rent(4 * KiB);
         ConnectionMemory.ReportAnswered(answer.Memory[100..], streams, 1);
 

@@ -18,7 +18,7 @@ public sealed class ConnectionStreamsTests
     {
         _streams.OnHeaders(1);
         Assert.Equal((6 + 128) * KiB, _bytes);   // Its headers may have any size.
-        _streams.OnRequest(headBytes: 2 * KiB);
+        _streams.OnRequest(1, headBytes: 2 * KiB);
         _streams.OnCallBegun();
         Assert.Equal(0, _bytes);
         _streams.OnCallEnded();
@@ -43,7 +43,7 @@ public sealed class ConnectionStreamsTests
     public void Trailers_are_no_further_request()
     {
         _streams.OnHeaders(1);
-        _streams.OnRequest(headBytes: 2 * KiB);
+        _streams.OnRequest(1, headBytes: 2 * KiB);
 
         _streams.OnHeaders(1);
 
@@ -102,7 +102,7 @@ public sealed class ConnectionStreamsTests
         {
             _streams.OnHeaders(stream);
             if (areFinished) _streams.OnFinished(stream);
-            _streams.OnRequest(headBytes: 2 * KiB);
+            _streams.OnRequest(stream, headBytes: 2 * KiB);
             _streams.OnAnswered(stream);
         }
 

@@ -72,11 +72,11 @@ public sealed class RequestPaceTests
         await new RequestPace(PipeScheduler.Inline).Apply(PipeReader.Create(new(input)), streams).ReadAsync();
 
         // A finished stream goes to the pool, where the next request finds it.
-        streams.OnRequest(headBytes: 0);
+        streams.OnRequest(0x0301, headBytes: 0);
         streams.OnAnswered(0x0301);
         streams.OnInput();
         streams.OnHeaders(0x0303);
-        streams.OnRequest(headBytes: 0);
+        streams.OnRequest(0x0303, headBytes: 0);
         Assert.Equal((finishes ? 1 : 2) * 6 * 1024, bytes);
     }
 

@@ -34,7 +34,8 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
     public async Task DispatchAsync(HttpContext context)
     {
         var (streams, headBytes) = (context.Features.Get<ConnectionStreams>(), BytesOfHead(context));
-        streams?.OnRequest(headBytes);
+        var stream = context.Features.Get<IHttp2StreamIdFeature>()?.StreamId ?? 0;
+        streams?.OnRequest(stream, headBytes);
         try
         {
             await RouteAsync(context, streams, headBytes);
@@ -43,9 +44,7 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         {
             // The memory for a further write is in the answer's last block, which an empty answer gets here.
             if (streams is not null)
-                ConnectionMemory.ReportAnswered(
-                    context.Response.BodyWriter.GetMemory(), streams,
-                    context.Features.GetRequiredFeature<IHttp2StreamIdFeature>().StreamId);
+                ConnectionMemory.ReportAnswered(context.Response.BodyWriter.GetMemory(), streams, stream);
         }
     }
 

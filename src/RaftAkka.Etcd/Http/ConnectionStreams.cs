@@ -3,8 +3,9 @@ namespace RaftAkka.Etcd.Http;
 /// <summary>
 /// Counts the memory of a connection's HTTP/2 streams that have no running call. Kestrel keeps a stream until
 /// its answer is sent, then for some seconds if its request is unfinished, and then in a pool. It does not
-/// tell of that, so this is an estimate from the client's frames and from the answers. It misses a reset
-/// stream that Kestrel keeps in its queue for the connection's window. Thread-safe.
+/// tell of that, so this is an estimate from the client's frames and from the answers. It misses the
+/// trailers of requests, and a reset stream that Kestrel keeps in its queue for the connection's window.
+/// Thread-safe.
 /// </summary>
 /// <param name="changed">Gets each change of the bytes.</param>
 internal sealed class ConnectionStreams(Action<long> changed)
@@ -75,11 +76,11 @@ internal sealed class ConnectionStreams(Action<long> changed)
     }
 
     /// <summary>The endpoint gets a request, whose path and headers take so many bytes.</summary>
-    public void OnRequest(long headBytes)
+    public void OnRequest(int stream, long headBytes)
     {
         using (Change())
         {
-            _unseen.OnSeen();
+            _unseen.OnSeen(stream);
             _unanswered++;
             _headBytesMax = Math.Max(_headBytesMax, headBytes);
         }
@@ -121,7 +122,7 @@ internal sealed class ConnectionStreams(Action<long> changed)
             PoolEnded();
             if (_seconds % LingerSeconds != 0) return;
 
-            _unseen.Expire();
+            _unfinished.ExceptWith(_unseen.Expire());
             _pooled -= _pooledMin;
             _pooledMin = _pooled;
         }

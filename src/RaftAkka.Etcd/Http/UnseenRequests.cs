@@ -1,18 +1,18 @@
 namespace RaftAkka.Etcd.Http;
 
 /// <summary>
-/// Counts a connection's requests that have not reached the endpoint. Those that Kestrel refuses itself never
-/// do, so they expire: a proxy's connection would otherwise collect them for weeks. Not thread-safe.
+/// A connection's requests that have not reached the endpoint. Those that Kestrel refuses itself never do, so
+/// they expire: a proxy's connection would otherwise collect them for weeks. Not thread-safe.
 /// </summary>
 internal sealed class UnseenRequests
 {
+    // The streams since the last expiry, and those before it.
+    private readonly HashSet<int> _recent = [];
+    private readonly HashSet<int> _older = [];
     private int _lastStream;
-
-    // So many have stayed unseen since the last expiry.
-    private long _staying;
     private bool _hasSentAnswer;
 
-    public long Count { get; private set; }
+    public long Count => _recent.Count + _older.Count;
 
     /// <returns>False for trailers, which are further headers of an earlier request.</returns>
     public bool TryAdd(int stream)
@@ -20,23 +20,26 @@ internal sealed class UnseenRequests
         if (stream <= _lastStream) return false;
 
         _lastStream = stream;
-        Count++;
-        return true;
+        return _recent.Add(stream);
     }
 
-    public void OnSeen()
+    public void OnSeen(int stream)
     {
-        Count = Math.Max(0, Count - 1);
-        _staying = Math.Min(_staying, Count);
+        if (!_recent.Remove(stream)) _older.Remove(stream);
     }
 
     public void OnAnswerSent() => _hasSentAnswer = true;
 
     /// <summary>Call at an interval that is longer than Kestrel keeps an answered stream.</summary>
-    public void Expire()
+    /// <returns>The streams that no longer count.</returns>
+    public int[] Expire()
     {
         // Kestrel keeps a refused stream until its refusal is sent, which only a later answer proves.
-        if (_hasSentAnswer) Count -= _staying;
-        (_staying, _hasSentAnswer) = (Count, false);
+        int[] expired = _hasSentAnswer ? [.. _older] : [];
+        _older.ExceptWith(expired);
+        _older.UnionWith(_recent);
+        _recent.Clear();
+        _hasSentAnswer = false;
+        return expired;
     }
 }
