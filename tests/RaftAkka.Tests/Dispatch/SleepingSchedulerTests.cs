@@ -55,7 +55,8 @@ public sealed class SleepingSchedulerTests : IDisposable
         var answered = new TaskCompletionSource<bool>();
         await echo.Ask<string>("started", Within.Deadline);
 
-        _scheduler.RunAfter(Moment, () => answered.SetResult(echo.Ask<string>("hello").Wait(Within.Deadline)));
+        _scheduler.RunAfter(
+            Moment, () => answered.SetResult(echo.Ask<string>("hello").Wait(Within.Deadline)));
 
         Assert.True(await answered.Task);
         await system.Terminate();

@@ -7,9 +7,8 @@ using Akka.Event;
 namespace RaftAkka.Dispatch;
 
 /// <summary>
-/// The scheduler of RaftAkka's actor systems, and of applications that host a cluster's servers. Its thread
-/// sleeps until the next timer is due. Akka's own wakes several threads at each tick of 10 ms, which is most
-/// of an idle server's CPU time.
+/// The scheduler of the actor systems that only RaftAkka uses. Its thread sleeps until the next timer is due.
+/// Akka's own wakes several threads at each tick of 10 ms, which is most of an idle server's CPU time.
 /// </summary>
 /// <remarks>
 /// As with Akka's, a timer runs at the first tick from its time on, so that close timers share a wake-up, and
