@@ -131,8 +131,9 @@ public sealed class TakeoverTests : IDisposable
         {
             get
             {
-                var margin = _inner.DownRemovalMargin;
-                if (InternalCurrentActorCellKeeper.Current?.Self.Path.Elements is [var top, ..] path)
+                // The TestKit of another test may have left its actor as the current one of this thread.
+                var (margin, asker) = (_inner.DownRemovalMargin, InternalCurrentActorCellKeeper.Current);
+                if (asker?.System == system && asker.Self.Path.Elements is [var top, ..] path)
                     Answers.Enqueue(
                         $"{string.Join('/', path.Skip(top == "user" ? 1 : 2))} {margin.TotalSeconds}");
                 return margin;
