@@ -98,7 +98,14 @@ public sealed class HostileFramesTests
 
         using var reader = await Stranger.WithHandshakeAsync(server.Port);
         var session = await reader.BecomeClientAsync("demo");
-        await reader.AskOftenAsync(session, 1_000, "large");
+        try
+        {
+            await reader.AskOftenAsync(session, 1_000, "large");
+        }
+        catch (SocketException)
+        {
+            // The server may close the connection before the last request. Its log must give the reason.
+        }
 
         await node.ComplainsAsync("does not read fast enough");
         await client.Keys.PutAsync("k", "after");
