@@ -13,8 +13,9 @@ dotnet test tests/RaftAkka.Repository.Tests -c Release --filter ApiTests
 dotnet test tests/RaftAkka.Tool.Tests -c Release --filter ReleasedNamesTests
 tests/compatibility/add-data.sh "$release" .
 
+# The template's package ships no assembly.
 zip -9jqX tests/compatibility/api.zip src/*/obj/Release/*/ref/*.dll \
-  tests/RaftAkka.Repository.Tests/PublicApi/*.approved.txt
+  tests/RaftAkka.Repository.Tests/PublicApi/*.approved.txt -x '*/RaftAkka.Templates.dll'
 
 names=tests/compatibility/names.txt
 cat tests/RaftAkka.Tool.Tests/bin/Release/*/new-names.txt >>"$names"

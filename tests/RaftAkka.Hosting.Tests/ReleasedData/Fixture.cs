@@ -17,7 +17,11 @@ internal sealed class Fixture : IDisposable
             TarFile.ExtractToDirectory(archive, Root, overwriteFiles: false);
 
         Told = JsonSerializer.Deserialize<ClientView>(File.ReadAllText($"{path}.json"))!;
-        Servers = [.. NamesOf(Directory.GetDirectories(Root))];
+        Servers =
+        [
+            .. NamesOf(Directory.GetDirectories(Root))
+                .Except([FixtureWriter.TargetName, FixtureWriter.ViewsName]),
+        ];
 
         // A scenario that only an earlier release has is one of the store.
         Scenario = Release.Scenarios.SingleOrDefault(scenario => scenario.Name == name)
@@ -31,6 +35,10 @@ internal sealed class Fixture : IDisposable
     public string Backup => Path.Combine(Root, FixtureWriter.BackupName);
 
     public string Export => Path.Combine(Root, FixtureWriter.ExportName);
+
+    public string Target => Path.Combine(Root, FixtureWriter.TargetName);
+
+    public string Views => Path.Combine(Root, FixtureWriter.ViewsName);
 
     public string[] Servers { get; }
 

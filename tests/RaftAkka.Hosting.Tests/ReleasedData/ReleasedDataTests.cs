@@ -2,6 +2,7 @@ using RaftAkka.Compatibility;
 using RaftAkka.KeyValue;
 using RaftAkka.Log;
 using RaftAkka.Operations;
+using RaftAkka.Targets;
 
 namespace RaftAkka.Hosting.Tests.ReleasedData;
 
@@ -21,7 +22,7 @@ public sealed class ReleasedDataTests
     public void Each_release_has_its_fixtures()
     {
         Assert.Superset(
-            new HashSet<string> { "aed9852", "70fefb1", "0fb5db39", "d949f0fb" },
+            new HashSet<string> { "aed9852", "70fefb1", "0fb5db39", "d949f0fb", "460a43d6" },
             Fixture.Releases.ToHashSet());
         Assert.All(Fixture.Releases, release => Assert.Superset(
             Scenario.OfEveryRelease.Select(scenario => scenario.Name).ToHashSet(),
@@ -97,10 +98,51 @@ public sealed class ReleasedDataTests
     [InlineData("aed9852", "sessions"), InlineData("70fefb1", "leases"), InlineData("70fefb1", "typed")]
     [InlineData("0fb5db39", "journal"), InlineData("0fb5db39", "etcd")]
     [InlineData("d949f0fb", "journal-gaps"), InlineData("d949f0fb", "etcd-users")]
+    [InlineData("460a43d6", "journal-views")]
     public async Task An_old_backup_restores_into_a_new_cluster(string release, string name)
     {
         using var fixture = new Fixture(release, name);
+
         Restoration.Run(fixture.Backup, Path.Combine(fixture.Root, "r1"), new("restored"), new("r1"));
+
+        await AssertIsRestoredAsync(fixture);
+    }
+
+    [Theory]
+    [InlineData("460a43d6", "target"), InlineData("460a43d6", "journal-views")]
+    public async Task An_old_backup_target_restores_with_the_pieces_of_its_log(string release, string name)
+    {
+        using var fixture = new Fixture(release, name);
+        using var target = BackupTargets.At(fixture.Target);
+
+        new DirectoryRestore(target) { Cluster = new("restored") }
+            .Run(Path.Combine(fixture.Root, "r1"), new("r1"), CancellationToken.None);
+
+        await AssertIsRestoredAsync(fixture);
+    }
+
+    [Fact]
+    public async Task An_old_file_of_a_view_is_kept()
+    {
+        using var fixture = new Fixture("460a43d6", "journal-views");
+        var file = Assert.Single(FilesOfViews());
+        await using var cluster = new LoopbackCluster(fixture.Root, fixture.Scenario.Machine)
+        {
+            Tune = settings => settings with { PrefersMembersAddresses = true },
+        };
+        cluster.Start(fixture.Servers);
+
+        var view = await fixture.Scenario.Read(cluster);
+
+        // Each build has a file name of its own.
+        Assert.Equal([file], FilesOfViews());
+        Assert.Equal(fixture.Told[Library.Rows], view[Library.Rows]);
+
+        string[] FilesOfViews() => Directory.GetFiles(fixture.Views, "*.db", SearchOption.AllDirectories);
+    }
+
+    private static async Task AssertIsRestoredAsync(Fixture fixture)
+    {
         await using var cluster = new LoopbackCluster(fixture.Root, fixture.Scenario.Machine, "restored")
         {
             Tune = settings => settings with { PrefersMembersAddresses = true },

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Akka.Event;
 using HdrHistogram;
+using RaftAkka.Backups;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Recipes;
 using RaftAkka.Operations;
@@ -32,6 +33,7 @@ internal static class JsonFields
         .. OfCluster(),
         .. OfStore(),
         .. OfInspection(),
+        .. OfBackups(),
         .. OfBench(),
         .. OfLivePage(),
         .. Fields("log", LogLine.Write(LogFormat.Json, default, LogLevel.InfoLevel, "", "", LogId.Elected)),
@@ -98,7 +100,7 @@ internal static class JsonFields
             .. Result("member", json => json.Members(new(N1, Last.Index, true, [member]) { Removed = [N1] })),
             .. Result("transfer", json => json.Transferred(N1, wasLeader: false)),
             .. Result("snapshot", json => json.Snapshot("n1", 1, wasThere: false)),
-            .. Result("backup", json => json.Backup("file", new BackupTaken(N1, Last, 1))),
+            .. Result("backup", json => json.Backup("file", new(N1, Last, 1) { LastOffset = 1 })),
             .. Result("verify", json => json.Compared(new(Last.Index, [replica]))),
         ];
     }
@@ -124,6 +126,23 @@ internal static class JsonFields
             Damages = [""],
         };
         return Printed("inspect", console => InspectionJson.Write(report, console));
+    }
+
+    // The names of the objects are all that a listing reads.
+    private static IEnumerable<string> OfBackups()
+    {
+        var target = Directory.CreateTempSubdirectory("raftakka-names-");
+        var history = new HistoryId(1, new FoundingId(1), Last.Term);
+        var full = new FullBackupName(new GroupName("raft"), history, Last, DateTimeOffset.UnixEpoch);
+        var piece = new PieceName(full.Group, full.History, Last.Index, Last, full.Time.AddSeconds(1));
+        target.CreateSubdirectory(Path.GetDirectoryName(full.Path)!);
+        foreach (var name in new BackupName[] { full, full.Verified, piece })
+            File.WriteAllBytes(Path.Combine(target.FullName, name.Path), []);
+
+        var fields = Printed("backups-list", console => BackupsVerbs.Make(console, "raftakka", journal: null)
+            .Parse(["list", target.FullName, "--json"]).Invoke());
+        target.Delete(recursive: true);
+        return fields;
     }
 
     private static IEnumerable<string> OfBench()

@@ -23,6 +23,9 @@ internal sealed record Scenario(string Name, Func<LoopbackCluster, Task> Play)
     /// <summary>Writes the export of a journal to a path. Null if the fixture has no export.</summary>
     public Func<LoopbackCluster, string, Task>? Export { get; init; }
 
+    /// <summary>The only release that accepts its commands. Null if all later ones do.</summary>
+    public string? OnlyRelease { get; init; }
+
     /// <summary>Sends each kind of command that the first release has, with each outcome.</summary>
     public static async Task WriteKeysAsync(RaftClient client, string round)
     {

@@ -10,7 +10,9 @@
     <AssemblyName Condition="'$(ReleaseName)' != 'aed9852'">RaftAkka.Hosting.Tests</AssemblyName>
     <DefineConstants Condition="'$(ReleaseName)' == '70fefb1'">RELEASE_70FEFB1</DefineConstants>
     <DefineConstants Condition="'$(ReleaseName)' == '0fb5db39'">RELEASE_0FB5DB39</DefineConstants>
+    <DefineConstants Condition="'$(ReleaseName)' == 'd949f0fb'">RELEASE_D949F0FB</DefineConstants>
     <IsEarly Condition="'$(ReleaseName)' == 'aed9852' Or '$(ReleaseName)' == '70fefb1'">true</IsEarly>
+    <HasViews Condition="'$(IsEarly)' != 'true' And '$(ReleaseName)' != '0fb5db39' And '$(ReleaseName)' != 'd949f0fb'">true</HasViews>
   </PropertyGroup>
   <ItemGroup>
     <ProjectReference Include="$(ReleaseSources)/src/RaftAkka.KeyValue/RaftAkka.KeyValue.csproj" />
@@ -18,6 +20,9 @@
     <Compile Remove="Aed9852/**" Condition="'$(ReleaseName)' != 'aed9852'" />
     <Compile Remove="Since0fb5db39/**" Condition="'$(IsEarly)' == 'true'" />
     <Compile Remove="SinceD949f0fb/**" Condition="'$(IsEarly)' == 'true' Or '$(ReleaseName)' == '0fb5db39'" />
+    <Compile Remove="Since460a43d6/**" Condition="'$(HasViews)' != 'true'" />
+    <ProjectReference Include="$(ReleaseSources)/src/RaftAkka.Views/RaftAkka.Views.csproj"
+                      Condition="'$(HasViews)' == 'true'" />
   </ItemGroup>
   <ItemGroup Condition="'$(IsEarly)' != 'true'">
     <ProjectReference Include="$(ReleaseSources)/src/RaftAkka.Etcd/RaftAkka.Etcd.csproj" />

@@ -24,6 +24,9 @@ internal static class LaterScenarios
             Read = Doorkeeper.ReadAsync,
         },
 #endif
+#if !RELEASE_0FB5DB39 && !RELEASE_D949F0FB
+        .. TargetScenarios.All,
+#endif
     ];
 
     // The log has a skip of revisions and a memory limit, and the final backup has that limit in its state.

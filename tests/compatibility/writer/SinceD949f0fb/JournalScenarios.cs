@@ -18,6 +18,7 @@ internal static class JournalScenarios
         {
             Machine = () => new JournalMachine(),
             Read = ShopView.ReadEventsAsync,
+            OnlyRelease = "d949f0fb",
         },
     ];
 
