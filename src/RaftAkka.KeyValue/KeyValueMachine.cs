@@ -14,7 +14,8 @@ namespace RaftAkka.KeyValue;
 /// (<see cref="KeyValueSettings"/>). Use <see cref="KeyValueClient"/> to access it. Invalid requests, and requests beyond <see
 /// cref="KeyValueLimits"/>, get a result that says so.
 /// </summary>
-public sealed partial class KeyValueMachine : IStateMachine, IManagedState, ITimedMachine, IStateDigest
+public sealed partial class KeyValueMachine
+    : IStateMachine, IManagedState, ITimedMachine, IStateDigest, IBuiltInMachine
 {
     // After this many leases and keys, the other overdue leases wait for the next tick, so that requests run in between.
     private const int ExpiredPerTickMax = 10_000;
@@ -33,6 +34,8 @@ public sealed partial class KeyValueMachine : IStateMachine, IManagedState, ITim
 
     /// <inheritdoc/>
     public string DigestFormat => CanonicalState.Format;
+
+    StateKind IBuiltInMachine.Kind => StateKind.Store;
 
     long IManagedState.PlannedMemoryLimit { get; set; }
 

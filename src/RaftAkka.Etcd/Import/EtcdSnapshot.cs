@@ -85,7 +85,10 @@ internal sealed class EtcdSnapshot
     public void WriteBackup(Action<ReadOnlySpan<byte>> append)
     {
         // A restore refuses the cluster name of its backup, so this must not be one that a user would choose.
-        var head = new SnapshotHead(new EntryId(new Term(1), _index), ReadOnlyMemory<byte>.Empty);
+        var head = new SnapshotHead(new EntryId(new Term(1), _index), ReadOnlyMemory<byte>.Empty)
+        {
+            Label = new StateLabel(StateKind.Store),
+        };
         var backup = new SnapshotEncoder(
             new SnapshotFileHeader(new ClusterId("a-snapshot-of-etcd"), new GroupName("raft"), head), append);
         using (var sessions = new SessionTable().Capture())

@@ -29,7 +29,7 @@ namespace RaftAkka.Persistence.Storage;
 /// </remarks>
 public sealed class JournalMachine :
     IDiskStateMachine, ILongPolling, ICommandValidator, IFeatureLevels, ILossAware, IJournalEnd,
-    IGrowingMachine
+    IGrowingMachine, IBuiltInMachine
 {
     private readonly Polls _polls = new();
     private readonly ReminderPolls _reminderPolls = new(AnswerCodec.Encode);
@@ -37,6 +37,8 @@ public sealed class JournalMachine :
 
     /// <inheritdoc/>
     public byte FeatureLevelMax => RequestFrame.FeatureLevelMax;
+
+    StateKind IBuiltInMachine.Kind => StateKind.Journal;
 
     long? IJournalEnd.LastOffset => _state?.Counters.LastOffset;
 

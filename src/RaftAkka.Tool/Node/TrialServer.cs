@@ -6,6 +6,7 @@ using RaftAkka.KeyValue;
 using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Peers;
+using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Server.Messages;
 using RaftAkka.Settings;
@@ -29,21 +30,13 @@ internal static class TrialServer
     {
         using var place = ReadOnlyDisk.Unlocked(Path.Combine(data.Directory, SnapshotFileNames.Directory));
         var backup = Backup.Open(place, data.Snapshots[0].Name);
-        if (data.JournalEnd is not null || Reads(backup, HasNoKeys)) return journal;
-        return Reads(backup, IsStore) ? NodeMachine.Store : null;
-
-        // A journal's first backup may precede its first write.
-        static bool HasNoKeys(Stream state)
+        return backup.ReadLabel().Kind switch
         {
-            using var pairs = StatePairs.Read(state);
-            return !pairs.MoveNext();
-        }
-
-        static bool IsStore(Stream state)
-        {
-            new KeyValueMachine().Restore(state);
-            return true;
-        }
+            StateKind.Journal => journal,
+            StateKind.Store => NodeMachine.Store,
+            StateKind.Unknown when OpensAsStore(backup) => NodeMachine.Store,
+            _ => null,
+        };
     }
 
     /// <summary>Opens the state, and applies the whole log.</summary>
@@ -109,13 +102,14 @@ internal static class TrialServer
         }
     }
 
-    private static bool Reads(Backup backup, Func<Stream, bool> read)
+    private static bool OpensAsStore(Backup backup)
     {
         using var file = backup.Read();
         using var state = file.Open(SnapshotSection.Machine);
         try
         {
-            return read(state);
+            new KeyValueMachine().Restore(state);
+            return true;
         }
         catch (InvalidDataException)
         {

@@ -68,8 +68,8 @@ public sealed class MachineSnapshotTests : StillTestKit
     public void A_restored_machine_writes_the_same_snapshot_again()
     {
         Apply(_host, Register(1), Commands(2, session: 1, (1, "a"), (2, "b")));
-        var captured = Captured() with { Head = new SnapshotHead(new EntryId(new Term(1), new LogIndex(2)), new byte[] { 9 }) };
-        var snapshot = Write(captured);
+        var captured = Captured();
+        var snapshot = Write(captured with { Head = captured.Head with { Configuration = new byte[] { 9 } } });
         var host = Restore(new Diary(), snapshot);
 
         host.Tell(CaptureSnapshot.Instance, _server.Ref);

@@ -34,7 +34,7 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
     public SessionsNow SessionsNow => new(Sessions.Count, Sessions.Time, _clock.NextTick);
 
     /// <summary>The head of a snapshot of the current state.</summary>
-    public SnapshotHead Head => new(Last, _configuration);
+    public SnapshotHead Head => new(Last, _configuration) { Label = features.Label };
 
     /// <summary>Whether applying the entries may take a millisecond or more.</summary>
     public bool IsLong(LogSlice entries)

@@ -1,5 +1,6 @@
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
+using RaftAkka.Snapshots;
 
 namespace RaftAkka.Machine;
 
@@ -40,6 +41,10 @@ internal sealed class MachineFeatures(IStateMachine machine)
     public IDiskStateMachine? Disk { get; } = Find<IDiskStateMachine>(machine);
 
     public IGrowingMachine? Growing { get; } = Find<IGrowingMachine>(machine);
+
+    /// <summary>Describes the present state. Call between two batches of commands.</summary>
+    public StateLabel Label =>
+        new(Find<IBuiltInMachine>(Machine)?.Kind ?? StateKind.Application, Journal?.LastOffset);
 
     public static byte LevelOf(IFeatureLevels? machine, ReadOnlySpan<byte> command)
     {

@@ -49,6 +49,13 @@ internal sealed class Backup
         return new Backup(place, name, source, snapshot);
     }
 
+    /// <summary>Which machine the state belongs to, and where a journal ends.</summary>
+    public StateLabel ReadLabel()
+    {
+        using var reader = Read();
+        return StateLabel.Of(reader);
+    }
+
     /// <summary>Opens the backup to read its sections, which verifies them again.</summary>
     public SnapshotFileReader Read() =>
         new(new ReadOnlyDisk.ReadOnlyFile(_place.Open(_name), Snapshot.Bytes), _source, Snapshot, _errors);

@@ -62,7 +62,7 @@ internal sealed class BackupFile : IDisposable
         file.Sync();
         file.Dispose();
         using (var reader = new SnapshotFileReader(_disk.Open(_unfinishedName), identity, verified, errors))
-            LastOffset = OffsetMarker.In(reader)?.Offset;
+            LastOffset = StateLabel.Of(reader).LastOffset;
         if (_overwrites) _disk.Rename(_unfinishedName, _name);
         else if (!_disk.TryRenameNew(_unfinishedName, _name)) throw Exists();
         _isFinished = true;

@@ -73,12 +73,16 @@ internal static class Restoration
     /// <summary>Writes a backup as a server's snapshot, without the members.</summary>
     public static StoredSnapshot WriteState(Backup backup, IDisk snapshots, LogIdentity identity)
     {
-        var restored = WriteSnapshot(backup, snapshots, identity);
-        using (var reader = backup.Read())
-            if (OffsetMarker.In(reader) is { } end)
-                using (var file = snapshots.Create(OffsetMarker.Name))
-                    end.WriteTo(file);
-        return restored;
+        var label = backup.ReadLabel();
+        if (label.LastOffset is { } offset)
+        {
+            // The snapshot's commit syncs the directory, and so this file's name.
+            using var marker = snapshots.Create(OffsetMarker.Name);
+            new OffsetMarker(offset, backup.Snapshot.Last.Index).WriteTo(marker);
+            marker.Sync();
+        }
+
+        return WriteSnapshot(backup, label, snapshots, identity);
     }
 
     /// <summary>Writes a new log that starts after a snapshot, in the term of its last entry.</summary>
@@ -167,10 +171,11 @@ internal static class Restoration
         snapshots.SyncDirectory();
     }
 
-    private static StoredSnapshot WriteSnapshot(Backup backup, IDisk snapshots, LogIdentity identity)
+    private static StoredSnapshot WriteSnapshot(
+        Backup backup, StateLabel label, IDisk snapshots, LogIdentity identity)
     {
         using var reader = backup.Read();
-        var head = new SnapshotHead(backup.Snapshot.Last, ReadOnlyMemory<byte>.Empty);
+        var head = new SnapshotHead(backup.Snapshot.Last, ReadOnlyMemory<byte>.Empty) { Label = label };
         using var writer = new SnapshotFileWriter(
             snapshots, identity, head, SnapshotFileNames.Of(head.Last), SnapshotFileNames.UnfinishedOf(head.Last));
         foreach (var section in (SnapshotSection[])[SnapshotSection.Sessions, SnapshotSection.Machine])

@@ -25,25 +25,6 @@ internal sealed record OffsetMarker(long Offset, LogIndex Index)
             : null;
     }
 
-    /// <summary>Reads the first key of a journal's backup: its format and last offset, as varints.</summary>
-    /// <returns>Null for another state machine, and for a journal that was never written.</returns>
-    public static OffsetMarker? In(SnapshotFileReader backup)
-    {
-        try
-        {
-            using var pairs = StatePairs.Read(backup.Open(SnapshotSection.Machine));
-            if (!pairs.MoveNext() || pairs.Key is not [(byte)'#'] || pairs.Value is not [1 or 2, _, _, _, ..])
-                return null;
-
-            using var fields = new BinaryReader(new MemoryStream(pairs.Value[1..].ToArray()));
-            return new OffsetMarker(fields.Read7BitEncodedInt64(), backup.Head.Last.Index);
-        }
-        catch (Exception e) when (e is InvalidDataException or EndOfStreamException or FormatException)
-        {
-            return null;
-        }
-    }
-
     /// <summary>Overwrites the earlier marker, within one sector.</summary>
     public void WriteTo(IDiskFile file)
     {

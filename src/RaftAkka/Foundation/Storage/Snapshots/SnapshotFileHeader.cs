@@ -24,7 +24,9 @@ namespace RaftAkka.Snapshots;
 ///        40  u8   length of the cluster's name, then the name (64 bytes, filled with zeros)
 ///       105  u8   the same for the group
 ///       170  i64  size of the checkpoint
-///       178       zeros
+///       178  u8   the <see cref="StateKind"/>; releases before 0.5.0 write 0, and ignore it
+///       179  i64  a journal's last offset; otherwise 0
+///       187       zeros
 ///       192       the configuration
 ///
 /// blocks, first those of the sessions, then those of the state machine; each
@@ -47,6 +49,7 @@ internal sealed record SnapshotFileHeader(ClusterId Cluster, GroupName Group, Sn
 
     private const int NameBytes = 65;
     private const int CheckpointOffset = 170;
+    private const int LabelOffset = 178;
 
     private static ReadOnlySpan<byte> Magic => "RaftSnap"u8;
 
@@ -59,6 +62,8 @@ internal sealed record SnapshotFileHeader(ClusterId Cluster, GroupName Group, Sn
         Magic.CopyTo(bytes);
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(8), Head.CheckpointBytes is null ? Version : CheckpointVersion);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(CheckpointOffset), Head.CheckpointBytes ?? 0);
+        bytes[LabelOffset] = (byte)Head.Label.Kind;
+        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(LabelOffset + 1), Head.Label.LastOffset ?? 0);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(16), Head.Last.Term.Value);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(24), Head.Last.Index.Value);
         BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(32), Head.Configuration.Length);
@@ -105,6 +110,7 @@ internal sealed record SnapshotFileHeader(ClusterId Cluster, GroupName Group, Sn
                     CheckpointBytes = version == CheckpointVersion
                         ? BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(CheckpointOffset))
                         : null,
+                    Label = ReadLabel(bytes.AsSpan(LabelOffset)),
                 });
         }
         catch (ArgumentException e)
@@ -117,6 +123,12 @@ internal sealed record SnapshotFileHeader(ClusterId Cluster, GroupName Group, Sn
             if (stated != actual) throw errors.Damaged(at, $"its {what} has checksum {actual:x8}, expected {stated:x8}");
         }
     }
+
+    private static StateLabel ReadLabel(ReadOnlySpan<byte> place) => (StateKind)place[0] switch
+    {
+        StateKind.Journal => new(StateKind.Journal, BinaryPrimitives.ReadInt64LittleEndian(place[1..])),
+        var kind => new(kind),
+    };
 
     private static void WriteName(Span<byte> place, string name) =>
         place[0] = (byte)Encoding.ASCII.GetBytes(name, place[1..]);

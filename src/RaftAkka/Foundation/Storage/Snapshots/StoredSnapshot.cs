@@ -13,6 +13,9 @@ internal sealed record SnapshotHead(EntryId Last, ReadOnlyMemory<byte> Configura
     /// The size of the engine's checkpoint that has the machine's state; null if the snapshot has it.
     /// </summary>
     public long? CheckpointBytes { get; init; }
+
+    /// <summary>As the file has it. For a backup of any release, use <see cref="StateLabel.Of"/>.</summary>
+    public StateLabel Label { get; init; }
 }
 
 /// <summary>
