@@ -17,7 +17,9 @@ namespace RaftAkka.Persistence.Moving;
 /// </remarks>
 internal sealed class ExportFile(string path) : IRawTarget, IDisposable
 {
-    private static readonly RawHeader Header = new("raftakka-journal", 1);
+    private const int Version = 1;
+
+    private static readonly RawHeader Header = new("raftakka-journal", Version);
 
     private readonly string _partial = !Path.Exists(path) ? $"{path}.{Guid.NewGuid():N}.partial"
         : throw new InvalidOperationException($"{path} exists. Nothing was copied. Choose another name.");

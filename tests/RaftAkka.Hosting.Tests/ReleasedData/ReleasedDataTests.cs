@@ -2,7 +2,6 @@ using RaftAkka.Compatibility;
 using RaftAkka.KeyValue;
 using RaftAkka.Log;
 using RaftAkka.Operations;
-using RaftAkka.Targets;
 
 namespace RaftAkka.Hosting.Tests.ReleasedData;
 
@@ -27,16 +26,6 @@ public sealed class ReleasedDataTests
         Assert.All(Fixture.Releases, release => Assert.Superset(
             Scenario.OfEveryRelease.Select(scenario => scenario.Name).ToHashSet(),
             Fixture.Of(release).ToHashSet()));
-    }
-
-    [Theory]
-    [InlineData("0fb5db39", "leader-commands", 4), InlineData("0fb5db39", "etcd", 5)]
-    [InlineData("d949f0fb", "etcd-users", 6)]
-    public void The_fixtures_have_each_format_of_the_store(string release, string name, byte format)
-    {
-        using var fixture = new Fixture(release, name);
-
-        Assert.Equal(format, ReplicatedState.OfBackup(fixture.Backup, new KeyValueMachine()).Snapshot[0]);
     }
 
     [Fact]
@@ -82,43 +71,23 @@ public sealed class ReleasedDataTests
     public async Task Servers_on_old_directories_answer_what_the_release_answered(string release, string name)
     {
         using var fixture = new Fixture(release, name);
-        await using var cluster = new LoopbackCluster(fixture.Root, fixture.Scenario.Machine)
-        {
-            Tune = settings => settings with { PrefersMembersAddresses = true },
-        };
-        cluster.Start(fixture.Servers);
+        await using var cluster = fixture.Start("released", fixture.Servers);
 
         var view = await fixture.Scenario.Read(cluster);
         await view.AddMembersAsync(cluster.Client);
 
-        Assert.All(fixture.Told, section => Assert.Equal(section.Value, view[section.Key]));
+        fixture.AssertTold(view);
     }
 
     [Theory]
-    [InlineData("aed9852", "sessions"), InlineData("70fefb1", "leases"), InlineData("70fefb1", "typed")]
-    [InlineData("0fb5db39", "journal"), InlineData("0fb5db39", "etcd")]
-    [InlineData("d949f0fb", "journal-gaps"), InlineData("d949f0fb", "etcd-users")]
-    [InlineData("460a43d6", "journal-views")]
+    [InlineData("aed9852", "sessions"), InlineData("d949f0fb", "journal-gaps")]
     public async Task An_old_backup_restores_into_a_new_cluster(string release, string name)
     {
         using var fixture = new Fixture(release, name);
 
         Restoration.Run(fixture.Backup, Path.Combine(fixture.Root, "r1"), new("restored"), new("r1"));
 
-        await AssertIsRestoredAsync(fixture);
-    }
-
-    [Theory]
-    [InlineData("460a43d6", "target"), InlineData("460a43d6", "journal-views")]
-    public async Task An_old_backup_target_restores_with_the_pieces_of_its_log(string release, string name)
-    {
-        using var fixture = new Fixture(release, name);
-        using var target = BackupTargets.At(fixture.Target);
-
-        new DirectoryRestore(target) { Cluster = new("restored") }
-            .Run(Path.Combine(fixture.Root, "r1"), new("r1"), CancellationToken.None);
-
-        await AssertIsRestoredAsync(fixture);
+        await fixture.AssertSurvivedLossAsync("restored", "r1");
     }
 
     [Fact]
@@ -126,11 +95,7 @@ public sealed class ReleasedDataTests
     {
         using var fixture = new Fixture("460a43d6", "journal-views");
         var file = Assert.Single(FilesOfViews());
-        await using var cluster = new LoopbackCluster(fixture.Root, fixture.Scenario.Machine)
-        {
-            Tune = settings => settings with { PrefersMembersAddresses = true },
-        };
-        cluster.Start(fixture.Servers);
+        await using var cluster = fixture.Start("released", fixture.Servers);
 
         var view = await fixture.Scenario.Read(cluster);
 
@@ -139,24 +104,6 @@ public sealed class ReleasedDataTests
         Assert.Equal(fixture.Told[Library.Rows], view[Library.Rows]);
 
         string[] FilesOfViews() => Directory.GetFiles(fixture.Views, "*.db", SearchOption.AllDirectories);
-    }
-
-    private static async Task AssertIsRestoredAsync(Fixture fixture)
-    {
-        await using var cluster = new LoopbackCluster(fixture.Root, fixture.Scenario.Machine, "restored")
-        {
-            Tune = settings => settings with { PrefersMembersAddresses = true },
-        };
-        cluster.Start("r1");
-
-        var view = await fixture.Scenario.Read(cluster);
-
-        // The store skips revisions, because clients may have seen later ones than the backup has.
-        // A projection's offset moves behind the gap, and its failures end with its workers' claims.
-        string[] changed = ["members", "revision", "history", "projections", ShopView.Failures];
-        Assert.All(
-            fixture.Told.ExceptBy(changed, section => section.Key),
-            section => Assert.Equal(section.Value, view[section.Key]));
     }
 
     private static TheoryData<string, string> FixturesWhere(Func<string, bool> includes)

@@ -13,27 +13,14 @@ public sealed class ReleasedExportTests
         string release, string name)
     {
         using var fixture = new Fixture(release, name);
-        await using var replayed = Start(fixture, "released", "n1");
-        await using var imported = Start(fixture, "imported", "i1");
+        await using var replayed = fixture.Start("released", "n1");
+        await using var imported = fixture.Start("imported", "i1");
 
         await JournalApplication.ImportAsync(imported, fixture.Export);
 
         // Both are exported again, because this build may write a later format.
         Assert.Equal(await ExportAsync(imported), await ExportAsync(replayed));
-        var view = await fixture.Scenario.Read(imported);
-        Assert.All(
-            fixture.Told.Where(section => section.Key is not "members"),
-            section => Assert.Equal(section.Value, view[section.Key]));
-    }
-
-    private static LoopbackCluster Start(Fixture fixture, string name, string server)
-    {
-        var cluster = new LoopbackCluster(fixture.Root, fixture.Scenario.Machine, name)
-        {
-            Tune = settings => settings with { PrefersMembersAddresses = true },
-        };
-        cluster.Start(server);
-        return cluster;
+        fixture.AssertTold(await fixture.Scenario.Read(imported), except: "members");
     }
 
     // An import may list the ids in another order, which also changes the checksum in the last line.

@@ -73,7 +73,7 @@ internal static class FixtureWriter
             await cluster.Client.StatusAsync(cancellationToken: deadline.Token);
     }
 
-    private static void Copy(string from, string to)
+    public static void Copy(string from, string to)
     {
         Directory.CreateDirectory(to);
         foreach (var file in Directory.GetFiles(from))
