@@ -42,6 +42,14 @@ public sealed class BackupsVerbTests : IDisposable
     }
 
     [Fact]
+    public void The_word_latest_restores_the_last_entry()
+    {
+        Assert.Equal(0, Restore("--to", "latest").Status);
+
+        Assert.Equal(Id(40), DataDirectory.Inspect(Data).LogLast);
+    }
+
+    [Fact]
     public void Several_groups_get_a_folder_each_and_are_cut_at_one_time()
     {
         Write("leases");

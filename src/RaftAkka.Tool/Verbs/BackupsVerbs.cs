@@ -27,7 +27,7 @@ internal static class BackupsVerbs
     /// <summary>Whether an argument names a target, and so no backup file.</summary>
     public static bool IsTarget(string source) => BackupTargets.IsAddress(source) || Directory.Exists(source);
 
-    public static Option<DateTimeOffset?> TimeOption() => new("--to")
+    public static Option<RestoreMoment?> TimeOption() => new("--to")
     {
         Description = $"The moment of a backup target to restore: {RestoreTimes.Expected}. Default: latest.",
         HelpName = "TIME",
@@ -103,7 +103,7 @@ internal static class BackupsVerbs
         verb.SetAction(async (result, stop) =>
         {
             using var target = Open(result.GetRequiredValue(location));
-            var restore = new DirectoryRestore(target) { Time = result.GetValue(time) };
+            var restore = new DirectoryRestore(target) { Time = result.GetValue(time)?.Time };
             return await CheckAsync(restore, journal, console, stop);
         });
         return verb;
@@ -160,11 +160,11 @@ internal static class BackupsVerbs
     private static Argument<string> TargetArgument() =>
         new("TARGET") { Description = "The servers' raft.backup.target: a folder, or s3://bucket/prefix." };
 
-    private static DateTimeOffset? ParseTime(ArgumentResult result)
+    private static RestoreMoment ParseTime(ArgumentResult result)
     {
         if (!RestoreTimes.TryParse(result.Tokens[0].Value, out var time))
             result.AddError($"invalid time '{result.Tokens[0].Value}': expected {RestoreTimes.Expected}.");
-        return time;
+        return new RestoreMoment(time);
     }
 
     private static string? ProblemOfLatest(BackupCatalogue group)

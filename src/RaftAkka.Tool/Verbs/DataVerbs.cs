@@ -109,11 +109,11 @@ internal static class DataVerbs
                     result.GetRequiredValue(file), result.GetRequiredValue(data), result.GetRequiredValue(id)!.Value, console,
                     target => new(target)
                     {
-                        Time = result.GetValue(time), Group = result.GetValue(group), Cluster = result.GetValue(cluster),
+                        Time = result.GetValue(time)?.Time, Group = result.GetValue(group), Cluster = result.GetValue(cluster),
                         FoldersOf = GroupFolders.Of,
                     });
 
-            BackupsVerbs.RequireOptionsOfFile(result.GetValue(cluster), result.GetValue(time));
+            BackupsVerbs.RequireOptionsOfFile(result.GetValue(cluster), result.GetValue(time)?.Time);
             var (name, server) = (result.GetRequiredValue(cluster)!.Value, result.GetRequiredValue(id)!.Value);
             using var ofEtcd = EtcdBackup.From(result.GetRequiredValue(file), console);
             var restored = Restoration.Run(
