@@ -37,6 +37,6 @@ internal static class JournalProgram
                 EraseVerbs.Erase(console), EraseVerbs.Purge(console),
                 CopyVerbs.Export(console), CopyVerbs.Import(console),
             ],
-            [$"{Name} node n1.conf", $"{Name} events --seed 127.0.0.1:4051 account-7"]);
+            [$"{Name} node hocon/node1.conf", $"{Name} events --seed 127.0.0.1:4051 account-7"]);
     }
 }

@@ -39,7 +39,7 @@ internal sealed class ReadVerbs(ToolConsole console)
     {
         var id = new Argument<string?>("ID")
         {
-            Description = "The persistence id. Default: all.",
+            Description = "The persistence id. Default: all ids.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var tag = new Option<string?>("--tag") { Description = "Only events with it.", HelpName = "TAG" };

@@ -24,7 +24,8 @@ internal sealed class ReminderVerb(ToolConsole console)
 
     private readonly Argument<string[]> _words = new("RECIPIENT")
     {
-        Description = "An actor's name, TYPE/ID for an entity, or TYPE/ for a shard type. Default: all.",
+        Description =
+            "An actor's name, TYPE/ID for an entity, or TYPE/ for a shard type. Default: all recipients.",
         Arity = new ArgumentArity(0, 3),
     };
 

@@ -11,7 +11,7 @@ internal sealed partial class KeyVerbs
     {
         var conditions = new Option<Condition[]>("--if")
         {
-            Description = $"A condition: {TransactionWords.Conditions}. May be repeated; all must hold. Default: none.",
+            Description = $"A condition: {TransactionWords.Conditions}. May be repeated; all must hold.",
             HelpName = "CONDITION",
             Arity = ArgumentArity.OneOrMore,
             CustomParser = TransactionWords.ParseConditions,
@@ -57,7 +57,7 @@ internal sealed partial class KeyVerbs
 
     private static Option<Operation[]> Operations(string name, string when) => new(name)
     {
-        Description = $"{when}: {TransactionWords.Operations}. May be repeated. Default: none.",
+        Description = $"{when}: {TransactionWords.Operations}. May be repeated.",
         HelpName = "OPERATION",
         Arity = ArgumentArity.OneOrMore,
         CustomParser = TransactionWords.ParseOperations,

@@ -24,7 +24,7 @@ internal sealed partial class KeyVerbs
         };
         var only = new Option<ChangeKind?>("--only")
         {
-            Description = "The only kind of changes to write. Default: both.",
+            Description = "The only kind of changes to write. Default: both kinds.",
             HelpName = "put|del",
             CustomParser = result => Parse.OneOf<ChangeKind?>(result, ("put", ChangeKind.Put), ("del", ChangeKind.Delete)),
         };

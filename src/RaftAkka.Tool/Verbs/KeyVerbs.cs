@@ -36,7 +36,7 @@ internal sealed partial class KeyVerbs
         var value = Text("VALUE", "The value, as UTF-8; - reads it from standard input, byte for byte.");
         var lease = new Option<LeaseId>("--lease")
         {
-            Description = "The lease whose end deletes the key. Default: none, also if the key had one.",
+            Description = "The lease whose end deletes the key. Default: no lease, also if the key had one.",
             HelpName = "ID",
             CustomParser = Parse.Lease,
         };

@@ -71,7 +71,7 @@ internal sealed class NodeVerb
     private readonly Option<string?> _etcd = new("--etcd")
     {
         Description = "Serve etcd's v3 API, as gRPC and JSON, on this address. With raft.tls, callers need a certificate. "
-            + "Default: raft.etcd.listen in the file, or nowhere.",
+            + "Default: raft.etcd.listen in the file, if it is set.",
         HelpName = "HOST:PORT",
         CustomParser = Parse.ListenAddress,
     };
@@ -79,7 +79,7 @@ internal sealed class NodeVerb
     private readonly Option<string?> _http = new("--http")
     {
         Description = "Serve a live page of the cluster, /metrics (Prometheus), /health/live and /health/ready on this address. "
-            + "Everybody who can connect can read them. Default: nowhere.",
+            + "Everybody who can connect can read them. Default: not served.",
         HelpName = "HOST:PORT",
         CustomParser = Parse.ListenAddress,
     };

@@ -9,7 +9,7 @@ internal sealed class RangeOptions
 {
     private readonly Option<int?> _limit = new("--limit")
     {
-        Description = "The maximum number of keys. Default: all.",
+        Description = "The maximum number of keys. Default: no limit.",
         HelpName = "COUNT",
         CustomParser = Parse.Count("limit", 1, int.MaxValue),
     };

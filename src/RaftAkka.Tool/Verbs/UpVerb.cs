@@ -37,9 +37,9 @@ internal static class UpVerb
         var verb = new Verb(
             "up",
             "Starts a cluster of server processes on this machine and opens a shell: put, get, del, cas, list, "
-                + "status, kill, start, members, add, remove, transfer, help, exit. If standard input is not a terminal, runs its "
-                + "lines, and exits with the status of the first line that failed, or 0. It also serves the cluster's live page, "
-                + "and prints its address. All servers stop at the end.",
+                + "status, kill, start, damage, members, add, remove, transfer, help, exit. If standard input is not a terminal, "
+                + "runs its lines, and exits with the status of the first line that failed, or 0. It also serves the cluster's "
+                + "live page, and prints its address. All servers stop at the end.",
             "raftakka up",
             "raftakka up --nodes 5 --dir five",
             "printf 'put k v\\nget k\\n' | raftakka up")
