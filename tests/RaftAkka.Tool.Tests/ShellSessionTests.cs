@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Cluster;
@@ -18,6 +19,35 @@ public sealed class ShellSessionTests
         var session = await Run("put a \"hello world\"", "get a", "put a x", "get a", "list", "del a");
 
         Assert.Equal((0, "hello world\nx\na\tx\n"), (session.Status, session.Out));
+    }
+
+    [Fact]
+    public async Task Every_example_of_the_help_works()
+    {
+        _call.Cluster.Members.Enqueue(MemberVerbTests.Three);
+        _call.Cluster.Report = new ClusterReport("n2", 3, true, []);
+        var rows = (await Run("help")).Out.Split('\n').Where(row => row is [>= 'a' and <= 'z', ..]).ToList();
+        Assert.NotEmpty(rows);
+
+        foreach (var columns in rows.Select(row => Regex.Split(row, " {2,}")))
+        {
+            var example = columns is [_, _, var shown] ? shown : columns[0];
+            var session = await Run("put greeting hello", example);
+
+            // A repair needs real servers: DamagedServerTests types this example.
+            if (example == "damage n2") Assert.Contains("needs n2 to run", session.Error, StringComparison.Ordinal);
+            else Assert.True(session.Status == 0, $"{example}: {session.Error}");
+        }
+    }
+
+    [Fact]
+    public async Task The_help_of_up_names_every_command_of_the_shell()
+    {
+        var rows = (await Run("help")).Out.Split('\n').Where(row => row is [>= 'a' and <= 'z', ..]);
+        var help = Help.Tools.Tree("raftakka").Subcommands.Single(verb => verb.Name == "up").Description;
+
+        Assert.Contains(
+            $"shell: {string.Join(", ", rows.Select(row => row.Split(' ')[0]))}.", help, StringComparison.Ordinal);
     }
 
     [Fact]
