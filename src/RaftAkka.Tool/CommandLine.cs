@@ -97,6 +97,7 @@ internal sealed class CommandLine
             return UsageError(parsed, parsed.Errors.Skip(parsed.Errors.Count > 1 && parsed.CommandResult.Command == _root ? 1 : 0)
                 .Select(error => error.Message));
         if (!AsksForHelp(parsed) && ArgumentRules.PathMistake(parsed) is { } path) return UsageError(parsed, [path]);
+        if (!AsksForHelp(parsed)) _console.Warn(ArgumentRules.PathWarnings(parsed));
 
         try
         {

@@ -28,6 +28,17 @@ public sealed class ArgumentTests
     }
 
     [Fact]
+    public void A_dash_names_a_file_with_a_warning()
+    {
+        var called = _calling.With("backup", "--seed", "h:1", "-");
+
+        Assert.Equal((0, "-"), (called.Status, _calling.Cluster.BackupAsked?.File));
+        Assert.Contains("not for standard input or output", called.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "warning", _calling.With("backup", "--seed", "h:1", "./-").Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_key_or_value_may_look_like_the_help_flag_of_Windows()
     {
         _calling.With("put", "--seed", "h:1", "/h", "/?");

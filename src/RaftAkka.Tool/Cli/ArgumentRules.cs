@@ -10,9 +10,6 @@ internal static class ArgumentRules
 {
     private const string RawArguments = "/proc/self/cmdline";
 
-    private const string NoStandardStream =
-        "does not stand for standard input or output here. Name a file, or write ./- for one of that name.";
-
     /// <summary>The values of all arguments and options that the help calls FILE or DIR.</summary>
     public static IEnumerable<(string Name, string Path)> Paths(ParseResult parsed) =>
         from result in parsed.CommandResult.Children
@@ -29,9 +26,16 @@ internal static class ArgumentRules
     /// <summary>The message about the first unusable path; null if there is none.</summary>
     public static string? PathMistake(ParseResult parsed) => (
         from given in Paths(parsed)
-        let mistake = given.Path == "-" ? NoStandardStream : PathRules.Mistake(given.Path)
+        let mistake = PathRules.Mistake(given.Path)
         where mistake is not null
         select $"invalid {given.Name} '{given.Path}': it {mistake}").FirstOrDefault();
+
+    /// <summary>A warning for each path that other programs would take for a standard stream.</summary>
+    public static IEnumerable<string> PathWarnings(ParseResult parsed) =>
+        from given in Paths(parsed)
+        where given.Path == "-"
+        select $"{given.Name} '-' stands for a file of that name, and not for standard input or output. If "
+            + "you mean that file, write ./- instead.";
 
     /// <summary>
     /// Whether this process got its arguments as valid UTF-8. .NET replaces other bytes with U+FFFD, so

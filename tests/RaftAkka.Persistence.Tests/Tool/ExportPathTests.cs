@@ -44,14 +44,6 @@ public sealed class ExportPathTests : IDisposable
         Assert.All(entries, entry => Assert.Equal(UnixFileMode.None, entry.UnixFileMode & ~OfOwner));
     }
 
-    [Theory, InlineData("export"), InlineData("import")]
-    public async Task A_dash_is_refused_before_anything_is_created(string verb)
-    {
-        await new JournalTool("--data", _folder["data"]).FailsAsync(2, "Name a file", verb, "-");
-
-        Assert.False(Directory.Exists(_folder["data"]));
-    }
-
     [SkippableFact]
     public async Task A_pipe_is_refused_and_leaves_the_journal_usable()
     {
