@@ -9,16 +9,18 @@ namespace RaftAkka.Tool;
 /// <summary>The process of <c>raftakka</c>, and of programs like it for other state machines.</summary>
 internal static class NodeProgram
 {
-    /// <summary>
-    /// Lets socket completions run on the thread that notices them, instead of waking up another thread. With
-    /// one write in flight, this saves a third of the nodes' CPU time. .NET reads the variable when it
-    /// creates the first socket. A value that is already set is kept.
-    /// </summary>
-    public static void CompleteSocketsInline()
+    /// <summary>Call before the first socket exists.</summary>
+    /// <param name="args">The command line.</param>
+    public static void TuneProcess(string[] args)
     {
-        const string Variable = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
-        if (Environment.GetEnvironmentVariable(Variable) is null)
-            Environment.SetEnvironmentVariable(Variable, "1");
+        OwnProcess.Declare();
+        if (args is not ["node", ..]) return;
+
+        // A server's actors run on the threads of its sockets. By default, .NET has one for many cores.
+        const string SocketThreads = "DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT";
+        if (Environment.GetEnvironmentVariable(SocketThreads) is null)
+            Environment.SetEnvironmentVariable(SocketThreads, $"{Environment.ProcessorCount}");
+        SpareThreads.StartInOwnProcess();
     }
 
     /// <summary>The streams of this process; null, after a message, if an argument is no text.</summary>
@@ -45,8 +47,7 @@ internal static class NodeProgram
     public static async Task<int> RunAsync(
         string name, string[] args, Func<ToolConsole, CancellationToken, CommandLine> verbs)
     {
-        CompleteSocketsInline();
-        if (args is ["node", ..]) SpareThreads.StartInOwnProcess();
+        TuneProcess(args);
         UnixSignals.IgnoreFileSize();
         using var signals = new StopSignals();
         return OpenConsole(name, args) is { } console

@@ -1,4 +1,3 @@
-using RaftAkka.Dispatch;
 using RaftAkka.Hosting.Configuration;
 using RaftAkka.Platform;
 using RaftAkka.Tool;
@@ -13,10 +12,7 @@ using RaftAkka.Tool.Verbs;
 if (args is [WatchdogProcess.Argument, var mark]) return WatchdogProcess.Run(mark);
 if (NativeLimits.IsNative) NativeHeapLimit.Apply();
 
-// The programs of lock and elect must not inherit this setting: blocking code can deadlock.
-var runsProgram = args is ["lock" or "elect", ..];
-if (!runsProgram) NodeProgram.CompleteSocketsInline();
-if (args is ["node", ..]) SpareThreads.StartInOwnProcess();
+NodeProgram.TuneProcess(args);
 
 // A client command ends before code that is generated at run time pays off. Without it, .NET interprets regular expressions
 // and expression trees, which saves a seventh of the command's CPU time.
@@ -24,6 +20,7 @@ const string DynamicCode = "System.Runtime.CompilerServices.RuntimeFeature.IsDyn
 if (args is not ["node" or "up" or "bench", ..]) AppContext.SetSwitch(DynamicCode, false);
 
 // A program inherits the signals that this process ignores.
+var runsProgram = args is ["lock" or "elect", ..];
 if (runsProgram) ProgramSignals.LetProgramsDieOfBrokenPipes();
 else UnixSignals.IgnoreFileSize();
 

@@ -11,13 +11,11 @@ using RaftAkka.Benchmarks.Peers;
 using RaftAkka.Benchmarks.Scale;
 using RaftAkka.Benchmarks.State;
 using RaftAkka.Benchmarks.Stress;
+using RaftAkka.Platform;
 using RaftAkka.Settings;
 
 // The same setting as in raftakka, except when this process measures the client of an ordinary application.
-const string InlineCompletions = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
-if (args is not ["compare" or "pairs" or "counters" or DotNextPeer.NodeCommand, ..]
-    && Environment.GetEnvironmentVariable(InlineCompletions) is null)
-    Environment.SetEnvironmentVariable(InlineCompletions, "1");
+if (args is not ["compare" or "pairs" or "counters" or DotNextPeer.NodeCommand, ..]) OwnProcess.Declare();
 
 if (args is not ["micro" or DotNextPeer.NodeCommand or GroupsRun.NodeCommand, ..]
     && UsageCheck.MistakeIn(args, Usage.Text) is { } mistake)

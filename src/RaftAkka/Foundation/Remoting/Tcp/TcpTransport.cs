@@ -388,7 +388,7 @@ internal class TcpTransport : Transport, IDisposable
         {
             Identity = identity, IsIncoming = isIncoming,
         };
-        if (tls is null) StandbyCallbacks.TryUse(channel, socket, Settings.Accepted);
+        SocketCallbacks.Assign(channel, socket, Settings.Accepted, OwnProcess.IsDeclared);
         var isOneTooMany = isIncoming && _limits.Exceeds(identity);
         _connections[connection] = socket;
         if (isOneTooMany) connection.CloseAsOneTooMany();
