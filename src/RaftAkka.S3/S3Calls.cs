@@ -1,6 +1,8 @@
 using System.Net.Sockets;
+using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
+using RaftAkka.Platform;
 using RaftAkka.Targets;
 
 namespace RaftAkka.S3;
@@ -23,6 +25,9 @@ internal sealed class S3Calls(S3Address address, Func<IAmazonS3> connect) : IDis
     /// <summary>A client with the SDK's usual sources of credentials, region and endpoint.</summary>
     public static IAmazonS3 DefaultClient()
     {
+        // The SDK makes clients of its own to get credentials, and only this global setting reaches them.
+        if (OwnProcess.IsDeclared) AWSConfigs.HttpClientFactory ??= new BufferingHttpClients();
+
         // Asked of another object: a configuration that has told its endpoint loses it to the region when a
         // client takes it, and the backups would go to Amazon.
         var hasOwnEndpoint = new AmazonS3Config().ServiceURL is not null;
@@ -36,6 +41,7 @@ internal sealed class S3Calls(S3Address address, Func<IAmazonS3> connect) : IDis
         ForcePathStyle = hasOwnEndpoint,
         RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
         ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
+        HttpClientFactory = AWSConfigs.HttpClientFactory ?? new BufferingHttpClients(),
     };
 
     /// <param name="what">The operation and its object, for the message.</param>
@@ -50,7 +56,8 @@ internal sealed class S3Calls(S3Address address, Func<IAmazonS3> connect) : IDis
         limit.CancelAfter(Timeout);
         try
         {
-            return call(Client(), limit.Token).GetAwaiter().GetResult();
+            // Not every source of credentials heeds the token.
+            return call(Client(), limit.Token).WaitAsync(limit.Token).GetAwaiter().GetResult();
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
@@ -74,6 +81,7 @@ internal sealed class S3Calls(S3Address address, Func<IAmazonS3> connect) : IDis
 
     private static string ReasonOf(Exception failure) => failure switch
     {
+        BackupTargetException own => own.Message,
         AmazonServiceException { StatusCode: > 0 } answer =>
             $"the server answered {(int)answer.StatusCode} {CodeOf(answer)}. Check the bucket, its region, "
             + "the credentials and their rights.",

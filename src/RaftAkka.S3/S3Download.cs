@@ -12,14 +12,15 @@ internal sealed class S3Download : ReadOnlyStream
 {
     private const int FailuresInARowMax = 3;
 
-    // Only an asynchronous read can be cancelled, and that takes no span.
-    private readonly byte[] _chunk = new byte[64 * 1024];
     private readonly S3Calls _calls;
     private readonly GetObjectRequest _request;
     private readonly CancellationToken _cancellation;
     private readonly long _length;
     private GetObjectResponse? _response;
     private long _offset;
+
+    // Only an asynchronous read can be cancelled, and that takes no span.
+    private byte[] _chunk = new byte[64 * 1024];
 
     /// <exception cref="BackupTargetException">The object is missing, or the target failed.</exception>
     public S3Download(S3Calls calls, string bucket, string key, CancellationToken cancellation)
@@ -34,9 +35,9 @@ internal sealed class S3Download : ReadOnlyStream
 
     public override int Read(Span<byte> buffer)
     {
-        var chunk = _chunk.AsMemory(0, Math.Min(_chunk.Length, buffer.Length));
         for (var attempt = 1; ; attempt++)
         {
+            var chunk = _chunk.AsMemory(0, Math.Min(_chunk.Length, buffer.Length));
             try
             {
                 var body = (_response ??= Request()).ResponseStream;
@@ -50,6 +51,7 @@ internal sealed class S3Download : ReadOnlyStream
             {
                 _response?.Dispose();
                 _response = null;
+                _chunk = new byte[_chunk.Length];   // A read that timed out may still write to the old one.
                 _request.ByteRange = new ByteRange(_offset, _length - 1);
             }
         }

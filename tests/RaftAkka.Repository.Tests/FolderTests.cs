@@ -232,6 +232,7 @@ public sealed partial class FolderTests
             """,
         ["RaftAkka.Processes"] = """
             .       : Support
+            S3      : Support
             Support :
             """,
         ["RaftAkka.Benchmarks"] = """

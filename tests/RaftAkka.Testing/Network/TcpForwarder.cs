@@ -20,6 +20,9 @@ internal sealed class TcpForwarder : IDisposable
         _ = AcceptAllAsync();
     }
 
+    /// <summary>Whether new connections pass through a <see cref="SlowLink"/>.</summary>
+    public bool IsSlow { get; init; }
+
     public int Connections => _callers.Count;
 
     /// <summary>Breaks the open connections. New ones are passed on again.</summary>
@@ -54,6 +57,9 @@ internal sealed class TcpForwarder : IDisposable
         }
     }
 
+    private Task CopyAsync(Stream from, Stream to, CancellationToken stop) =>
+        IsSlow ? SlowLink.CopyAsync(from, to, stop) : from.CopyToAsync(to, stop);
+
     private async Task PassOnAsync(TcpClient caller, CancellationToken stop)
     {
         _callers.Enqueue(caller);
@@ -63,7 +69,7 @@ internal sealed class TcpForwarder : IDisposable
         {
             await to.ConnectAsync(IPAddress.Loopback, _target, stop);
             await Task.WhenAny(
-                from.GetStream().CopyToAsync(to.GetStream(), stop), to.GetStream().CopyToAsync(from.GetStream(), stop));
+                CopyAsync(from.GetStream(), to.GetStream(), stop), CopyAsync(to.GetStream(), from.GetStream(), stop));
         }
         catch (Exception ended) when (ended is OperationCanceledException or SocketException or IOException)
         {

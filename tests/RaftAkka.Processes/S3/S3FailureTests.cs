@@ -5,10 +5,9 @@ using Amazon.Runtime;
 using Amazon.S3.Model;
 using RaftAkka.S3;
 using RaftAkka.Targets;
-using RaftAkka.Testing;
 using RaftAkka.Tool.Up;
 
-namespace RaftAkka.Tests.Targets;
+namespace RaftAkka.Processes.S3;
 
 /// <summary>The S3 target with bad settings, and with a server that the test plays.</summary>
 public sealed class S3FailureTests : IDisposable
@@ -20,11 +19,15 @@ public sealed class S3FailureTests : IDisposable
 
     private readonly TcpListener _server = new(IPAddress.Loopback, 0);
 
-    public S3FailureTests() => _server.Start();
+    public S3FailureTests()
+    {
+        LoopbackS3.RequireIsolation();
+        _server.Start();
+    }
 
     private int Port => ((IPEndPoint)_server.LocalEndpoint).Port;
 
-    [Fact]
+    [SkippableFact]
     public void The_package_is_found_by_name_without_a_request()
     {
         using var target = BackupTargets.At("s3://backups/shop/");
@@ -33,7 +36,7 @@ public sealed class S3FailureTests : IDisposable
     }
 
     // It only computes the address, and sends nothing.
-    [Fact]
+    [SkippableFact]
     public void The_endpoint_in_the_environment_is_used_in_place_of_the_region()
     {
         Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
@@ -49,7 +52,7 @@ public sealed class S3FailureTests : IDisposable
         Assert.Equal($"http://localhost:{Port}/backups/", endpoint.URL);
     }
 
-    [Theory]
+    [SkippableTheory]
     [InlineData("s3://key:hunter2@backups/shop"), InlineData("s3://backups/shop?secret=hunter2")]
     [InlineData("https://key:hunter2@127.0.0.1/backups")]
     [InlineData("s3://"), InlineData("s3://backups//shop")]
@@ -57,7 +60,7 @@ public sealed class S3FailureTests : IDisposable
         Assert.DoesNotContain(
             "hunter2", Assert.Throws<BackupTargetException>(() => BackupTargets.At(location)).Message);
 
-    [Fact]
+    [SkippableFact]
     public void A_server_that_is_down_fails_the_upload()
     {
         using var target = LoopbackS3.Target(FreePorts.Find(1)[0], Location);
@@ -68,7 +71,7 @@ public sealed class S3FailureTests : IDisposable
         Assert.Contains("refused", failure.Message);
     }
 
-    [Fact]
+    [SkippableFact]
     public void A_server_that_never_answers_fails_the_call()
     {
         var calls =
@@ -80,7 +83,21 @@ public sealed class S3FailureTests : IDisposable
         Assert.Contains("no answer within", failure.Message);
     }
 
-    [Fact]
+    [SkippableTheory, InlineData(HttpStatusCode.OK), InlineData(HttpStatusCode.ServiceUnavailable)]
+    public async Task A_body_that_never_ends_fails_the_call(HttpStatusCode status)
+    {
+        using var server = new StallingServer(status);
+        var calls =
+            new S3Calls(Address, () => LoopbackS3.Client(server.Port)) { Timeout = TimeSpan.FromSeconds(2) };
+        using var target = new S3Target(Address, calls);
+
+        var listing = Task.Run(() => target.List("", Never)).WaitAsync(Within.Deadline);
+
+        var failure = await Assert.ThrowsAsync<BackupTargetException>(() => listing);
+        Assert.Contains("no answer within", failure.Message);
+    }
+
+    [SkippableFact]
     public async Task An_answer_that_quotes_a_secret_is_left_out()
     {
         const string body = "<Error><Code>InvalidToken</Code><Message>bad token hunter2</Message></Error>";
@@ -95,7 +112,7 @@ public sealed class S3FailureTests : IDisposable
         await answering;
     }
 
-    [Fact]
+    [SkippableFact]
     public async Task A_download_that_breaks_continues_with_the_rest_of_the_same_object()
     {
         using var target = LoopbackS3.Target(Port, Location);
@@ -109,7 +126,7 @@ public sealed class S3FailureTests : IDisposable
         Assert.Contains("If-Match: \"v-1\"", second);
     }
 
-    [Fact]
+    [SkippableFact]
     public async Task A_download_that_cannot_continue_is_an_error_and_no_shorter_object()
     {
         using var target = LoopbackS3.Target(Port, Location);
@@ -121,7 +138,7 @@ public sealed class S3FailureTests : IDisposable
         Assert.Throws<BackupTargetException>(() => content.CopyTo(Stream.Null));
     }
 
-    [Fact]
+    [SkippableFact]
     public void A_failing_source_of_credentials_is_not_quoted_and_is_asked_again()
     {
         var attempts = 0;

@@ -1,10 +1,8 @@
 using System.Diagnostics;
 using Amazon.Runtime;
-using RaftAkka.Testing;
-using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Up;
 
-namespace RaftAkka.Tests.Targets;
+namespace RaftAkka.Processes.S3;
 
 /// <summary>A real S3 server on loopback with one bucket, if SeaweedFS is installed.</summary>
 public sealed class Seaweed : IAsyncLifetime, IDisposable
@@ -26,6 +24,7 @@ public sealed class Seaweed : IAsyncLifetime, IDisposable
     {
         get
         {
+            LoopbackS3.RequireIsolation();
             Skip.If(_server is null, "weed is not on the PATH; install SeaweedFS to test against a real S3");
             return _port;
         }
@@ -35,7 +34,7 @@ public sealed class Seaweed : IAsyncLifetime, IDisposable
     {
         var program = Environment.GetEnvironmentVariable("PATH")!.Split(Path.PathSeparator)
             .Select(place => Path.Combine(place, "weed")).FirstOrDefault(File.Exists);
-        if (program is null) return;
+        if (program is null || !LoopbackS3.IsIsolated) return;
 
         var ports = FreePorts.Find(PortOptions.Length);
         _port = ports[0];
@@ -60,6 +59,7 @@ public sealed class Seaweed : IAsyncLifetime, IDisposable
             "server", "-s3", $"-dir={_folder.Path}", "-ip=127.0.0.1", "-ip.bind=127.0.0.1",
             "-master.telemetry=false", "-master.volumeSizeLimitMB=100", "-volume.max=50",
             "-volume.minFreeSpace=0", "-s3.port.iceberg=0",
+            $"-s3.localSocket={_folder["s3.sock"]}", $"-filer.localSocket={_folder["filer.sock"]}",
             .. PortOptions.Zip(ports, (option, port) => $"-{option}={port}"),
         ];
         var server = Process.Start(new ProcessStartInfo(program, arguments)
@@ -94,3 +94,7 @@ public sealed class Seaweed : IAsyncLifetime, IDisposable
         }
     }
 }
+
+/// <summary>The tests that share one server.</summary>
+[CollectionDefinition(nameof(Seaweed))]
+public sealed class SeaweedUsers : ICollectionFixture<Seaweed>;

@@ -1,11 +1,12 @@
 using RaftAkka.S3;
 using RaftAkka.Targets;
-using RaftAkka.Testing;
+using RaftAkka.Tests.Targets;
 
-namespace RaftAkka.Tests.Targets;
+namespace RaftAkka.Processes.S3;
 
 /// <summary>The S3 target with a real server.</summary>
-public sealed class S3TargetTests(Seaweed server) : TargetContract, IClassFixture<Seaweed>, IDisposable
+[Collection(nameof(Seaweed))]
+public sealed class S3TargetTests(Seaweed server) : TargetContract, IDisposable
 {
     private static readonly byte[] TwoParts = new byte[S3Upload.FirstPartBytes + 1];
 

@@ -1,0 +1,79 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Amazon.Runtime;
+using RaftAkka.Targets;
+
+namespace RaftAkka.S3;
+
+/// <summary>
+/// HTTP clients that receive a whole answer before the SDK sees it, unless it is an object's content.
+/// </summary>
+/// <remarks>
+/// The SDK parses listings, errors and credentials with blocking reads, on the thread that got the headers.
+/// Such a read ignores cancellation. It also holds a thread of the pool, which has only one for each core,
+/// and which a server needs for its heartbeats and its clients.
+/// </remarks>
+internal sealed class BufferingHttpClients : HttpClientFactory
+{
+    // The SDK applies these settings only to clients of its own.
+    public override HttpClient CreateHttpClient(IClientConfig clientConfig)
+    {
+        var sockets = new SocketsHttpHandler
+        {
+            AllowAutoRedirect = clientConfig.AllowAutoRedirect,
+            ConnectTimeout = clientConfig.ConnectTimeout ?? Timeout.InfiniteTimeSpan,
+            Proxy = clientConfig.GetWebProxy(),   // Null means the proxy of the environment.
+            SslOptions = { CertificateChainPolicy = PolicyOfCaBundle() },
+        };
+        var client = new HttpClient(new BufferingHandler(sockets));
+        if (clientConfig.Timeout is { } timeout) client.Timeout = timeout;
+        return client;
+    }
+
+    private static X509ChainPolicy? PolicyOfCaBundle()
+    {
+        var bundle = Environment.GetEnvironmentVariable("AWS_CA_BUNDLE");
+        if (string.IsNullOrWhiteSpace(bundle)) return null;
+
+        var policy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+        };
+        try
+        {
+            policy.CustomTrustStore.ImportFromPemFile(bundle);
+            return policy;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
+        {
+            throw new BackupTargetException(
+                $"AWS_CA_BUNDLE cannot be read: {e.Message.TrimEnd('.')}. Name a PEM file there.");
+        }
+    }
+
+    private sealed class BufferingHandler(HttpMessageHandler inner) : DelegatingHandler(inner)
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var response = await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
+            if (response.IsSuccessStatusCode && AsksForObject(request)) return response;
+
+            try
+            {
+                await response.Content.LoadIntoBufferAsync(cancellationToken).ConfigureAwait(false);
+                return response;
+            }
+            catch
+            {
+                response.Dispose();
+                throw;
+            }
+        }
+
+        // Every listing has a query.
+        private static bool AsksForObject(HttpRequestMessage request) =>
+            request.Method == HttpMethod.Get && request.RequestUri!.Query.Length == 0;
+    }
+}
