@@ -13,23 +13,17 @@ public sealed class ConnectionBuffersTests : IMemoryPoolFeature
     public MemoryPool<byte> MemoryPool => MemoryPool<byte>.Shared;
 
     [Fact]
-    public void A_stream_counts_until_the_last_block_of_its_answer_returns()
+    public void An_answer_counts_until_its_last_block_returns()
     {
-        var total = 0L;
-        using var memory = new ConnectionMemory(MemoryPool, change => total += change);
-        var streams = new ConnectionStreams(memory.Add) { IsReading = true };
-        streams.OnHeaders(1);
-        streams.OnFinished(1);
-        streams.OnRequest(1, headBytes: 2 * KiB);
+        using var memory = new ConnectionMemory(MemoryPool, _ => { });
         var answer = memory.Rent(4 * KiB);
-        ConnectionMemory.ReportAnswered(answer.Memory[100..], streams, 1);
+        memory.Add(8 * KiB);
+        ConnectionMemory.RefundOnReturn(answer.Memory[100..], new RequestCharges(memory.Add), 8 * KiB);
+        Assert.Equal((4 + 8) * KiB, memory.Held);
 
-        for (var second = 0; second < 60; second++) streams.OnHeartbeat();
-        Assert.Equal((6 + 2 + 4) * KiB, total);
         answer.Dispose();
-        Assert.Equal((6 + 2) * KiB, total);
-        for (var second = 0; second < 14; second++) streams.OnHeartbeat();
-        Assert.Equal(0, total);
+
+        Assert.Equal(0, memory.Held);
     }
 
     [Fact]

@@ -7,14 +7,14 @@ using RaftAkka.Testing;
 namespace RaftAkka.Etcd.Tests;
 
 /// <summary>
-/// The streams that Kestrel keeps after their calls, at an endpoint with 32 MiB. The requests have headers of
-/// 28 KB, so about 530 streams reach that limit.
+/// The streams that Kestrel keeps after their calls, at an endpoint with 32 MiB. A stream that has had large
+/// headers counts as 16 KiB, and a request that Kestrel refuses as 160 KiB.
 /// </summary>
 public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
 {
     private const byte Data = 0, Headers = 1, Reset = 3, Settings = 4, Ping = 6, GoAway = 7, WindowUpdate = 8;
     private const byte EndStream = 1, EndHeaders = 4;
-    private const int Requests = 800;
+    private const int Requests = 3000;
 
     private readonly EndpointCluster _cluster = new(1) { Configure = etcd => etcd.MemoryMax = 32 << 20 };
     private readonly TcpClient _client = new() { NoDelay = true };
@@ -35,7 +35,8 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
         // All at once, since Kestrel keeps an unfinished request for only some seconds.
         await Assert.ThrowsAnyAsync<IOException>(async () =>
         {
-            var burst = Enumerable.Range(0, Requests).SelectMany(_ => Request("/version", largeHeaders, end));
+            var burst =
+                Enumerable.Range(0, 3 * Requests).SelectMany(_ => Request("/version", largeHeaders, end));
             await SendAsync([.. burst]);
             while (true) await ReceiveAsync();
         });
@@ -54,22 +55,61 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
         {
             for (var sent = 0; sent < Requests; sent++)
             {
-                // The largest request counts for all. A call with large headers would wait for its client.
-                var request = Request(path, largeHeaders: sent == 1 ? 7 : 0, end: 0);
+                var request = Request(path, largeHeaders: 1, end: 0);
                 await SendAsync([.. request, .. Frame(Data, EndStream, Encoding.ASCII.GetBytes(body))]);
                 await ReceiveAsync(Headers);
             }
         });
 
-        Assert.InRange(_stream / 2, 400, 600);
+        Assert.InRange(_stream / 2, 1000, 2000);
     }
 
-    [Theory, InlineData("/version", Data), InlineData("/version", Reset), InlineData("/v3/watch", Reset)]
-    public async Task Requests_that_the_client_ends_cost_nothing(string path, byte end)
+    [Fact]
+    public async Task Resets_cost_a_connection_whose_window_stays_closed()
+    {
+        await _cluster.Connect().PutAsync("a", new string('v', 100_000));
+        await ConnectAsync(window: 1 << 20, opensConnection: false);
+        var range = Request("/v3/kv/range", largeHeaders: 0, end: 0);
+        await SendAsync([.. range, .. Frame(Data, EndStream, """{"key":"YQ=="}"""u8.ToArray())]);
+        await ReceiveAsync(Data);
+
+        await Assert.ThrowsAnyAsync<IOException>(async () =>
+        {
+            for (var sent = 0; sent < Requests; sent++)
+            {
+                await SendAsync(Request("/version", largeHeaders: 7, EndStream));
+                await ReceiveAsync(Headers);
+                await SendAsync(Frame(Reset, 0, [0, 0, 0, 8]));
+            }
+        });
+
+        await _cluster.Connect().PutAsync("other");
+    }
+
+    [Fact]
+    public async Task A_few_trailers_in_each_request_cost_nothing()
     {
         await ConnectAsync(window: 1 << 20);
 
-        for (var sent = 0; sent < Requests; sent++)
+        for (var sent = 0; sent < Requests / 6; sent++)
+        {
+            var request = Request("/v3/kv/range", largeHeaders: 0, end: 0);
+            await SendAsync([.. request, .. Frame(Headers, EndHeaders | EndStream, Field("checksum", "0"))]);
+            await ReceiveAsync(Headers);
+        }
+
+        await PingAsync();
+    }
+
+    // A page may be answered before the end of its request has arrived, and then counts for some seconds.
+    [Theory, InlineData("/version", Data, 800), InlineData("/version", Reset, 800)]
+    [InlineData("/v3/kv/range", Data, Requests), InlineData("/v3/kv/range", Reset, Requests)]
+    [InlineData("/v3/watch", Reset, Requests)]
+    public async Task Requests_that_the_client_ends_cost_nothing(string path, byte end, int count)
+    {
+        await ConnectAsync(window: 1 << 20);
+
+        for (var sent = 0; sent < count; sent++)
         {
             var request = Request(path, largeHeaders: 7, end: 0);
             var last = end == Reset ? Frame(Reset, 0, [0, 0, 0, 8]) : Frame(Data, EndStream, []);
@@ -77,8 +117,7 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
             await ReceiveAsync(Headers);
         }
 
-        await SendAsync([0, 0, 8, Ping, 0, 0, 0, 0, 0, .. new byte[8]]);
-        await ReceiveAsync(Ping, stream: 0);
+        await PingAsync();
     }
 
     // RFC 7541, 6.2.2.
@@ -103,13 +142,18 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
 
     private static byte[] Number(int value) => BitConverter.GetBytes(IPAddress.HostToNetworkOrder(value));
 
-    private async Task ConnectAsync(int window)
+    private async Task ConnectAsync(int window, bool opensConnection = true)
     {
         await _client.ConnectAsync(IPEndPoint.Parse(_cluster.AddressOf(0)));
-        await SendAsync([
-            .. "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8, .. Frame(Settings, 0, [0, 4, .. Number(window)]),
-            .. Frame(WindowUpdate, 0, Number(1 << 30)),
-        ]);
+        await SendAsync(
+            [.. "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8, .. Frame(Settings, 0, [0, 4, .. Number(window)])]);
+        if (opensConnection) await SendAsync(Frame(WindowUpdate, 0, Number(1 << 30)));
+    }
+
+    private async Task PingAsync()
+    {
+        await SendAsync([0, 0, 8, Ping, 0, 0, 0, 0, 0, .. new byte[8]]);
+        await ReceiveAsync(Ping, stream: 0);
     }
 
     private Task SendAsync(byte[] bytes) =>

@@ -36,8 +36,8 @@ public sealed class RequestPaceTests
     [Fact]
     public async Task Further_requests_wait_until_Kestrel_has_taken_the_earlier_ones()
     {
-        var streams = new ConnectionStreams(_ => { });
-        var reader = new RequestPace(PipeScheduler.Inline).Apply(PipeReader.Create(new(Burst)), streams);
+        var charges = new RequestCharges(_ => { });
+        var reader = new RequestPace(PipeScheduler.Inline).Apply(PipeReader.Create(new(Burst)), charges);
 
         var first = (await reader.ReadAsync()).Buffer;
         Assert.Equal(PrefaceBytes + (64 * Request.Length), first.Length);
@@ -46,38 +46,50 @@ public sealed class RequestPaceTests
         Assert.Equal(1, (await reader.ReadAsync()).Buffer.Length);
     }
 
-    [Fact]
-    public async Task Kestrel_counts_as_reading_only_while_it_waits_for_input()
+    [Theory, InlineData(1), InlineData(7), InlineData(100_000)]
+    public async Task Refunds_wait_while_the_window_of_the_connection_is_closed(int partBytes)
     {
-        var (pipe, streams) = (new Pipe(), new ConnectionStreams(_ => { }));
-        var reading = new RequestPace(PipeScheduler.Inline).Apply(pipe.Reader, streams).ReadAsync();
-        Assert.True(streams.IsReading);
+        var (input, refunded) = (new Pipe(), 0L);
+        var charges = new RequestCharges(bytes => refunded -= bytes);
+        var reader = new RequestPace(PipeScheduler.Inline).Apply(input.Reader, charges);
+        var output = charges.Window.Observe(PipeWriter.Create(Stream.Null));
 
-        await pipe.Writer.WriteAsync(Burst);
-        await reading;
+        // The window begins with 65,535 bytes, and only DATA takes them.
+        Answer(type: 1, length: 500);
+        Answer(type: 0, length: 65_534);
+        charges.Refund(1);
+        Answer(type: 0, length: 1);
+        charges.Refund(10);
+        Assert.Equal(1, refunded);
 
-        Assert.False(streams.IsReading);
-    }
+        await SendAsync([.. new byte[PrefaceBytes], 0, 0, 4, 8, 0, 0, 0, 0, 1, 0, 0, 0, 9]);   // Of a stream.
+        Assert.Equal(1, refunded);
+        await SendAsync([0, 0, 4, 8, 0, 0, 0, 0, 0, 0, 0, 1, 0]);
+        Assert.Equal(11, refunded);
 
-    // DATA, HEADERS, RST_STREAM and PING, whose first flag has another meaning.
-    [Theory, InlineData(0, 0, false), InlineData(0, 1, true), InlineData(1, 4, false), InlineData(1, 5, true)]
-    [InlineData(3, 0, true), InlineData(6, 1, false)]
-    public async Task The_end_of_a_stream_or_a_reset_finishes_a_request(byte type, byte flags, bool finishes)
-    {
-        var bytes = 0L;
-        var streams = new ConnectionStreams(change => bytes += change);
-        if (type != 1) streams.OnHeaders(0x0301);
-        byte[] input = [.. new byte[PrefaceBytes], 0, 0, 0, type, flags, 0x80, 0, 3, 1];
+        Answer(type: 0, length: 255);
+        Assert.False(charges.Window.IsClosed);
+        Answer(type: 0, length: 1);
+        Assert.True(charges.Window.IsClosed);
 
-        await new RequestPace(PipeScheduler.Inline).Apply(PipeReader.Create(new(input)), streams).ReadAsync();
+        void Answer(byte type, int length)
+        {
+            byte[] frame = [0, (byte)(length >> 8), (byte)length, type, 0, 0, 0, 0, 1, .. new byte[length]];
+            foreach (var part in frame.Chunk(partBytes)) output.Write(part);
+        }
 
-        // A finished stream goes to the pool, where the next request finds it.
-        streams.OnRequest(0x0301, headBytes: 0);
-        streams.OnAnswered(0x0301);
-        streams.OnInput();
-        streams.OnHeaders(0x0303);
-        streams.OnRequest(0x0303, headBytes: 0);
-        Assert.Equal((finishes ? 1 : 2) * 6 * 1024, bytes);
+        async Task SendAsync(byte[] bytes)
+        {
+            var reading = reader.ReadAsync().AsTask();
+            foreach (var part in bytes.Chunk(partBytes)) await input.Writer.WriteAsync(part);
+            for (var left = (long)bytes.Length; ; reading = reader.ReadAsync().AsTask())
+            {
+                var passed = (await reading.WaitAsync(Within.Deadline)).Buffer;
+                left -= passed.Length;
+                reader.AdvanceTo(passed.End);
+                if (left == 0) return;
+            }
+        }
     }
 
     [Theory, InlineData(1, 3), InlineData(2, 40), InlineData(3, 5000), InlineData(4, 100_000)]
@@ -109,7 +121,7 @@ public sealed class RequestPaceTests
         await reading.WaitAsync(Within.Deadline);
 
         Assert.Equal(sent, received);
-        Assert.Equal(requests * (6 + 128) * 1024, bytes);
+        Assert.Equal(requests * 160 * 1024, bytes);
 
         // As Kestrel does, it takes only a part of what it gets.
         async Task ReadAsync()

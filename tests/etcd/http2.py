@@ -48,7 +48,8 @@ def head(path: str, content: str = "application/grpc") -> bytes:
 class Connection:
     """It sends only as much as the server's windows permit, and leaves out the rest of a request."""
 
-    def __init__(self, port: int, window: int = 1 << 20, tls: ssl.SSLContext | None = None) -> None:
+    def __init__(self, port: int, window: int = 1 << 20, tls: ssl.SSLContext | None = None,
+                 opens_connection_window: bool = True) -> None:
         self.socket = socket.socket()
         self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
@@ -63,18 +64,23 @@ class Connection:
         self._credit: dict[int, int] = {}
         self.socket.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")
         self._send(SETTINGS, 0, 0, struct.pack(">HI", 4, window))
-        self._send(WINDOW_UPDATE, 0, 0, struct.pack(">I", 1 << 30))
+        if opens_connection_window:
+            self._send(WINDOW_UPDATE, 0, 0, struct.pack(">I", 1 << 30))
         while not self._settings:
             self.receive()
         self.streams_max, self._stream_window = self._settings[3], self._settings[4]
 
     def call(self, path: str, body: bytes, ends: bool = True, headers: Sequence[tuple[str, str]] = (),
              content: str = "application/grpc") -> int:
-        self._stream += 2
+        self.next_stream()
         block = head(path, content) + b"".join(header(name, value) for name, value in headers)
         self._send(HEADERS, END_HEADERS | (ends and not body), self._stream, block)
         self._credit[self._stream] = self._stream_window
         self.send(self._stream, body, ends)
+        return self._stream
+
+    def next_stream(self) -> int:
+        self._stream += 2
         return self._stream
 
     def send(self, stream: int, body: bytes, ends: bool) -> None:

@@ -16,7 +16,8 @@ from typing import Any, Callable, Iterable
 import grpc
 from etcd3 import etcdrpc
 from harness import RAFTAKKA, Cluster, Stage, call, eventually, run
-from http2 import END_HEADERS, END_STREAM, HEADERS, LAST_KEPT, Connection, frame, head, header, message, nested, varint
+from http2 import (DATA, END_HEADERS, END_STREAM, HEADERS, LAST_KEPT, Connection, frame, head, header, message, nested,
+                   varint)
 
 HEAP = 256 << 20
 MEGABYTE = b"v" * 1_000_000
@@ -327,6 +328,25 @@ def one_large_delete_is_watched() -> str:
     return "12 MB in one response"
 
 
+def bursts_on_many_connections() -> str:
+    """The clients follow the protocol. Kestrel keeps their ended streams for some seconds, to use them again."""
+    peers, closed = [Connection(port) for _ in range(370)], set()
+    for peer in peers * 3:
+        try:
+            streams = {peer.next_stream() for _ in range(100)}
+            peer.socket.sendall(b"".join(
+                frame(HEADERS, END_HEADERS, stream, head(RANGE)) + frame(DATA, END_STREAM, stream, message(nested(1, b"a")))
+                for stream in sorted(streams)))
+            while not streams <= peer.ended:
+                peer.receive()
+        except ConnectionError:
+            closed.add(peer)
+    for peer in peers:
+        peer.socket.close()
+    eventually(60, lambda: read("small").code() == grpc.StatusCode.OK)
+    return f"{len(closed)} of {len(peers)} connections were closed"
+
+
 def many_connections() -> None:
     connections = [socket.create_connection(("127.0.0.1", port), timeout=30) for _ in range(600)]
     assert connections[-1].recv(1) == b""
@@ -352,7 +372,7 @@ with Stage() as stage:
                  a_stalled_request_loses_its_connection, requests_that_the_server_does_not_read,
                  renewals_whose_answers_nobody_reads,
                  an_observer_does_not_end_its_connection, callers_without_a_role, one_large_delete_is_watched,
-                 a_full_store_is_listed, many_connections, the_server_still_serves):
+                 a_full_store_is_listed, bursts_on_many_connections, many_connections, the_server_still_serves):
         if sys.argv[1:] and step.__name__ not in sys.argv:
             continue
         stage.check(step)

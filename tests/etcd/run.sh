@@ -9,14 +9,14 @@
 #   users          etcdctl with passwords: restarts, a backup, a lost root password, TLS without certificates
 #   moving         the commands of docs/operating/etcd-moving.md; the way back needs etcdutl, on the PATH or in NEWER_ETCD
 #   differential   the same random requests for etcd and for RaftAkka; REQUESTS of them, default 100000
-#   limits         large and slow callers of a server with a heap of 256 MiB
+#   limits         large and slow callers of a server with a heap of 256 MiB, and one connection that tries to fill it
 #   kubernetes     kube-apiserver 1.34, with and without its watch cache
 #   failover       two kube-apiservers and kube-controller-manager, with 20 kills of the Raft leader
 #   kube-move      kube-apiserver on etcd, and then on three servers that were restored from its snapshot
 #   patroni        Patroni with PostgreSQL
 #   speed          watches, renewals and STM beside etcd, with its Go client; not in the default
 #   snapshots      writes snapshots.zip anew, as snapshots.py describes; not in the default
-#   quick          clients, the move, 2000 requests of differential, and four steps of limits
+#   quick          clients, the move, 2000 requests of differential, and five steps of limits
 #
 # It installs what is missing: Debian's packages, and with micromamba Kubernetes from conda-forge (600 MB) into
 # KUBERNETES. RAFTAKKA is the executable; by default it is built. KEEP=1 keeps the logs.
@@ -61,7 +61,7 @@ run() {
     users) debian etcd-client openssl && python users.py ;;
     moving) debian etcd-client etcd-server && python moving.py ;;
     differential) differential "${REQUESTS:-100000}" ;;
-    limits) debian python3-etcd3 && python limits.py ;;
+    limits) debian python3-etcd3 && python limits.py && python one_connection.py ;;
     kubernetes) kubernetes && python kube_checks.py ;;
     failover) kubernetes && python kube_failover.py ;;
     kube-move) debian etcd-client etcd-server && kubernetes && python kube_move.py ;;
@@ -70,7 +70,7 @@ run() {
     snapshots) debian etcd-client etcd-server && python snapshots.py ;;
     quick) run clients && python moving.py --one-way && differential 2000 &&
       python limits.py many_large_reads many_observers_of_a_large_value small_answers_that_nobody_reads \
-        bursts_of_unfinished_requests ;;
+        bursts_of_unfinished_requests && python one_connection.py resets_behind_a_closed_window ;;
     *) echo "Unknown part '$1'. The parts are listed in $0." >&2; exit 2 ;;
   esac
 }

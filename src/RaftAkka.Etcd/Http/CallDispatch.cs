@@ -33,27 +33,29 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
 
     public async Task DispatchAsync(HttpContext context)
     {
-        var (streams, headBytes) = (context.Features.Get<ConnectionStreams>(), BytesOfHead(context));
-        var stream = context.Features.Get<IHttp2StreamIdFeature>()?.StreamId ?? 0;
-        streams?.OnRequest(stream, headBytes);
+        var (charges, headBytes) = (context.Features.Get<RequestCharges>(), RequestHeads.BytesOf(context));
+        charges?.OnRequest(context);
         try
         {
-            await RouteAsync(context, streams, headBytes);
+            await RouteAsync(context, headBytes);
         }
         finally
         {
-            // The memory for a further write is in the answer's last block, which an empty answer gets here.
-            if (streams is not null)
-                ConnectionMemory.ReportAnswered(context.Response.BodyWriter.GetMemory(), streams, stream);
+            charges?.OnAnswer(context, headBytes);
         }
     }
 
-    private Task RouteAsync(HttpContext context, ConnectionStreams? streams, long headBytes)
+    private Task RouteAsync(HttpContext context, long headBytes)
     {
         var (request, path) = (context.Request, context.Request.Path.Value ?? "");
         var isGrpc =
             request.ContentType?.StartsWith(GrpcResponses.ContentType, StringComparison.Ordinal) is true;
-        if (!isGrpc && StatusPages.Has(path)) return _pages.AnswerAsync(path, context);   // Without a budget.
+        if (!isGrpc && StatusPages.Has(path))
+        {
+            // A page has no budget, and may wait for the cluster.
+            if (HttpProtocol.IsHttp2(request.Protocol)) RequestHeads.Drop(context, headBytes);
+            return _pages.AnswerAsync(path, context);
+        }
 
         // A browser sends this header with every POST, even if the page's own host name leads here. Programs
         // send it with the GET of a WebSocket, which is refused below.
@@ -68,8 +70,7 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
             return Refuse(context, isGrpc, new(StatusCode.Internal, $"raftakka: {fault}."));
         }
 
-        if (HttpMethods.IsPost(request.Method))
-            return ServeAsync(context, method, isGrpc, streams, headBytes);
+        if (HttpMethods.IsPost(request.Method)) return ServeAsync(context, method, isGrpc, headBytes);
 
         context.Response.Headers.Allow = HttpMethods.Post;
         var refusal = request.Headers.SecWebSocketKey.Count > 0
@@ -78,19 +79,6 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         JsonGateway.Refuse(
             context.Response, new(StatusCode.Unimplemented, refusal), StatusCodes.Status405MethodNotAllowed);
         return Task.CompletedTask;
-    }
-
-    // A header is two strings in UTF-16. Kestrel keeps the target whole, and as a path and a query.
-    private static long BytesOfHead(HttpContext context)
-    {
-        var letters = 2L * context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Length;
-        foreach (var (name, values) in context.Request.Headers)
-        {
-            letters += name.Length;
-            foreach (var value in values) letters += 32 + value!.Length;
-        }
-
-        return 2 * letters;
     }
 
     private static (int Status, string Text)? GrpcFaultOf(HttpRequest request) =>
@@ -136,8 +124,7 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
             && context.Features.Get<MemoryBudget>() is { Used: 0 } own ? own
         : backend.Guests;
 
-    private async Task ServeAsync(
-        HttpContext context, BoundRoute method, bool isGrpc, ConnectionStreams? streams, long headBytes)
+    private async Task ServeAsync(HttpContext context, BoundRoute method, bool isGrpc, long headBytes)
     {
         var (route, headers, began) = (method.Route, context.Request.Headers, Stopwatch.GetTimestamp());
         var (origin, ownLimit) = (context.Features.GetRequiredFeature<CallOrigin>(), headers.GrpcTimeout);
@@ -156,7 +143,6 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
             Timeout = timeout,
         };
         method.Metrics.Started.Add();
-        streams?.OnCallBegun();
         try
         {
             call.Reserve((route.IsLasting ? LastingCallBytes : CallBytes) + headBytes);
@@ -200,7 +186,6 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         }
         finally
         {
-            streams?.OnCallEnded();
             var duration = Stopwatch.GetElapsedTime(began);
             method.Metrics.OnEnded(OutcomeOf(context, call), route.IsLasting ? null : duration);
         }

@@ -6,7 +6,7 @@ namespace RaftAkka.Etcd.Http;
 
 /// <summary>
 /// What Kestrel holds for one connection, beyond what its calls count: the blocks that it rents for unread
-/// requests and answers, and the <see cref="ConnectionStreams"/>. Thread-safe.
+/// requests and answers, and the <see cref="RequestCharges"/>. Thread-safe.
 /// </summary>
 /// <param name="blocks">Kestrel's pool.</param>
 /// <param name="changed">Gets each change of <see cref="Held"/>.</param>
@@ -26,12 +26,12 @@ internal sealed class ConnectionMemory(MemoryPool<byte> blocks, Action<long> cha
 
     public override int MaxBufferSize => blocks.MaxBufferSize;
 
-    /// <summary>Tells the streams when Kestrel returns the block that holds the end of an answer.</summary>
-    public static void ReportAnswered(Memory<byte> answerEnd, ConnectionStreams streams, int stream)
+    /// <summary>Refunds bytes when Kestrel returns the block that holds the end of an answer.</summary>
+    public static void RefundOnReturn(Memory<byte> answerEnd, RequestCharges charges, long bytes)
     {
         if (MemoryMarshal.TryGetMemoryManager<byte, Block>(answerEnd, out var block))
-            block.Ends = (streams, stream);
-        else streams.OnAnswered(stream);
+            block.Refund = (charges, bytes);
+        else charges.Refund(bytes);
     }
 
     public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
@@ -63,7 +63,7 @@ internal sealed class ConnectionMemory(MemoryPool<byte> blocks, Action<long> cha
     {
         private readonly Memory<byte> _bytes = block.Memory;
 
-        public (ConnectionStreams Streams, int Stream)? Ends { get; set; }
+        public (RequestCharges Charges, long Bytes)? Refund { get; set; }
 
         public override Span<byte> GetSpan() => _bytes.Span;
 
@@ -76,7 +76,7 @@ internal sealed class ConnectionMemory(MemoryPool<byte> blocks, Action<long> cha
         {
             memory.Add(-_bytes.Length);
             block.Dispose();
-            if (Ends is var (streams, stream)) streams.OnAnswered(stream);
+            if (Refund is var (charges, bytes)) charges.Refund(bytes);
         }
     }
 }

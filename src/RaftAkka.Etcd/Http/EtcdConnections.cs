@@ -54,7 +54,7 @@ internal sealed class EtcdConnections(
         kestrel.Limits.MinRequestBodyDataRate = RequestRateMin;
         kestrel.Limits.MinResponseDataRate = null;
         kestrel.Limits.MaxRequestLineSize = 2048;
-        kestrel.Limits.MaxRequestHeadersTotalSize = ConnectionStreams.HeaderBytesMax;
+        kestrel.Limits.MaxRequestHeadersTotalSize = RequestHeads.SentBytesMax;
 
         // So many small answers, at 11 KiB each, fit into the buffers. A client queues further calls.
         kestrel.Limits.Http2.MaxStreamsPerConnection = (int)Math.Min(10_000, MemoryPlan.ProcessHeap >> 17);
@@ -97,12 +97,12 @@ internal sealed class EtcdConnections(
             && protocol.Span.SequenceEqual(SslApplicationProtocol.Http2.Protocol.Span))
         {
             var held = connection.Features.GetRequiredFeature<ConnectionMemory>();
-            var streams = new ConnectionStreams(held.Add);
-            connection.Features.Set(streams);
+            var charges = new RequestCharges(held.Add);
+            connection.Features.Set(charges);
             connection.Features.GetRequiredFeature<IConnectionHeartbeatFeature>()
-                .OnHeartbeat(_ => streams.OnHeartbeat(), streams);
-            var paced = _pace.Apply(transport.Input, streams);
-            connection.Transport = new HalfClose.Pipes(paced, transport.Output);
+                .OnHeartbeat(_ => charges.OnHeartbeat(), charges);
+            connection.Transport = new HalfClose.Pipes(
+                _pace.Apply(transport.Input, charges), charges.Window.Observe(transport.Output));
         }
 
         await next(connection);

@@ -19,7 +19,7 @@ internal sealed class RequestPace(PipeScheduler pool)
     private SemaphoreSlim Places { get; } = new(QueuedMax);
 
     /// <summary>The input of a connection, from the preface on.</summary>
-    public PipeReader Apply(PipeReader input, ConnectionStreams streams) => new Reader(input, this, streams);
+    public PipeReader Apply(PipeReader input, RequestCharges charges) => new Reader(input, this, charges);
 
     // The pool's queue is in order, so places return when it has begun the requests of the turn before. With
     // those that Kestrel has yet to queue, about twice as many requests as places may wait.
@@ -29,7 +29,7 @@ internal sealed class RequestPace(PipeScheduler pool)
             pool.Schedule(places => ((SemaphoreSlim)places!).Release(ReturnedAtOnce), Places);
     }
 
-    private sealed class Reader(PipeReader input, RequestPace pace, ConnectionStreams streams) : PipeReader
+    private sealed class Reader(PipeReader input, RequestPace pace, RequestCharges charges) : PipeReader
     {
         private const int PrefaceBytes = 24;
 
@@ -44,7 +44,6 @@ internal sealed class RequestPace(PipeScheduler pool)
         [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
         public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
         {
-            streams.IsReading = true;
             while (true)
             {
                 var read = await input.ReadAsync(cancellationToken);
@@ -87,51 +86,35 @@ internal sealed class RequestPace(PipeScheduler pool)
 
         public override void Complete(Exception? exception = null) => input.Complete(exception);
 
-        private ReadResult PassedPartOf(ReadResult read)
-        {
-            streams.IsReading = false;
-            return _passed >= _unread.Length ? read : new(_unread.Slice(0, _passed), read.IsCanceled, false);
-        }
+        private ReadResult PassedPartOf(ReadResult read) =>
+            _passed >= _unread.Length ? read : new(_unread.Slice(0, _passed), read.IsCanceled, false);
 
         private void Pass(FrameHead frame)
         {
-            if (_passed == 0) streams.OnInput();
-            _passed += FrameHead.Bytes + frame.Length;
-            if (frame.IsHeaders)
+            if (frame.OpensConnectionWindow)
             {
-                _requests++;
-                pace.OnTaken();
-                streams.OnHeaders(frame.Stream);
+                var payload = new SequenceReader<byte>(_unread.Slice(_passed + FrameHead.Bytes));
+                if (payload.TryReadBigEndian(out int bytes)) charges.OnWindowUpdate(bytes & int.MaxValue);
             }
 
-            if (frame.FinishesRequest) streams.OnFinished(frame.Stream);
+            _passed += FrameHead.Bytes + frame.Length;
+            if (!frame.IsHeaders) return;
+
+            _requests++;
+            pace.OnTaken();
+            charges.OnHeaders();
         }
 
-        // Null if the head has not arrived yet.
+        // Null if the part of the frame that Pass reads has not arrived yet.
         private FrameHead? NextFrame()
         {
-            if (_passed >= _unread.Length) return null;
+            var arrived = _unread.Length - _passed;
+            if (arrived < FrameHead.Bytes) return null;
 
-            var head = new SequenceReader<byte>(_unread.Slice(_passed));
-            return head.TryReadBigEndian(out int start) && head.TryRead(out var flags)
-                && head.TryReadBigEndian(out int stream)
-                ? new FrameHead(Length: start >>> 8, Type: (byte)start, flags, stream & int.MaxValue)
-                : null;
+            Span<byte> head = stackalloc byte[FrameHead.Bytes];
+            _unread.Slice(_passed, FrameHead.Bytes).CopyTo(head);
+            var frame = FrameHead.Parse(head);
+            return frame.OpensConnectionWindow && arrived < FrameHead.Bytes + frame.Length ? null : frame;
         }
-    }
-
-    // RFC 9113, 4.1.
-    private readonly record struct FrameHead(int Length, byte Type, byte Flags, int Stream)
-    {
-        public const int Bytes = 9;
-
-        private const byte Data = 0;
-        private const byte Headers = 1;
-        private const byte Reset = 3;
-        private const byte EndStream = 1;
-
-        public bool IsHeaders => Type == Headers;
-
-        public bool FinishesRequest => Type == Reset || (Type is Data or Headers && (Flags & EndStream) != 0);
     }
 }

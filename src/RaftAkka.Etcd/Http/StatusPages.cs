@@ -1,4 +1,6 @@
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.WebUtilities;
+using Microsoft.Extensions.Primitives;
 using RaftAkka.Access;
 using RaftAkka.Etcd.Auth;
 using RaftAkka.Etcd.Calls;
@@ -46,6 +48,14 @@ internal sealed class StatusPages(Backend backend)
     private static int StatusOf(bool isGood) =>
         isGood ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
 
+    // Request.Query would stay with the stream, and can take twenty times the size of its text.
+    private static StringValues Parameter(HttpContext context, string name) =>
+        QueryHelpers.ParseNullableQuery(context.Request.QueryString.Value)?.GetValueOrDefault(name)
+        ?? StringValues.Empty;
+
+    private static bool Excludes(HttpContext context, string check) =>
+        Parameter(context, "exclude").Contains(check);
+
     private static void Answer(
         HttpContext context, bool isGood, params (string Name, string Value)[] fields) =>
         JsonGateway.Answer(context.Response, StatusOf(isGood), json =>
@@ -69,9 +79,9 @@ internal sealed class StatusPages(Backend backend)
     // Deviation: a full store stays healthy, or probes would keep away the deletes that cure it.
     private async Task AnswerHealthAsync(HttpContext context)
     {
-        var (query, alarms) = (context.Request.Query, backend.Alarms);
-        var obstacle = await FindObstacleAsync(query["serializable"] == "true", context.RequestAborted);
-        var alarm = alarms.Members.Any() && !query["exclude"].Contains("NOSPACE") ? "ALARM NOSPACE" : null;
+        var (isLocal, alarms) = (Parameter(context, "serializable") == "true", backend.Alarms);
+        var obstacle = await FindObstacleAsync(isLocal, context.RequestAborted);
+        var alarm = alarms.Members.Any() && !Excludes(context, "NOSPACE") ? "ALARM NOSPACE" : null;
         var isGood = obstacle is null && (alarm is null || !alarms.IsRaised);
         (isGood ? backend.CallMetrics.HealthSuccesses : backend.CallMetrics.HealthFailures).Add();
         var health = ("health", isGood ? "true" : "false");
@@ -80,9 +90,9 @@ internal sealed class StatusPages(Backend backend)
 
     private async Task AnswerChecksAsync(string[] checks, HttpContext context)
     {
-        var (query, member, report, isGood) = (context.Request.Query, backend.Member, "", true);
+        var (member, report, isGood) = (backend.Member, "", true);
         var voters = member.View.Roster.Where(one => one.Role == MemberRole.Voter);
-        foreach (var check in checks.Where(check => !query["exclude"].Contains(check)))
+        foreach (var check in checks.Where(check => !Excludes(context, check)))
         {
             var obstacle = check != NonLearner
                 ? await FindObstacleAsync(check != LinearizableRead, context.RequestAborted)
@@ -91,7 +101,7 @@ internal sealed class StatusPages(Backend backend)
             isGood &= obstacle is null;
         }
 
-        if (isGood) report = query.ContainsKey("verbose") ? $"{report}ok\n" : "ok\n";
+        if (isGood) report = Parameter(context, "verbose").Count > 0 ? $"{report}ok\n" : "ok\n";
         context.Response.StatusCode = StatusOf(isGood);
         context.Response.ContentType = "text/plain; charset=utf-8";
         await context.Response.WriteAsync(report, context.RequestAborted);
