@@ -32,6 +32,9 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
     // The rest of a warm-up needs a leader, for which the start must not wait.
     private static readonly TimeSpan WarmUpWait = TimeSpan.FromSeconds(1);
 
+    /// <summary>The bytes that calls, streams and watchers hold.</summary>
+    public long MemoryUsed => backend.Memory.Used;
+
     /// <summary>Finds out where to listen, and that it is possible.</summary>
     /// <param name="address">The address, <c>host:port</c>; the host may be a wildcard.</param>
     /// <exception cref="RaftConfigurationException">It is in use, or not one of this machine.</exception>

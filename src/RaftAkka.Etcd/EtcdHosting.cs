@@ -34,10 +34,12 @@ public static class EtcdHosting
     }
 
     // The server starts before all hosted services, and stops after them.
-    private sealed class HostedEndpoint(HostedServer server, Action<EtcdOptions>? configure)
+    internal sealed class HostedEndpoint(HostedServer server, Action<EtcdOptions>? configure)
         : IHostedService, IAsyncDisposable, IDisposable
     {
         private EtcdEndpoint? _endpoint;
+
+        public EtcdEndpoint? Endpoint => _endpoint;
 
         public async Task StartAsync(CancellationToken cancellationToken)
         {

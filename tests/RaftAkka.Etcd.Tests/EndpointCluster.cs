@@ -50,6 +50,10 @@ public class EndpointCluster : IAsyncLifetime
 
     internal RaftClient Raft => _hosts[0]!.Services.GetRequiredService<RaftClient>();
 
+    /// <summary>The bytes that the calls of the first endpoint hold.</summary>
+    internal long MemoryUsed => _hosts[0]!.Services.GetServices<IHostedService>()
+        .OfType<EtcdHosting.HostedEndpoint>().Single().Endpoint!.MemoryUsed;
+
     private CertificateDirectory Certificates => new(_directory, TimeProvider.System);
 
     public async Task InitializeAsync()

@@ -1,5 +1,6 @@
 using Etcdserverpb;
 using Grpc.Core;
+using RaftAkka.Testing;
 using static RaftAkka.Etcd.Tests.EtcdCaller;
 
 namespace RaftAkka.Etcd.Tests;
@@ -72,14 +73,22 @@ public sealed class EtcdMemoryTests : IAsyncLifetime
     {
         var etcd = _cluster.Connect();
         for (var round = 0; round < 8; round++) await etcd.PutAsync("large", new string('v', 1_000_000));
+        await MemoryBecomesAsync(0);
         using var watch = etcd.Watch();
-        await watch.CreateAsync("large", new() { StartRevision = 1 });
+        await watch.CreateAsync("idle");
+        var ofOthers = _cluster.MemoryUsed;
+        var sender = await watch.CreateAsync("large", new() { StartRevision = 1 });
         var response = await watch.NextAsync();
 
-        await watch.SendAsync(new() { CancelRequest = new() });
+        await watch.SendAsync(new() { CancelRequest = new() { WatchId = sender.WatchId } });
         while (!response.Canceled) response = await watch.NextAsync();
 
-        Assert.Equal(1, await etcd.CountAsync("large"));
+        await MemoryBecomesAsync(ofOthers);
+        watch.Dispose();
+        await MemoryBecomesAsync(0);
+
+        Task MemoryBecomesAsync(long bytes) => Within.Eventually(
+            $"{bytes} bytes in use", () => Task.FromResult(_cluster.MemoryUsed), used => used == bytes);
     }
 
     // Each counts its leader's key as about 240 KB, and open streams may take 12 MiB.
