@@ -60,6 +60,52 @@ public sealed class EtcdUserSetupTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_certificate_without_a_common_name_may_ask_for_the_status()
+    {
+        _cluster = new EndpointCluster(servers: 1)
+        {
+            Rules = """{ names = ["CN=operator"], roles = [admin, read, write] }""",
+        };
+        await _cluster.InitializeAsync();
+        await _cluster.ConnectAs("operator").EnableAuthAsync();
+        using var ca =
+            X509Certificate2.CreateFromPemFile(_cluster.PathOf("ca.pem"), _cluster.PathOf("ca.key"));
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var own = new CertificateRequest("O=probes", key, HashAlgorithmName.SHA256)
+            .Create(ca, ca.NotBefore, ca.NotAfter, serialNumber: [1]);
+        await File.WriteAllTextAsync(_cluster.PathOf("probe.pem"), own.ExportCertificatePem());
+        await File.WriteAllTextAsync(_cluster.PathOf("probe.key"), key.ExportPkcs8PrivateKeyPem());
+        var probe = _cluster.ConnectAs("probe");
+
+        Assert.Single((await probe.Cluster.MemberListAsync(new())).Members);
+        Assert.Equal(0, (await probe.Maintenance.StatusAsync(new())).DbSizeQuota);
+        Assert.Equal(NoUser, await ErrorOf(probe.PutAsync("k")));
+        Assert.Equal(NoUser, await ErrorOf(probe.Maintenance.HashKVAsync(new())));
+    }
+
+    [Fact]
+    public async Task A_change_of_users_does_not_wait_for_a_server_that_is_down()
+    {
+        _cluster = new EndpointCluster(servers: 3);
+        await _cluster.InitializeAsync();
+        var root = _cluster.Connect();
+        await root.Users.RoleAddAsync(new() { Name = "first" });
+
+        await _cluster.StopAsync(2);
+
+        // With a second for each, they would miss the deadline.
+        var count = (int)Within.Deadline.TotalSeconds + 10;
+        await AddRolesAsync().WaitAsync(Within.Deadline);
+        Assert.Equal(1 + count, (await root.Users.RoleListAsync(new())).Roles.Count);
+
+        async Task AddRolesAsync()
+        {
+            for (var role = 0; role < count; role++)
+                await root.Users.RoleAddAsync(new() { Name = $"{role}" });
+        }
+    }
+
+    [Fact]
     public async Task An_endpoint_with_TLS_can_do_without_client_certificates()
     {
         _cluster = new EndpointCluster(servers: 1)

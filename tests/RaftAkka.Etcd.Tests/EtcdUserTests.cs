@@ -52,7 +52,7 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
         Assert.StartsWith("200 ", await guest.GetAsync("/health"));
     }
 
-    [Theory, InlineData("cluster/member/list"), InlineData("maintenance/status"), InlineData("auth/status")]
+    [Theory, InlineData("cluster/member/list"), InlineData("maintenance/status")]
     [InlineData("maintenance/alarm"), InlineData("lease/timetolive")]
     public async Task Facts_about_the_cluster_need_a_login_and_no_right(string method)
     {
@@ -63,6 +63,39 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
         Assert.Contains("user name is empty", await guest.PostAsync(path, "{}"));
         guest.Token = "false";
         Assert.Contains("invalid auth token", await guest.PostAsync(path, "{}"));
+    }
+
+    // As in etcd 3.7.
+    [Theory, InlineData(null), InlineData("false")]
+    public async Task A_client_may_ask_whether_it_has_to_log_in(string? token)
+    {
+        var guest = cluster.Connect();
+        guest.Token = token;
+
+        Assert.Contains("\"enabled\":true", await guest.PostAsync("/v3/auth/status", "{}"));
+    }
+
+    // Otherwise it would wait during each election. Only a reader of all keys learns the store's quota.
+    [Fact]
+    public async Task The_status_for_a_known_user_does_not_ask_the_leader_for_rights()
+    {
+        var sam = cluster.AtLaggingEndpoint(await cluster.NewUserAsync("sam", MayUse("s/")));
+        await sam.PutAsync("s/1");
+        await Root.PermitAsync("sam", May(Read, "\0", "\0"));
+
+        Assert.Equal(0, (await sam.Maintenance.StatusAsync(new())).DbSizeQuota);
+        await sam.Maintenance.HashKVAsync(new());
+        Assert.NotEqual(0, (await sam.Maintenance.StatusAsync(new())).DbSizeQuota);
+    }
+
+    [Fact]
+    public async Task The_right_to_one_key_permits_no_watch_of_all_later_keys()
+    {
+        using var watch = (await cluster.NewUserAsync("ona", May(Read, "o", ""))).Watch();
+
+        await watch.SendAsync(new() { CreateRequest = new() { Key = Bytes("o"), RangeEnd = Bytes("\0") } });
+
+        Assert.EndsWith("permission denied", (await watch.NextAsync()).CancelReason);
     }
 
     [Fact]

@@ -15,6 +15,6 @@ internal enum Admission
     /// </summary>
     Local,
 
-    /// <summary>The method is the login, so it needs none.</summary>
+    /// <summary>The method is the login, or tells whether one is needed. So it needs none.</summary>
     Login,
 }

@@ -80,7 +80,9 @@ internal sealed class Authenticator : IDisposable
             var earliest = _options.TokenTtl is { Ticks: > 0 } ttl ? began - (long)ttl.TotalSeconds : 0;
             var name = token is null ? origin.CommonName : LoginTokens.UserOf(token, _accounts, earliest);
             if (name is null)
-                return Rights.OfGuest(token is null ? AuthErrors.NoUser : AuthErrors.InvalidToken);
+                return token is not null ? Rights.OfGuest(AuthErrors.InvalidToken)
+                    : origin.Grant is null ? Rights.OfGuest(AuthErrors.NoUser)
+                    : Rights.OfCertificate(AuthErrors.NoUser);
             if (!_accounts.Users.ContainsKey(name)) return Rights.OfCertificate(EtcdErrors.PermissionDenied);
             if (_users.TryGetValue(name, out var known)) return known;
 

@@ -56,11 +56,11 @@ internal sealed class EndpointCaller(
         var mayLag = admission switch
         {
             Admission.Unguarded => true,
-            Admission.Local => _rights is { User: not null, Grant: not null }
-                || (!isOpen && backend.Member.View.Leader is not null),
-            _ => false,
+            Admission.Local =>
+                !_rights.Has(Roles.Client) || (!isOpen && backend.Member.View.Leader is not null),
+            _ => IsGuest,
         };
-        if (IsGuest || mayLag)
+        if (mayLag)
         {
             await backend.CatchUpAsync(stop);
             _rights = Find();
@@ -81,6 +81,15 @@ internal sealed class EndpointCaller(
     {
         await backend.Opened.WaitAsync(timeout, stop);
         await backend.Records.RefreshAsync(stop);
+        _rights = Find();
+    }
+
+    /// <summary>Asks the leader for newer rights, if there is one and the caller lacks a role.</summary>
+    public async Task CatchUpForAsync(Roles role, CancellationToken stop)
+    {
+        if (Rights.Has(role)) return;
+
+        await backend.CatchUpAsync(stop);
         _rights = Find();
     }
 

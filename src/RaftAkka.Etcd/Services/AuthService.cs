@@ -1,9 +1,11 @@
 using System.Diagnostics;
 using Google.Protobuf;
 using RaftAkka.Access;
+using RaftAkka.Client;
 using RaftAkka.Etcd.Auth;
 using RaftAkka.Etcd.Calls;
 using RaftAkka.Etcd.Proto;
+using RaftAkka.Hosts;
 using RaftAkka.Inbound;
 using RaftAkka.Protocol;
 
@@ -14,7 +16,7 @@ namespace RaftAkka.Etcd.Services;
 /// <param name="warnings">The log for wrong passwords.</param>
 internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
 {
-    // A change takes this long while a server is down.
+    // A change takes this long while a server is silent, until a dial to it has failed.
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
 
     private readonly Passwords _passwords = new(() => Task.Delay(Passwords.Penalty));
@@ -23,7 +25,8 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
     {
         routes.Add<AuthenticateRequest, AuthenticateResponse>(
             Route("Authenticate", "authenticate") with { Admission = Admission.Login }, AuthenticateAsync);
-        Read<AuthRequest, AuthStatusResponse>(Route("AuthStatus", "status"), GetStatus);
+        Read<AuthRequest, AuthStatusResponse>(
+            Route("AuthStatus", "status") with { Admission = Admission.Login }, GetStatus);
         Read(Route("UserList", "user/list"), (AuthRequest _, EndpointCall call) =>
             new AuthUsersResponse { Header = Header(call), Users = { Sorted(AsAdmin(call).Users.Keys) } });
         Read(Route("RoleList", "role/list"), (AuthRequest _, EndpointCall call) =>
@@ -88,9 +91,11 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
     // The leader remembers the release of a silent member. The own server may not have heard of any yet.
     private static async Task<bool> HasOlderMemberAsync(EndpointCall call)
     {
+        var dials = RaftHost.Of(call.Backend.System).Dials;
         for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < call.Timeout;)
         {
-            var cluster = await call.Backend.Client.StatusAsync(StatusTimeout, call.Aborted);
+            var cluster = await call.Backend.Client.AskAsync(
+                new StatusCall(StatusTimeout) { Until = HaveAllRunningAnswered }, call.Aborted);
             if (cluster.Servers.FirstOrDefault(one => one.Server == cluster.Leader)?.Status is { } leader)
                 return leader.SharedRelease <= ReleaseLevel.V030
                     || cluster.Servers.Any(one => one.Status?.Release <= ReleaseLevel.V030);
@@ -99,11 +104,13 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
         }
 
         throw EtcdErrors.TimedOut;
+
+        bool HaveAllRunningAnswered(ClusterStatus cluster) => cluster.Leader is not null
+            && cluster.Servers.All(one => one.Status is not null || dials.At(one.Address) is not null);
     }
 
     private static AuthStatusResponse GetStatus(AuthRequest _, EndpointCall call)
     {
-        call.Require(Roles.Client);
         var all = All(call);
         return new() { Header = Header(call), Enabled = all.Enabled, AuthRevision = all.Revision + 1 };
     }

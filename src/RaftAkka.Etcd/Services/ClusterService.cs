@@ -100,12 +100,14 @@ internal sealed class ClusterService(Backend backend, string peerScheme)
     // The store is in memory, so there is no file with unused pages.
     public async Task<DefragmentResponse> DefragmentAsync(DefragmentRequest _, EndpointCall call)
     {
+        await call.Caller.CatchUpForAsync(Roles.Admin, call.Aborted);
         call.Require(Roles.Admin);
         return new DefragmentResponse { Header = call.Header((await StoreAsync(call)).Revision) };
     }
 
     public async Task<HashKVResponse> HashKeysAsync(HashKVRequest request, EndpointCall call)
     {
+        if (!call.ReadsAllKeys) await call.Caller.CatchUpForAsync(Roles.Admin, call.Aborted);
         if (!call.ReadsAllKeys) call.Require(Roles.Admin);
 
         // Of this server's own state, because operators compare the answers of all endpoints.
