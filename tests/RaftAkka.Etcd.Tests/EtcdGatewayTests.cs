@@ -20,7 +20,7 @@ public sealed partial class EtcdGatewayTests(EndpointCluster cluster)
             + $$"""revision":"{{revision}}","version":"1","value":"dg=="}],"count":"1"}""",
             Header().Replace(await _etcd.PostAsync("/v3/kv/range", """{"key":"Z3c=","unknown":1}"""), "H"));
         Assert.Equal(
-            """200 {"etcdserver":"3.5.24","etcdcluster":"3.5.0"}""", await _etcd.GetAsync("/version"));
+            """200 {"etcdserver":"3.5.33","etcdcluster":"3.5.0"}""", await _etcd.GetAsync("/version"));
         Assert.Equal("""200 {"health":"true"}""", await _etcd.GetAsync("/health"));
     }
 

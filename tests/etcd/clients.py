@@ -75,7 +75,7 @@ def etcdctl_cluster() -> None:
     members = json.loads(run(*words("member", "list", "-w", "json")))["members"]
     assert ",".join(member["clientURLs"][0] for member in members) == cluster.urls()
     etcdctl("endpoint", "health", "--cluster")
-    assert etcdctl("endpoint", "status").count("3.5.24,") == 3
+    assert etcdctl("endpoint", "status").count("3.5.33,") == 3
     assert etcdctl("alarm", "list") == []
     revision = json.loads(run(*words("put", "-w", "json", "mark", "1")))["header"]["revision"]
     hashes = json.loads(run(*words("endpoint", "hashkv", "-w", "json", f"--rev={revision}")))

@@ -30,7 +30,7 @@ with Stage() as stage:
 
     def status_of_an_empty_store() -> None:
         for tool in TOOLS:
-            assert "3.5.24" in run(tool, first, "endpoint", "status")
+            assert "3.5.33" in run(tool, first, "endpoint", "status")
 
     def a_full_store_has_an_alarm_until_it_has_room() -> str:
         stored = next(at for at in range(400) if put(cluster.ports[0], f"fill/{at:03}", 1_000_000)[0] != 200)

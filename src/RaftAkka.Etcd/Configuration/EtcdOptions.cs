@@ -47,7 +47,7 @@ public sealed partial class EtcdOptions
     /// </summary>
     public bool ClientCertificates { get; set; } = true;
 
-    /// <summary>How long a login's token lasts. Default: 0, until its user's rights change.</summary>
+    /// <summary>How long a login's token lasts. Default: 0, until its user's password changes.</summary>
     public TimeSpan TokenTtl { get; set; }
 
     /// <summary>
@@ -56,8 +56,8 @@ public sealed partial class EtcdOptions
     /// </summary>
     public bool SkipAuth { get; set; }
 
-    /// <summary>The version of etcd that the endpoint reports. Default: 3.5.24.</summary>
-    public string Version { get; set; } = "3.5.24";
+    /// <summary>The version of etcd that the endpoint reports. Default: 3.5.33.</summary>
+    public string Version { get; set; } = "3.5.33";
 
     /// <summary>How long a call waits for the cluster. Default: 10 s.</summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(10);
@@ -148,7 +148,7 @@ public sealed partial class EtcdOptions
         if (Advertise is not null && AddressRules.Mistake(Advertise) is { } advertise)
             reader.Refuse("advertise", $"is '{Advertise}', which {advertise}");
         if (!VersionForm().IsMatch(Version))
-            reader.Refuse("version", $"is '{Version}'. Expected a version like 3.5.24.");
+            reader.Refuse("version", $"is '{Version}'. Expected a version like 3.5.33.");
         if (Timeout < TimeSpan.FromSeconds(2) || Timeout > TimeSpan.FromHours(1))
             reader.Refuse("timeout", $"is {Timeout}. Expected 2 s to 1 hour.");
         if (ProgressInterval < TimeSpan.FromMilliseconds(100) || ProgressInterval > TimeSpan.FromDays(1))
