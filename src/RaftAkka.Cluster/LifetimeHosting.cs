@@ -3,7 +3,7 @@ using Akka.Hosting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Cluster.Groups;
 using RaftAkka.Cluster.Lifetime;
-using RaftAkka.Hosting.Systems;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster;
@@ -20,8 +20,18 @@ internal static class LifetimeHosting
         return builder
             .AddHocon(HostStop.Settings, HoconAddMode.Append)
             .AddHocon(ConfigSections.Part(RaftCluster.DefaultConfiguration(), phase), HoconAddMode.Append)
-            .WithStart((system, _) => HostStop.Order(system, StopDelayOf(system)))
+            .WithStart((system, _) => OrderStop(system))
             .WithHealthCheck("raft-cluster", (system, _, stop) => CheckHealthAsync(system, stop));
+    }
+
+    // The delay lets load balancers notice the stop. That is useless for a node that they have never seen
+    // ready, and for the only member, whose requests no other copy could take.
+    private static void OrderStop(ActorSystem system)
+    {
+        var delay = StopDelayOf(system);
+        HostStop.Order(system, () => Readiness.Of(system).WasReady && HasOtherMembers() ? delay : default);
+
+        bool HasOtherMembers() => Akka.Cluster.Cluster.Get(system).State.Members.Count > 1;
     }
 
     private static TimeSpan StopDelayOf(ActorSystem system)

@@ -8,6 +8,7 @@ using RaftAkka.Cluster.Groups;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Coordination;
 using RaftAkka.Coordination.Store;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.KeyValue;
 using RaftAkka.Persistence;
@@ -22,17 +23,16 @@ namespace RaftAkka.Cluster;
 /// </summary>
 public sealed class RaftCluster : IExtension
 {
-    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan DetailsTimeout = TimeSpan.FromMilliseconds(500);
 
     private static readonly Config Defaults = ConfigurationFactory
         .FromResource("RaftAkka.Cluster.Groups.reference.conf", typeof(RaftCluster).Assembly);
 
     private readonly GroupNode _store;
-    private readonly JournalConnection _journal;
-    private readonly GroupNode _journalHost;
-    private readonly Departure? _departure;
     private readonly ConcurrentDictionary<HostedGroup, ServerReadiness> _readiness = new();
+
+    // The stop may read it while the constructor still starts groups.
+    private volatile GroupNode[] _groups = [];
 
     internal RaftCluster(ExtendedActorSystem system)
     {
@@ -51,22 +51,20 @@ public sealed class RaftCluster : IExtension
             : "This node is a Raft client: it is not in the list of servers, or has no data directory.");
         if (plan.IsEmbedded) LoneNode.Prepare(system, log);
 
-        _journal = JournalConnection.Of(system, RaftPersistence.JournalPluginId);
-        _journal.IsOnlyNode = plan.IsEmbedded;
-        _journal.IsFoundedByApplication = plan.MayFound;
-        _journal.Overrides = plan.JournalOverridesAt(RaftPersistence.JournalPluginId, system.Settings.Config);
-        system.Settings.InjectTopLevelFallback(plan.JournalAt(RaftPersistence.JournalPluginId));
-        var journal = RaftPersistence.Get(system).GetClient();
-        if (!plan.IsEmbedded || !LoneNode.IsInDevelopment(system)) MissingBackups.Warn(_journal.Server, log);
+        var runtime = NodeRuntime.Of(system);
+        runtime.OnStop(StopSteps.StopClusterGroups, StopGroupsAsync);
+        var journal = StartJournal(system, plan);
+        if (!plan.IsEmbedded || !LoneNode.IsInDevelopment(system)) MissingBackups.Warn(journal.Server, log);
 
         _store = new GroupNode(system, store, () => new KeyValueMachine());
-        _journalHost = _journal.TakeOverStop();
+        _groups = [_store, journal];
         var leases = StartLeases(system, plan);
         if (plan.MayFound)
-            _ = new GroupFounding(_store.Client, journal, log).RunAsync(leases.Store, plan.ClusterId);
+            _ = new GroupFounding(_store.Client, journal.Client, log).RunAsync(leases.Store, plan.ClusterId);
         if (plan.IsListed) _ = LoneNode.RevokeLeftLeasesAsync(leases.Store);
         IsServer = plan.IsEmbedded || plan.IsListed;
-        _departure = RaftFormation.Get(system).Departure;
+        var departure = RaftFormation.Get(system).Departure;
+        if (IsServer) runtime.OnStop(StopSteps.AwaitStoppingNodes, departure.WaitForOthersAsync);
         RaftReminders.Get(system);
     }
 
@@ -81,8 +79,7 @@ public sealed class RaftCluster : IExtension
 
     internal bool IsEmbedded => _store.IsEmbedded;
 
-    private IEnumerable<HostedGroup> Servers =>
-        ((object?[])[_store.Server, _journal.Server]).OfType<HostedGroup>();
+    private IEnumerable<HostedGroup> Servers => _groups.Select(group => group.Server).OfType<HostedGroup>();
 
     /// <summary>
     /// The defaults of all parts, which also start this extension. Make them the fallback of your own
@@ -141,40 +138,48 @@ public sealed class RaftCluster : IExtension
         RaftFormation.CheckedCluster(system);
     }
 
-    // The leases stop both groups, because they are released after all actors have stopped.
+    private GroupNode StartJournal(ActorSystem system, ClusterPlan plan)
+    {
+        const string plugin = RaftPersistence.JournalPluginId;
+        var overrides = plan.JournalOverridesAt(plugin, system.Settings.Config);
+        system.Settings.InjectTopLevelFallback(plan.JournalAt(plugin));
+        system.Settings.InjectTopLevelFallback(RaftPersistence.DefaultConfiguration());
+        var planned = GroupPlan.Read(overrides.WithFallback(system.Settings.Config), plugin)
+            .FoundedByApplication(plan.MayFound);
+
+        var journal = JournalConnection.Of(system, plugin).StartAsPlanned(planned);
+        _groups = [journal];
+        RaftPersistence.Get(system).GetClient();
+        return journal;
+    }
+
     private RaftLeases StartLeases(ActorSystem system, ClusterPlan plan)
     {
         var proof = plan.IsListed ? DirectoryProof.TryTake(plan.DataDirectory!, plan.Address!) : null;
         try
         {
+            if (proof is not null) NodeRuntime.Of(system).OnStop(StopSteps.UnlockDirectory, proof.Dispose);
             if (_store.IsEmbedded) RevokeLeasesAsync().GetAwaiter().GetResult();
-            return RaftLeases.Start(system, new(_store.Client, Stop, proof?.Place));
+            var timeToLiveMin = plan.IsEmbedded ? LoneNode.TimeToLive : TimeSpan.Zero;
+            return RaftLeases.Start(system, new(_store.Client, proof?.Place, timeToLiveMin));
         }
         catch (Exception e)
         {
+            // The caller may start again at once, before the failed actor system has terminated.
             var cause = _store.Failure;
-            Stop();
-            if (cause is null) throw;
-
-            throw new InvalidOperationException($"The server of the leases has failed: {cause.Message}", e);
-        }
-
-        void Stop()
-        {
             proof?.Dispose();
-            StopAsync().Wait(StopTimeout);
+            StopGroupsAsync().Wait(StopSteps.StopClusterGroups.Limit);
+            if (cause is null) throw;
+            throw new InvalidOperationException($"The server of the leases has failed: {cause.Message}", e);
         }
     }
 
-    private async Task StopAsync()
+    private Task StopGroupsAsync()
     {
-        if (IsServer && _departure is not null) await _departure.WaitForOthersAsync().ConfigureAwait(false);
-
         // The release of the leases has given an election time. If neither server knows a leader even now, as
         // in the last copy that stops, open calls would wait in vain.
-        var drains = _store.Server is not { View.Leader: null }
-            || _journalHost.Server is not { View.Leader: null };
-        await Task.WhenAll(_journalHost.StopAsync(drains), _store.StopAsync(drains)).ConfigureAwait(false);
+        var drains = _groups.Any(group => group.Server is not { View.Leader: null });
+        return Task.WhenAll(_groups.Select(group => group.StopAsync(drains)));
     }
 
     // Only this process can reach an embedded store, so the holders are dead, and nobody has to wait.

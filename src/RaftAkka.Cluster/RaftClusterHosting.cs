@@ -7,7 +7,7 @@ using RaftAkka.Cluster.Formation;
 using RaftAkka.Cluster.Groups;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Hocon;
-using RaftAkka.Hosting.Systems;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence;
 using RaftAkka.Settings;
 

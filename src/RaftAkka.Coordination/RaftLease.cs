@@ -3,7 +3,7 @@ using Akka.Configuration;
 using Akka.Coordination;
 using Akka.Event;
 using RaftAkka.Coordination.Store;
-using RaftAkka.Hosting.Systems;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.KeyValue.Data;
 
 namespace RaftAkka.Coordination;
@@ -34,9 +34,8 @@ public sealed class RaftLease : Lease
     /// <exception cref="RaftAkka.Settings.RaftConfigurationException">A setting of the Raft client is missing or invalid.</exception>
     public RaftLease(LeaseSettings settings, ExtendedActorSystem system)
         : this(
-            RaftLeases.Get(system).Resolver.Extend(LeaseDuration.Of(system).Extend(settings)), RaftLeases.Get(system).Store,
-            RaftLeases.Get(system).UserOf(settings)) =>
-        _gate = MembershipGate.Of(system);
+            RaftLeases.Get(system).Extend(settings), RaftLeases.Get(system).Store, RaftLeases.Get(system).UserOf(settings)) =>
+        _gate = NodeRuntime.Of(system).Gate;
 
     internal RaftLease(LeaseSettings settings, LeaseStore store, LeaseUser user = LeaseUser.Application)
         : base(settings)

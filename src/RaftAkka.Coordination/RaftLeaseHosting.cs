@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Coordination;
 using Akka.Hosting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using RaftAkka.Hosting.Systems;
+using RaftAkka.Hosting.Runtime;
 
 namespace RaftAkka.Coordination;
 

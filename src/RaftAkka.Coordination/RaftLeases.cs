@@ -5,7 +5,7 @@ using Akka.Coordination;
 using Akka.Event;
 using RaftAkka.Client;
 using RaftAkka.Coordination.Store;
-using RaftAkka.Hosts;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.KeyValue;
 
 namespace RaftAkka.Coordination;
@@ -22,12 +22,9 @@ public sealed class RaftLeases : IExtension
 
     private static readonly TimeSpan SelfTestRetryDelay = TimeSpan.FromSeconds(10);
 
-    // Well within the 10 s that coordinated shutdown waits for the actor system.
-    private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(3);
-
     private readonly ExtendedActorSystem _system;
     private readonly TimeoutSettings _timeouts;
-    private readonly Action? _stopClient;
+    private readonly TimeSpan _timeToLiveMin;
 
     private RaftLeases(ExtendedActorSystem system, GivenStore? given)
     {
@@ -38,11 +35,12 @@ public sealed class RaftLeases : IExtension
             throw new ConfigurationException(
                 $"Invalid {RaftLease.ConfigPath}.key-prefix '{prefix}': expected 1 to {LeaseStore.PrefixBytesMax} bytes.");
 
-        (_system, _timeouts) = (system, LeaseDuration.Of(system).Extend(TimeoutSettings.Create(section)));
+        (_system, _timeToLiveMin) = (system, given?.TimeToLiveMin ?? TimeSpan.Zero);
+        _timeouts = Extend(TimeoutSettings.Create(section));
         var log = Logging.GetLogger(system, typeof(RaftLease));
         var setup = system.Settings.Setup.Get<LeaseClientSetup>();
         var own = given is null && !setup.HasValue ? OwnClient.Beside(system, system.Settings.Config, "The Raft lease") : null;
-        (Raft, _stopClient) = (given?.Client ?? own?.Client ?? setup.Value.Client, own is null ? given?.Stop : own.Stop);
+        Raft = given?.Client ?? own?.Client ?? setup.Value.Client;
         Store = new LeaseStore(new KeyValueClient(Raft), prefix, TimeProvider.System, log, given?.Place);
 
         Resolver = new ResolverLease(system);
@@ -52,9 +50,9 @@ public sealed class RaftLeases : IExtension
                 + "than release-after ({0} s) later, gets the lease and continues as a second cluster. Prefer "
                 + "keep-majority, and keep the lease for singletons and shards.", Resolver.ReleaseAfter.TotalSeconds);
 
-        // Not a phase of coordinated shutdown: singletons and entities of a downed node can run until the last phase.
-        // Registered at the very end, because Akka runs the last callback first, and waits for no earlier one.
-        SystemEnd.Run(system, () => system.RegisterOnTermination(Stop));
+        var runtime = NodeRuntime.Of(system);
+        if (own is not null) runtime.OnStop(StopSteps.StopLeaseClient, own.StopAsync);
+        runtime.OnStop(StopSteps.ReleaseLeases, ReleaseAsync);
 
         // A given store may not be bootstrapped yet. Its node's membership is a lease, and reports failures.
         if (given is null) _ = TestUntilItWorksAsync(NewTestLease());
@@ -77,9 +75,13 @@ public sealed class RaftLeases : IExtension
         return system.WithExtension<RaftLeases, Provider>();
     }
 
-    /// <summary>Starts the extension with a client that it stops after the last release, unless it already runs.</summary>
+    /// <summary>Starts the extension with the store of its node, unless it already runs.</summary>
     internal static RaftLeases Start(ActorSystem system, GivenStore given) =>
         (RaftLeases)system.RegisterExtension(new Provider { Given = given });
+
+    /// <summary>Lengthens a lease's time to live where this node needs that.</summary>
+    internal LeaseSettings Extend(LeaseSettings lease) =>
+        Resolver.Extend(lease.WithTimeoutSettings(Extend(lease.TimeoutSettings)));
 
     internal LeaseUser UserOf(LeaseSettings settings) => settings.LeaseName switch
     {
@@ -95,6 +97,9 @@ public sealed class RaftLeases : IExtension
     /// <summary>Acquires and releases a lease with a random name. That takes a read and three writes.</summary>
     /// <exception cref="LeaseException">Leases do not work now; the message says why.</exception>
     public Task SelfTestAsync() => TestAsync(NewTestLease());
+
+    private TimeoutSettings Extend(TimeoutSettings timeouts) =>
+        timeouts.HeartbeatTimeout < _timeToLiveMin ? timeouts.WithHeartbeatTimeout(_timeToLiveMin) : timeouts;
 
     private RaftLease NewTestLease() =>
         new(new LeaseSettings($"{_system.Name}-self-test-{Guid.NewGuid():N}", _system.Name, _timeouts, Config.Empty), Store);
@@ -126,20 +131,19 @@ public sealed class RaftLeases : IExtension
         }
     }
 
-    private void Stop()
+    private Task ReleaseAsync()
     {
         // The resolver's lease has to expire instead. Its holder may have downed itself, and the other side may not have asked yet.
         Store.Find(Resolver.Name)?.Abandon();
 
-        Store.DisposeAsync().AsTask().Wait(ReleaseTimeout);
-        _stopClient?.Invoke();
+        return Store.DisposeAsync().AsTask();
     }
 
     /// <summary>The store of a node that hosts or chooses it itself.</summary>
     /// <param name="Client">Its client.</param>
-    /// <param name="Stop">Stops the client.</param>
     /// <param name="Place">The node's <see cref="DirectoryProof.Place"/>; null if it has no proof.</param>
-    internal sealed record GivenStore(IRaftClient Client, Action Stop, string? Place);
+    /// <param name="TimeToLiveMin">The shortest <c>heartbeat-timeout</c>, whatever the settings say.</param>
+    internal sealed record GivenStore(IRaftClient Client, string? Place, TimeSpan TimeToLiveMin);
 
     private sealed class Provider : ExtensionIdProvider<RaftLeases>
     {

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Client;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 
 namespace RaftAkka.Hosting;

@@ -3,9 +3,9 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RaftAkka.Hosting.Configuration;
 using RaftAkka.Hosting.Leadership;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Settings;
-using RaftAkka.Tls;
 
 namespace RaftAkka.Hosting;
 
@@ -47,10 +47,12 @@ internal sealed class HostedServer(Func<ServerPlan> readPlan, IServiceProvider s
 
     public override void Start()
     {
-        TlsCheck.Run(Plan.Config, Settings, DateTimeOffset.UtcNow);
-        var share = ServerHosts.AtAddress(Settings, Plan.Config, HostLogger.OwnerOf(Application, Loggers));
-        SettingWarnings.Log(share.Host.System, Plan.Warnings);
-        Group = HostedGroup.Start(share, Plan.Config, () => Plan.Machine(Services), (_, message) => OnNodeEvent(message));
+        var owner = HostLogger.OwnerOf(Application, Loggers);
+        Group = new ServerStart(Settings, Plan.Config, () => Plan.Machine(Services), owner)
+        {
+            OnEvent = (_, message) => OnNodeEvent(message),
+        }.Run();
+        SettingWarnings.Log(Group.System, Plan.Warnings);
         Local = new LocalServer(Group.System.ActorSelection($"/user/{Settings.Group}/server"));
     }
 

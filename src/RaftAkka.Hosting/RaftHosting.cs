@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Hosting;
 using RaftAkka.Client;
 using RaftAkka.Hosting.Leadership;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Settings;
 
@@ -63,7 +64,7 @@ public static class RaftHosting
 
         var options = new RaftClientOptions();
         configure?.Invoke(options);
-        ShutdownPhases.Allow(builder, SystemGroups.Phase, options.DrainTimeout + HostedGroup.StopTimeout);
+        StopSteps.StopHostedGroups.ExtendPhase(builder, options.DrainTimeout);
         return builder.WithStart((system, _) => SystemGroups.Of(system).StartBeside(options));
     }
 
@@ -84,7 +85,7 @@ public static class RaftHosting
     {
         ArgumentNullException.ThrowIfNull(builder);
         var timeout = LeaderTimes.StopTimeoutOf(stopTimeout);
-        ShutdownPhases.Allow(builder, CoordinatedShutdown.PhaseBeforeServiceUnbind, timeout + TimeSpan.FromSeconds(1));
+        StopSteps.StopLeaderServices.ExtendPhase(builder, timeout);
         return builder.WithStart((system, _) => SystemGroups.Of(system).StartLeaderService<TService>(group ?? "", timeout));
     }
 

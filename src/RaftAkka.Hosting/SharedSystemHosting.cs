@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
 using RaftAkka.Hosting.Configuration;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
@@ -133,11 +134,6 @@ public static class SharedSystemHosting
             var server = SystemGroups.Of(system)
                 .StartInside(settings, () => machine(ApplicationSystem.ServicesOf(system)));
             registry.TryRegister<RaftNode>(server.Node);
-
-            // In this phase the clients are still served.
-            ShutdownPhases.Add(
-                system, CoordinatedShutdown.PhaseBeforeServiceUnbind, $"raft-transfer-{settings.Group}",
-                server.HandOverAsync);
         });
     }
 
@@ -147,17 +143,8 @@ public static class SharedSystemHosting
     {
         if (listenOn is not null) builder.WithRemoting(new RemoteOptions { HostName = listenOn, Port = 0 });
         builder.AddHocon(ApplicationSystem.Additions, HoconAddMode.Append);
-        ShutdownPhases.Allow(builder, CoordinatedShutdown.PhaseServiceRequestsDone, drainTimeout + TimeSpan.FromSeconds(1));
-        return builder.WithStart((system, _) =>
-        {
-            var own = settings(system);
-            var client = SystemGroups.Of(system).StartInside(own);
-
-            // The application has stopped taking requests, and the actors that answer the open calls still run.
-            ShutdownPhases.Add(
-                system, CoordinatedShutdown.PhaseServiceRequestsDone, $"stop-raft-client-{own.Group}",
-                () => client.StopAsync(drainTimeout));
-        });
+        StopSteps.DrainClients.ExtendPhase(builder, drainTimeout);
+        return builder.WithStart((system, _) => SystemGroups.Of(system).StartInside(settings(system), drainTimeout));
     }
 
     // The transport reads raft.tls from the configuration of the actor system, and not from the file of a server or client.

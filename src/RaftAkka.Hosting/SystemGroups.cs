@@ -3,6 +3,7 @@ using Akka.Actor;
 using RaftAkka.Client;
 using RaftAkka.Hosting.Configuration;
 using RaftAkka.Hosting.Leadership;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Hosts;
 using RaftAkka.Protocol;
@@ -17,9 +18,6 @@ namespace RaftAkka.Hosting;
 /// </summary>
 internal sealed class SystemGroups(ActorSystem application) : IExtension
 {
-    /// <summary>Singletons and shards have stopped before this phase, so they can call the cluster until their end.</summary>
-    public const string Phase = CoordinatedShutdown.PhaseBeforeActorSystemTerminate;
-
     // Only the start adds to these, and Akka.Hosting starts actors one after the other.
     private readonly ConcurrentDictionary<string, IRaftServer> _servers = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, RaftClient> _clients = new(StringComparer.Ordinal);
@@ -27,6 +25,8 @@ internal sealed class SystemGroups(ActorSystem application) : IExtension
     private bool _isChecked;
 
     public RaftClient? OnlyClient => _clients.Values.ToArray() is [var only] ? only : null;
+
+    private NodeRuntime Runtime => NodeRuntime.Of(application);
 
     private IServiceProvider Services => ApplicationSystem.ServicesOf(application);
 
@@ -51,15 +51,18 @@ internal sealed class SystemGroups(ActorSystem application) : IExtension
         TlsCheck.Run(application.Settings.Config, settings, application.Scheduler.Now);
         var server = new HostedGroup(RaftHost.Of(application), settings, machine);
         _servers[settings.Group.Value] = server;
+        Runtime.Add(server);
+        Runtime.OnStop(StopSteps.TransferLeadership, server.HandOverAsync, settings.ElectionTimeoutMax * 2);
         return server;
     }
 
     /// <summary>Starts a client in the actor system.</summary>
-    public RaftClient StartInside(RaftClientSettings settings)
+    public void StartInside(RaftClientSettings settings, TimeSpan drainTimeout)
     {
         CheckSystemOnce();
         RequireFirstClient(settings.Group);
-        return _clients[settings.Group.Value] = RaftClient.Start(application, settings);
+        var client = _clients[settings.Group.Value] = RaftClient.Start(application, settings);
+        Runtime.OnStop(StopSteps.DrainClients, () => client.StopAsync(drainTimeout), drainTimeout);
     }
 
     public void StartBeside(RaftOptions options)
@@ -78,22 +81,24 @@ internal sealed class SystemGroups(ActorSystem application) : IExtension
                 application.EventStream.Publish(message);
             },
         };
-        Start(server);
+        Start(server, plan.Settings.ElectionTimeoutMax * 2);
+        Runtime.Add(server.Group!);
         _servers[plan.Settings.Group.Value] = server;
     }
 
     public void StartBeside(RaftClientOptions options)
     {
         var plan = new CompanionOptions(application).Client(options, group => FindHosted(group)?.Plan);
-        if (CoordinatedShutdown.Get(application).Timeout(Phase) < plan.DrainTimeout)
+        var phase = StopSteps.StopHostedGroups.Phase;
+        if (CoordinatedShutdown.Get(application).Timeout(phase) < plan.DrainTimeout)
             SettingWarnings.Log(application, [
-                $"DrainTimeout is {plan.DrainTimeout}, but Akka ends the shutdown phase {Phase} earlier. Set DrainTimeout in "
+                $"DrainTimeout is {plan.DrainTimeout}, but Akka ends the shutdown phase {phase} earlier. Set DrainTimeout in "
                     + "WithRaftClient, which extends the phase.",
             ]);
 
         RequireFirstClient(plan.Settings.Group);
         var client = new HostedClient(() => plan, Services) { Application = application };
-        Start(client);
+        Start(client, plan.DrainTimeout);
         _clients[plan.Settings.Group.Value] = client.Client;
     }
 
@@ -104,26 +109,16 @@ internal sealed class SystemGroups(ActorSystem application) : IExtension
             $"The leader service {typeof(TService).Name} finds no server of the Raft group \"{(group is "" ? "raft" : group)}\", so "
             + "the application does not start. Call WithRaft before it; after services.AddRaft, use AddLeaderService.");
         var host = new LeaderServiceRunner<TService>(server, Services, stopTimeout);
-        SystemEnd.Run(application, host.Dispose);
-
-        // In the first phase, the application's actors and the client still work.
-        ShutdownPhases.Add(
-            application, CoordinatedShutdown.PhaseBeforeServiceUnbind, "stop-leader-service",
-            () => host.StopAsync(CancellationToken.None));
+        Runtime.OnStop(StopSteps.StopLeaderServices, () => host.StopAsync(CancellationToken.None), stopTimeout);
         _ = host.StartAsync(CancellationToken.None);   // It does not wait.
     }
 
-    private void Start(HostedSystem hosted)
+    private void Start(HostedSystem hosted, TimeSpan timeToStop)
     {
-        if (_beside.IsEmpty)
-            ShutdownPhases.Add(application, Phase, "stop-raft", () =>
-                Task.WhenAll(_beside.Select(one => one.StoppedAsync(CancellationToken.None))));
-
         hosted.Start();
         _beside.Enqueue(hosted);
-
-        // The application can turn the coordinated shutdown off, or that has passed the phase during this start.
-        SystemEnd.Run(application, hosted.Dispose);
+        Runtime.OnStop(StopSteps.CloseHostedGroups, () => hosted.DisposeAsync().AsTask());
+        Runtime.OnStop(StopSteps.StopHostedGroups, () => hosted.StoppedAsync(CancellationToken.None), timeToStop);
     }
 
     private void RequireFirstServer(GroupName group)

@@ -4,7 +4,7 @@ using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Persistence.Hosting;
 using RaftAkka.Hocon;
-using RaftAkka.Hosting.Systems;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Settings;
 

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using RaftAkka.Hosts;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Telemetry;
 using RaftAkka.Views.Following;
@@ -13,9 +13,6 @@ namespace RaftAkka.Views;
 /// <summary>One view from its start until its actor system ends.</summary>
 internal sealed class RunningView(ViewPlan plan)
 {
-    // A canceled handler gets 2 s of it.
-    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(4);
-
     // Below the timeout of the journal's circuit breaker, whose error would name no cause.
     private static readonly TimeSpan DeleteTimeout = TimeSpan.FromSeconds(30);
 
@@ -41,19 +38,12 @@ internal sealed class RunningView(ViewPlan plan)
         plan.Journal().Deletes.Add(runner.AllowsDeletes, DeleteTimeout, _progress.Describe);
         var run = Task.Run(() => runner.RunAsync(stop.Token));
         All[this] = true;
-
-        // The view stops before its journal, unless the system ends without Akka's coordinated shutdown.
-        SystemEnd.Run(system, () => StopAsync().Wait());
-        CoordinatedShutdown.Get(system).AddTask(
-            CoordinatedShutdown.PhaseBeforeActorSystemTerminate, $"raft-view-{plan.Name}", StopAsync);
-
-        async Task<Akka.Done> StopAsync()
+        NodeRuntime.Of(system).OnStop(StopSteps.StopViews, async () =>
         {
             All.TryRemove(this, out _);
             await stop.CancelAsync().ConfigureAwait(false);
-            await run.WaitAsync(StopTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            return Akka.Done.Instance;
-        }
+            await run.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        });
     }
 
     /// <returns>The connection string of the file.</returns>

@@ -115,7 +115,7 @@ public sealed class WithRaftTests : HostedApplication
             .WithRaft(Server).WithRaftClient(),
         system =>
         {
-            Assert.Equal(TimeSpan.FromSeconds(60), CoordinatedShutdown.Get(system).Timeout(SystemGroups.Phase));
+            Assert.Equal(TimeSpan.FromSeconds(60), CoordinatedShutdown.Get(system).Timeout(CoordinatedShutdown.PhaseBeforeActorSystemTerminate));
             return Task.CompletedTask;
         });
 

@@ -133,7 +133,8 @@ public sealed partial class FolderTests
             Files     :
             """,
         ["RaftAkka.Hosting"] = """
-            .             : Systems Configuration Leadership
+            .             : Runtime Systems Configuration Leadership
+            Runtime       : Systems
             Systems       : Leadership
             Configuration :
             Leadership    :
@@ -331,7 +332,7 @@ public sealed partial class FolderTests
 
     private static string PathOf(string project) => Repository.PathOf(Plans.ContainsKey(project) ? "src" : "tests", project);
 
-    [GeneratedRegex("(?<=^RaftAkka/)(Applications|Foundation/(Storage|Remoting|Runtime))/")]
+    [GeneratedRegex("(?<=^RaftAkka/)(Applications|Foundation/(Storage|Remoting|Runtime))/|(?<=^RaftAkka.Hosting/)Node/")]
     private static partial Regex GroupingFolder();
 
     // A long list of names continues in the next line.

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
 using RaftAkka.Coordination.Store;
-using RaftAkka.Hosting.Systems;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Data;
 
@@ -25,12 +25,11 @@ internal sealed class Departure(Address self, LeaseStore store, TimeSpan timeToL
 
     public void AddToShutdown(Akka.Cluster.Cluster cluster, Func<bool> isMember)
     {
-        ShutdownPhases.Add(
-            cluster.System, CoordinatedShutdown.PhaseBeforeServiceUnbind, "raft-departure",
+        var runtime = NodeRuntime.Of(cluster.System);
+        runtime.OnStop(
+            StopSteps.AnnounceDeparture,
             () => isMember() && OthersIn(cluster).Any() ? AnnounceAsync() : Task.CompletedTask);
-        ShutdownPhases.Add(
-            cluster.System, CoordinatedShutdown.PhaseClusterShardingShutdownRegion, "raft-departure",
-            () => LetYoungerOnesLeaveAsync(cluster));
+        runtime.OnStop(StopSteps.AwaitYoungerNodes, () => LetYoungerOnesLeaveAsync(cluster));
     }
 
     /// <summary>Ends when no other node that stops needs this node's Raft servers any more.</summary>

@@ -4,7 +4,7 @@ using Akka.Configuration;
 using Akka.Event;
 using RaftAkka.Cluster.HandOver;
 using RaftAkka.Coordination;
-using RaftAkka.Hosting.Systems;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Formation;
@@ -40,7 +40,7 @@ public sealed class RaftFormation : IExtension
         var roster = new Roster(leases.Store.Client, prefix, node.Name, leases.Store.Succession);
         _membership = new Membership(
             node, roster, leases.Store.Keeper, leases.HeartbeatTimeout, leases.Store.Time, _log);
-        MembershipGate.Of(system).CloseWhile(() => _membership.Obstacle);
+        NodeRuntime.Of(system).Gate.CloseWhile(() => _membership.Obstacle);
         Departure = new Departure(_cluster.SelfAddress, leases.Store, leases.HeartbeatTimeout);
         Departure.AddToShutdown(_cluster, () => IsMember);
         DroppedRequests.ReturnToRegions(system);

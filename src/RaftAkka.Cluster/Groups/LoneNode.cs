@@ -27,13 +27,12 @@ internal static class LoneNode
 
     // No other node can take over, so a lease may outlast a breakpoint. The odd second tells these leases
     // from an application's own.
-    private static readonly TimeSpan TimeToLive = new(hours: 3, minutes: 0, seconds: 1);
+    public static readonly TimeSpan TimeToLive = new(hours: 3, minutes: 0, seconds: 1);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     /// <summary>Call it before the journal and the leases start.</summary>
     public static void Prepare(ActorSystem system, ILoggingAdapter log)
     {
-        LeaseDuration.Of(system).Minimum = TimeToLive;
         if (!IsInDevelopment(system))
             log.Warning(
                 "This node has no list of servers, and its environment is {0}. Each copy that starts like "

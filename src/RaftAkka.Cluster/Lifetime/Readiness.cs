@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
 using RaftAkka.Cluster.Formation;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence.Handling;
 
 namespace RaftAkka.Cluster.Lifetime;
@@ -12,7 +13,6 @@ internal sealed class Readiness : IExtension
     private static readonly TimeSpan RegionTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly ActorSystem _system;
-    private volatile bool _isStopping;
     private volatile bool _wasReady;
 
     private Readiness(ActorSystem system) => _system = system;
@@ -21,10 +21,6 @@ internal sealed class Readiness : IExtension
     public bool WasReady => _wasReady;
 
     public static Readiness Of(ActorSystem system) => system.WithExtension<Readiness, Provider>();
-
-    /// <summary>Makes the node not ready for good.</summary>
-    /// <returns>False if it was stopping already.</returns>
-    public bool BeginStop() => !Interlocked.Exchange(ref _isStopping, true);
 
     /// <summary>Why the node is not ready; null if it is.</summary>
     /// <param name="findServerProblem">The same for the Raft servers in this process.</param>
@@ -41,10 +37,7 @@ internal sealed class Readiness : IExtension
         return problem;
     }
 
-    private string? StopProblem() =>
-        _isStopping || CoordinatedShutdown.Get(_system).ShutdownReason is not null
-            ? "This node is stopping."
-            : null;
+    private string? StopProblem() => NodeRuntime.Of(_system).IsStopping ? "This node is stopping." : null;
 
     private async Task<string?> FindStartProblemAsync()
     {

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Hosting;
 using Akka.Persistence.Query;
-using RaftAkka.Hosting.Systems;
+using RaftAkka.Hosting.Runtime;
 
 namespace RaftAkka.Cluster.Projections;
 

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Client;
-using RaftAkka.Hosting.Systems;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosts;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Calls;
@@ -20,7 +20,6 @@ namespace RaftAkka.Cluster.Reminders;
 public sealed class RaftReminders : IExtension
 {
     private static readonly TimeSpan Century = TimeSpan.FromDays(36_525);
-    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(1);
 
     internal RaftReminders(ExtendedActorSystem system)
     {
@@ -43,14 +42,8 @@ public sealed class RaftReminders : IExtension
             await Store.Acknowledged.WaitAsync(token).ConfigureAwait(false);
             await Recipients.DrainAsync(token).ConfigureAwait(false);
         };
-        SystemEnd.Run(system, Stop);
-        ShutdownPhases.Add(system, CoordinatedShutdown.PhaseServiceUnbind, "raft-reminders", () =>
-        {
-            Stop();
-            return Task.CompletedTask;
-        });
-        ShutdownPhases.Add(system, CoordinatedShutdown.PhaseClusterLeave, "raft-reminders",
-            () => Task.WhenAny(Store.Acknowledged, Task.Delay(StopTimeout)));
+        NodeRuntime.Of(system).OnStop(StopSteps.StopReminders, Stop);
+        NodeRuntime.Of(system).OnStop(StopSteps.StoreAcknowledgements, () => Store.Acknowledged);
         _ = Recipients.RunAsync();
         _ = Monitor.RunAsync();
 

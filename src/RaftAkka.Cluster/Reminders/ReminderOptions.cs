@@ -3,7 +3,7 @@ using Akka.Configuration;
 using Akka.Hosting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Hocon;
-using RaftAkka.Hosting.Systems;
+using RaftAkka.Hosting.Runtime;
 
 namespace RaftAkka.Cluster.Reminders;
 

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Configuration;
 using RaftAkka.Dispatch;
 using RaftAkka.Hosts;
 using RaftAkka.Memory;
@@ -7,7 +6,6 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Server.Messages;
 using RaftAkka.Settings;
-using RaftAkka.Tls;
 using RaftAkka.UserCode;
 
 namespace RaftAkka.Hosting.Systems;
@@ -90,31 +88,6 @@ internal sealed class HostedGroup : IRaftServer
 
     /// <summary>Whether <see cref="StopAsync"/> has stopped the server.</summary>
     public bool IsStopped { get; private set; }
-
-    /// <summary>Starts a server in a host of RaftAkka's. If that throws, it has left the host.</summary>
-    /// <param name="share">The server's share in its host.</param>
-    /// <param name="config">Its HOCON settings, for the access rules.</param>
-    /// <param name="machine">Creates a new, empty state machine.</param>
-    /// <param name="onEvent">Gets the node's events, one at a time.</param>
-    /// <param name="memory">The heap that the machine needs, if it claims none itself.</param>
-    public static HostedGroup Start(
-        HostShare share, Config config, Func<IStateMachine> machine, Action<HostedGroup, object> onEvent,
-        MemoryShare? memory = null)
-    {
-        try
-        {
-            ApplicationSystem.RequireTransportForTls(share.Host.System);
-            share.Host.Groups[share.Server!.Group.Value].Access = TlsSettings.From(config)?.Access;
-            var group = new HostedGroup(share.Host, share.Server, machine, onEvent, share);
-            if (memory is not null) share.Host.Memory.Claim(group, memory);
-            return group;
-        }
-        catch
-        {
-            share.LeaveAsync().Wait(StopTimeout);
-            throw;
-        }
-    }
 
     /// <summary>Transfers the leadership if the node leads. Meanwhile it serves its clients.</summary>
     /// <remarks>Without an answer, the node has stopped or hangs, and the others elect a leader.</remarks>

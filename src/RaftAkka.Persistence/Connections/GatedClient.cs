@@ -1,5 +1,5 @@
 using RaftAkka.Client;
-using RaftAkka.Hosting.Systems;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Protocol;
 
 namespace RaftAkka.Persistence.Connections;

@@ -1,11 +1,11 @@
 using Akka.Actor;
 using RaftAkka.Client;
 using RaftAkka.Hosting.Configuration;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Hosts;
 using RaftAkka.Memory;
 using RaftAkka.Protocol;
-using RaftAkka.Tls;
 
 namespace RaftAkka.Persistence.Connections;
 
@@ -28,12 +28,12 @@ internal sealed class GroupNode
         SettingWarnings.Log(application, plan.Client.Warnings.Union(plan.Server?.Warnings ?? []));
         if (plan.Server is { Settings: var settings, Config: var config })
         {
-            if (!plan.IsEmbedded) TlsCheck.Run(config, settings, application.Scheduler.Now);
-            Server = HostedGroup.Start(
-                plan.IsEmbedded
-                    ? ServerHosts.WithoutPort(settings, config, _owner)
-                    : ServerHosts.AtAddress(settings, config, _owner),
-                config, machine, plan.IsEmbedded ? OnEmbeddedEvent : EmbeddedAddress.OnNodeEvent, memory);
+            Server = new ServerStart(settings, config, machine, _owner)
+            {
+                HasPort = !plan.IsEmbedded,
+                Memory = memory,
+                OnEvent = plan.IsEmbedded ? OnEmbeddedEvent : EmbeddedAddress.OnNodeEvent,
+            }.Run();
         }
 
         try
@@ -48,6 +48,8 @@ internal sealed class GroupNode
             Server?.LeaveAsync(handsOver: false).Wait(HostedGroup.StopTimeout);
             throw;
         }
+
+        if (Server is not null) NodeRuntime.Of(application).Add(Server);
     }
 
     public RaftClient Client { get; }

@@ -4,8 +4,8 @@ using Akka.Event;
 using Akka.Persistence;
 using RaftAkka.Client;
 using RaftAkka.Hosting.Configuration;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
-using RaftAkka.Hosts;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Storage;
@@ -21,14 +21,12 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
 {
     // Long enough for an election, and short enough for the caller of a health check.
     private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
 
     private static readonly byte[] Ping = new PingJournal().Encode();
     private static readonly byte[] WriteProbe = new ProbeWrite().Encode();
 
     private readonly Lock _starting = new();
     private volatile Started? _started;
-    private volatile bool _isStopTakenOver;
 
     /// <summary>
     /// The journal's calls. A start that has failed is tried again, because its cause can pass.
@@ -40,19 +38,10 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
 
     public SkippedSnapshots Skipped { get; } = new();
 
-    /// <summary>Whether no other node can join the application's Akka cluster.</summary>
-    public bool IsOnlyNode { get; set; }
-
-    /// <summary>Whether the application founds the journal's cluster. Set it before the start.</summary>
-    public bool IsFoundedByApplication { get; set; }
-
-    /// <summary>Settings that take precedence over the application's. Set them before the start.</summary>
-    public Config Overrides { get; set; } = Config.Empty;
-
     /// <summary>Whether the settings say where the journal is.</summary>
-    public bool IsConfigured => GroupPlan.IsSet(Settings.GetConfig(plugin));
+    public bool IsConfigured => _started is not null || GroupPlan.IsSet(Settings.GetConfig(plugin));
 
-    private Config Settings => Overrides.WithFallback(application.Settings.Config);
+    private Config Settings => application.Settings.Config;
 
     /// <param name="system">The application's actor system.</param>
     /// <param name="plugin">The path of the journal's section.</param>
@@ -104,12 +93,10 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         return host.Client;
     }
 
-    /// <summary>Returns the host, which the caller now has to stop after the actor system.</summary>
-    public GroupNode TakeOverStop()
+    /// <summary>Starts the journal as a part of a node that has planned it, and that will stop it.</summary>
+    public GroupNode StartAsPlanned(GroupPlan plan)
     {
-        var host = Start().Host;
-        _isStopTakenOver = true;
-        return host;
+        lock (_starting) return (_started ??= StartHost(plan)).Host;
     }
 
     public async Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken token)
@@ -156,37 +143,39 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     {
         if (_started is { } started) return started;
 
-        lock (_starting) return _started ??= StartHost();
+        lock (_starting) return _started ??= StartFromSettings();
     }
 
-    private Started StartHost()
+    private Started StartFromSettings()
     {
-        var plan = GroupPlan.Read(Settings, plugin).FoundedByApplication(IsFoundedByApplication);
-        if (plan.Server?.Settings.DataDirectory is { } directory)
-            SettingWarnings.Log(application, NearbyJournals.Check(
-                GroupPlan.Owner(plugin), directory, GroupPlan.DirectoriesIn(Settings)));
-
-        var host = new GroupNode(application, plan, () => new JournalMachine(), JournalMemory.Share);
-        if (plan.IsEmbedded && application.Settings.HasCluster && !IsOnlyNode)
+        var plan = GroupPlan.Read(Settings, plugin);
+        var started = StartHost(plan);
+        if (plan.IsEmbedded && application.Settings.HasCluster)
             SettingWarnings.Log(application, [
                 $"{plugin} is embedded, so no other node of the Akka cluster sees its events. Unless this is "
                 + "the only node, set id and members, or client.seeds.",
             ]);
         try
         {
-            SystemEnd.Run(application, () =>
-            {
-                if (!_isStopTakenOver) host.StopAsync().Wait(StopTimeout);
-            });
+            NodeRuntime.Of(application).OnStop(StopSteps.StopJournals, () => started.Host.StopAsync());
+            return started;
         }
         catch (InvalidOperationException e)
         {
             throw new ObjectDisposedException("The application's actor system has terminated.", e);
         }
+    }
 
+    private Started StartHost(GroupPlan plan)
+    {
+        if (plan.Server?.Settings.DataDirectory is { } directory)
+            SettingWarnings.Log(application, NearbyJournals.Check(
+                GroupPlan.Owner(plugin), directory, GroupPlan.DirectoriesIn(Settings)));
+
+        var host = new GroupNode(application, plan, () => new JournalMachine(), JournalMemory.Share);
         Func<Exception?>? failure = plan.IsEmbedded ? () => host.Failure : null;
-        var gated =
-            new GatedClient(host.Client, MembershipGate.Of(application), plan.Client.Settings.Timeout);
+        var gate = NodeRuntime.Of(application).Gate;
+        var gated = new GatedClient(host.Client, gate, plan.Client.Settings.Timeout);
         return new Started(host, new JournalClient(gated, failure));
     }
 

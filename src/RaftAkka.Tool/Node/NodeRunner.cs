@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Akka.Event;
 using OpenTelemetry.Metrics;
 using RaftAkka.Etcd;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Hosts;
 using RaftAkka.Inbound;
@@ -123,15 +124,19 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
         try
         {
             await OwnAddress.EnsureIsFreeAsync(file.Settings);
-            var share = ServerHosts.AtAddress(
-                file.Settings, file.Config.WithFallback(Machine.Dispatcher), new HostOwner(this, Log: _ => { }),
-                StandardErrorLogger.Hocon(file.LogLevel, format));
-            ApplicationSystem.WarnOfMissingSettings(share.Host.System);
-            return HostedGroup.Start(share, file.Config, CreateMachine, (server, message) =>
+            var config = file.Config.WithFallback(Machine.Dispatcher);
+            var started = new ServerStart(file.Settings, config, CreateMachine, new HostOwner(this, Log: _ => { }))
             {
-                Machine.OnEvent?.Invoke(server, message);
-                _refreshLivePage?.Invoke();
-            }, Machine.Memory);
+                Logger = StandardErrorLogger.Hocon(file.LogLevel, format),
+                Memory = Machine.Memory,
+                OnEvent = (server, message) =>
+                {
+                    Machine.OnEvent?.Invoke(server, message);
+                    _refreshLivePage?.Invoke();
+                },
+            }.Run();
+            ApplicationSystem.WarnOfMissingSettings(started.System);
+            return started;
         }
         catch (Exception exception) when (NodeFailures.ExplainStart(exception, file.Settings) is { } failure)
         {

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Akka.Actor;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
-using RaftAkka.Hosts;
 using RaftAkka.KeyValue;
 using RaftAkka.Log;
 using RaftAkka.Operations;
@@ -53,9 +53,11 @@ internal static class TrialServer
             DataDirectory = data.Directory,
             Heals = false,
         };
-        var share = ServerHosts.WithoutPort(settings, machine.Defaults, new HostOwner(data, Log: _ => { }));
-        var server =
-            HostedGroup.Start(share, machine.Defaults, machine.Create, (_, _) => { }, machine.Memory);
+        var server = new ServerStart(settings, machine.Defaults, machine.Create, new(data, Log: _ => { }))
+        {
+            HasPort = false,
+            Memory = machine.Memory,
+        }.Run();
         try
         {
             return await AwaitReplayAsync(server, stop);

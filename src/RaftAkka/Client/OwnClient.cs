@@ -92,18 +92,19 @@ internal sealed class OwnClient
         return new OwnClient(new RaftClient(settings.Timeout), settings, share);
     }
 
-    /// <summary>Stops the client, and waits for <see cref="Ended"/>.</summary>
-    public void Stop()
+    /// <summary>Stops the client.</summary>
+    /// <returns><see cref="Ended"/>.</returns>
+    public Task StopAsync()
     {
         Client.Dispose();
-        Ended.Wait(StopTimeout);
+        return Ended;
     }
 
     /// <summary>Stops the client when an actor system terminates, after the actors below /user.</summary>
     /// <returns>The client.</returns>
     public RaftClient StopWith(ActorSystem application)
     {
-        var keeper = SystemEnd.Run(application, Stop);
+        var keeper = SystemEnd.Run(application, () => StopAsync().Wait(StopTimeout));
         Ended.ContinueWith(_ => ((IInternalActorRef)keeper).Stop(), TaskScheduler.Default);
         return Client;
     }

@@ -8,6 +8,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Formation;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Connections;
@@ -112,7 +113,7 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
         await journal.ExecuteAsync(write, default);
         Assert.True(RaftFormation.Get(system).IsMember);
 
-        MembershipGate.Of(system).CloseWhile(() => "It is closed.");
+        NodeRuntime.Of(system).Gate.CloseWhile(() => "It is closed.");
         var held = journal.ExecuteAsync(write, default);
         var lease = Akka.Coordination.LeaseProvider.Get(system)
             .GetLease("l", Coordination.RaftLease.ConfigPath, "me").Acquire();
@@ -120,7 +121,7 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
         await Coordination.RaftLeases.Get(system).SelfTestAsync();
         Assert.False(held.IsCompleted || lease.IsCompleted);
 
-        MembershipGate.Of(system).CloseWhile(() => null);
+        NodeRuntime.Of(system).Gate.CloseWhile(() => null);
         await held;
         Assert.True(await lease);
 

@@ -1,21 +1,18 @@
-using Akka.Actor;
 using RaftAkka.Client;
 
-namespace RaftAkka.Hosting.Systems;
+namespace RaftAkka.Hosting.Runtime;
 
 /// <summary>
 /// Holds back a node's journal writes and lease acquisitions while it cannot prove that it belongs to the one
 /// Akka cluster. The gate is always open unless RaftAkka forms that cluster.
 /// </summary>
-internal sealed class MembershipGate : IExtension
+internal sealed class MembershipGate
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
 
     private volatile Func<string?> _obstacle = () => null;
 
     public bool IsOpen => _obstacle() is null;
-
-    public static MembershipGate Of(ActorSystem system) => system.WithExtension<MembershipGate, Provider>();
 
     /// <param name="obstacle">Says in a sentence why the gate is closed; null if it is open.</param>
     public void CloseWhile(Func<string?> obstacle) => _obstacle = obstacle;
@@ -32,10 +29,5 @@ internal sealed class MembershipGate : IExtension
 
             await Task.Delay(RetryDelay, token).ConfigureAwait(false);
         }
-    }
-
-    private sealed class Provider : ExtensionIdProvider<MembershipGate>
-    {
-        public override MembershipGate CreateExtension(ExtendedActorSystem system) => new();
     }
 }

@@ -6,12 +6,12 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using RaftAkka.Hosting.Systems;
 
-namespace RaftAkka.Cluster.Lifetime;
+namespace RaftAkka.Hosting.Runtime;
 
 /// <summary>
 /// Orders the stop of a node in a .NET host. After SIGTERM, the node is not ready, and serves for a delay in
 /// which load balancers notice that. Then the host stops its web server, which finishes its requests, and
-/// then the actor system. Akka's coordinated shutdown hands over the entities, and stops the servers last.
+/// then the actor system. The <see cref="StopSteps"/> continue from there.
 /// </summary>
 /// <remarks>
 /// A host stops its services in the reverse order of their registration. <c>WebApplication</c> registers its
@@ -25,16 +25,16 @@ internal sealed class HostStop
     private readonly ActorSystem _system;
     private readonly IHostApplicationLifetime? _host;
     private readonly TimeSpan _requestTime;
-    private readonly TimeSpan _delay;
-    private readonly Readiness _readiness;
+    private readonly Func<TimeSpan> _delay;
+    private readonly NodeRuntime _runtime;
     private readonly CoordinatedShutdown _shutdown;
 
-    private HostStop(ActorSystem system, IServiceProvider services, TimeSpan delay)
+    private HostStop(ActorSystem system, IServiceProvider services, Func<TimeSpan> delay)
     {
         (_system, _delay) = (system, delay);
         _host = services.GetService<IHostApplicationLifetime>();
         _requestTime = HalfOfShutdownTimeout(services);
-        (_readiness, _shutdown) = (Readiness.Of(system), CoordinatedShutdown.Get(system));
+        (_runtime, _shutdown) = (NodeRuntime.Of(system), CoordinatedShutdown.Get(system));
     }
 
     /// <summary>
@@ -42,8 +42,8 @@ internal sealed class HostStop
     /// registration, so ours then comes before the host's.
     /// </summary>
     /// <param name="system">The node.</param>
-    /// <param name="delay">How long it serves after SIGTERM, if anything has seen it ready.</param>
-    public static void Order(ActorSystem system, TimeSpan delay)
+    /// <param name="delay">Tells at SIGTERM how long the node should still serve.</param>
+    public static void Order(ActorSystem system, Func<TimeSpan> delay)
     {
         var services = ApplicationSystem.ServicesOf(system);
         var stop = new HostStop(system, services, delay);
@@ -75,23 +75,20 @@ internal sealed class HostStop
     {
         if (_host is null)
             StopActorSystem();
-        else if (_readiness.BeginStop() && _readiness.WasReady && _delay > TimeSpan.Zero && !IsAlone())
+        else if (_runtime.BeginStop() && _delay() is { Ticks: > 0 } delay)
         {
             Logging.GetLogger(_system, typeof(HostStop)).Info(
                 "This node has received SIGTERM. It is not ready from now on, and stops in {0} s.",
-                _delay.TotalSeconds);
-            _host.ApplicationStopping.WaitHandle.WaitOne(_delay);
+                delay.TotalSeconds);
+            _host.ApplicationStopping.WaitHandle.WaitOne(delay);
         }
     }
-
-    // No other copy could take the requests of the only member.
-    private bool IsAlone() => Akka.Cluster.Cluster.Get(_system).State.Members.Count <= 1;
 
     private void OnProcessExit(object? sender, EventArgs exit) => StopActorSystem();
 
     private void OnHostStopping()
     {
-        _readiness.BeginStop();
+        _runtime.BeginStop();
         if (!_host!.ApplicationStarted.IsCancellationRequested)
         {
             AppDomain.CurrentDomain.UnhandledException += OnStartCanceled;

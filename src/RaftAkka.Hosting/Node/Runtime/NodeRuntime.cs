@@ -1,0 +1,58 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using RaftAkka.Hosting.Systems;
+
+namespace RaftAkka.Hosting.Runtime;
+
+/// <summary>
+/// The owner of all that RaftAkka runs for one actor system of an application, however that is hosted. The
+/// packages of the journal, the lease, the cluster and the views meet here. Thread-safe.
+/// </summary>
+internal sealed class NodeRuntime : IExtension
+{
+    private readonly ActorSystem _system;
+    private readonly NodeStop _stop;
+    private readonly ConcurrentQueue<HostedGroup> _servers = new();
+    private volatile bool _isHostStopping;
+
+    private NodeRuntime(ActorSystem system) => (_system, _stop) = (system, new NodeStop(system));
+
+    /// <summary>The Raft servers of this node, in the order of their start.</summary>
+    public IReadOnlyCollection<HostedGroup> Servers => _servers;
+
+    public MembershipGate Gate { get; } = new();
+
+    /// <summary>Whether a signal, the host or Akka has begun the stop.</summary>
+    public bool IsStopping => _isHostStopping || CoordinatedShutdown.Get(_system).ShutdownReason is not null;
+
+    public static NodeRuntime Of(ActorSystem system) => system.WithExtension<NodeRuntime, Provider>();
+
+    public void Add(HostedGroup server) => _servers.Enqueue(server);
+
+    /// <summary>Notes that the host is going to stop the actor system.</summary>
+    /// <returns>False if that was noted before.</returns>
+    public bool BeginStop() => !Interlocked.Exchange(ref _isHostStopping, true);
+
+    /// <summary>Adds an action to a step of the stop.</summary>
+    /// <param name="step">One of the <see cref="StopSteps"/>.</param>
+    /// <param name="action">Returns soon, with a task for whatever takes longer.</param>
+    /// <param name="configured">The time that the user's settings add to the step's limit.</param>
+    /// <exception cref="InvalidOperationException">
+    /// The actor system has terminated. An action that frees something has run.
+    /// </exception>
+    public void OnStop(StopStep step, Func<Task> action, TimeSpan configured = default) =>
+        _stop.Add(step, action, configured);
+
+    /// <summary>Adds an action that does not wait.</summary>
+    /// <inheritdoc cref="OnStop(StopStep, Func{Task}, TimeSpan)" path="/exception"/>
+    public void OnStop(StopStep step, Action action) => OnStop(step, () =>
+    {
+        action();
+        return Task.CompletedTask;
+    });
+
+    private sealed class Provider : ExtensionIdProvider<NodeRuntime>
+    {
+        public override NodeRuntime CreateExtension(ExtendedActorSystem system) => new(system);
+    }
+}

@@ -1,0 +1,58 @@
+using Akka.Configuration;
+using RaftAkka.Hosting.Systems;
+using RaftAkka.Hosts;
+using RaftAkka.Memory;
+using RaftAkka.Protocol;
+using RaftAkka.Settings;
+using RaftAkka.Telemetry;
+using RaftAkka.Tls;
+
+namespace RaftAkka.Hosting.Runtime;
+
+/// <summary>
+/// Starts a server in an actor system of RaftAkka's: for <c>AddRaft</c>, <c>WithRaft</c>, a journal, the
+/// leases of a cluster, and the tools.
+/// </summary>
+/// <param name="Settings">Its valid settings.</param>
+/// <param name="Config">Its HOCON settings, such as those of TLS.</param>
+/// <param name="Machine">Creates a new, empty state machine.</param>
+/// <param name="Owner">The application.</param>
+internal sealed record ServerStart(
+    RaftNodeSettings Settings, Config Config, Func<IStateMachine> Machine, HostOwner Owner)
+{
+    /// <summary>False for an embedded server, which no other process can reach.</summary>
+    public bool HasPort { get; init; } = true;
+
+    /// <summary>The settings of the logger of a new host with a port.</summary>
+    public string Logger { get; init; } = ForwardingLogger.Hocon;
+
+    /// <summary>The heap that the machine needs, if it claims none itself.</summary>
+    public MemoryShare? Memory { get; init; }
+
+    /// <summary>Gets the node's events, one at a time.</summary>
+    public Action<HostedGroup, object>? OnEvent { get; init; }
+
+    /// <summary>Checks the certificates, finds or starts the host, and starts the server in it.</summary>
+    /// <exception cref="RaftConfigurationException">TLS cannot work with these settings.</exception>
+    /// <exception cref="InvalidOperationException">The server cannot listen.</exception>
+    public HostedGroup Run()
+    {
+        if (HasPort) TlsCheck.Run(Config, Settings, DateTimeOffset.UtcNow);
+        var share = HasPort
+            ? ServerHosts.AtAddress(Settings, Config, Owner, Logger)
+            : ServerHosts.WithoutPort(Settings, Config, Owner);
+        try
+        {
+            ApplicationSystem.RequireTransportForTls(share.Host.System);
+            share.Host.Groups[Settings.Group.Value].Access = TlsSettings.From(Config)?.Access;
+            var group = new HostedGroup(share.Host, Settings, Machine, OnEvent, share);
+            if (Memory is not null) share.Host.Memory.Claim(group, Memory);
+            return group;
+        }
+        catch
+        {
+            share.LeaveAsync().Wait(HostedGroup.StopTimeout);
+            throw;
+        }
+    }
+}

@@ -1,0 +1,95 @@
+using System.Collections.Immutable;
+using static Akka.Actor.CoordinatedShutdown;
+
+namespace RaftAkka.Hosting.Runtime;
+
+/// <summary>
+/// Everything that a node does when it stops, in order. A feature adds its action to a step with
+/// <see cref="NodeRuntime.OnStop(StopStep, Func{Task}, TimeSpan)"/>, and a step without actions is skipped.
+/// </summary>
+/// <remarks>
+/// After SIGTERM, <see cref="HostStop"/> comes first: the node reports that it is not ready, serves for
+/// <c>stop-delay</c>, and gives the web server half of the host's <c>ShutdownTimeout</c>. Then Akka's
+/// coordinated shutdown begins, and with it this list.
+/// </remarks>
+internal static class StopSteps
+{
+    /// <summary>The application's actors and its client still work, so a service can finish.</summary>
+    public static readonly InPhase StopLeaderServices =
+        new(PhaseBeforeServiceUnbind, "stop-leader-services", Seconds(1)) { IsRequired = true };
+
+    /// <summary>Tells the other nodes that this one stops, in case that they stop at the same time.</summary>
+    public static readonly InPhase AnnounceDeparture =
+        new(PhaseBeforeServiceUnbind, "announce-departure", Seconds(3));
+
+    /// <summary>A server in the application's own actor system must do this while it has remoting.</summary>
+    public static readonly InPhase TransferLeadership =
+        new(PhaseBeforeServiceUnbind, "transfer-leadership", Seconds(1));
+
+    /// <summary>A reminder that was sent from now on could wake an entity that is about to move.</summary>
+    public static readonly InPhase StopReminders =
+        new(PhaseServiceUnbind, "stop-reminders", Seconds(1)) { IsRequired = true };
+
+    /// <summary>
+    /// For the clients in the application's own actor system. The application takes no more requests, and the
+    /// actors that wait for the open calls still run.
+    /// </summary>
+    public static readonly InPhase DrainClients = new(PhaseServiceRequestsDone, "drain-clients", Seconds(1));
+
+    /// <summary>
+    /// Akka moves the entities in this phase, and then the singletons. The oldest node must not offer those
+    /// to a node that stops, too.
+    /// </summary>
+    public static readonly InPhase AwaitYoungerNodes =
+        new(PhaseClusterShardingShutdownRegion, "await-younger-nodes", Seconds(8));
+
+    /// <summary>Otherwise the entities' last reminders would come again.</summary>
+    public static readonly InPhase StoreAcknowledgements =
+        new(PhaseClusterLeave, "store-acknowledgements", Seconds(1));
+
+    /// <summary>Views stop before their journal. A canceled handler gets 2 s of the limit.</summary>
+    public static readonly InPhase StopViews =
+        new(PhaseBeforeActorSystemTerminate, "stop-views", Seconds(4)) { IsRequired = true };
+
+    /// <summary>
+    /// Drains the clients of <c>WithRaftClient</c>. Then the servers of <c>WithRaft</c> transfer their
+    /// leadership, and stop. Until this phase, singletons and entities could call them.
+    /// </summary>
+    public static readonly InPhase StopHostedGroups =
+        new(PhaseBeforeActorSystemTerminate, "stop-hosted-groups", Seconds(5));
+
+    /// <summary>Frees their ports and directories at once, if the step before has not run or ended.</summary>
+    public static readonly AfterUserActors CloseHostedGroups = new("close-hosted-groups", Seconds(5));
+
+    /// <summary>Drains and stops each journal of <c>WithRaftPersistence</c>.</summary>
+    public static readonly AfterUserActors StopJournals = new("stop-journals", Seconds(30));
+
+    /// <summary>
+    /// No earlier, because the singletons and entities of a downed node can run until the very end. The limit
+    /// is well within the 10 s for which the coordinated shutdown waits for the actor system by default.
+    /// </summary>
+    public static readonly AfterAllActors ReleaseLeases = new("release-leases", Seconds(3));
+
+    /// <summary>For leases whose store is outside this node.</summary>
+    public static readonly AfterAllActors StopLeaseClient = new("stop-lease-client", Seconds(5));
+
+    /// <summary>From now on, a successor in the same directory may revoke this node's leases.</summary>
+    public static readonly AfterAllActors UnlockDirectory = new("unlock-directory", Seconds(1));
+
+    /// <summary>Nodes that stop at the same time need a quorum to release their leases.</summary>
+    public static readonly AfterAllActors AwaitStoppingNodes = new("await-stopping-nodes", Seconds(7));
+
+    /// <summary>
+    /// Drains the clients of <c>WithRaftCluster</c>. Then its two servers transfer their leadership, and stop.
+    /// </summary>
+    public static readonly AfterAllActors StopClusterGroups = new("stop-cluster-groups", Seconds(24));
+
+    public static ImmutableArray<StopStep> InOrder { get; } =
+    [
+        StopLeaderServices, AnnounceDeparture, TransferLeadership, StopReminders, DrainClients,
+        AwaitYoungerNodes, StoreAcknowledgements, StopViews, StopHostedGroups, CloseHostedGroups,
+        StopJournals, ReleaseLeases, StopLeaseClient, UnlockDirectory, AwaitStoppingNodes, StopClusterGroups,
+    ];
+
+    private static TimeSpan Seconds(int count) => TimeSpan.FromSeconds(count);
+}
