@@ -61,7 +61,7 @@ public sealed class RaftCluster : IExtension
         var leases = StartLeases(system, plan);
         if (plan.MayFound)
             _ = new GroupFounding(_store.Client, journal.Client, log).RunAsync(leases.Store, plan.ClusterId);
-        if (plan.IsListed) _ = LoneNode.RevokeLeftLeasesAsync(leases.Store);
+        if (plan.IsListed) _ = LoneLeases.RevokeAsync(leases.Store);
         IsServer = plan.IsEmbedded || plan.IsListed;
         var departure = RaftFormation.Get(system).Departure;
         if (IsServer) runtime.OnStop(StopSteps.AwaitStoppingNodes, departure.WaitForOthersAsync);
@@ -160,8 +160,9 @@ public sealed class RaftCluster : IExtension
         {
             if (proof is not null) NodeRuntime.Of(system).OnStop(StopSteps.UnlockDirectory, proof.Dispose);
             if (_store.IsEmbedded) RevokeLeasesAsync().GetAwaiter().GetResult();
-            var timeToLiveMin = plan.IsEmbedded ? LoneNode.TimeToLive : TimeSpan.Zero;
-            return RaftLeases.Start(system, new(_store.Client, proof?.Place, timeToLiveMin));
+            return RaftLeases.Start(system, plan.IsEmbedded
+                ? new(_store.Client, LoneLeases.Place, LoneLeases.TimeToLive)
+                : new(_store.Client, proof?.Place, TimeToLiveMin: TimeSpan.Zero));
         }
         catch (Exception e)
         {

@@ -26,7 +26,10 @@ internal sealed class Announcements(LeaseStore store, TimeSpan timeToLive)
     public async Task KeepAsync(string service, string address, KeptLease lease)
     {
         var key = $"{_folder}{Uri.EscapeDataString(service)}/{address}";
-        var put = new Transaction { Then = [Operation.Put(key, Format, lease.Id)] };
+        var put = new Transaction
+        {
+            Then = [Operation.Put(key, Format, lease.Id), .. store.Succession.Mark(lease.Id)],
+        };
         var written = await store.Client.TransactAsync(put).ConfigureAwait(false);
         while (!lease.Lost.IsCancellationRequested && !store.IsDisposed)
         {

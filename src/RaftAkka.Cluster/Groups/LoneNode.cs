@@ -2,9 +2,6 @@ using Akka.Actor;
 using Akka.DependencyInjection;
 using Akka.Event;
 using Microsoft.Extensions.Hosting;
-using RaftAkka.Client;
-using RaftAkka.Coordination.Store;
-using RaftAkka.KeyValue;
 using RaftAkka.Persistence;
 
 namespace RaftAkka.Cluster.Groups;
@@ -25,12 +22,7 @@ internal static class LoneNode
         }
         """;
 
-    // No other node can take over, so a lease may outlast a breakpoint. The odd second tells these leases
-    // from an application's own.
-    public static readonly TimeSpan TimeToLive = new(hours: 3, minutes: 0, seconds: 1);
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
-
-    /// <summary>Call it before the journal and the leases start.</summary>
+    /// <summary>Call it before the journal starts.</summary>
     public static void Prepare(ActorSystem system, ILoggingAdapter log)
     {
         if (!IsInDevelopment(system))
@@ -47,34 +39,6 @@ internal static class LoneNode
 
     public static bool IsInDevelopment(ActorSystem system) =>
         EnvironmentOf(system).Equals(Environments.Development, StringComparison.OrdinalIgnoreCase);
-
-    /// <summary>
-    /// Revokes the leases that a killed lone node has left in a store that now has servers with ports. Their
-    /// holder is dead, or uses the original of a copied directory.
-    /// </summary>
-    public static async Task RevokeLeftLeasesAsync(LeaseStore store)
-    {
-        while (!store.IsDisposed)
-        {
-            try
-            {
-                await foreach (var lease in store.Client.ListLeasesAsync().ConfigureAwait(false))
-                    if (lease.TimeToLive == TimeToLive)
-                        await store.Client.RevokeLeaseAsync(lease.Id).ConfigureAwait(false);
-                return;
-            }
-            catch (NotPermittedException)
-            {
-                return;
-            }
-            catch (Exception e)
-            {
-                store.Log.Debug("The store has not listed its leases yet: {0}", e.Message);
-            }
-
-            await Task.Delay(RetryDelay).ConfigureAwait(false);
-        }
-    }
 
     private static string EnvironmentOf(ActorSystem system)
     {
