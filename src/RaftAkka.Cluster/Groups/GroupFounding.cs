@@ -17,11 +17,6 @@ internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggi
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
-    // Claims no reminder of no recipient. The state then shows that all servers know reminders and
-    // projections, so their first use does not depend on an answer from each.
-    private static readonly byte[] EmptyClaim =
-        new ClaimReminders("/"u8.ToArray(), NodeTime: 0, CountMax: 0, MinBackoff: 0, MaxBackoff: 0).Encode();
-
     public async Task RunAsync(LeaseStore leases, string clusterId)
     {
         // The store remembers the journal, so that an empty one never replaces it while the store survives.
@@ -38,7 +33,7 @@ internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggi
                     await leases.Client.PutAsync(founded, "").ConfigureAwait(false);
                 }
 
-                await MarkAsync(leases, EmptyClaim).ConfigureAwait(false);
+                await MarkAsync(leases, new AdoptReminders().Encode()).ConfigureAwait(false);
 
                 // A new journal has no way back to an earlier release to keep.
                 if (isNew) await MarkAsync(leases, new AdoptRules().Encode()).ConfigureAwait(false);

@@ -15,7 +15,7 @@ internal sealed record WriteWithReminders(
 /// Claims the reminders of a queue that are due by the clocks of both the leader and the node. Nobody gets
 /// them again for a back-off, which doubles with each attempt. Times are in ticks.
 /// </summary>
-internal sealed record ClaimReminders(
+internal record ClaimReminders(
     ReadOnlyMemory<byte> Queue, long NodeTime, long CountMax, long MinBackoff, long MaxBackoff)
     : JournalCommand
 {
@@ -24,6 +24,14 @@ internal sealed record ClaimReminders(
 
     public override ReadOnlyMemory<byte> Scope => Queue;
 }
+
+/// <summary>
+/// Raises the state to feature level 1, which shows that all servers know reminders and projections. Their
+/// first use then does not depend on an answer from each server. Servers of earlier releases have no request
+/// for that, so this is a claim that cannot find a reminder.
+/// </summary>
+internal sealed record AdoptReminders()
+    : ClaimReminders("/"u8.ToArray(), NodeTime: 0, CountMax: 0, MinBackoff: 0, MaxBackoff: 0);
 
 /// <summary>Reads the reminders that are still at the positions which a claim has given them.</summary>
 internal sealed record ReadClaimed(ReadOnlyMemory<byte> Queue, IReadOnlyList<QueuePosition> Positions)

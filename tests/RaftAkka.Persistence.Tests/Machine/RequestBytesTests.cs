@@ -64,6 +64,7 @@ public sealed class RequestBytesTests
         (new ChangeReminders(Edits), "4A02 0A00 00 0000000000 0F 020000 0172 016B 00 00000000000000"),
         (new ImportReminders(Edits), "4A02 0A02 00 0000000000 0F 020000 0172 016B 00 00000000000000"),
         (Claim with { IgnoresLeaderClock = true }, "4A02 0B00 016E 0102030401"),
+        (new AdoptReminders(), "4A02 0B00 012F 0000000000"),
         (new EndImport(LastOffset: 1), "4A02 0C02 00 0100000000"),
         (new ImportProjections(new PairPage(Data)), "4A02 0D02 00 0000000000 DD"),
         (Read with { KnownOffset = 2 }, "4A01 1001 016E 0102030000"),
