@@ -155,7 +155,9 @@ public sealed class RaftCluster : IExtension
 
     private RaftLeases StartLeases(ActorSystem system, ClusterPlan plan)
     {
-        var proof = plan.IsListed ? DirectoryProof.TryTake(plan.DataDirectory!, plan.Address!) : null;
+        var proof = plan.IsListed && _store.Server is not null
+            ? DirectoryProof.TryTake(plan.DataDirectory!, plan.Address!)
+            : null;
         try
         {
             if (proof is not null) NodeRuntime.Of(system).OnStop(StopSteps.UnlockDirectory, proof.Dispose);

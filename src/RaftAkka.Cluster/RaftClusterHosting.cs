@@ -87,7 +87,10 @@ public static class RaftClusterHosting
     {
         ArgumentNullException.ThrowIfNull(builder);
         var options = new RaftClusterOptions();
-        configure?.Invoke(options);
+
+        // A build has neither the settings nor the DNS records of a deployment. Its client never connects.
+        if (Inspection.IsRunning) options.Servers.Add("127.0.0.1:1");
+        else configure?.Invoke(options);
         builder.AddHocon(options.ToSection(), HoconAddMode.Prepend);
 
         var plan = new ClusterPlan(builder.Configuration.Value, systemName: "");

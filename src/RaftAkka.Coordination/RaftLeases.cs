@@ -38,9 +38,7 @@ public sealed class RaftLeases : IExtension
         (_system, _timeToLiveMin) = (system, given?.TimeToLiveMin ?? TimeSpan.Zero);
         _timeouts = Extend(TimeoutSettings.Create(section));
         var log = Logging.GetLogger(system, typeof(RaftLease));
-        var setup = system.Settings.Setup.Get<LeaseClientSetup>();
-        var own = given is null && !setup.HasValue ? OwnClient.Beside(system, system.Settings.Config, "The Raft lease") : null;
-        Raft = given?.Client ?? own?.Client ?? setup.Value.Client;
+        Raft = given?.Client ?? ClientOf(system);
         Store = new LeaseStore(new KeyValueClient(Raft), prefix, TimeProvider.System, log, given?.Place);
 
         Resolver = new ResolverLease(system);
@@ -50,9 +48,7 @@ public sealed class RaftLeases : IExtension
                 + "than release-after ({0} s) later, gets the lease and continues as a second cluster. Prefer "
                 + "keep-majority, and keep the lease for singletons and shards.", Resolver.ReleaseAfter.TotalSeconds);
 
-        var runtime = NodeRuntime.Of(system);
-        if (own is not null) runtime.OnStop(StopSteps.StopLeaseClient, own.StopAsync);
-        runtime.OnStop(StopSteps.ReleaseLeases, ReleaseAsync);
+        NodeRuntime.Of(system).OnStop(StopSteps.ReleaseLeases, ReleaseAsync);
 
         // A given store may not be bootstrapped yet. Its node's membership is a lease, and reports failures.
         if (given is null) _ = TestUntilItWorksAsync(NewTestLease());
@@ -97,6 +93,16 @@ public sealed class RaftLeases : IExtension
     /// <summary>Acquires and releases a lease with a random name. That takes a read and three writes.</summary>
     /// <exception cref="LeaseException">Leases do not work now; the message says why.</exception>
     public Task SelfTestAsync() => TestAsync(NewTestLease());
+
+    private static IRaftClient ClientOf(ActorSystem system)
+    {
+        if (system.Settings.Setup.Get<LeaseClientSetup>() is { HasValue: true } setup) return setup.Value.Client;
+        if (Inspection.IsRunning) return new RaftClient(TimeSpan.FromMinutes(1));
+
+        var own = OwnClient.Beside(system, system.Settings.Config, "The Raft lease");
+        NodeRuntime.Of(system).OnStop(StopSteps.StopLeaseClient, own.StopAsync);
+        return own.Client;
+    }
 
     private TimeoutSettings Extend(TimeoutSettings timeouts) =>
         timeouts.HeartbeatTimeout < _timeToLiveMin ? timeouts.WithHeartbeatTimeout(_timeToLiveMin) : timeouts;

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Etcd.Configuration;
 using RaftAkka.Hosting;
+using RaftAkka.Hosting.Runtime;
 
 namespace RaftAkka.Etcd;
 
@@ -43,6 +44,8 @@ public static class EtcdHosting
 
         public async Task StartAsync(CancellationToken cancellationToken)
         {
+            if (Inspection.IsRunning) return;
+
             var (system, config) =
                 (server.Group!.System, server.Plan.Config.WithFallback(ReferenceConfig.Default));
             if (EtcdOptions.From(config, configure) is { Listen: not null } options)

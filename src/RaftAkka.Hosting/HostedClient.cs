@@ -31,7 +31,7 @@ internal sealed class HostedClient(Func<ClientPlan> readPlan, IServiceProvider s
 
     private ClientPlan Plan => _made.Value.Plan;
 
-    public override void Start()
+    protected override void StartInHost()
     {
         var share = OwnClient.HostFor(Plan.Settings, Plan.Config, Plan.ListenOn, HostLogger.OwnerOf(Application, Loggers));
         _started = new OwnClient(Client, Plan.Settings, share);

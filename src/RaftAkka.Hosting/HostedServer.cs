@@ -45,7 +45,7 @@ internal sealed class HostedServer(Func<ServerPlan> readPlan, IServiceProvider s
     private HostedGroup Started => Group ?? throw new InvalidOperationException(
         $"Raft server {Settings.Server} starts with the application, which has not started yet.");
 
-    public override void Start()
+    protected override void StartInHost()
     {
         var owner = HostLogger.OwnerOf(Application, Loggers);
         Group = new ServerStart(Settings, Plan.Config, () => Plan.Machine(Services), owner)

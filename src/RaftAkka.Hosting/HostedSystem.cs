@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 
 namespace RaftAkka.Hosting;
@@ -19,7 +20,10 @@ internal abstract class HostedSystem(IServiceProvider services) : IHostedLifecyc
 
     protected ILoggerFactory Loggers { get; } = services.GetRequiredService<ILoggerFactory>();
 
-    public abstract void Start();
+    public void Start()
+    {
+        if (!Inspection.IsRunning) StartInHost();
+    }
 
     public Task StartingAsync(CancellationToken cancellationToken)
     {
@@ -40,4 +44,6 @@ internal abstract class HostedSystem(IServiceProvider services) : IHostedLifecyc
     public abstract ValueTask DisposeAsync();
 
     public void Dispose() => DisposeAsync().AsTask().Wait(HostedGroup.StopTimeout);
+
+    protected abstract void StartInHost();
 }

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RaftAkka.Hosting.Leadership;
+using RaftAkka.Hosting.Runtime;
 
 namespace RaftAkka.Hosting;
 
@@ -15,6 +16,8 @@ internal sealed class LeaderServiceRunner<TService>(HostedServer server, IServic
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
+        if (Inspection.IsRunning) return Task.CompletedTask;
+
         // A leader without a majority steps down after the maximum election timeout. The lease is for one that cannot even do that.
         var times = new LeaderTimes(server.Settings.ElectionTimeoutMax * 2, stopTimeout);
         var runner = new LeaderRunner(

@@ -118,6 +118,8 @@ public static class SharedSystemHosting
         this AkkaConfigurationBuilder builder, RaftNodeSettings early, Func<ActorSystem, RaftNodeSettings> atStart,
         Func<IServiceProvider, IStateMachine> machine, bool configureRemoting)
     {
+        if (Inspection.IsRunning) return builder.WithStart((_, registry) => registry.TryRegister<RaftNode>(ActorRefs.Nobody));
+
         var own = early.Members.Single(member => member.Server == early.Server);
         if (configureRemoting) builder.ListenOn(own.Address, early.Listen);
         if (configureRemoting && early.ListenClients is { } clients)

@@ -61,7 +61,8 @@ internal sealed class SystemGroups(ActorSystem application) : IExtension
     {
         CheckSystemOnce();
         RequireFirstClient(settings.Group);
-        var client = _clients[settings.Group.Value] = RaftClient.Start(application, settings);
+        var client = _clients[settings.Group.Value] =
+            Inspection.IsRunning ? new RaftClient(settings.Timeout) : RaftClient.Start(application, settings);
         Runtime.OnStop(StopSteps.DrainClients, () => client.StopAsync(drainTimeout), drainTimeout);
     }
 
@@ -82,7 +83,7 @@ internal sealed class SystemGroups(ActorSystem application) : IExtension
             },
         };
         Start(server, plan.Settings.ElectionTimeoutMax * 2);
-        Runtime.Add(server.Group!);
+        if (server.Group is { } group) Runtime.Add(group);
         _servers[plan.Settings.Group.Value] = server;
     }
 

@@ -29,6 +29,8 @@ internal sealed class RunningView(ViewPlan plan)
 
     public void Start(ActorSystem system)
     {
+        if (Inspection.IsRunning) return;
+
         GC.KeepAlive(Meter);
         StartObstacles.Of(system).Add(() => _progress.WasBuilt ? null : _progress.Describe());
 

@@ -25,6 +25,8 @@ internal sealed class GroupNode
     {
         (_plan, _owner) = (plan, HostOwner.Of(application));
         Client = new RaftClient(plan.Client.Settings.Timeout);
+        if (Inspection.IsRunning) return;
+
         SettingWarnings.Log(application, plan.Client.Warnings.Union(plan.Server?.Warnings ?? []));
         if (plan.Server is { Settings: var settings, Config: var config })
         {
@@ -58,7 +60,7 @@ internal sealed class GroupNode
     public HostedGroup? Server { get; }
 
     /// <summary>Whether the server is alone, and has no port.</summary>
-    public bool IsEmbedded => _plan.IsEmbedded;
+    public bool IsEmbedded => _plan.IsEmbedded && Server is not null;
 
     /// <summary>Why the server in this process has failed; null if it has not, or if there is none.</summary>
     public Exception? Failure => _refusal ?? Server?.Failure;
@@ -67,7 +69,8 @@ internal sealed class GroupNode
     /// <param name="drains">Whether to wait for those results. Otherwise the calls fail at once.</param>
     public async Task StopAsync(bool drains = true)
     {
-        await Client.StopAsync(drains ? _plan.Client.DrainTimeout : TimeSpan.Zero).ConfigureAwait(false);
+        var drainTimeout = drains && !Inspection.IsRunning ? _plan.Client.DrainTimeout : TimeSpan.Zero;
+        await Client.StopAsync(drainTimeout).ConfigureAwait(false);
         if (_client is not null) await _client.Ended.ConfigureAwait(false);
         if (Server is not null) await Server.LeaveAsync(handsOver: !IsEmbedded).ConfigureAwait(false);
     }

@@ -16,17 +16,21 @@ var builder = WebApplication.CreateBuilder(args);
 // This section has the RaftClusterOptions, such as Servers and BackupTarget.
 // Without Servers, this copy is a cluster of its own, for development.
 var cluster = builder.Configuration.GetSection("RaftCluster");
-var dataDirectory = cluster["DataDirectory"]
-    ?? throw new InvalidOperationException("The setting RaftCluster:DataDirectory is missing.");
+var viewDirectory = Path.Combine(cluster["DataDirectory"] ?? "", "views");
 var payWithin = builder.Configuration.GetValue<TimeSpan?>("PayWithin") ?? throw new InvalidOperationException(
     "The setting PayWithin is missing. Start in the folder with appsettings.json, or set --contentRoot.");
 
 builder.Services.AddAkka("shop", akka => akka
     .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLogger<RaftLogger>())
-    .WithRaftCluster(cluster)
+    .WithRaftCluster(cluster, options =>
+    {
+        // Without a directory, this copy would only be a client of the others.
+        if (options.DataDirectory is "")
+            throw new InvalidOperationException("The setting RaftCluster:DataDirectory is missing.");
+    })
     .WithShardRegion<Order>(Order.Region, Order.Create, Order.Extractor, new ShardOptions()));
 
-builder.Services.AddView<OrderList, OrderListHandler>("orders", Path.Combine(dataDirectory, "views"), view =>
+builder.Services.AddView<OrderList, OrderListHandler>("orders", viewDirectory, view =>
 {
     view.IdPrefixes = [Order.IdPrefix];
     view.Version = 1;   // Raise it when the handler writes other rows. New columns need no change here.

@@ -1,0 +1,133 @@
+using System.Reflection;
+using System.Reflection.Emit;
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Cluster.Sharding;
+using Akka.Hosting;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using RaftAkka.Cluster;
+using RaftAkka.Cluster.Projections;
+using RaftAkka.Compatibility;
+using RaftAkka.Coordination;
+using RaftAkka.Etcd;
+using RaftAkka.Hosting.Leadership;
+using RaftAkka.Hosts;
+using RaftAkka.KeyValue;
+using RaftAkka.Persistence;
+using RaftAkka.Settings;
+using RaftAkka.Testing;
+using RaftAkka.Views;
+
+namespace RaftAkka.Hosting.Tests;
+
+/// <summary>
+/// A tool that only inspects an application starts its host. The entry assembly is the whole process's, so
+/// these tests run alone.
+/// </summary>
+[CollectionDefinition(nameof(InspectionTests), DisableParallelization = true)]
+[Collection(nameof(InspectionTests))]
+public sealed class InspectionTests : IDisposable
+{
+    private const string Address = "127.0.0.1:1";
+
+    private static readonly Dictionary<string, Action<IServiceCollection, string>> Ways = new()
+    {
+        ["AddRaft"] = (services, data) => services.AddRaft(options => Server(options, data))
+            .AddLeaderService<Idle>().AddEtcdEndpoint(etcd => etcd.Listen = Address),
+        ["WithRaft"] = (services, data) => services.AddAkka("shop", akka => akka
+            .WithRaft(options => Server(options, data)).WithRaftClient().WithRaftLeaderService<Idle>()
+            .WithActors((system, _) => system.GetRaftClient())),
+        ["WithRaftInSharedSystem"] = (services, data) => services.AddAkka("shop", akka => akka
+            .WithRaftInSharedSystem(options => Server(options, data))
+            .WithRaftClientInSharedSystem(new RaftClientSettings { Cluster = new("shop"), Seeds = [Address] })
+            .WithActors((system, _) => system.GetRaftClient())),
+        ["WithRaftLease"] = (services, _) => services.AddAkka("shop", akka => akka
+            .AddHocon($"raft {{ cluster-id = shop, client.seeds = [\"{Address}\"] }}", HoconAddMode.Prepend)
+            .WithRaftLease(new RaftLeaseOption())),
+        ["WithRaftPersistence"] = (services, data) => services
+            .AddAkka("shop", akka => akka.WithRaftPersistence(data))
+            .AddView<Library.Loans, Library.LoanRows>(Library.ViewName, data),
+        ["WithRaftCluster"] = (services, data) => AddCluster(services, data, ("DataDirectory", data)),
+        ["WithRaftCluster, listed"] = (services, data) =>
+            AddCluster(services, data, ("DataDirectory", data), ("Servers", Address), ("Address", Address)),
+        ["WithRaftCluster, without settings"] = (services, data) => AddCluster(services, data),
+    };
+
+    private readonly Assembly? _entry = Assembly.GetEntryAssembly();
+    private readonly string _folder = Directory.CreateTempSubdirectory("raftakka-").FullName;
+
+    public static TheoryData<string> WaysOfHosting => [.. Ways.Keys];
+
+    public void Dispose()
+    {
+        Assembly.SetEntryAssembly(_entry);
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    [Theory, MemberData(nameof(WaysOfHosting))]
+    public async Task The_generator_of_documents_starts_no_server_and_no_client(string way)
+    {
+        var running = HostShare.All;
+        using var host = BuildAs("GetDocument.Insider", way);
+
+        await host.StartAsync().WaitAsync(Within.Deadline);
+
+        Assert.Empty(HostShare.All.Except(running));
+        await host.StopAsync().WaitAsync(Within.Deadline);
+        Assert.Empty(Directory.GetFileSystemEntries(_folder));
+    }
+
+    [Fact]
+    public async Task The_tool_of_EF_Core_gets_the_model_of_a_view_without_a_journal()
+    {
+        var running = HostShare.All;
+        using var host = BuildAs("ef", "WithRaftCluster");
+
+        await using var loans =
+            host.Services.GetRequiredService<IDbContextFactory<Library.Loans>>().CreateDbContext();
+
+        Assert.Contains("CREATE TABLE", loans.Database.GenerateCreateScript(), StringComparison.Ordinal);
+        Assert.Empty(HostShare.All.Except(running));
+        await host.Services.GetRequiredService<ActorSystem>().Terminate();
+        Assert.Empty(Directory.GetFileSystemEntries(_folder));
+    }
+
+    private static void Server(RaftOptions options, string data)
+    {
+        (options.Cluster, options.Server, options.DataDirectory) = ("shop", "n1", data);
+        options.Members["n1"] = Address;
+        options.StateMachine = () => new KeyValueMachine();
+    }
+
+    private static void AddCluster(IServiceCollection services, string data, params (string, string)[] values)
+    {
+        var section = new ConfigurationBuilder().AddInMemoryCollection().Build().GetSection("RaftCluster");
+        foreach (var (key, value) in values) section[key] = value;
+        var extractor = HashCodeMessageExtractor.Create(10, message => $"{message}");
+        services.AddAkka("shop", akka => akka.WithRaftCluster(section).WithRaftDiscovery()
+            .WithShardRegion<Account>("accounts", id => Props.Create(() => new Account(id)), extractor, new())
+            .WithProjection("sales", (_, _) => Task.CompletedTask));
+        services.AddView<Library.Loans, Library.LoanRows>(Library.ViewName, data);
+    }
+
+    private IHost BuildAs(string tool, string way)
+    {
+        var entry = new PersistedAssemblyBuilder(new AssemblyName(tool), typeof(object).Assembly);
+        entry.DefineDynamicModule(tool);
+        using var image = new MemoryStream();
+        entry.Save(image);
+        Assembly.SetEntryAssembly(Assembly.Load(image.ToArray()));
+
+        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        Ways[way](builder.Services, Path.Combine(_folder, "data"));
+        return builder.Build();
+    }
+
+    private sealed class Idle : ILeaderService
+    {
+        public Task RunAsync(long fencingToken, CancellationToken stopping) => Task.CompletedTask;
+    }
+}
