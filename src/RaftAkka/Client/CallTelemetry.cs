@@ -1,18 +1,25 @@
 using System.Diagnostics;
 using Akka.Actor;
+using Akka.Event;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 
 namespace RaftAkka.Client;
 
 /// <summary>Measures and traces the calls of a client. Without a listener, a call costs two comparisons.</summary>
-internal sealed class CallTelemetry(RaftClientSettings settings, ITimeProvider clock)
+internal sealed class CallTelemetry(RaftClientSettings settings, ITimeProvider clock, ILoggingAdapter log)
 {
     private readonly KeyValuePair<string, object?>[] _tags =
         [new(TelemetryNames.Cluster, settings.Cluster.Value), new(TelemetryNames.Group, settings.Group.Value)];
 
+    private readonly TypeWarnings _typeWarnings = new TypeWarnings().LogTo(log, "client");
+
     /// <summary>Whether anything listens to metrics or traces.</summary>
     public static bool IsEnabled => Instruments.CallDuration.Enabled || Traces.IsListening;
+
+    /// <summary>Where a typed client warns; null over a client of the application, which has no log.</summary>
+    public static TypeWarnings? TypeWarningsOf(IRaftClient raft) =>
+        raft is RaftClient own ? own.Telemetry?._typeWarnings : (raft as IHasTypeWarnings)?.TypeWarnings;
 
     /// <summary>Call before a call is submitted.</summary>
     public void Observe(ClientCall call)

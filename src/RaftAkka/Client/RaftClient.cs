@@ -33,7 +33,6 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
     private readonly TimeSpan _timeout;
     private readonly IRequestChannel _channel;
     private readonly Action<ClientCall> _withdraw;
-    private CallTelemetry? _telemetry;
 
     /// <summary>
     /// Makes a client over an actor that handles <see cref="ClientCall"/>: in tests, a probe. Stopping this client does not
@@ -166,7 +165,7 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
             channel.Submissions.RunsNoUserCode =
                 static () => !HostShare.All.Exists(one => one.Server is not null);
         channel.Submissions.IsCalledOnPool = settings.IsCalledOnPool;
-        _telemetry = new CallTelemetry(settings, system.Scheduler);
+        Telemetry = new CallTelemetry(settings, system.Scheduler, Logging.GetLogger(system, typeof(RaftClient)));
         channel.Connect(system.ActorOf(props, name));
     }
 
@@ -344,6 +343,8 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
 
     internal SubmissionQueue Submissions => ((OwnActorChannel)_channel).Submissions;
 
+    internal CallTelemetry? Telemetry { get; private set; }
+
     TimeSpan IOrderingClient.Timeout => _timeout;
 
     Task<ReadOnlyMemory<byte>> IOrderingClient.ExecuteAsync(
@@ -379,7 +380,7 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
     private Task<ReadOnlyMemory<byte>> CallAsync(ClientCall call, CancellationToken cancellationToken)
     {
         ThrowIfNotPositive(call.Timeout, "timeout");
-        _telemetry?.Observe(call);
+        Telemetry?.Observe(call);
         Submit(call, cancellationToken);
         return call.Outcome;
     }

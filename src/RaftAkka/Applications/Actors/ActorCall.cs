@@ -1,6 +1,7 @@
 using Akka.Actor;
 using RaftAkka.Client;
 using RaftAkka.Protocol;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Actors;
 
@@ -13,7 +14,7 @@ namespace RaftAkka.Actors;
 /// <param name="arrival">The time of its arrival.</param>
 /// <param name="order">The order of its sender's commands.</param>
 internal sealed class ActorCall(IRaftClient raft, object received, TimeSpan arrival, CommandOrder order)
-    : IRaftClient
+    : IRaftClient, IHasTypeWarnings
 {
     // Only for a client of the application's own, whose default is unknown.
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(10);
@@ -30,6 +31,8 @@ internal sealed class ActorCall(IRaftClient raft, object received, TimeSpan arri
 
     /// <summary>The next request of the same sender.</summary>
     public ActorCall? Next { get; set; }
+
+    public TypeWarnings? TypeWarnings => CallTelemetry.TypeWarningsOf(raft);
 
     /// <summary>Passes the request to a typed client, unless its time is over.</summary>
     public void Start(TimeSpan now, Queueing queueing, Func<object, IRaftClient, Task<object?>> send)

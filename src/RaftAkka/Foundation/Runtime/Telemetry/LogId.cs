@@ -86,6 +86,7 @@ internal enum LogId
     Busy = 700, // The server refuses requests as busy.
     MachineSuspended = 701, // The state machine does not know a committed command.
     QueryFailed = 702, // A query threw an exception.
+    TypeChanged = 703, // A server or client has read a typed value that a change of its type may have changed.
     StoreFilling = 710, // The store has reached 80% of its limit, or of this server's memory for it.
     StateDiverged = 720, // A server's state differs from the states of the others.
     StateRepaired = 721, // An outvoted server restores the leader's snapshot.

@@ -47,6 +47,7 @@ internal sealed class MachineActor : UntypedActor
         _taker = new SnapshotTaker(features.Machine, _applier, snapshots, NewFailureLog(), _gate, _disk);
         _loader = new SnapshotLoader(features.Machine, _applier, snapshots, _gate, Context, _disk);
         _digests = new DigestCaptures(features.Machine, _disk ?? features.Digest, Context);
+        features.TypeWarnings?.LogTo(Context.GetLogger(), $"{snapshots.Server}");
     }
 
     public static Props Props(Func<IStateMachine> create, MachineSnapshots? snapshots = null) =>

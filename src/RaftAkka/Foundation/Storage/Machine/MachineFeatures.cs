@@ -1,6 +1,7 @@
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
 using RaftAkka.Snapshots;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Machine;
 
@@ -45,6 +46,8 @@ internal sealed class MachineFeatures(IStateMachine machine)
     /// <summary>Describes the present state. Call between two batches of commands.</summary>
     public StateLabel Label =>
         new(Find<IBuiltInMachine>(Machine)?.Kind ?? StateKind.Application, Journal?.LastOffset);
+
+    public TypeWarnings? TypeWarnings { get; } = Find<IHasTypeWarnings>(machine)?.TypeWarnings;
 
     public static byte LevelOf(IFeatureLevels? machine, ReadOnlySpan<byte> command)
     {
