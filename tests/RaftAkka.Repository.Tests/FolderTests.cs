@@ -29,8 +29,8 @@ public sealed partial class FolderTests
                                   Server.Archiving
             Sessions            : Client Server.Messages Machine Snapshots Peers Log UserCode Settings Dispatch Telemetry
                                   Hosts Wire
-            Actors              : Typed Client
-            Typed               : Client Typed.Json Typed.Shapes UserCode
+            Actors              : Typed Client Telemetry
+            Typed               : Client Typed.Json Typed.Shapes UserCode Telemetry
             Typed.Json          : Typed.Shapes
             Typed.Shapes        :
             Client              : Client.Connections Inbound Hosts Tls Operations Snapshots Log Settings Dispatch Telemetry Wire

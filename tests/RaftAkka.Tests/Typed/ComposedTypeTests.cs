@@ -7,6 +7,7 @@ using System.Globalization;
 using System.Numerics;
 using System.Text.Json;
 using RaftAkka.Typed;
+using RaftAkka.Typed.Json;
 
 namespace RaftAkka.Tests.Typed;
 
@@ -141,7 +142,8 @@ internal sealed record Composed<T>(Func<Random, T> Make, Func<T, string> Show, b
             Assert.Equal(expected, Show(Trips.Restore<T>([.. Envelope.Header, .. old])));
         }
 
-        byte[][] stored = [request, codec.EncodeReply(value, typeof(T)), Trips.Snapshot(value, codec)];
+        byte[][] stored =
+            [request, codec.EncodeReply(value, typeof(T), Strictness.Strict), Trips.Snapshot(value, codec)];
         return (Describe([value, value, value], codec), stored);
 
         static T Older(byte[] request) => JsonSerializer.Deserialize<T>(request, Trips.OlderServer)!;

@@ -112,7 +112,7 @@ public sealed class DefaultChangeTests
     {
         var request = Request(new Money(5));
 
-        Assert.Equal("{\"Amount\":5}\t ", Encoding.UTF8.GetString(request));
+        Assert.Equal("{\"Amount\":5}\r\r\t ", Encoding.UTF8.GetString(request));
         Assert.Equal(new Money(5), JsonSerializer.Deserialize<Money>(request, OlderServer));
     }
 

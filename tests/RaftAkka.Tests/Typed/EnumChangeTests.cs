@@ -44,7 +44,7 @@ public sealed class EnumChangeTests
         var expected = Grown.Read | Grown.Write | Grown.DeleteAny;
 
         Refactoring<Rights, Grown>.Keeps(Rights.All, expected, Codecs.SnakeCase);
-        Assert.Equal("\"read, write, delete_any\" ", TextOf(Request(Rights.All, Codecs.SnakeCase)));
+        Assert.Equal("\"read, write, delete_any\"\r\r ", TextOf(Request(Rights.All, Codecs.SnakeCase)));
     }
 
     [Fact]
@@ -112,10 +112,10 @@ public sealed class EnumChangeTests
     {
         Rights[] rights = [Rights.ReadWrite, Rights.None, (Rights)64];
 
-        Assert.Equal("""["Read, Write","None",64] """, TextOf(Request(rights)));
-        Assert.Equal("""["Editor, Auditor\t \t\t"] """, TextOf(Request<Roles[]>([(Roles)11])));
-        Assert.Equal("""["Guest "] """, TextOf(Request<Roles[]>([Roles.Guest])));
-        Assert.Equal("3 ", TextOf(Request(Rights.ReadWrite, new JsonStateMachineCodec(new()))));
+        Assert.Equal("""["Read, Write","None",64]""" + End, TextOf(Request(rights)));
+        Assert.Equal("""["Editor, Auditor\t \t\t"]""" + End, TextOf(Request<Roles[]>([(Roles)11])));
+        Assert.Equal("""["Guest "]""" + End, TextOf(Request<Roles[]>([Roles.Guest])));
+        Assert.Equal("3" + End, TextOf(Request(Rights.ReadWrite, new JsonStateMachineCodec(new()))));
     }
 
     // Programs in any language read them.
@@ -124,7 +124,7 @@ public sealed class EnumChangeTests
     {
         var result = new Dictionary<Roles, Roles> { [Roles.Guest] = Roles.Everything };
 
-        Assert.Equal("""{"Guest":"Everything"}""", TextOf(Codec.EncodeReply(result, result.GetType())));
+        Assert.Equal("""{"Guest":"Everything"}""", TextOf(Codec.Encode(result, result.GetType())));
     }
 
     [Fact]

@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Microsoft.FSharp.Core;
 using RaftAkka.Typed;
+using RaftAkka.Typed.Json;
 using static RaftAkka.Tests.Typed.Trips;
 
 namespace RaftAkka.Tests.Typed;
@@ -67,7 +68,7 @@ public sealed class PlainJsonTests
         var read = Receive<Dictionary<Phase, Phase>>(Encoding.UTF8.GetBytes(json), codec);
 
         Assert.Equal([KeyValuePair.Create(Phase.InProgress, Phase.InProgress)], read);
-        Assert.Equal($"{json} ", Encoding.UTF8.GetString(Request(read, codec)));
+        Assert.Equal(json + End, Encoding.UTF8.GetString(Request(read, codec)));
     }
 
     [Fact]
@@ -75,7 +76,7 @@ public sealed class PlainJsonTests
     {
         var codec = new JsonStateMachineCodec(new() { IgnoreReadOnlyProperties = true });
 
-        Assert.Equal("""{"Net":10} """, Encoding.UTF8.GetString(Request(new Bill(10), codec)));
+        Assert.Equal("""{"Net":10}""" + End, Encoding.UTF8.GetString(Request(new Bill(10), codec)));
     }
 
     [Fact]
@@ -84,7 +85,7 @@ public sealed class PlainJsonTests
         var (ring, options) = (new Ring(), Settings["without cycles"]);
         ring.Next = [ring, new(), new()];
 
-        var reply = new JsonStateMachineCodec(options).EncodeReply(ring, typeof(Ring));
+        var reply = new JsonStateMachineCodec(options).EncodeReply(ring, typeof(Ring), Strictness.Lenient);
 
         Assert.Equal(JsonSerializer.Serialize(ring, options), Encoding.UTF8.GetString(reply).TrimStart());
     }
@@ -98,7 +99,7 @@ public sealed class PlainJsonTests
         var snapshot = Snapshot(new[] { shared, shared }.ToList(), new JsonStateMachineCodec(options));
 
         Assert.Equal(
-            """{"$id":"1","$values":[{"$id":"2","Value":{"$id":"3","$values":[1]}},{"$ref":"2"}]} """,
+            """{"$id":"1","$values":[{"$id":"2","Value":{"$id":"3","$values":[1]}},{"$ref":"2"}]}""" + End,
             Encoding.UTF8.GetString(snapshot.AsSpan(Envelope.HeaderBytes)));
     }
 

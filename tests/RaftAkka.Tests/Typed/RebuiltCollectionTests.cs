@@ -103,7 +103,7 @@ public sealed class RebuiltCollectionTests
         ((IStateMachine)bank).Restore(new MemoryStream(stored));
 
         Assert.Equal((1.50m, 2m), (bank.State["ann"], bank.State["bea"]));
-        Assert.Equal([.. stored, (byte)' '], Snapshot(bank.State));
+        Assert.Equal([.. stored, .. Encoding.UTF8.GetBytes(End)], Snapshot(bank.State));
     }
 
     [Fact]
@@ -139,7 +139,7 @@ public sealed class RebuiltCollectionTests
 
         Assert.Equal([1, 2], list.Reveal());
         Assert.EndsWith(
-            """{"head":"1","tail":{"head":"2","tail":{"head?":"0","tail?":null}}}}""",
+            """{"head":"1","tail":{"head":"2","tail":{"head?":"0","tail?":null}}}}""" + "\r\r",
             Encoding.UTF8.GetString(Request(list)), StringComparison.Ordinal);
     }
 

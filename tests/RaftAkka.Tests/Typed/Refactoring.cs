@@ -59,9 +59,11 @@ internal static class Refactoring<TOld, TNew>
         foreach (var role in Enum.GetValues<ValueRole>())
         {
             var chosen = role == ValueRole.Reply
-                ? new(codec.EncodeReply(value, type))
-                : codec.Encode(value, type, role, bothMax: role == ValueRole.State ? long.MaxValue : 0);
-            var fields = FieldWriter.Write(value, codec.ShapeOf(type), role);
+                ? new(codec.EncodeReply(value, type, Strictness.Strict))
+                : codec.Encode(
+                    value, type, role, Strictness.Strict,
+                    bothMax: role == ValueRole.State ? long.MaxValue : 0);
+            var fields = FieldWriter.Write(value, codec.ShapeOf(type), role, Strictness.Strict);
             yield return new(type.Display(), role, "as chosen", OutcomeOf(chosen, role));
             yield return new(type.Display(), role, "by fields", OutcomeOf(fields, role));
         }

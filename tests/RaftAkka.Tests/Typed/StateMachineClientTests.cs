@@ -20,7 +20,7 @@ public sealed class StateMachineClientTests : Akka.TestKit.Xunit2.TestKit
         var confirmation = _shop.ExecuteAsync(new Order("tea", 2));
 
         var call = ExpectMsg<ClientCall>();
-        Assert.Equal((ClientCallKind.Command, """{"Item":"tea","Count":2} """), (call.Kind, Body(call)[2..]));
+        Assert.Equal((ClientCallKind.Command, """{"Item":"tea","Count":2}""" + Trips.End), (call.Kind, Body(call)[2..]));
         call.Complete(Envelope.Wrap("""{"Number":7}"""u8.ToArray()));
 
         Assert.Equal(new Confirmation(7), await confirmation);

@@ -131,7 +131,7 @@ public sealed class StateSnapshotTests
         bytes.Position = 0;
         other.Restore(bytes);
 
-        Assert.Equal("""{"Counts":{"ann":1}""", Snapshot(other)[2..].Split(",\"Seen")[0].TrimEnd('}', ' ') + "}");
+        Assert.Equal("""{"Counts":{"ann":1}""", Snapshot(other)[2..].Split(",\"Seen")[0].TrimEnd('}', '\r', ' ') + "}");
     }
 
     private static string Snapshot(IStateMachine machine)

@@ -50,7 +50,7 @@ public sealed class StaticsAndSubscriptionsTests
     // Release 0.2.0 skips a name that ends with a question mark.
     [Fact]
     public void The_name_stands_beside_the_members() => Assert.Equal(
-        """#2{"$static?":"Packed","Id":"1","Name":"packed"}""",
+        """#2{"$static?":"Packed","Id":"1","Name":"packed"}""" + "\r\r",
         Encoding.UTF8.GetString(Request(Stage.Packed)).Replace("\"Id?", "\"Id", StringComparison.Ordinal));
 
     [Fact]

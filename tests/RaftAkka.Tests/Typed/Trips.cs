@@ -1,12 +1,16 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using RaftAkka.Typed;
+using RaftAkka.Typed.Json;
 
 namespace RaftAkka.Tests.Typed;
 
 /// <summary>The ways on which a typed value becomes bytes and comes back.</summary>
 internal static class Trips
 {
+    /// <summary>The trailer of a request or state in plain JSON.</summary>
+    public const string End = "\r\r ";
+
     public static JsonStateMachineCodec Codec => JsonStateMachineCodec.Default;
 
     /// <summary>How versions without the field format decode commands.</summary>
@@ -35,7 +39,8 @@ internal static class Trips
         Receive<T>(Request(value, codec), codec);
 
     public static T Answered<T>(T value, IStateMachineCodec? codec = null) =>
-        (T)(codec ??= Codec).DecodeReply(codec.EncodeCheckedReply(value, typeof(T)), typeof(T))!;
+        (T)(codec ??= Codec).DecodeReply(
+            codec.EncodeCheckedReply(value, typeof(T), Strictness.Strict), typeof(T))!;
 
     public static byte[] Snapshot<T>(T state, IStateMachineCodec? codec = null)
         where T : notnull => Bytes(((IStateMachine)new Keeper<T>(state, codec)).CaptureSnapshot());

@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using RaftAkka.Typed;
+using RaftAkka.Typed.Json;
 using RaftAkka.Typed.Shapes;
 using static RaftAkka.Tests.Typed.Trips;
 
@@ -287,7 +288,7 @@ public sealed class TypeChangeTests
     }
 
     private static byte[] Fields<T>(T value) => System.Buffers.BuffersExtensions.ToArray(
-        RaftAkka.Typed.Json.FieldWriter.Write(value, Codec.ShapeOf(typeof(T)), ValueRole.State));
+        FieldWriter.Write(value, Codec.ShapeOf(typeof(T)), ValueRole.State, Strictness.Strict));
 
     private static string Show(object? value) => value is IEnumerable all and not string
         ? string.Join(',', all.Cast<object>())

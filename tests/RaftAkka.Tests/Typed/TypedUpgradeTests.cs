@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using RaftAkka.Typed.Json;
 using static RaftAkka.Tests.Typed.Trips;
 
 namespace RaftAkka.Tests.Typed;
@@ -65,7 +66,8 @@ public sealed class TypedUpgradeTests
     [Fact]
     public void A_renamed_command_keeps_its_name_and_so_do_the_others()
     {
-        Assert.Equal("""{"$type":"Cancel"} """, Encoding.UTF8.GetString(Request<Command>(new Release())));
+        Assert.Equal(
+            """{"$type":"Cancel"}""" + End, Encoding.UTF8.GetString(Request<Command>(new Release())));
         Assert.IsType<Reserve>(Receive<Command>("""{"$type":"Reserve"}"""u8.ToArray()));
     }
 
@@ -110,7 +112,7 @@ public sealed class TypedUpgradeTests
     [Fact]
     public void An_older_client_gets_the_part_of_a_reply_that_it_always_got()
     {
-        var reply = Codec.EncodeReply(new Derived<int>(1), typeof(Base<int>));
+        var reply = Codec.EncodeReply(new Derived<int>(1), typeof(Base<int>), Strictness.Strict);
 
         Assert.Equal(new Base<int>(7), JsonSerializer.Deserialize<Base<int>>(reply, OlderServer));
     }
@@ -119,9 +121,9 @@ public sealed class TypedUpgradeTests
     [Fact]
     public void Marks_and_fields_have_these_bytes()
     {
-        Assert.Equal("""{"Price":1,"Count" :2} """, Encoding.UTF8.GetString(Request(new Third(1))));
+        Assert.Equal("""{"Price":1,"Count" :2}""" + End, Encoding.UTF8.GetString(Request(new Third(1))));
         Assert.Equal(
-            """#2{"$id":0,"$items":[{"key":"a","value":{"Price":"NaN","Count?":"2"}}]}""",
+            """#2{"$id":0,"$items":[{"key":"a","value":{"Price":"NaN","Count?":"2"}}]}""" + "\r\r",
             Encoding.UTF8.GetString(Request(new Dictionary<string, Third> { ["a"] = new(double.NaN) })));
     }
 

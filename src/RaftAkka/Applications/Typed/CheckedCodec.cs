@@ -16,7 +16,7 @@ internal static class CheckedCodec
     public static byte[] EncodeCheckedRequest(this IStateMachineCodec codec, object request, Type type)
     {
         if (codec is JsonStateMachineCodec json)
-            return json.Encode(request, type, ValueRole.Request, BytesMax).ToArray();
+            return json.Encode(request, type, ValueRole.Request, Strictness.Strict, BytesMax).ToArray();
 
         var bytes = codec.EncodeRequest(request, type);
         if (bytes.Length <= BytesMax)
@@ -24,9 +24,10 @@ internal static class CheckedCodec
         return bytes;
     }
 
-    public static byte[] EncodeCheckedReply(this IStateMachineCodec codec, object? reply, Type type)
+    public static byte[] EncodeCheckedReply(
+        this IStateMachineCodec codec, object? reply, Type type, Strictness strictness)
     {
-        if (codec is JsonStateMachineCodec json) return json.EncodeReply(reply, type);
+        if (codec is JsonStateMachineCodec json) return json.EncodeReply(reply, type, strictness);
 
         var bytes = codec.Encode(reply, type);
         try

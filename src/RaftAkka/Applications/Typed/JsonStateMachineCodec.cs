@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using RaftAkka.Protocol;
+using RaftAkka.Telemetry;
 using RaftAkka.Typed.Json;
 using RaftAkka.Typed.Shapes;
 
@@ -24,7 +25,9 @@ namespace RaftAkka.Typed;
 /// <para>
 /// When a new version of the application changes a type, a stored value reaches its field, or the read is
 /// refused. In commands, queries and states, unknown types are errors, and so are unknown members unless they
-/// have their default value. In results and answers, unknown members are ignored.
+/// have their default value. In results and answers, unknown members are ignored. If a skipped member meets a
+/// new one with another default, the type has to say whether that is a rename. Until then the value is
+/// refused; a command's result, or data of release 0.4.0 or older, is read with a warning.
 /// </para>
 /// </remarks>
 public sealed class JsonStateMachineCodec : IStateMachineCodec
@@ -44,10 +47,11 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
 
     /// <inheritdoc/>
     public byte[] EncodeRequest(object request, Type type) =>
-        Encode(request, type, ValueRole.Request).ToArray();
+        Encode(request, type, ValueRole.Request, Strictness.Strict).ToArray();
 
     /// <inheritdoc/>
-    public byte[] Encode(object? value, Type type) => Encode(value, type, ValueRole.Reply).ToArray();
+    public byte[] Encode(object? value, Type type) =>
+        Encode(value, type, ValueRole.Reply, Strictness.Lenient).ToArray();
 
     /// <inheritdoc/>
     public object? DecodeRequest(ReadOnlySpan<byte> request, Type type) =>
@@ -69,7 +73,8 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
     {
         ArgumentNullException.ThrowIfNull(destination);
         ChunkBuffer.Copy(
-            DeepStack.Run(() => Encode(state, type, ValueRole.State, bothMax: long.MaxValue)), destination);
+            DeepStack.Run(() => Encode(state, type, ValueRole.State, Strictness.Strict, bothMax: long.MaxValue)),
+            destination);
     }
 
     /// <inheritdoc/>
@@ -77,57 +82,59 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
     {
         ArgumentNullException.ThrowIfNull(snapshot);
         var bytes = ChunkBuffer.ReadAll(snapshot);
-        return DeepStack.Run(() => Decode(bytes, type, new(ValueRole.State)))
+        var warnings = TypeWarnings.Current;   // A deep state is read on another thread.
+        return DeepStack.Run(() => Decode(bytes, type, new(ValueRole.State), warnings.Warn))
             ?? throw new JsonException("The state is null.");
     }
 
     internal Shape ShapeOf(Type type) => _plain.Shapes.Of(type);
 
     /// <summary>Encodes a reply so that clients that only know plain JSON still get what that has.</summary>
-    internal byte[] EncodeReply(object? value, Type type) => Encode(
-        value, type, ValueRole.Reply, bothMax: IStateMachine.ResultBytesMax - Envelope.HeaderBytes).ToArray();
+    internal byte[] EncodeReply(object? value, Type type, Strictness strictness) => Encode(
+        value, type, ValueRole.Reply, strictness,
+        bothMax: IStateMachine.ResultBytesMax - Envelope.HeaderBytes).ToArray();
 
-    internal object? Decode(ReadOnlySequence<byte> bytes, Type type, ReadGoal reading)
-    {
-        if (reading.Role != ValueRole.Request && bytes.FirstSpan.StartsWith(Preamble.Mark))
-            bytes = Preamble.FieldsOf(bytes);
-        return new ValueReader(bytes, ShapeOf(type), reading).Read(type);
-    }
+    internal object? Decode(ReadOnlySequence<byte> bytes, Type type, ReadGoal reading) =>
+        Decode(bytes, type, reading, static (subject, text) => TypeWarnings.Current.Warn(subject, text));
+
+    internal object? Decode(ReadOnlySequence<byte> bytes, Type type, ReadGoal reading, WarnOfType warn) =>
+        StoredValue.Of(bytes, reading.Role).Read(ShapeOf(type), type, reading, warn);
 
     /// <summary>
     /// Writes plain JSON if that is exact, and otherwise the fields, or both if they fit into <paramref
     /// name="bothMax"/> bytes. Does not check more than <paramref name="checkedMax"/> bytes.
     /// </summary>
     internal ReadOnlySequence<byte> Encode(
-        object? value, Type type, ValueRole role, long checkedMax = long.MaxValue, long bothMax = 0)
+        object? value, Type type, ValueRole role, Strictness strictness, long checkedMax = long.MaxValue,
+        long bothMax = 0)
     {
         using var sequences = role == ValueRole.State ? null : new LazySequences();
         var shape = ShapeOf(type);
-        var (plain, isExact) = TryPlain(value, shape, type, role, checkedMax);
+        var (plain, isExact) = TryPlain(value, shape, type, role, strictness, checkedMax);
         if (isExact) return plain;
 
-        var bytes = FieldWriter.Write(value, shape, role);
+        var bytes = FieldWriter.Write(value, shape, role, strictness);
         if (plain.Length > 0 && plain.Length < bothMax && Preamble.Join(bytes, plain) is var both)
             bytes = both.Length <= bothMax ? both : bytes;
         if (bytes.Length <= checkedMax)
-            RoundTrip.Require(value, shape, role, () => Decode(bytes, type, new(role)));
+            RoundTrip.Require(value, shape, role, () => StoredValue.Of(bytes, role).ReadBack(shape, type, role));
         return bytes;
     }
 
     // The JSON of a state is empty if it loses values. It is inexact if it only loses which objects are
     // shared, for example.
     private (ReadOnlySequence<byte> Json, bool IsExact) TryPlain(
-        object? value, Shape shape, Type type, ValueRole role, long checkedMax)
+        object? value, Shape shape, Type type, ValueRole role, Strictness strictness, long checkedMax)
     {
         try
         {
             if (role == ValueRole.State && _plain.FillsStaticCollections(shape)) return default;
 
-            var json = _plain.Write(value, type, role);
+            var json = _plain.Write(value, type, role, strictness);
             if (json.Length > checkedMax) return (json, true);
 
             var copy = _plain.ReadAsReleased(json, type, role);
-            if (IsSame(copy) && IsSame(Decode(json, type, new(role)))) return (json, true);
+            if (IsSame(copy) && IsSame(StoredValue.Of(json, role).ReadBack(shape, type, role))) return (json, true);
 
             return role != ValueRole.State || ValueDiff.AreSame(value, copy, shape) ? (json, false) : default;
         }

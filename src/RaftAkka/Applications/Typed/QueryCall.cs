@@ -1,3 +1,5 @@
+using RaftAkka.Typed.Json;
+
 namespace RaftAkka.Typed;
 
 /// <summary>Decodes one type of query, calls its handler, and encodes the answer.</summary>
@@ -29,5 +31,5 @@ internal sealed class QueryCall<TQuery, TAnswer>(IQueryHandler<TQuery, TAnswer> 
 {
     public override byte[] Answer(IStateMachineCodec codec, ReadOnlySpan<byte> query) =>
         codec.EncodeCheckedReply(
-            handler.Query((TQuery)codec.DecodeRequest(query, typeof(TQuery))!), typeof(TAnswer));
+            handler.Query((TQuery)codec.DecodeRequest(query, typeof(TQuery))!), typeof(TAnswer), Strictness.Strict);
 }

@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
 using RaftAkka.Protocol;
+using RaftAkka.Telemetry;
+using RaftAkka.Typed.Json;
 using RaftAkka.Typed.Shapes;
 using RaftAkka.UserCode;
 
@@ -27,12 +29,14 @@ namespace RaftAkka.Typed;
 /// <typeparam name="TState">The type of the state.</typeparam>
 /// <typeparam name="TCommand">The type of the commands, often an abstract record with one subtype for each.</typeparam>
 /// <typeparam name="TResult">The type of their results.</typeparam>
-public abstract class StateMachine<TState, TCommand, TResult> : IStateMachine, ICommandValidator, IStateDigest
+public abstract class StateMachine<TState, TCommand, TResult>
+    : IStateMachine, ICommandValidator, IStateDigest, IHasTypeWarnings
     where TState : notnull
 {
     private readonly Shape _shape;
     private readonly IStateMachineCodec _codec;
     private readonly IReadOnlyDictionary<string, QueryCall> _queries;
+    private readonly TypeWarnings _warnings = new();
 
     /// <summary>Creates the state machine with its first state.</summary>
     /// <param name="initial">The state before the first command; the same on every server.</param>
@@ -68,6 +72,8 @@ public abstract class StateMachine<TState, TCommand, TResult> : IStateMachine, I
     // The bytes of the application's own codec may not be canonical, so they are only compared and reported.
     string? IStateDigest.DigestFormat => field ??= _shape.Catalog.IsForeign ? null : ValueHash.FormatOf(_shape);
 
+    TypeWarnings IHasTypeWarnings.TypeWarnings => _warnings;
+
     /// <summary>Applies a command.</summary>
     /// <param name="command">The command.</param>
     /// <param name="context">Its time and its place in the log.</param>
@@ -81,6 +87,7 @@ public abstract class StateMachine<TState, TCommand, TResult> : IStateMachine, I
     {
         if (!Envelope.TryUnwrap(command, out var body)) return null;   // The client gets a refusal as the result.
 
+        using var scope = TypeWarnings.Receive(_warnings);
         return _codec.DecodeRequest(body, typeof(TCommand)) is TCommand ? null : $"it is no {typeof(TCommand).Name}";
     }
 
@@ -91,7 +98,7 @@ public abstract class StateMachine<TState, TCommand, TResult> : IStateMachine, I
         var result = Apply(Decode(body, command.Index), new CommandContext(command.Index, command.Time));
         try
         {
-            return Envelope.Wrap(_codec.EncodeCheckedReply(result, typeof(TResult)));
+            return Envelope.Wrap(_codec.EncodeCheckedReply(result, typeof(TResult), Strictness.Lenient));
         }
         catch (Exception e)
         {
@@ -108,6 +115,7 @@ public abstract class StateMachine<TState, TCommand, TResult> : IStateMachine, I
                 $"{GetType().Name} does not answer the query {name}. It answers: {string.Join(", ", _queries.Keys)}. If newer "
                 + "servers do, upgrade this one.");
 
+        using var scope = TypeWarnings.Receive(_warnings);
         return Envelope.Wrap(call.Answer(_codec, body));
     }
 
@@ -130,6 +138,7 @@ public abstract class StateMachine<TState, TCommand, TResult> : IStateMachine, I
 
         try
         {
+            using var scope = TypeWarnings.Receive(_warnings);
             State = (TState)_codec.ReadState(snapshot, typeof(TState));
         }
         catch (Exception e) when (e is not IOException)
@@ -172,6 +181,7 @@ public abstract class StateMachine<TState, TCommand, TResult> : IStateMachine, I
     {
         try
         {
+            using var scope = TypeWarnings.Receive(_warnings);
             return (TCommand)(_codec is JsonStateMachineCodec json
                 ? json.Decode(new(body.ToArray()), typeof(TCommand), new(ValueRole.Request))
                 : _codec.DecodeRequest(body, typeof(TCommand)))!;

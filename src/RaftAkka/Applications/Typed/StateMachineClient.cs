@@ -1,6 +1,7 @@
 using System.Text;
 using RaftAkka.Client;
 using RaftAkka.Protocol;
+using RaftAkka.Telemetry;
 using RaftAkka.Typed.Json;
 
 namespace RaftAkka.Typed;
@@ -102,6 +103,7 @@ public class StateMachineClient<TCommand, TResult>
             throw new UnexpectedReplyException(typeof(T), reply.Span[Envelope.HeaderBytes..]);
         if (!Envelope.TryUnwrap(reply.Span, out var body)) throw new UnexpectedReplyException();
 
+        using var scope = TypeWarnings.Receive(CallTelemetry.TypeWarningsOf(_raft));
         return (T)_codec.DecodeReply(body, typeof(T))!;
     }
 }

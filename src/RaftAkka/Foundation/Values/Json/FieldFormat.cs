@@ -4,7 +4,7 @@ namespace RaftAkka.Typed.Json;
 
 /// <summary>
 /// The format for values that plain JSON would change. It is <c>#2</c>, which no JSON reader
-/// accepts, and then:
+/// accepts, and then a value and its <see cref="Trailer"/>:
 /// <code>
 /// value   null | text | {"$ref":id} | {header, content}
 /// text    the scalar as a string, or its UTF-16 code units as numbers if they are no valid Unicode

@@ -11,7 +11,8 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Typed.Json;
 
 /// <summary>Writes one value in the <see cref="FieldFormat"/>.</summary>
-internal sealed class FieldWriter(Utf8JsonWriter json, Shape root, ValueRole role, bool byFields)
+internal sealed class FieldWriter(
+    Utf8JsonWriter json, Shape root, ValueRole role, bool byFields, TrailerWriter trailer)
 {
     private const int ChainMax = 10_000;
 
@@ -21,7 +22,8 @@ internal sealed class FieldWriter(Utf8JsonWriter json, Shape root, ValueRole rol
 
     /// <exception cref="NotSupportedException">The format cannot hold a part of the value.</exception>
     /// <exception cref="JsonException">A request has a null that its type forbids.</exception>
-    public static ReadOnlySequence<byte> Write(object? value, Shape shape, ValueRole role, bool fields = true)
+    public static ReadOnlySequence<byte> Write(
+        object? value, Shape shape, ValueRole role, Strictness strictness, bool fields = true)
     {
         var (loss, hasChain) = (default(Loss), false);
         var bytes = ChunkBuffer.Collect(buffer =>
@@ -30,10 +32,13 @@ internal sealed class FieldWriter(Utf8JsonWriter json, Shape root, ValueRole rol
             var options = new JsonWriterOptions { MaxDepth = int.MaxValue, SkipValidation = true };
             options.Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping;
             using var json = new Utf8JsonWriter(buffer, options);
-            var writer = new FieldWriter(json, shape, role, fields);
+            var trailer = new TrailerWriter(strictness);
+            var writer = new FieldWriter(json, shape, role, fields, trailer);
             (loss, hasChain) = (writer.WriteValue(value, shape), writer._chainMax == ChainMax);
+            json.Flush();
+            trailer.WriteBehindFields(buffer);
         });
-        return loss is null ? bytes : hasChain ? Write(value, shape, role, fields: false)
+        return loss is null ? bytes : hasChain ? Write(value, shape, role, strictness, fields: false)
             : throw new NotSupportedException(loss.Describe(value!.GetType()));
     }
 
@@ -119,6 +124,7 @@ internal sealed class FieldWriter(Utf8JsonWriter json, Shape root, ValueRole rol
     private Loss? WriteMembers(object owner, Shape shape)
     {
         (owner as IJsonOnSerializing)?.OnSerializing();
+        trailer.Note(shape);
         foreach (var member in shape.Members)
         {
             var value = member.Get(owner);

@@ -37,7 +37,7 @@ internal sealed class PlainJson
 
     public ShapeCatalog Shapes { get; }
 
-    public ReadOnlySequence<byte> Write(object? value, Type type, ValueRole role)
+    public ReadOnlySequence<byte> Write(object? value, Type type, ValueRole role, Strictness strictness)
     {
         if (role == ValueRole.State) return ChunkBuffer.Collect(WriteTo);
 
@@ -51,11 +51,12 @@ internal sealed class PlainJson
             var depthMax = options.MaxDepth > 0 ? options.MaxDepth : 64;   // System.Text.Json's default.
             using var json = new Utf8JsonWriter(
                 bytes, new() { Encoder = options.Encoder, MaxDepth = depthMax, SkipValidation = true });
-            var writer =
-                new PlainWriter(json, role, options.ReferenceHandler is null ? null : new(Types.ByReference));
-            writer.Write(value, Shapes.Of(type), options.GetTypeInfo(type));
+            Dictionary<object, int>? ids = options.ReferenceHandler is null ? null : new(Types.ByReference);
+            var trailer = new TrailerWriter(strictness);
+            new PlainWriter(json, role, ids, trailer)
+                .Write(value, Shapes.Of(type), options.GetTypeInfo(type));
             json.Flush();
-            if (role != ValueRole.Reply) bytes.Write(writer.HasStruct ? PlainWriter.StructMark : " "u8);
+            trailer.WriteBehindPlain(bytes, role);
         }
     }
 

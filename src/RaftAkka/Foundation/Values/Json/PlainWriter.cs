@@ -13,19 +13,36 @@ namespace RaftAkka.Typed.Json;
 /// <remarks>
 /// In a request or state, a property that is computed or has its default value is marked with a space before
 /// the colon: <c>"Note" :null</c>. A version of the application without such a property may skip it. Leaving
-/// it out instead would change old entries whenever a later version changes the default. A space at the end
-/// tells the value from one of release 70fefb1, whose computed properties have no marks. A tab before that
-/// space tells it from one of release 0.3.0, which read every absent member of a struct as zero.
+/// it out instead would change old entries whenever a later version changes the default. In strict data, a
+/// computed property also has a space behind the colon, so that its removal is not taken for a rename. The
+/// <see cref="Trailer"/> says which of these marks a value has.
 /// </remarks>
-internal sealed class PlainWriter(Utf8JsonWriter json, ValueRole role, Dictionary<object, int>? ids)
+internal sealed class PlainWriter(
+    Utf8JsonWriter json, ValueRole role, Dictionary<object, int>? ids, TrailerWriter trailer)
 {
     private static readonly ConditionalWeakTable<Shape, Property[]> Properties = [];
     private static readonly MethodInfo Pairs = typeof(PlainWriter).GetMethod(nameof(WritePairs), Types.Own)!;
 
-    /// <summary>Ends a request or state that has a struct of the application.</summary>
-    public static ReadOnlySpan<byte> StructMark => "\t "u8;
+    // Empty if the colon has no mark.
+    private ReadOnlySpan<byte> ColonOfComputed => (role, trailer.Strictness) switch
+    {
+        (ValueRole.Reply, Strictness.Lenient) => default,
+        (ValueRole.Reply, _) => ": "u8,
+        (_, Strictness.Lenient) => " :"u8,
+        _ => " : "u8,
+    };
 
-    public bool HasStruct { get; private set; }
+    /// <summary>Whether the JSON may lack a member with its value although the writer has it.</summary>
+    public static bool Omits(Slot member, object owner, ValueRole role, Strictness strictness)
+    {
+        if (!member.MayBeOmitted(role)) return false;
+        if (member is not { IsSetByJson: true, Json: { IsExtensionData: false } property }) return true;
+
+        // Release 0.3.0 also omitted the values that must be stored.
+        var value = property.Get!(owner);
+        return !IsWritten(property, owner, value)
+            && (strictness == Strictness.Lenient || !MustBeStored([member], value, role));
+    }
 
     public void Write(object? value, Shape shape, JsonTypeInfo contract)
     {
@@ -70,7 +87,7 @@ internal sealed class PlainWriter(Utf8JsonWriter json, ValueRole role, Dictionar
         var hasId = shape.Catalog.PreservesReferences && shape.HasIdentity && contract.CreateObject != null;
         var isObject = !isList || hasId || subtype.TypeDiscriminator is not null;
         var isRepeated = hasId && !ids!.TryAdd(value, ids.Count + 1);
-        HasStruct |= shape.Type.IsValueType && !shape.Type.IsOfDotNet();
+        trailer.Note(shape);
         if (isObject) json.WriteStartObject();
         if (hasId) json.WriteString(isRepeated ? FieldFormat.Reference : FieldFormat.Id, $"{ids![value]}");
         if (!isRepeated)
@@ -105,18 +122,19 @@ internal sealed class PlainWriter(Utf8JsonWriter json, ValueRole role, Dictionar
             if (property.IsExtensionData && BytesOf(value, declared, contract) is [(byte)'{', _, _, ..] all)
                 json.WriteRawValue(all.AsSpan(1..^1), skipInputValidation: true);
             if (property.IsExtensionData) continue;
-            if (!IsWritten(property, owner, value) && !MustBeStored(members, value)) continue;
+            if (!IsWritten(property, owner, value) && !MustBeStored(members, value, role)) continue;
 
             // Only when writing: the log may contain commands from before a type forbade null.
             if (value is null && role == ValueRole.Request && !property.IsGetNullable)
                 throw new JsonException($"{property.Name} is null, which its type forbids.");
 
-            if (role != ValueRole.Reply && !property.IsRequired && !shape.Type.IsOfDotNet() && (members is []
-                ? isGetOnly
-                : Array.TrueForAll(members, one => shape.Construction.IsDefault(one, one.Get(owner)))))
+            var colon = property.IsRequired || shape.Type.IsOfDotNet() ? default
+                : members is [] && isGetOnly ? ColonOfComputed
+                : ColonOf(members, owner, shape);
+            if (!colon.IsEmpty)
             {
                 var name = JsonSerializer.SerializeToUtf8Bytes(property.Name);
-                json.WriteRawValue([.. name, .. " :"u8, .. BytesOf(value, declared, contract)], true);
+                json.WriteRawValue([.. name, .. colon, .. BytesOf(value, declared, contract)], true);
                 continue;
             }
 
@@ -124,6 +142,12 @@ internal sealed class PlainWriter(Utf8JsonWriter json, ValueRole role, Dictionar
             Write(value, declared, contract);
         }
     }
+
+    private ReadOnlySpan<byte> ColonOf(Slot[] members, object owner, Shape shape) =>
+        role != ValueRole.Reply && members is not []
+        && Array.TrueForAll(members, one => shape.Construction.IsDefault(one, one.Get(owner)))
+            ? " :"u8
+            : default;
 
     // The order of a set or dictionary depends on hash codes, but equal states have equal snapshots.
     private void WriteItems(object all, Shape shape, JsonTypeInfo contract)
@@ -170,18 +194,13 @@ internal sealed class PlainWriter(Utf8JsonWriter json, ValueRole role, Dictionar
         if (levels == 0) throw new JsonException("The value is nested too deeply.");
 
         using (var own = new Utf8JsonWriter(buffer, json.Options with { MaxDepth = levels }))
-        {
-            var writer = new PlainWriter(own, role, ids);
-            writer.Write(value, shape, contract);
-            HasStruct |= writer.HasStruct;
-        }
-
+            new PlainWriter(own, role, ids, trailer).Write(value, shape, contract);
         return buffer.WrittenSpan.ToArray();
     }
 
     // An omitted value would get the default of a later version. Other values than these stay omitted,
     // because an empty struct may be one that its converter or its type rejects.
-    private bool MustBeStored(Slot[] members, object? value) =>
+    private static bool MustBeStored(Slot[] members, object? value, ValueRole role) =>
         role != ValueRole.Reply && members is [{ IsSetByJson: true } member] && (value is null
             ? member.Json is { IsGetNullable: true, IsSetNullable: true }
             : member.Shape.Scalar is { IsPlainText: true } or { EnumText: not null });

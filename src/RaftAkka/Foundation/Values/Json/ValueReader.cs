@@ -15,24 +15,25 @@ namespace RaftAkka.Typed.Json;
 /// type. It only creates the declared types and their known subtypes. Each method starts at the first token
 /// of its part, and ends at the token after it.
 /// </summary>
-internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGoal reading)
+internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading, RenameCheck? renames)
 {
-    private readonly bool _isPlain = !bytes.FirstSpan.StartsWith(FieldFormat.Mark);
-    private readonly bool _hasStructMark = bytes.Length > PlainWriter.StructMark.Length
-        && new SequenceReader<byte>(bytes.Slice(bytes.Length - PlainWriter.StructMark.Length))
-            .IsNext(PlainWriter.StructMark);
-
+    private readonly bool _isPlain = stored.IsPlain;
     private readonly Dictionary<string, object> _objects = [];
     private Utf8JsonReader _json = new(
-        bytes.FirstSpan.StartsWith(FieldFormat.Mark) ? bytes.Slice(FieldFormat.Mark.Length) : bytes,
+        stored.Json,
         new() { MaxDepth = Math.Max(FieldFormat.DepthMax(reading.Role), root.Catalog.Options!.MaxDepth) });
 
     private int _references;
-    private bool _hasMarks = !bytes.IsEmpty && bytes.Slice(bytes.Length - 1).FirstSpan is [(byte)' '];
+    private bool _hasMarks = stored.Trailer.MarksUnused;
     private (Shape Owner, Slot Member)? _at;
 
     // Each item of an array takes some bytes, so a short request cannot ask for much memory.
-    private long _itemsLeft = bytes.Length;
+    private long _itemsLeft = stored.Json.Length;
+
+    /// <summary>The member that is being read, or at which the read has failed.</summary>
+    public readonly string? Path => _at is var (owner, at) ? $"{owner.Type.Display()}.{at.Name}" : null;
+
+    private readonly bool HasPresentRules => reading.Rules == ReadRules.Present;
 
     private readonly bool HasIds => !_isPlain || root.Catalog.PreservesReferences;
 
@@ -48,8 +49,7 @@ internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGo
         }
         catch (JsonException e)
         {
-            var path = _at is var (owner, member) ? $" Path: {owner.Type.Display()}.{member.Name}." : "";
-            throw new JsonException(e.Message + path, e);
+            throw new JsonException(Path is null ? e.Message : $"{e.Message} Path: {Path}.", e);
         }
     }
 
@@ -62,7 +62,7 @@ internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGo
             return Take(JsonTokenType.Null) && declared.Some is not null ? type.Zero() : null;
         if (_isPlain && declared is { Some: { } some, Type.GenericTypeArguments: [var held] })
             return some.Invoke(null, [ReadValue(root.Catalog.Of(held), held)]);
-        if (declared is { Scalar: { } scalar, HasIdentity: false }) return scalar.Read(ReadText());
+        if (declared is { Scalar: { } scalar, HasIdentity: false }) return ReadScalar(scalar);
         if (declared.Converter is not null && _json.TokenType == JsonTokenType.String)
             return ReadJson(declared);
 
@@ -117,7 +117,7 @@ internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGo
             { ByFields: { } fields } when !IsAt(FieldFormat.Items) && !IsAt(FieldFormat.Comparer) =>
                 shape.Rebuilt(ReadComposite(fields, id)),
             { Kind: ShapeKind.Composite } => shape.Statics.Resolve(ReadComposite(shape, id), name, isRoot),
-            { Scalar: { } scalar } when Take(FieldFormat.Value) => scalar.Read(ReadText()),
+            { Scalar: { } scalar } when Take(FieldFormat.Value) => ReadScalar(scalar),
             _ => throw new JsonException($"The bytes contain no {shape.Type.Display()}."),
         });
     }
@@ -146,29 +146,34 @@ internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGo
         var target = made ?? shape.CreateEmpty(comparer, lengths);
         var references = _references;
         if (_isPlain) shape.Contract?.OnDeserializing?.Invoke(target!);
-        var values = ReadMembers(Remember(id, target), shape, isMade: made is not null);
+        var (values, dropped) = ReadMembers(Remember(id, target), shape, isMade: made is not null);
         if (shape.Container is { } container)
             target = shape.Collect(ReadItems(FieldFormat.Items, container.Item), comparer, target);
 
-        var origin = new Origin(_isPlain, made is not null, references != _references, _hasStructMark);
+        var origin =
+            new Origin(_isPlain, made is not null, references != _references, stored.Trailer.HasStructMark);
         shape.Construction.Complete(target!, values, reading, origin);
         if (_isPlain) shape.Contract?.OnDeserialized?.Invoke(target!);
         else if (shape.HasIgnoredFields) (target as IJsonOnDeserialized)?.OnDeserialized();
+        if (dropped is not null) renames?.Check(shape, target!, dropped, shape.Construction.Missing(values));
         return target!;
     }
 
-    private List<(Slot Member, object? Value)> ReadMembers(object? target, Shape shape, bool isMade)
+    private (List<(Slot Member, object? Value)> Values, List<DroppedMember>? Dropped) ReadMembers(
+        object? target, Shape shape, bool isMade)
     {
         var (values, outer) = (new List<(Slot Member, object? Value)>(shape.Members.Length), _at);
         var names = _isPlain ? shape.Construction.PlainNames : shape.Construction.Names;
         JsonObject? others = null;
+        List<DroppedMember>? dropped = null;
         while (_json.TokenType == JsonTokenType.PropertyName && (_isPlain || !IsAt(FieldFormat.Items)))
         {
+            var colon = _json.Position;
             var (name, isUnused) = ReadName();
             var isKnown = names.TryGetValue(name, out var member);
 
             // A writer with both spellings had two members, and this version has only one of them.
-            if (!isKnown && StoredNames.InOtherCapitals(names, name) is { } known
+            if (!isKnown && HasPresentRules && StoredNames.InOtherCapitals(names, name) is { } known
                 && !values.Exists(one => one.Member.Holder == names[known]?.Holder) && !FollowsAgain(name))
                 isKnown = names.TryGetValue(known, out member);
 
@@ -188,17 +193,26 @@ internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGo
                 continue;
             }
 
-            if (!isKnown && names.ContainsKey(StoredNames.Others))
-                (others ??= [])[name] = JsonNode.Parse(ref _json);
+            var isExtension = !isKnown && names.ContainsKey(StoredNames.Others);
+            if (isExtension) (others ??= [])[name] = JsonNode.Parse(ref _json);
             else if (isNoData || isUnused || reading.Role == ValueRole.Reply) _json.Skip();
             else throw Unknown(shape, isNew ? "field or setter for the stored" : "member", name);
+
+            // Extension data has any names, but only a member of the writer's type is marked as unused.
+            var isDropped = isKnown ? member is { IsComputed: true } : isUnused || !isExtension;
+            if (isDropped && stored.Json.Slice(colon, _json.Position) is var json && !WasComputed(json))
+                (dropped ??= []).Add(new(name, json, member));
             _json.Read();
         }
 
         if (others is not null && names[StoredNames.Others] is { } rest)
             values.Add((rest, others.Deserialize(rest.Type, root.Catalog.Options)));
-        return values;
+        return (values, dropped);
     }
+
+    // Strict data marks a computed property with a space behind the colon: see PlainWriter.
+    private readonly bool WasComputed(ReadOnlySequence<byte> json) =>
+        stored.Trailer.Strictness == Strictness.Strict && new SequenceReader<byte>(json).IsNext((byte)' ');
 
     // Whether a later member of the object has this name in any spelling. The reader does not move.
     private readonly bool FollowsAgain(string name)
@@ -239,11 +253,11 @@ internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGo
         {
             // System.Text.Json only converts any other key within a dictionary.
             var text = ReadText();
-            var name = scalar is { IsPlainText: true } ? scalar.Read(text)
+            var name = scalar is { IsPlainText: true } ? scalar.Read(text, reading.Rules)
                 : ((IDictionary)JsonSerializer.Deserialize(
                     $"{{{JsonSerializer.Serialize(text)}:0}}", single, root.Catalog.LenientFor(key))!)
                     .Keys.Cast<object>().Single();
-            scalar?.EnumText?.Check(text, name);
+            if (HasPresentRules) scalar?.EnumText?.Check(text, name);
             target?.Remove(name);   // A stored key replaces one that the constructor has added.
             pairs.Add(pair.Invoke([name, ReadValue(shape, type)]));
         }
@@ -253,15 +267,17 @@ internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGo
 
     private object? ReadJson(Shape shape)
     {
-        if (shape.Scalar is { IsBase64: true } scalar && HasSpace) return scalar.Read(ReadText());
+        if (HasPresentRules && shape.Scalar is { IsBase64: true } bytes && HasSpace) return ReadScalar(bytes);
 
         var contract = shape.Converter ?? shape.Catalog.LenientFor(shape.Type).GetTypeInfo(shape.Type);
         var value = JsonSerializer.Deserialize(ref _json, contract);
-        if (_json.TokenType == JsonTokenType.String)
+        if (HasPresentRules && _json.TokenType == JsonTokenType.String)
             shape.Scalar?.EnumText?.Check(_json.GetString()!, value!);
         _json.Read();
         return value;
     }
+
+    private object ReadScalar(Scalar scalar) => scalar.Read(ReadText(), reading.Rules);
 
     private object? ReadConstant(Shape shape)
     {

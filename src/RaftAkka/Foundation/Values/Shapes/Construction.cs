@@ -9,8 +9,21 @@ using Values = System.Collections.Generic.List<(RaftAkka.Typed.Shapes.Slot Membe
 
 namespace RaftAkka.Typed.Shapes;
 
+/// <summary>Which changes of a type a reader accepts.</summary>
+internal enum ReadRules
+{
+    Present,
+
+    /// <summary>
+    /// A text may lose its leading zeros or its spaces, flags have no number behind their names, a name in
+    /// other capitals is another member, and every absent member of a struct is zero.
+    /// </summary>
+    Release030,
+}
+
 /// <summary>What is read. Only a new request is subject to the checks in constructors and setters.</summary>
-internal readonly record struct ReadGoal(ValueRole Role, bool Validates = false);
+internal readonly record struct ReadGoal(
+    ValueRole Role, bool Validates = false, ReadRules Rules = ReadRules.Present);
 
 /// <summary>How an object was read.</summary>
 /// <param name="IsPlain">Whether it comes from plain JSON, whose constructor takes the values.</param>
@@ -79,6 +92,9 @@ internal sealed class Construction
         }
     }
 
+    /// <summary>The members without a stored value.</summary>
+    public Slot[] Missing(Values values) => Array.FindAll(_shape.Members, member => !Has(values, member));
+
     /// <summary>Finishes an object whose stored fields are set, but not its stored properties.</summary>
     public void Complete(object target, Values values, ReadGoal reading, Origin origin)
     {
@@ -91,10 +107,11 @@ internal sealed class Construction
             return;
         }
 
-        var missing = Array.FindAll(_shape.Members, member => !Has(values, member));
+        var missing = Missing(values);
         var isMade = origin.IsMade || (origin.IsPlain && _plain is not null
             && Try(() => Run(_plain, target, values), reading.Validates));
-        var added = AddedToStruct(missing, values, reading.Role, origin);
+        var added =
+            reading.Rules == ReadRules.Present ? AddedToStruct(missing, values, reading.Role, origin) : [];
         var constructor = isMade && added is [] ? _plain : ConstructorFor(member => Has(values, member));
 
         // An argument within a cycle is not complete yet. Only ignored fields must be set from it anyway.

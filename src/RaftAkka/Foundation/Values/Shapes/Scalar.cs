@@ -69,16 +69,17 @@ internal sealed record Scalar(
         : All.GetValueOrDefault(type.IsAssignableTo(typeof(JsonNode)) ? typeof(JsonNode) : type);
 
     /// <summary>Parses a text that another type may have stored, and refuses to round it.</summary>
-    public object Read(string text)
+    public object Read(string text, ReadRules rules)
     {
         object? value = null;
-        var isRead = Construction.Try(() => value = Parse(text)) && !WouldLoseCharacters(text)
+        var isRead = Construction.Try(() => value = Parse(text))
+            && (rules == ReadRules.Release030 || !WouldLoseCharacters(text))
             && (value is string or Enum or DateTime or DateTimeOffset
                 || (Format(value!) is var exact && exact == text)
                 || Digits(exact).Equals(Digits(text), StringComparison.OrdinalIgnoreCase));
         if (!isRead) throw new JsonException($"The stored value is no {Type.Display()}.");
 
-        EnumText?.Check(text, value!);
+        if (rules == ReadRules.Present) EnumText?.Check(text, value!);
         return value!;
 
         static string Digits(string number) => number.Split('E', 'e')[0].Replace(".", "").Trim('0', '-');

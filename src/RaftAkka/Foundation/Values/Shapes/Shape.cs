@@ -102,6 +102,9 @@ internal sealed class Shape
     /// <summary>Whether the type has fields that are no members, which only a constructor sets.</summary>
     public bool HasIgnoredFields { get; }
 
+    /// <summary>The names of the fields and properties that the application has marked as ignored.</summary>
+    public string[] IgnoredNames => field ??= Type.IsOfDotNet() ? [] : StoredNames.Ignored(Type);
+
     public bool IsImmutable { get; }
 
     public bool EqualsByReference { get; }

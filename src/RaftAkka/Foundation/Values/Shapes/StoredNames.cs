@@ -14,8 +14,7 @@ internal static class StoredNames
     /// <summary>Null stands for an ignored member. Plain JSON prefers properties to fields.</summary>
     public static Dictionary<string, Slot?> Of(Shape shape, bool isPlain)
     {
-        var byIgnored = shape.Type.WithBases().SelectMany(type => type.GetMembers(Types.Own)).ToLookup(one =>
-            one.GetCustomAttribute<JsonIgnoreAttribute>() is { Condition: JsonIgnoreCondition.Always });
+        var byIgnored = ByIgnored(shape.Type);
         var properties = (shape.Contract?.Properties ?? [])
             .Where(json => json is not { Get: null, Set: null })
             .Select(json => (json.Name, SlotOf(shape, json.AttributeProvider as MemberInfo, json, isPlain)))
@@ -30,12 +29,16 @@ internal static class StoredNames
         var others = all.Find(one => isPlain && one.Slot?.Json?.IsExtensionData == true).Slot;
         var comparer = isPlain && shape.Catalog.Options!.PropertyNameCaseInsensitive
             ? StringComparer.OrdinalIgnoreCase : null;
-        return all.Concat(alike)
+        var policy = isPlain && others is null ? shape.Catalog.Options!.PropertyNamingPolicy : null;
+        var converted = policy is null ? [] : byIgnored[true].Select(one => policy.ConvertName(one.Name));
+        return all.Concat(alike).Concat(converted.Select(name => (Name: name, Slot: (Slot?)null)))
             .Where(one => !isPlain || one.Slot is null || one.Slot.Json?.Name == one.Name
                 || (others is null && !one.Slot.IsComputed))
             .Select(one => others is not null && one.Slot == others ? (Name: Others, Slot: others) : one)
             .DistinctBy(one => one.Name, comparer).ToDictionary(comparer);
     }
+
+    public static string[] Ignored(Type type) => [.. ByIgnored(type)[true].Select(one => one.Name)];
 
     /// <summary>
     /// The known name that differs from a stored one only in capitals, as <c>CustomerId</c> does from
@@ -46,6 +49,10 @@ internal static class StoredNames
             .DistinctBy(one => one.Value?.Holder.Name).ToList() is [var only]
             ? only.Key
             : null;
+
+    private static ILookup<bool, MemberInfo> ByIgnored(Type owner) =>
+        owner.WithBases().SelectMany(type => type.GetMembers(Types.Own)).ToLookup(one =>
+            one.GetCustomAttribute<JsonIgnoreAttribute>() is { Condition: JsonIgnoreCondition.Always });
 
     private static string[] Spellings(string name) => name.TrimStart('_') is [var first, .. var rest]
         && char.ToLowerInvariant(first) + rest is var lower
