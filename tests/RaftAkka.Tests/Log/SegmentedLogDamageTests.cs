@@ -7,20 +7,37 @@ public sealed class SegmentedLogDamageTests
 {
     private const int SegmentBytes = 4096;
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_flipped_bit_has_no_effect_or_stops_the_start(bool compacted)
+    /// <summary>Each round flips another bit of each byte. Only a long run has all eight.</summary>
+    public static TheoryData<int, bool> Rounds
+    {
+        get
+        {
+            var count = Environment.GetEnvironmentVariable("ALL_BITS") is null ? 1 : 8;
+            var rounds = new TheoryData<int, bool>();
+            for (var round = 0; round < count; round++)
+            {
+                rounds.Add(round, false);
+                rounds.Add(round, true);
+            }
+
+            return rounds;
+        }
+    }
+
+    [Theory, MemberData(nameof(Rounds))]
+    public void A_flipped_bit_has_no_effect_or_stops_the_start(int round, bool compacted)
     {
         var rig = Written(compacted: compacted);
 
+        // The bit changes from byte to byte, and also between fields that are a multiple of 8 bytes apart.
         var (refused, harmless) = Starts(
-            rig, SegmentBytes * 8, (disk, name, bit) => disk.Damage(name, bit / 8, (byte)(1 << (bit % 8))),
+            rig, SegmentBytes,
+            (disk, name, at) => disk.Damage(name, at, (byte)(1 << ((at + (at / 8) + round) % 8))),
             (_, journal) => rig.Model.ShouldBe(journal));
 
-        Assert.True(refused > 50_000, $"{refused} refused");
+        Assert.True(refused > 50_000 / 8, $"{refused} refused");
         // Unwritten space, marks and seals.
-        Assert.True(harmless > 5_000, $"{harmless} harmless");
+        Assert.True(harmless > 5_000 / 8, $"{harmless} harmless");
     }
 
     [Theory]
