@@ -85,22 +85,14 @@ public sealed partial class PackageTests(PackedFeed feed)
     [SkippableFact]
     public void The_state_machine_tutorial_runs_word_for_word_as_a_single_file_beside_Akka_Cluster_and_cannot_be_trimmed()
     {
-        var path = Environment.GetEnvironmentVariable("PATH")!.Split(Path.PathSeparator);
-        Skip.IfNot(path.Any(place => File.Exists(Path.Combine(place, "curl"))), "curl is missing; the tutorial uses it");
+        TutorialReader.RequireCurl();
         var (folder, ports) = (feed.NewFolder("tutorial/reader"), FreePorts.Find(7));
         AddAkkaClusterAbove(folder);
         var page = MarkdownPage.Read(TutorialScript.StateMachinePage).Text;
         var steps = TutorialScript.Steps(TutorialScript.Adapted(page, feed.Packages, ports));
-        var script = Path.Combine(folder, "../tutorial.sh");
-        File.WriteAllText(script, $"""
-            trap 'kill -9 $(jobs -p) 2>/dev/null; tail -n 40 *.log' EXIT
-            export no_proxy=$no_proxy,127.0.0.1 Raft__Client__Timeout=60s Shop__SeedPort={ports[6]}
-            set -ex
-            {string.Join('\n', steps.Select((step, number) => $"{step}\necho 'step {number} is done'"))}
-            """);
 
-        using var reader = feed.Launch(folder, "/bin/bash", script);
-        for (var number = 0; number < steps.Count; number++) reader.WaitFor($"step {number} is done");
+        using var reader = TutorialReader.Follow(
+            feed, folder, [$"export Raft__Client__Timeout=60s Shop__SeedPort={ports[6]}", .. steps]);
 
         Assert.EndsWith("3 of 3 servers answer", reader.WaitFor("leader n"), StringComparison.Ordinal);
         Assert.All(["n1.log", "n2.log", "n3.log"], log => Assert.Contains("Packed order A-1", File.ReadLines(Path.Combine(folder, log))));

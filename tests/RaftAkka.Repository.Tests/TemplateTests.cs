@@ -1,5 +1,6 @@
 using System.Net;
 using System.Xml.Linq;
+using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Repository.Tests;
 
@@ -62,15 +63,22 @@ public sealed class TemplateTests(PackedFeed feed)
         Assert.Contains("Unable to find package RaftAkka.Cluster.", failure, StringComparison.Ordinal);
     }
 
-    // tests/operations/reader.sh runs the whole tutorial, which waits for leases and backups.
-    [Fact]
-    public void The_changes_of_the_tutorial_fit_a_new_application()
+    // The first block makes the application and runs its tests, as the first test does.
+    [SkippableFact]
+    public void The_tutorial_deploys_upgrades_and_restores_a_new_application()
     {
+        TutorialReader.RequireCurl();
         var folder = NewApplication("Shop", inPlaceOfNuGetOrg: feed.Downloaded);
-        var changes = TutorialScript.Steps(MarkdownPage.Read(TutorialScript.TemplatePage).Text, "diff");
+        var page = MarkdownPage.Read(TutorialScript.TemplatePage).Text;
+        page = TutorialScript.WithPortsOfCopies(page, FreePorts.Find(6));
 
-        Assert.NotEmpty(changes);
-        feed.Run("/bin/bash", "-ec", $"cd '{folder}'\n{string.Join('\n', changes)}");
+        // tests/operations/lost-volumes.sh names a bucket.
+        var bucket = Environment.GetEnvironmentVariable("TUTORIAL_TARGET");
+        if (bucket is not null) page = page.Replace("$PWD/backups", bucket, StringComparison.Ordinal);
+
+        using var reader = TutorialReader.Follow(feed, folder, TutorialScript.Steps(page)[1..]);
+
+        Assert.Equal(bucket is null, Directory.Exists(Path.Combine(folder, "../shop-site/backups")));
     }
 
     [Fact]

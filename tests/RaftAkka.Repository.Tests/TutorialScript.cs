@@ -13,10 +13,9 @@ internal static partial class TutorialScript
     private const string Pack = "dotnet pack ../RaftAkka/RaftAkka.sln -c Release -o packages\n";
 
     /// <summary>The commands for each block. The sentence before a file's block ends with its name.</summary>
-    public static List<string> Steps(string page, string? language = null) =>
+    public static List<string> Steps(string page) =>
     [
         .. Block().Matches(page).Select(block => block.Groups)
-            .Where(block => language is null || block["language"].Value == language)
             .Select(block => StepOf(block["language"].Value, block["file"].Value, block["code"].Value)),
     ];
 
@@ -28,6 +27,14 @@ internal static partial class TutorialScript
             .Replace(page, port => ports[shown.IndexOf(port.Value)].ToString(CultureInfo.InvariantCulture))
             .Replace(Pack, $"ln -s '{packages}' packages\n", StringComparison.Ordinal);
     }
+
+    /// <summary>The main tutorial with free ports for its three copies: for Raft, then for HTTP.</summary>
+    public static string WithPortsOfCopies(string page, IReadOnlyList<int> ports) =>
+        PortOfCopy().Replace(page, port =>
+        {
+            var ofCopies = port.Groups["kind"].Value == "406" ? ports.Take(3) : ports.Skip(3);
+            return $"$(echo {string.Join(' ', ofCopies)} | cut -d' ' -f{port.Groups["copy"].Value})";
+        });
 
     private static string StepOf(string language, string file, string code) => language switch
     {
@@ -57,4 +64,7 @@ internal static partial class TutorialScript
 
     [GeneratedRegex(@"\b(406|500)\d\b")]
     private static partial Regex Port();
+
+    [GeneratedRegex(@"\b(?<kind>406|500)(?<copy>[123]\b|\$2)")]
+    private static partial Regex PortOfCopy();
 }
