@@ -1,19 +1,26 @@
 #!/usr/bin/env bash
-# The sample's shop loses all three volumes under load, and comes back from S3. Then its backups are checked.
-# Needs curl, iproute2, SeaweedFS's weed on the PATH, and root or unprivileged user namespaces. Takes two minutes.
+# An application loses all three volumes, and comes back from a bucket of SeaweedFS. Then its backups are checked.
+# Needs curl, SeaweedFS's weed on the PATH, and what tests/isolated.sh needs. Each takes two or three minutes.
+#
+#   tests/operations/lost-volumes.sh [sample]   the sample's shop, under load
+#   tests/operations/lost-volumes.sh template   a new application of the packed template, through the tutorial
 set -eu -o pipefail
 cd "$(dirname "$0")/../.."
 command -v weed >/dev/null || { echo "There is no weed on the PATH. Install SeaweedFS." >&2; exit 2; }
 
-if [ -z "${BUILT:-}" ]; then
-  dotnet build docs/samples/Shop -c Release --nologo -v q
-  dotnet build src/RaftAkka.Tool -c Release --nologo -v q
-fi
+application=${1:-sample}
+case $application in
+  sample) projects='docs/samples/Shop src/RaftAkka.Persistence.Server' ;;
+  template) projects=tests/RaftAkka.Repository.Tests ;;
+  *) echo "Unknown application '$application'. Usage: $0 [sample | template]" >&2; exit 2 ;;
+esac
 
-# A network with only loopback, so that no mistake can reach a real S3.
-if [ "${1:-}" != isolated ]; then BUILT=1 exec unshare --map-root-user --net tests/operations/lost-volumes.sh isolated; fi
-ip link set lo up
-raftakka=src/RaftAkka.Tool/bin/Release/net10.0/raftakka
+if [ -z "${BUILT:-}" ]; then
+  for project in $projects; do dotnet build "$project" -c Release --nologo -v q; done
+fi
+if [ "${2:-}" != isolated ]; then
+  BUILT=1 exec tests/isolated.sh tests/operations/lost-volumes.sh "$application" isolated
+fi
 
 work=$(mktemp -d)
 trap 'kill -9 $(jobs -p) 2>/dev/null; wait 2>/dev/null; rm -rf "$work"' EXIT
@@ -31,5 +38,11 @@ curl -sS --fail -o /dev/null --retry 60 --retry-delay 1 --retry-all-errors -X PU
   --aws-sigv4 "aws:amz:$AWS_REGION:s3" --user "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" 2>"$work/curl.log" \
   || { tail "$work/curl.log" "$work/weed.log" >&2; exit 1; }
 
-dotnet docs/samples/Shop/bin/Release/net10.0/Shop.dll lost-volumes s3://backups/shop
-$raftakka backups check s3://backups/shop
+target=s3://backups/shop
+if [ "$application" = sample ]; then
+  dotnet docs/samples/Shop/bin/Release/net10.0/Shop.dll lost-volumes $target
+else
+  TUTORIAL_TARGET=$target dotnet test $projects/bin/Release/net10.0/RaftAkka.Repository.Tests.dll --nologo \
+    --filter FullyQualifiedName~TemplateTests.The_tutorial
+fi
+src/RaftAkka.Persistence.Server/bin/Release/net10.0/raftakka-journal backups check $target
