@@ -3,14 +3,18 @@
 # "N passed, N failed, N skipped".
 #
 #   tests/run.sh          needs only the .NET SDK
-#   tests/run.sh --all    also checks lock files, advisories, analyzers and format, and runs etcd's clients
+#   tests/run.sh --quick  at most three minutes: without processes, packing, sweeps and the slow projects
+#   tests/run.sh --all    also checks lock files, advisories, analyzers and format, runs etcd's clients, and
+#                         fails on a skip that .ci/expected-skips.txt does not list
 set -u -o pipefail
 cd "$(dirname "$0")/.."
 
+all=false quick=false
 case $* in
-  '') all=false ;;
+  '') ;;
   --all) all=true ;;
-  *) echo "Unknown arguments '$*'. Usage: tests/run.sh [--all]" >&2; exit 2 ;;
+  --quick) quick=true ;;
+  *) echo "Unknown arguments '$*'. Usage: tests/run.sh [--quick | --all]" >&2; exit 2 ;;
 esac
 command -v dotnet >/dev/null || { echo "There is no dotnet on the PATH. Install the .NET 10 SDK." >&2; exit 2; }
 
@@ -59,14 +63,27 @@ stage() {
 
 give_up() { echo "0 passed, 1 failed, 0 skipped"; exit 1; }
 
+files=$(dotnet sln RaftAkka.sln list | tr '\\' / | tr -d '\r' | grep 'proj$' | xargs grep -l Microsoft.NET.Test.Sdk)
+solution=RaftAkka.sln
+if $quick; then
+  # These projects run whole clusters, in real or simulated time. They are not even built.
+  slow='Processes|Simulation|Manual|(Cluster|Coordination|Etcd|Hosting|Persistence|TestKit)\.Tests'
+  files=$(grep -vE "($slow)\.csproj" <<<"$files")
+  solution=$results/quick.slnf
+  printf '{"solution": {"path": "%s", "projects": [%s]}}' \
+    "$PWD/RaftAkka.sln" "$(sed 's/.*/"&"/' <<<"$files" | paste -sd,)" >"$solution"
+fi
+projects=$(sed -E 's#.*/(.*)\.csproj#\1#' <<<"$files" | sort)
+[ -n "$projects" ] || { echo "RaftAkka.sln lists no test project."; give_up; }
+
 # Fails if a package's version or content differs from the lock files. A plain restore would rewrite them instead.
 strictly=; $all && strictly='--locked-mode -p:FailOnAdvisories=true'
-stage restore dotnet restore RaftAkka.sln $strictly --nologo -v q || give_up
+stage restore dotnet restore "$solution" $strictly --nologo -v q || give_up
 # Rare collections save a quarter of the compiler's time. And .NET only counts calls after a pause in first calls,
 # which comes late in a compiler. Until then, it optimizes no method.
 stage build env DOTNET_TC_CallCountingDelayMs=1 DOTNET_TC_CallCountThreshold=400 \
   DOTNET_GCgen0size=0x10000000 DOTNET_GCDynamicAdaptationMode=0 DOTNET_gcConcurrent=0 \
-  DOTNET_GCHeapCount=2 dotnet build RaftAkka.sln -c Release --no-restore -p:RunAnalyzers=$all \
+  DOTNET_GCHeapCount=2 dotnet build "$solution" -c Release --no-restore -p:RunAnalyzers=$all \
   -nodeReuse:false --nologo -v q || give_up
 
 published=$PWD/tests/RaftAkka.Processes/bin/Release/net10.0/published
@@ -86,71 +103,100 @@ publish() {
   done
 }
 
-files=$(dotnet sln RaftAkka.sln list | tr '\\' / | tr -d '\r' | grep 'proj$' | xargs grep -l Microsoft.NET.Test.Sdk)
-projects=$(sed -E 's#.*/(.*)\.csproj#\1#' <<<"$files" | sort)
-[ -n "$projects" ] || { echo "RaftAkka.sln lists no test project."; give_up; }
-
-# The sweeps over damaged logs are half of RaftAkka.Tests, and need no real time. So they are a stage of their own.
+# The sweeps over damaged logs take long, and need no real time. So they are a stage of their own.
 sweeps=RaftAkka.Tests.Log.SegmentedLog
-projects="$projects $sweeps"
+# The tests of S3 need a network with only loopback. Where there is none, they stay in their project, and skip.
+s3=; tests/isolated.sh true 2>/dev/null && s3=RaftAkka.Processes.S3
+$quick || projects="$projects $sweeps $s3"
+
+# process_classes FOLDER: prints the classes that start a process, by themselves or through other classes.
+process_classes() {
+  local starters=$'Process.Start\nProcessStartInfo' found= before=-
+  while [ "$found" != "$before" ]; do
+    before=$found
+    found=$(grep -rlwF --include='*.cs' --exclude-dir=obj "$starters${found:+$'\n'$found}" "$1" tests/RaftAkka.Testing |
+      sed 's#.*/##; s/\..*//' | sort -u)
+  done
+  echo "$found"
+}
 
 prefix=
 
 # run_tests NAME...: runs the projects that no other lane has begun, behind the words in $prefix.
 # Each writes a result file. The output is no source of counts: a failed test may print the summary of another run.
 run_tests() {
-  local name project filter folder gen0
+  local name project filter folder class gen0
   for name in "$@"; do
     mkdir "$results/$name.begun" 2>/dev/null || continue
     case $name in
-      "$sweeps") project=RaftAkka.Tests filter="--filter FullyQualifiedName~$sweeps" ;;
-      RaftAkka.Tests) project=$name filter="--filter FullyQualifiedName!~$sweeps" ;;
+      "$sweeps") project=RaftAkka.Tests filter="FullyQualifiedName~$sweeps" ;;
+      RaftAkka.Tests) project=$name filter="FullyQualifiedName!~$sweeps" ;;
+      "$s3") project=RaftAkka.Processes filter="FullyQualifiedName~$s3." ;;
+      RaftAkka.Processes) project=$name filter=${s3:+"FullyQualifiedName!~$s3."} ;;
       *) project=$name filter= ;;
     esac
     folder=$(dirname "$(grep -F "/$project.csproj" <<<"$files")")
-    # This project allocates over 70 GB that die young. .NET takes the size of that generation only from the environment.
+    if $quick; then
+      for class in $(process_classes "$folder"); do filter+="${filter:+&}FullyQualifiedName!~.$class."; done
+    fi
+    # This project allocates many GB that die young. .NET takes the size of that generation only from the environment.
     gen0=; [ "$project" != RaftAkka.Tests ] || gen0=DOTNET_GCgen0size=0x8000000
-    stage "$name" $with_signals $gen0 ${prefix:-} dotnet test "$folder/bin/Release/net10.0/$project.dll" $filter \
-      --nologo --logger "trx;LogFileName=$name.trx" --results-directory "$results"
+    stage "$name" $with_signals $gen0 ${prefix:-} dotnet test "$folder/bin/Release/net10.0/$project.dll" \
+      ${filter:+--filter "$filter"} --nologo --logger "trx;LogFileName=$name.trx" --results-directory "$results"
   done
 }
 
-# These do not depend on real time.
-idle="RaftAkka.Simulation RaftAkka.Protocol.Tests $sweeps"
-# This starts many servers at once, with time limits. So only the idle jobs run beside it.
-alone=RaftAkka.Processes
-# These mostly wait, and together need less than two cores. So they run at the same time.
-waiting='RaftAkka.Coordination.Tests RaftAkka.Etcd.Tests RaftAkka.Hosting.Tests'
-# The others often wait, so they run in two lanes. Each lane begins with long projects, then takes what is left.
-# The tests that build applications come early, because the compiler's server ends after ten idle minutes.
-first='RaftAkka.Repository.Tests RaftAkka.Persistence.Tests'
-second=RaftAkka.Tests
-rest=$(printf '%s\n' $projects | grep -vxFf <(printf '%s\n' $idle $alone $waiting $first $second))
+run_everything() {
+  local idle alone waiting first second rest name second_lane lanes
+  # These do not depend on real time.
+  idle="RaftAkka.Simulation RaftAkka.Protocol.Tests $sweeps"
+  # This starts many servers at once, with time limits. So only the idle jobs run beside it.
+  alone=RaftAkka.Processes
+  # These mostly wait, and together need less than two cores. So they run at the same time.
+  waiting='RaftAkka.Coordination.Tests RaftAkka.Etcd.Tests RaftAkka.Hosting.Tests'
+  # The others often wait, so they run in two lanes. Each lane begins with long projects, then takes what is left.
+  # The tests that build applications come early, because the compiler's server ends after ten idle minutes.
+  first='RaftAkka.Repository.Tests RaftAkka.Persistence.Tests'
+  second=RaftAkka.Tests
+  rest=$(printf '%s\n' $projects | grep -vxFf <(printf '%s\n' $idle $alone $waiting $first $second $s3))
 
-# These run long enough that recompiling .NET's own code pays, and need no collections in the background.
-for name in $idle; do
-  prefix="DOTNET_TieredCompilation=1 DOTNET_gcConcurrent=0 VSTEST_CONNECTION_TIMEOUT=1200 $when_idle" \
+  # These run long enough that recompiling .NET's own code pays, and need no collections in the background.
+  for name in $idle; do
+    prefix="DOTNET_TieredCompilation=1 DOTNET_gcConcurrent=0 VSTEST_CONNECTION_TIMEOUT=1200 $when_idle" \
+      run_tests "$name" &
+  done
+  $all && stage format $when_idle .ci/format &
+  stage publish publish
+  export RAFTAKKA=${RAFTAKKA:-$published/raftakka}
+  # These mostly wait for a slow link, or for a server's start.
+  prefix=tests/isolated.sh run_tests $s3 &
+  run_tests $second $rest &
+  second_lane=$!
+  run_tests $first
+  # etcd's own clients, and random requests beside a real etcd. The script installs them from Debian.
+  # These servers map and recompile their code as those of users do.
+  $all && stage etcd env -u DOTNET_EnableWriteXorExecute -u DOTNET_TC_CallCountThreshold BUILT=1 \
+    tests/etcd/run.sh quick
+  run_tests $rest
+  wait $second_lane
+  lanes=()
+  for name in $waiting; do
     run_tests "$name" &
-done
-$all && stage format $when_idle .ci/format &
-stage publish publish
-export RAFTAKKA=${RAFTAKKA:-$published/raftakka}
-run_tests $second $rest &
-second_lane=$!
-run_tests $first
-# etcd's own clients, and random requests beside a real etcd. The script installs them from Debian.
-# These servers map and recompile their code as those of users do.
-$all && stage etcd env -u DOTNET_EnableWriteXorExecute -u DOTNET_TC_CallCountThreshold BUILT=1 tests/etcd/run.sh quick
-run_tests $rest
-wait $second_lane
-lanes=()
-for name in $waiting; do
-  run_tests "$name" &
-  lanes+=($!)
-done
-wait "${lanes[@]}"
-run_tests $alone
-wait
+    lanes+=($!)
+  done
+  wait "${lanes[@]}"
+  run_tests $alone
+  wait
+}
+
+# The longest project has a lane of its own.
+run_quickly() {
+  run_tests RaftAkka.Tests $projects &
+  run_tests $(grep -vx RaftAkka.Tests <<<"$projects")
+  wait
+}
+
+if $quick; then run_quickly; else run_everything; fi
 
 # A log's reader often sees only its end, so each failed test stands here again, with its message.
 for name in $projects; do
@@ -176,10 +222,14 @@ for name in $projects; do
     ((failed += 1))
   fi
 done
-succeeded publish || ((failed += 1))
+$quick || succeeded publish || ((failed += 1))
 if $all; then
   if succeeded etcd; then ((passed += 1)); else ((failed += 1)); fi
   succeeded format || ((failed += 1))
+  while read -r skip; do
+    echo "UNEXPECTED SKIP $skip"
+    ((failed += 1, skipped -= 1))
+  done < <(.ci/unexpected-skips "$results"/*.trx)
 fi
 echo "$passed passed, $failed failed, $skipped skipped"
 [ "$failed" = 0 ]
