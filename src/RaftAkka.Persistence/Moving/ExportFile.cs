@@ -78,10 +78,7 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
 
     public void Write(IEnumerable<RawRecord> records)
     {
-        using var directory = DirectoryHandle.Open(Path.GetDirectoryName(Path.GetFullPath(_partial))!);
-        using var created = directory.OpenFile(
-            "create", Path.GetFileName(_partial), OpenFlags.Write | OpenFlags.Create | OpenFlags.Exclusive);
-        using var file = new FileStream(created.Handle, FileAccess.Write);
+        using var file = CreatePrivate(_partial);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         foreach (var record in records.Prepend(Header))
         {
@@ -100,6 +97,23 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
     public void Dispose()
     {
         if (File.Exists(_partial)) File.Delete(_partial);
+    }
+
+    // Through .NET, so that callers get its exceptions, and the folder need not be readable.
+    private static FileStream CreatePrivate(string path)
+    {
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+            return new FileStream(path, options);
+        }
+
+        // Opening the file with this flag restricts it to its owner.
+        File.Open(path, options).Dispose();
+        using var directory = DirectoryHandle.Open(Path.GetDirectoryName(Path.GetFullPath(path))!);
+        directory.OpenFile("create", Path.GetFileName(path), OpenFlags.Write | OpenFlags.Create).Dispose();
+        return File.OpenWrite(path);
     }
 
     // The hash that sha256sum gives. It also covers carriage returns and a byte order mark.

@@ -44,6 +44,15 @@ public sealed class ExportPathTests : IDisposable
         Assert.All(entries, entry => Assert.Equal(UnixFileMode.None, entry.UnixFileMode & ~OfOwner));
     }
 
+    [Fact]
+    public async Task A_missing_folder_has_the_exception_of_other_file_operations()
+    {
+        await using var application = Start(At(_folder["data"]));
+
+        await Assert.ThrowsAsync<DirectoryNotFoundException>(
+            () => new JournalExport(application.System).ToFileAsync(_folder["missing/export.jsonl"]));
+    }
+
     [SkippableFact]
     public async Task A_pipe_is_refused_and_leaves_the_journal_usable()
     {
