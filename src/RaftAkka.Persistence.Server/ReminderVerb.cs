@@ -98,10 +98,9 @@ internal sealed class ReminderVerb(ToolConsole console)
             console.RequireReader();
         }
 
-        if (isEmpty && recipient == "cancel")
-            throw ToolException.Usage($"No actor named 'cancel' has reminders. {CancelUsage}");
+        var hint = recipient == "cancel" ? $" {CancelUsage}" : Hint(recipient);
         if (isEmpty && IsActor(recipient))
-            console.Warn([$"No actor named '{MessageText.Line(recipient)}' has reminders.{Hint(recipient)}"]);
+            console.Warn([$"No actor named '{MessageText.Line(recipient)}' has reminders.{hint}"]);
         return ExitCode.Done;
     }
 

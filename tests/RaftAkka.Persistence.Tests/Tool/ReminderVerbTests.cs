@@ -31,7 +31,7 @@ public sealed class ReminderVerbTests : Copying.Moving
         await tool.FailsAsync(0, "write 'orders/'", "reminders", "orders");
         await tool.FailsAsync(1, "write 'orders/'", "reminders", "cancel", "orders");
         await tool.FailsAsync(1, @"with the key 'b\n'", "reminders", "cancel", "orders/1", "b\n");
-        await tool.FailsAsync(2, "RECIPIENT [KEY]", "reminders", "cancel");
+        await tool.FailsAsync(0, "RECIPIENT [KEY]", "reminders", "cancel");   // It is also a recipient.
         await tool.FailsAsync(2, "RECIPIENT [KEY]", "reminders", "cancle", "orders/");
         await tool.FailsAsync(2, "is empty", "reminders", "cancel", "");
         await tool.FailsAsync(2, "--limit", "reminders", "cancel", "orders/", "--limit", "1");
