@@ -8,6 +8,7 @@ using RaftAkka.Cluster.Groups;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Coordination;
 using RaftAkka.Coordination.Store;
+using RaftAkka.Hosting.Configuration;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.KeyValue;
@@ -38,7 +39,7 @@ public sealed class RaftCluster : IExtension
     {
         RequireSettings(system);
         var plan = new ClusterPlan(system.Settings.Config, system.Name);
-        plan.CheckDirectory(system.Settings.Config);
+        SettingWarnings.Log(system, plan.CheckDirectory(system.Settings.Config));
         var store = GroupPlan.Read(
             plan.Store.WithFallback($"akka.loglevel = {system.Settings.LogLevel}"), ClusterPlan.Section)
             .FoundedByApplication(plan.MayFound).BeginningAsAfterLoss();

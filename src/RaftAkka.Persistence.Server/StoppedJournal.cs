@@ -23,7 +23,9 @@ internal static class StoppedJournal
     {
         var own = new JournalDirectory(directory);
         var others = own.JournalsAround().ToList();
-        if (others.Find(own.IsEmptierThan) is { } meant)
+        var hasNothingToOpen = !mayCreate && !own.HasLog;
+        var meant = hasNothingToOpen ? others.FirstOrDefault() : NearbyJournals.FindMissed(own, own, others);
+        if (meant is not null)
             throw ToolException.Usage(
                 $"{NearbyJournals.Facts(own, meant)} Nothing was done. To use that journal, give it to "
                 + $"--data.{(mayCreate ? $" {NearbyJournals.BeginElsewhere}" : "")}");

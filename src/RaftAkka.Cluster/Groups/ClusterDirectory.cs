@@ -25,15 +25,11 @@ internal sealed class ClusterDirectory
     /// <summary>The server whose journal it has, in its folder or directly; null if there is none.</summary>
     public string? Server => (_journal.Identity ?? (_root.IsJournal ? _root.Identity : null))?.Server.Value;
 
-    /// <summary>Says why the servers would start empty beside a journal; null if they would not.</summary>
+    /// <summary>Says why the servers would miss the user's journal; null if they would not.</summary>
     /// <param name="intended">The directories of the application's other journals.</param>
     public string? MistakeOfPlace(IEnumerable<JournalDirectory> intended)
     {
-        List<JournalDirectory> around = [_root, .. _root.JournalsAround()];
-        if (_root.Parent is { } above && above.Below(JournalDirectory.StoreFolder).HasLog)
-            around.Add(above.Below(JournalDirectory.JournalFolder));
-        var others = NearbyJournals.Except(around.Where(one => one.IsJournal), intended);
-        if (others.Find(_journal.IsEmptierThan) is not { } meant) return null;
+        if (NearbyJournals.FindMissed(_journal, _root, OtherJournals(intended)) is not { } meant) return null;
 
         var cure = meant.IsJournalFolder
             ? $"To use that journal, set data-directory to {meant.Parent!.FullPath}."
@@ -41,6 +37,11 @@ internal sealed class ClusterDirectory
                 + (_journal.HasLog ? $" First move {_journal.FullPath} and {_store.FullPath} away." : "");
         return $"{NearbyJournals.Facts(_journal, meant)} {cure} {NearbyJournals.BeginElsewhere}";
     }
+
+    /// <summary>Names the journals beside a new one. Its server names those above and inside it.</summary>
+    /// <param name="intended">The directories of the application's other journals.</param>
+    public IReadOnlyList<string> Warnings(IEnumerable<JournalDirectory> intended) => NearbyJournals.Warnings(
+        _journal, OtherJournals(intended.Concat(_journal.JournalsAround())).Where(_journal.IsEmptierThan));
 
     /// <summary>Says why the stored journal is not that of this server; null if it is.</summary>
     /// <param name="clusterId">The cluster id in the journal's settings.</param>
@@ -59,6 +60,14 @@ internal sealed class ClusterDirectory
         return $"{_journal.FullPath} has the journal of cluster {stored.Cluster}, but this node's cluster is "
             + $"{clusterId}. To use that journal, set {section}.cluster-id = {stored.Cluster} on every node. "
             + $"To get the journal of {clusterId} from the other servers, give this node an empty directory.";
+    }
+
+    private List<JournalDirectory> OtherJournals(IEnumerable<JournalDirectory> except)
+    {
+        List<JournalDirectory> around = [_root, .. _root.JournalsAround()];
+        if (_root.Parent is { } above && above.Below(JournalDirectory.StoreFolder).HasLog)
+            around.Add(above.Below(JournalDirectory.JournalFolder));
+        return NearbyJournals.Except(around.Where(one => one.IsJournal), except);
     }
 
     private bool StoreMayHave(string clusterId) => (_store.Identity?.Cluster.Value ?? clusterId) == clusterId;

@@ -93,16 +93,19 @@ internal sealed class ClusterPlan
 
     /// <summary>Refuses a directory in which this node's servers would miss the user's journal.</summary>
     /// <param name="application">The whole configuration, with the sections of other journals.</param>
+    /// <returns>Warnings of other journals nearby.</returns>
     /// <exception cref="RaftConfigurationException">The message has the cure.</exception>
-    public void CheckDirectory(Config application)
+    public IReadOnlyList<string> CheckDirectory(Config application)
     {
-        if (!IsEmbedded && !IsListed) return;
+        if (!IsEmbedded && !IsListed) return [];
 
         var directory = new ClusterDirectory(_directory!);
         var journal = new SettingReader(application.GetValue(RaftPersistence.JournalPluginId), "raft", []);
         var mistake = directory.MistakeOfPlace(GroupPlan.DirectoriesIn(application))
             ?? directory.MistakeOfIdentity(journal.Text("cluster-id") ?? ClusterId, IsEmbedded);
         if (mistake is not null) throw new RaftConfigurationException(Owner, [mistake]);
+
+        return directory.Warnings(GroupPlan.DirectoriesIn(application));
     }
 
     /// <summary>The journal's section, at a path.</summary>

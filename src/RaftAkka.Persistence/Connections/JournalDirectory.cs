@@ -27,7 +27,9 @@ internal sealed class JournalDirectory
                 : Contents.Events;
 
             // Release 0.2.0 recorded no offset. The key-value store has neither that nor a state on disk.
-            IsJournal = lastOffset is not null || Directory.Exists(StateStorage.DirectoryIn(FullPath));
+            var hasState = Directory.Exists(StateStorage.DirectoryIn(FullPath));
+            IsJournal = lastOffset is not null || hasState;
+            IsUnusedRestore = IsJournal && !hasState;
         }
         catch (DiskException)
         {
@@ -51,6 +53,9 @@ internal sealed class JournalDirectory
 
     public bool IsJournal { get; }
 
+    /// <summary>Whether a restore has written it, and no server has opened its state since.</summary>
+    public bool IsUnusedRestore { get; }
+
     public bool MayHaveEvents => _contents >= Contents.Unknown;
 
     /// <summary>Whose log it has; null if it has none.</summary>
@@ -66,6 +71,10 @@ internal sealed class JournalDirectory
 
     /// <summary>Whether a start here would look empty to a user who means the other journal.</summary>
     public bool IsEmptierThan(JournalDirectory other) => !MayHaveEvents && _contents < other._contents;
+
+    /// <summary>Whether this is the data directory of a journal, or of its <c>WithRaftCluster</c>.</summary>
+    public bool IsDataDirectoryOf(JournalDirectory journal) => journal.FullPath == FullPath
+        || (journal.FullPath == Path.Combine(FullPath, JournalFolder) && Below(StoreFolder).HasLog);
 
     /// <summary>The journals above this directory, in its folders, and in the clusters among them.</summary>
     public IEnumerable<JournalDirectory> JournalsAround()

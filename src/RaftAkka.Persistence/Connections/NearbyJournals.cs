@@ -3,9 +3,8 @@ using RaftAkka.Settings;
 namespace RaftAkka.Persistence.Connections;
 
 /// <summary>
-/// Keeps a journal from starting empty above or inside another one, because a path with one folder too many
-/// or too few would make every actor recover empty. Earlier releases allowed that, so two journals that both
-/// have events still open.
+/// A path with one folder too many or too few would make every actor recover empty. But two applications may
+/// also keep their journals inside each other, so a nearby journal alone is only worth a warning.
 /// </summary>
 internal static class NearbyJournals
 {
@@ -18,13 +17,13 @@ internal static class NearbyJournals
     /// <param name="directory">The data directory.</param>
     /// <param name="intended">The directories of the application's other journals.</param>
     /// <returns>A warning for each other journal that may have events.</returns>
-    /// <exception cref="RaftConfigurationException">The server would start empty.</exception>
+    /// <exception cref="RaftConfigurationException">The server would miss its journal.</exception>
     public static IReadOnlyList<string> Check(
         string source, string directory, IEnumerable<JournalDirectory> intended)
     {
         var own = new JournalDirectory(directory);
         var others = Except(own.JournalsAround(), intended);
-        if (others.Find(own.IsEmptierThan) is { } meant)
+        if (FindMissed(own, configured: own, others) is { } meant)
         {
             var id = meant.Identity is { } stored ? $", and cluster-id to {stored.Cluster}" : "";
             throw new RaftConfigurationException(source, [
@@ -36,6 +35,18 @@ internal static class NearbyJournals
         return Warnings(own, others);
     }
 
+    /// <summary>
+    /// Finds a journal that an empty start would miss: the configured directory holds it in the layout of
+    /// another way of hosting, or it was restored and still waits for its server.
+    /// </summary>
+    /// <param name="own">The directory in which the journal's server would start.</param>
+    /// <param name="configured">The directory in the settings.</param>
+    /// <param name="others">The journals nearby.</param>
+    public static JournalDirectory? FindMissed(
+        JournalDirectory own, JournalDirectory configured, IEnumerable<JournalDirectory> others) =>
+        others.Where(own.IsEmptierThan)
+            .FirstOrDefault(other => configured.IsDataDirectoryOf(other) || other.IsUnusedRestore);
+
     public static string Facts(JournalDirectory own, JournalDirectory meant) =>
         $"{own.FullPath} has no events, but {meant.FullPath} has a journal.";
 
@@ -43,8 +54,9 @@ internal static class NearbyJournals
         JournalDirectory own, IEnumerable<JournalDirectory> others) =>
     [
         .. others.Where(other => other.MayHaveEvents).Select(other =>
-            $"{other.FullPath} has another journal, whose events are not those of {own.FullPath}. Keep the "
-            + "two in directories that are not inside each other."),
+            $"{other.FullPath} has another journal, whose events are not those of {own.FullPath}. If you "
+            + "mean that journal, correct the data directory. Otherwise keep the two in directories that are "
+            + "not inside each other."),
     ];
 
     // Only a directory with a journal nearby makes it read the settings of the others.

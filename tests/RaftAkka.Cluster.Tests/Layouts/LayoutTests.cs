@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using RaftAkka.Cluster.Groups;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Persistence.Tests.Tool;
@@ -22,18 +23,18 @@ public sealed class LayoutTests : IAsyncLifetime, IDisposable
     public void Dispose() => _site.Dispose();
 
     [Theory]
-    [InlineData("WithRaftPersistence", "app/data", "app app/data/journal app/data/a/b")]
-    [InlineData("WithRaftPersistence", "app/data/journal", "app app/data app/data/journal/journal")]
-    [InlineData("WithRaftCluster", "app/data/journal", "app app/data app/data/journal/journal")]
-    [InlineData("restore", "app/data", "app app/data/journal")]
-    [InlineData("import", "app/data/journal", "app/data")]
-    [InlineData("0.2.0", "app/data", "app app/data/journal")]
-    public async Task No_journal_begins_above_or_inside_another(string origin, string journal, string places)
+    [InlineData("WithRaftPersistence", "app/data", "", "app/data")]
+    [InlineData("WithRaftCluster", "app/data/journal", "app/data", "app/data/journal")]
+    [InlineData("import", "app/data/journal", "", "app/data/journal")]
+    [InlineData("0.2.0", "app/data", "", "app/data")]
+    [InlineData("restore", "app/data", "app app/data/journal app/data/a/b", "app app/data app/data/a/b")]
+    [InlineData("restore", "app/data/journal", "app app/data", "app app/data/journal")]
+    public async Task No_journal_begins_empty_in_the_directory_of_another_or_near_an_unused_restore(
+        string origin, string journal, string placesOfJournal, string placesOfCluster)
     {
         await LeaveAsync(origin, journal);
-        var around = places.Split(' ');
-        var forCluster = around.Append(journal).Where(place => $"{place}/journal" != journal)
-            .Concat(origin == "WithRaftCluster" ? ["app/data/node-1"] : []);
+        var around = placesOfJournal.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var forCluster = placesOfCluster.Split(' ');
         await File.WriteAllTextAsync(_site["n1.conf"], NodeFile());
         var before = _site.Files();
 
@@ -47,6 +48,38 @@ public sealed class LayoutTests : IAsyncLifetime, IDisposable
             Assert.Contains($"{_site[journal]} has a journal", refusal.Message, StringComparison.Ordinal));
         Assert.Equal(before, _site.Files());
         Assert.Equal([Site.Account], await new JournalTool("--data", _site[journal]).LinesAsync("ids"));
+    }
+
+    [Theory]
+    [InlineData("WithRaftPersistence", "data", "WithRaftPersistence", "data/audit")]
+    [InlineData("WithRaftPersistence", "data/journal", "WithRaftPersistence", "data")]
+    [InlineData("WithRaftPersistence", "data", "WithRaftCluster", "data/shop/journal")]
+    [InlineData("WithRaftPersistence", "data/audit", "WithRaftCluster", "data/journal")]
+    [InlineData("WithRaftCluster", "data/journal", "WithRaftCluster", "data/node-2/journal")]
+    [InlineData("WithRaftCluster", "data/shop/journal", "import", "data")]
+    public async Task Another_application_may_begin_its_journal_above_or_inside_one(
+        string origin, string journal, string secondOrigin, string second)
+    {
+        await LeaveAsync(origin, journal);
+
+        await LeaveAsync(secondOrigin, second);
+
+        Assert.Equal(["1"], await new JournalTool("--data", _site[journal]).LinesAsync("last-offset"));
+        Assert.Equal(["1"], await new JournalTool("--data", _site[second]).LinesAsync("last-offset"));
+    }
+
+    [Fact]
+    public async Task A_new_journal_near_another_one_names_it()
+    {
+        await LeaveAsync("WithRaftPersistence", "data/audit");
+        await File.WriteAllTextAsync(_site["n1.conf"], NodeFile());
+        var (tool, other) = (new JournalTool("--data", _site["data"]), _site["data/audit"]);
+        var ofCluster = $"akka.raft-cluster.data-directory = {HoconPath.Quoted(_site["data"])}";
+
+        await tool.FailsAsync(0, $"{other} has another journal", "check", _site["n1.conf"]);
+        await tool.FailsAsync(2, $"{other} has a journal", "ids");
+        var warning = Assert.Single(new ClusterPlan(ofCluster, "shop").CheckDirectory(Config.Empty));
+        Assert.Contains($"{other} has another journal", warning, StringComparison.Ordinal);
     }
 
     [Fact]
