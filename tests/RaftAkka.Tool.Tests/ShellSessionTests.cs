@@ -44,7 +44,7 @@ public sealed class ShellSessionTests
     public async Task The_help_of_up_names_every_command_of_the_shell()
     {
         var rows = (await Run("help")).Out.Split('\n').Where(row => row is [>= 'a' and <= 'z', ..]);
-        var help = Help.Tools.Tree("raftakka").Subcommands.Single(verb => verb.Name == "up").Description;
+        var help = Help.BothTools.Tree("raftakka").Subcommands.Single(verb => verb.Name == "up").Description;
 
         Assert.Contains(
             $"shell: {string.Join(", ", rows.Select(row => row.Split(' ')[0]))}.", help, StringComparison.Ordinal);

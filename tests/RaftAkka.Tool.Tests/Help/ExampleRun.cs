@@ -28,7 +28,7 @@ internal sealed partial class ExampleRun : IDisposable
     {
         // A pipe or a file may feed standard input, which is empty here.
         _words = [.. ShellLine.Split(line.Split(" | ")[^1]).Words.TakeWhile(word => word != "<")];
-        _parsed = Tools.Tree(Program).Parse(_words[1..]);
+        _parsed = BothTools.Tree(Program).Parse(_words[1..]);
         _servers = servers;
     }
 
@@ -60,7 +60,7 @@ internal sealed partial class ExampleRun : IDisposable
         var target = new ClientTarget(
             [$"127.0.0.1:{port}"], ConfigFile: null, new ClusterId(server.Cluster), TimeSpan.FromMinutes(1));
         await using var cluster = RaftCommands.Connect(target, _ => { });
-        if (Program == Tools.Store) await ExampleData.FillStoreAsync(cluster.Client);
+        if (Program == BothTools.Store) await ExampleData.FillStoreAsync(cluster.Client);
         else if (server.Purpose is null) await ExampleData.FillJournalAsync(cluster.Client);
 
         var running = RunWithFilesAsync();
@@ -86,7 +86,7 @@ internal sealed partial class ExampleRun : IDisposable
 
     private ExampleServer ServerOfLine() => new(
         Program,
-        ValueOf("--cluster") ?? (Program == Tools.Store || Has("--config") ? "demo" : "journal"),
+        ValueOf("--cluster") ?? (Program == BothTools.Store || Has("--config") ? "demo" : "journal"),
         ValueOf("--server") ?? "n1",
         Verb is "import" or "erase" or "purge" ? Verb : null);
 
@@ -99,7 +99,7 @@ internal sealed partial class ExampleRun : IDisposable
         if (ValueOf("--listen") is { } listen && !listen.StartsWith("127.", StringComparison.Ordinal))
             await _stop.CancelAsync();
 
-        return await Tools.RunAsync(
+        return await BothTools.RunAsync(
             words, IsEndless ? () => _ = _stop.CancelAsync() : null,
             NeedsFakeCluster ? FakeOfAllMembers() : null, _stop.Token);
     }
@@ -128,7 +128,8 @@ internal sealed partial class ExampleRun : IDisposable
 
         if (Verb is "up" or "cert" && !Has("--dir")) words.AddRange(["--dir", _folder["default"]]);
         if (Verb == "cert" && !Has("ca"))
-            await Tools.PrepareAsync(Tools.Store, "cert", "ca", "--dir", words[words.IndexOf("--dir") + 1]);
+            await BothTools.PrepareAsync(
+                BothTools.Store, "cert", "ca", "--dir", words[words.IndexOf("--dir") + 1]);
         if (Verb == "recover" && !Has("--yes")) words.Add("--yes");
 
         // The sample backups begin some seconds after noon.
@@ -149,8 +150,8 @@ internal sealed partial class ExampleRun : IDisposable
         }
         else if (Verb == "restore" && path == _words[2])
         {
-            var port = await _servers.PortOfAsync(new(Tools.Store, "demo", "n1", Purpose: null));
-            await Tools.PrepareAsync(Tools.Store, "backup", "--seed", $"127.0.0.1:{port}", local);
+            var port = await _servers.PortOfAsync(new(BothTools.Store, "demo", "n1", Purpose: null));
+            await BothTools.PrepareAsync(BothTools.Store, "backup", "--seed", $"127.0.0.1:{port}", local);
         }
         else if (Verb is "inspect" or "recover") ExampleData.WriteDataDirectory(local, Has("--end-doubt"));
         else if (Verb == "import") ExampleData.WriteExport(local);

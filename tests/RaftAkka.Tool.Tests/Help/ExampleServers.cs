@@ -38,17 +38,17 @@ public sealed class ExampleServers : IAsyncLifetime, IDisposable
             }
             """);
         var ready = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var running = Tools.RunAsync(
+        var running = BothTools.RunAsync(
             [server.Program, "node", file, "--log-level", "error"], () => ready.TrySetResult(),
             stop: _stop.Token);
         _running.Add(running);
         if (await Task.WhenAny(ready.Task, running) == running) Assert.Fail((await running).Error);
 
-        if (server is { Program: Tools.Journal, Purpose: not "import" })
+        if (server is { Program: BothTools.Journal, Purpose: not "import" })
         {
             ExampleData.WriteExport(_folder[$"{port}.jsonl"]);
-            await Tools.PrepareAsync(
-                Tools.Journal, "import", _folder[$"{port}.jsonl"], "--seed", $"127.0.0.1:{port}",
+            await BothTools.PrepareAsync(
+                BothTools.Journal, "import", _folder[$"{port}.jsonl"], "--seed", $"127.0.0.1:{port}",
                 "--cluster", server.Cluster, "--timeout", "1m");
         }
 

@@ -28,7 +28,7 @@ internal sealed partial class HelpLines(string program)
         ["RECIPIENT"] = "orders/42",
     };
 
-    private readonly RootCommand _root = Tools.Tree(program);
+    private readonly RootCommand _root = BothTools.Tree(program);
     private readonly ConcurrentDictionary<string, List<string>> _examples = new();
 
     /// <summary>Each line once, with the program's name as its first word.</summary>
@@ -70,7 +70,8 @@ internal sealed partial class HelpLines(string program)
     private List<string> ReadExamples(string[] path)
     {
         using var output = new MemoryStream();
-        Tools.Make(program, new ToolConsole(Stream.Null, output, Stream.Null), Tools.NoServices, default)
+        var console = new ToolConsole(Stream.Null, output, Stream.Null);
+        BothTools.Make(program, console, BothTools.NoServices, default)
             .RunAsync([.. path, "--help"]).GetAwaiter().GetResult();
         return
         [

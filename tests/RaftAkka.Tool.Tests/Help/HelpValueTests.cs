@@ -11,7 +11,7 @@ public sealed class HelpValueTests(ExampleServers servers) : IClassFixture<Examp
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(1);
 
     public static TheoryData<string> Lines() =>
-        [.. new HelpLines(Tools.Store).All(), .. new HelpLines(Tools.Journal).All()];
+        [.. new HelpLines(BothTools.Store).All(), .. new HelpLines(BothTools.Journal).All()];
 
     [TheoryOn(Systems.Linux)]
     [MemberData(nameof(Lines))]

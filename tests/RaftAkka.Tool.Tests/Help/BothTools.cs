@@ -11,7 +11,7 @@ using RaftAkka.Tool.Verbs;
 namespace RaftAkka.Tool.Tests.Help;
 
 /// <summary>Runs both tools in this process.</summary>
-internal static class Tools
+internal static class BothTools
 {
     public const string Store = "raftakka";
     public const string Journal = JournalProgram.Name;
