@@ -60,7 +60,7 @@ public sealed class DevelopmentTests : IDisposable
             var left = await store.GrantLeaseAsync(TimeSpan.FromSeconds(seconds));
             await store.PutAsync($"{Prefix}#cluster/shop/members/akka.tcp://shop@127.0.0.1:1#1", "2", left);
             var marks = new Succession(store, Prefix, isMarked ? LoneLeases.Place : null);
-            await store.TransactAsync(new() { Then = marks.Mark(left.Id) });
+            await store.TransactAsync(new() { Then = marks.Mark(left) });
         }
 
         var address = $"127.0.0.1:{FreePorts.Find(1)[0]}";
@@ -87,7 +87,7 @@ public sealed class DevelopmentTests : IDisposable
 
         await LoneLeases.RevokeAsync(store);
 
-        Assert.NotNull(await store.Client.GetLeaseAsync(own.Id));
+        Assert.NotNull(await store.Client.GetLeaseAsync(own));
     }
 
     [Fact]
