@@ -35,7 +35,10 @@ public sealed partial class KeyValueMachine
     /// <inheritdoc/>
     public string DigestFormat => CanonicalState.Format;
 
-    StateKind IBuiltInMachine.Kind => StateKind.Store;
+    /// <summary>The store's number in the label of a snapshot.</summary>
+    internal static StateKind Kind => new(3);
+
+    StateKind IBuiltInMachine.Kind => Kind;
 
     long IManagedState.PlannedMemoryLimit { get; set; }
 

@@ -2,6 +2,7 @@ using System.Text;
 using Google.Protobuf;
 using RaftAkka.Etcd.Auth;
 using RaftAkka.Etcd.Proto;
+using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Storage;
 using RaftAkka.Log;
@@ -87,7 +88,7 @@ internal sealed class EtcdSnapshot
         // A restore refuses the cluster name of its backup, so this must not be one that a user would choose.
         var head = new SnapshotHead(new EntryId(new Term(1), _index), ReadOnlyMemory<byte>.Empty)
         {
-            Label = new StateLabel(StateKind.Store),
+            Label = new StateLabel(KeyValueMachine.Kind),
         };
         var backup = new SnapshotEncoder(
             new SnapshotFileHeader(new ClusterId("a-snapshot-of-etcd"), new GroupName("raft"), head), append);

@@ -21,15 +21,15 @@ internal sealed class JournalDirectory
         {
             if (!ReadOnlyDisk.NamesIn(FullPath).Any(name => SegmentHeader.TryParseName(name, out _))) return;
 
-            var lastOffset = LastOffset();
-            _contents = lastOffset is null ? Contents.Unknown
-                : lastOffset == 0 ? Contents.NoEvents
-                : Contents.Events;
-
             // Release 0.2.0 recorded no offset. The key-value store has neither that nor a state on disk.
-            var hasState = Directory.Exists(StateStorage.DirectoryIn(FullPath));
+            var (lastOffset, hasState) = (LastOffset(), Directory.Exists(StateStorage.DirectoryIn(FullPath)));
             IsJournal = lastOffset is not null || hasState;
             IsUnusedRestore = IsJournal && !hasState;
+
+            // A restore records the offset of its full backup. The log after that may have all the events.
+            _contents = lastOffset > 0 ? Contents.Events
+                : lastOffset == 0 && !IsUnusedRestore ? Contents.NoEvents
+                : Contents.Unknown;
         }
         catch (DiskException)
         {

@@ -30,13 +30,11 @@ internal static class TrialServer
     {
         using var place = ReadOnlyDisk.Unlocked(Path.Combine(data.Directory, SnapshotFileNames.Directory));
         var backup = Backup.Open(place, data.Snapshots[0].Name);
-        return backup.ReadLabel().Kind switch
-        {
-            StateKind.Journal => journal,
-            StateKind.Store => NodeMachine.Store,
-            StateKind.Unknown when OpensAsStore(backup) => NodeMachine.Store,
-            _ => null,
-        };
+        var kind = backup.ReadLabel().Kind;
+        if (kind == StateKind.Journal) return journal;
+
+        var isStore = kind == StateKind.Unknown ? OpensAsStore(backup) : kind == KeyValueMachine.Kind;
+        return isStore ? NodeMachine.Store : null;
     }
 
     /// <summary>Opens the state, and applies the whole log.</summary>

@@ -14,12 +14,12 @@ namespace RaftAkka.Hosting.Tests.ReleasedData;
 /// Gives the samples of all versions to everything that reads stored data. A new reader gets a test here.
 /// </summary>
 [Collection(nameof(SharedSamples))]
-public sealed class FormatReadersTests(Samples samples)
+public sealed class FormatReadersTests(FormatSamples samples)
 {
-    public static TheoryData<string> All => [.. Samples.All];
+    public static TheoryData<string> All => [.. FormatSamples.All];
 
     public static TheoryData<string> Journals =>
-        [.. Samples.All.Where(sample => sample.Contains("/journal", StringComparison.Ordinal))];
+        [.. FormatSamples.All.Where(sample => sample.Contains("/journal", StringComparison.Ordinal))];
 
     [Theory, MemberData(nameof(All))]
     public async Task A_server_opens_the_directory_and_sends_its_state_to_a_new_member(string sample)

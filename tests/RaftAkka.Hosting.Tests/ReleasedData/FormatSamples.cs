@@ -5,7 +5,7 @@ namespace RaftAkka.Hosting.Tests.ReleasedData;
 /// <summary>
 /// Opens fixtures by a name such as "aed9852/log". This build writes those of <see cref="ThisBuild"/>, once.
 /// </summary>
-public sealed class Samples : IDisposable
+public sealed class FormatSamples : IDisposable
 {
     public const string ThisBuild = "this-build";
 
@@ -56,6 +56,6 @@ public sealed class Samples : IDisposable
     }
 }
 
-/// <summary>The tests that share one <see cref="Samples"/>.</summary>
+/// <summary>The tests that share one <see cref="FormatSamples"/>.</summary>
 [CollectionDefinition(nameof(SharedSamples))]
-public sealed class SharedSamples : ICollectionFixture<Samples>;
+public sealed class SharedSamples : ICollectionFixture<FormatSamples>;

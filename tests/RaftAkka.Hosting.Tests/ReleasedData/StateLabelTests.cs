@@ -2,6 +2,7 @@ using Manual;
 using RaftAkka.Compatibility;
 using RaftAkka.Log;
 using RaftAkka.Operations;
+using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Sessions;
@@ -38,6 +39,7 @@ public sealed class StateLabelTests : IDisposable
         await Tools.RaftAkkaAsync("restore", Target, "--data", Data, "--id", "n1");
 
         await MisplacedJournal.AssertIsRefusedAsync(Data);
+        Assert.True(new JournalDirectory(Data).MayHaveEvents);
     }
 
     // The page "#" with one visit has the bytes of a journal's counters.

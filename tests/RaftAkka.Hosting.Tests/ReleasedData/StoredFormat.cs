@@ -6,7 +6,7 @@ namespace RaftAkka.Hosting.Tests.ReleasedData;
 /// <param name="VersionsIn">Finds its versions in the bytes of a sample.</param>
 /// <param name="Samples">
 /// The fixture with version 1, then that with version 2, and so on. For a version that is not released yet,
-/// name a scenario of <see cref="Samples.ThisBuild"/>.
+/// name a scenario of <see cref="FormatSamples.ThisBuild"/>.
 /// </param>
 internal sealed record StoredFormat(
     string Name, string[] Owners, Func<StoredBytes, IEnumerable<int>> VersionsIn, params string[] Samples)

@@ -9,7 +9,7 @@ namespace RaftAkka.Hosting.Tests.ReleasedData;
 /// <see cref="FormatReadersTests"/> gives each to all its readers. A new version fails here until it has one.
 /// </summary>
 [Collection(nameof(SharedSamples))]
-public sealed partial class StoredFormatTests(Samples samples)
+public sealed partial class StoredFormatTests(FormatSamples samples)
 {
     // A request's version is its feature level plus 1.
     private const string FeatureLevelMax = "FeatureLevelMax";
@@ -33,7 +33,7 @@ public sealed partial class StoredFormatTests(Samples samples)
 
     public static TheoryData<string> Formats => [.. StoredFormat.All.Select(format => format.Name)];
 
-    public static TheoryData<string> OfThisBuild => [.. Samples.OfThisBuild];
+    public static TheoryData<string> OfThisBuild => [.. FormatSamples.OfThisBuild];
 
     [Fact]
     public void Each_type_with_a_version_belongs_to_a_format()

@@ -62,7 +62,7 @@ internal sealed record SnapshotFileHeader(ClusterId Cluster, GroupName Group, Sn
         Magic.CopyTo(bytes);
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(8), Head.CheckpointBytes is null ? Version : CheckpointVersion);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(CheckpointOffset), Head.CheckpointBytes ?? 0);
-        bytes[LabelOffset] = (byte)Head.Label.Kind;
+        bytes[LabelOffset] = Head.Label.Kind.Number;
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(LabelOffset + 1), Head.Label.LastOffset ?? 0);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(16), Head.Last.Term.Value);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(24), Head.Last.Index.Value);
@@ -124,11 +124,12 @@ internal sealed record SnapshotFileHeader(ClusterId Cluster, GroupName Group, Sn
         }
     }
 
-    private static StateLabel ReadLabel(ReadOnlySpan<byte> place) => (StateKind)place[0] switch
+    private static StateLabel ReadLabel(ReadOnlySpan<byte> place)
     {
-        StateKind.Journal => new(StateKind.Journal, BinaryPrimitives.ReadInt64LittleEndian(place[1..])),
-        var kind => new(kind),
-    };
+        var kind = new StateKind(place[0]);
+        var lastOffset = BinaryPrimitives.ReadInt64LittleEndian(place[1..]);
+        return new(kind, kind == StateKind.Journal ? lastOffset : null);
+    }
 
     private static void WriteName(Span<byte> place, string name) =>
         place[0] = (byte)Encoding.ASCII.GetBytes(name, place[1..]);

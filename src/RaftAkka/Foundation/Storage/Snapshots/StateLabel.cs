@@ -12,5 +12,5 @@ internal readonly record struct StateLabel(StateKind Kind, long? LastOffset = nu
 {
     /// <summary>Finds the label of a backup of any release. The reader must be at its start.</summary>
     public static StateLabel Of(SnapshotFileReader backup) =>
-        backup.Head.Label is { Kind: not StateKind.Unknown } label ? label : UnlabeledBackup.Infer(backup);
+        backup.Head.Label.Kind == StateKind.Unknown ? UnlabeledBackup.Infer(backup) : backup.Head.Label;
 }
