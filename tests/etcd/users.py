@@ -52,7 +52,10 @@ def roles_limit_users() -> None:
     assert "permission denied" in refusal(APP, "get", "other")
     assert "user name is empty" in refusal("get", "app/a")
     assert "user name is empty" in refusal("member", "list")
-    etcdctl(APP, "endpoint", "status", "--cluster")
+
+    # Debian's etcdctl asks for the members of --cluster without its login, which etcd 3.5.28 refuses, too.
+    assert etcdctl(APP, "member", "list").count("started,") == 3
+    assert etcdctl(APP, "endpoint", "status").count("3.5.33,") == 3
     assert "authentication failed" in refusal("--user=app:wrong", "get", "app/a")
 
 
