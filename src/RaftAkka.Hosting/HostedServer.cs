@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using RaftAkka.Hosting.Configuration;
 using RaftAkka.Hosting.Leadership;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
@@ -50,9 +49,9 @@ internal sealed class HostedServer(Func<ServerPlan> readPlan, IServiceProvider s
         var owner = HostLogger.OwnerOf(Application, Loggers);
         Group = new ServerStart(Settings, Plan.Config, () => Plan.Machine(Services), owner)
         {
+            Warnings = Plan.Warnings,
             OnEvent = (_, message) => OnNodeEvent(message),
         }.Run();
-        SettingWarnings.Log(Group.System, Plan.Warnings);
         Local = new LocalServer(Group.System.ActorSelection($"/user/{Settings.Group}/server"));
     }
 

@@ -82,7 +82,7 @@ internal sealed class SystemGroups(ActorSystem application) : IExtension
                 application.EventStream.Publish(message);
             },
         };
-        Start(server, plan.Settings.ElectionTimeoutMax * 2);
+        Start(server);
         if (server.Group is { } group) Runtime.Add(group);
         _servers[plan.Settings.Group.Value] = server;
     }
@@ -99,7 +99,7 @@ internal sealed class SystemGroups(ActorSystem application) : IExtension
 
         RequireFirstClient(plan.Settings.Group);
         var client = new HostedClient(() => plan, Services) { Application = application };
-        Start(client, plan.DrainTimeout);
+        Start(client);
         _clients[plan.Settings.Group.Value] = client.Client;
     }
 
@@ -114,12 +114,16 @@ internal sealed class SystemGroups(ActorSystem application) : IExtension
         _ = host.StartAsync(CancellationToken.None);   // It does not wait.
     }
 
-    private void Start(HostedSystem hosted, TimeSpan timeToStop)
+    private void Start(HostedSystem hosted)
     {
         hosted.Start();
         _beside.Enqueue(hosted);
         Runtime.OnStop(StopSteps.CloseHostedGroups, () => hosted.DisposeAsync().AsTask());
-        Runtime.OnStop(StopSteps.StopHostedGroups, () => hosted.StoppedAsync(CancellationToken.None), timeToStop);
+
+        // A server waits for all clients to drain, also for later ones. They have extended the phase.
+        var step = StopSteps.StopHostedGroups;
+        Runtime.OnStop(
+            step, () => hosted.StoppedAsync(CancellationToken.None), CoordinatedShutdown.Get(application).Timeout(step.Phase));
     }
 
     private void RequireFirstServer(GroupName group)

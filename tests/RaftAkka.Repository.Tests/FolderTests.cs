@@ -134,7 +134,7 @@ public sealed partial class FolderTests
             """,
         ["RaftAkka.Hosting"] = """
             .             : Runtime Systems Configuration Leadership
-            Runtime       : Systems
+            Runtime       : Systems Configuration
             Systems       : Leadership
             Configuration :
             Leadership    :

@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using RaftAkka.Hosting.Configuration;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Hosts;
 using RaftAkka.Memory;
@@ -29,6 +30,9 @@ internal sealed record ServerStart(
     /// <summary>The heap that the machine needs, if it claims none itself.</summary>
     public MemoryShare? Memory { get; init; }
 
+    /// <summary>What is suspicious in the settings. The host logs it, also if the start fails.</summary>
+    public IEnumerable<string> Warnings { get; init; } = [];
+
     /// <summary>Gets the node's events, one at a time.</summary>
     public Action<HostedGroup, object>? OnEvent { get; init; }
 
@@ -43,6 +47,7 @@ internal sealed record ServerStart(
             : ServerHosts.WithoutPort(Settings, Config, Owner);
         try
         {
+            SettingWarnings.Log(share.Host.System, Warnings);
             ApplicationSystem.RequireTransportForTls(share.Host.System);
             share.Host.Groups[Settings.Group.Value].Access = TlsSettings.From(Config)?.Access;
             var group = new HostedGroup(share.Host, Settings, Machine, OnEvent, share);

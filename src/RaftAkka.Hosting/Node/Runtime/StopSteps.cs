@@ -82,7 +82,7 @@ internal static class StopSteps
     /// <summary>
     /// Drains the clients of <c>WithRaftCluster</c>. Then its two servers transfer their leadership, and stop.
     /// </summary>
-    public static readonly AfterAllActors StopClusterGroups = new("stop-cluster-groups", Seconds(24));
+    public static readonly AfterAllActors StopClusterGroups = new("stop-cluster-groups", Seconds(29));
 
     public static ImmutableArray<StopStep> InOrder { get; } =
     [
