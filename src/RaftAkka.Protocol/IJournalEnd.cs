@@ -6,6 +6,9 @@ internal interface IJournalEnd
     /// <summary>The last offset that is given out; null while the machine has no state.</summary>
     long? LastOffset { get; }
 
+    /// <summary>Whether any command has changed the state.</summary>
+    bool IsWritten { get; }
+
     /// <summary>The feature level that a server needs to open the state.</summary>
     byte FeatureLevelOfState { get; }
 }

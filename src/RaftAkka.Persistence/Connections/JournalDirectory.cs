@@ -1,4 +1,5 @@
 using RaftAkka.Log;
+using RaftAkka.Protocol;
 using RaftAkka.Snapshots;
 
 namespace RaftAkka.Persistence.Connections;
@@ -22,8 +23,9 @@ internal sealed class JournalDirectory
             if (!ReadOnlyDisk.NamesIn(FullPath).Any(name => SegmentHeader.TryParseName(name, out _))) return;
 
             // Release 0.2.0 recorded no offset. The key-value store has neither that nor a state on disk.
-            var (lastOffset, hasState) = (LastOffset(), Directory.Exists(StateStorage.DirectoryIn(FullPath)));
-            IsJournal = lastOffset is not null || hasState;
+            var lastOffset = InSnapshots(disk => OffsetMarker.Find(disk)?.Offset);
+            var hasState = Directory.Exists(StateStorage.DirectoryIn(FullPath));
+            IsJournal = lastOffset is not null || hasState || HasSnapshotOfJournal();
             IsUnusedRestore = IsJournal && !hasState;
 
             // A restore records the offset of its full backup. The log after that may have all the events.
@@ -98,12 +100,17 @@ internal sealed class JournalDirectory
         }
     }
 
-    private long? LastOffset()
+    // A restore records no offset if the full backup precedes the first write. That of release 0.4.0 also
+    // recorded none for a journal with its own rules.
+    private bool HasSnapshotOfJournal() => Identity is { } owner
+        && InSnapshots(disk => StateLabel.OfNewest(disk, owner)).Kind == StateKind.Journal;
+
+    private T? InSnapshots<T>(Func<IDisk, T> read)
     {
         var snapshots = Path.Combine(FullPath, SnapshotFileNames.Directory);
-        if (!Directory.Exists(snapshots)) return null;
+        if (!Directory.Exists(snapshots)) return default;
 
         using var disk = ReadOnlyDisk.Unlocked(snapshots);
-        return OffsetMarker.Find(disk)?.Offset;
+        return read(disk);
     }
 }

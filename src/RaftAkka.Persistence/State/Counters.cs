@@ -26,6 +26,9 @@ internal sealed class Counters
     /// <summary>Whether commands follow the rules of level 2: see <see cref="AdoptRules"/>.</summary>
     public bool HasStrictRules => Level >= 2;
 
+    /// <summary>False until the first command changes one of them.</summary>
+    public bool AreStored => _stored != default;
+
     public Gaps Gaps => new(LastOffset, LastId, _gaps);
 
     private (long, long, long, int, byte) Current => (LastOffset, LastId, LastUpload, _gaps.Count, Level);

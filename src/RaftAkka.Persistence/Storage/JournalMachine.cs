@@ -42,6 +42,8 @@ public sealed class JournalMachine :
 
     long? IJournalEnd.LastOffset => _state?.Counters.LastOffset;
 
+    bool IJournalEnd.IsWritten => _state?.Counters.AreStored ?? false;
+
     byte IJournalEnd.FeatureLevelOfState => _state?.Counters.Level ?? 0;
 
     private JournalState State =>

@@ -59,25 +59,49 @@ public sealed class StateLabelTests : IDisposable
             StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("", 0L)]                       // Never written.
-    [InlineData("21=", 0L)]                    // An import has just begun.
-    [InlineData("21= 23=02AC020100", 300L)]    // An import is unfinished.
-    [InlineData("23=03AC020100", 300L)]
-    [InlineData("23=04AC020100", null)]        // No release writes a later format without a label.
-    [InlineData("23=01FFFFFF", null)]
-    [InlineData("41=01AC020100", null)]
-    public void A_file_without_a_label_is_a_journal_by_its_first_keys(string pairs, long? lastOffset)
+    [Fact]
+    public async Task The_backup_of_an_unwritten_journal_has_no_last_offset()
     {
-        var found = LabelFoundIn(label: default, pairs);
+        await using var cluster = new LoopbackCluster(_root, () => new JournalMachine());
+        cluster.Start("n1");
+        await cluster.SettleAsync();
 
-        Assert.Equal(new(lastOffset is null ? StateKind.Unknown : StateKind.Journal, lastOffset), found);
+        var taken = await cluster.Client.BackupAsync(cluster.AddressOf("n1"), Path.Combine(_root, "backup"));
+
+        Assert.Null(taken.LastOffset);
     }
 
     [Fact]
-    public void A_label_counts_whatever_format_the_state_has()
+    public async Task A_journal_that_the_last_release_has_restored_is_recognized()
     {
-        var label = new StateLabel(StateKind.Journal, LastOffset: 1L << 50);
+        using var fixture = new Fixture("460a43d6", "journal-views");
+        await Tools.RaftAkkaAsync("restore", fixture.Target, "--data", Data, "--id", "n1");
+
+        // That release wrote the same files, but not this one.
+        File.Delete(Path.Combine(Data, SnapshotFileNames.Directory, OffsetMarker.Name));
+
+        await MisplacedJournal.AssertIsRefusedAsync(Data);
+    }
+
+    [Theory]
+    [InlineData("", null)]                     // Never written.
+    [InlineData("21=", null)]                  // An import has just begun.
+    [InlineData("21= 23=02AC020100", 300L)]    // An import is unfinished.
+    [InlineData("23=03AC020100", 300L), InlineData("23=01000100", 0L)]
+    public void A_file_without_a_label_is_a_journal_by_its_first_keys(string pairs, long? lastOffset) =>
+        Assert.Equal(new(StateKind.Journal, lastOffset), LabelFoundIn(label: default, pairs));
+
+    [Theory]
+    [InlineData("23=04AC020100")]   // No release writes a later format without a label.
+    [InlineData("23=01FFFFFF"), InlineData("41=01AC020100")]
+    public void Any_other_file_without_a_label_is_of_an_unknown_machine(string pairs) =>
+        Assert.Equal(new(StateKind.Unknown), LabelFoundIn(label: default, pairs));
+
+    [Theory]
+    [InlineData(null), InlineData(0L), InlineData(1L << 50)]
+    public void A_label_counts_whatever_format_the_state_has(long? lastOffset)
+    {
+        var label = new StateLabel(StateKind.Journal, lastOffset);
 
         Assert.Equal(label, LabelFoundIn(label, "23=63AC020100"));
     }

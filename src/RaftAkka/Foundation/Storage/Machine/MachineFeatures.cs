@@ -44,8 +44,9 @@ internal sealed class MachineFeatures(IStateMachine machine)
     public IGrowingMachine? Growing { get; } = Find<IGrowingMachine>(machine);
 
     /// <summary>Describes the present state. Call between two batches of commands.</summary>
-    public StateLabel Label =>
-        new(Find<IBuiltInMachine>(Machine)?.Kind ?? StateKind.Application, Journal?.LastOffset);
+    public StateLabel Label => new(
+        Find<IBuiltInMachine>(Machine)?.Kind ?? StateKind.Application,
+        Journal is { IsWritten: true } ? Journal.LastOffset : null);
 
     public TypeWarnings? TypeWarnings { get; } = Find<IHasTypeWarnings>(machine)?.TypeWarnings;
 

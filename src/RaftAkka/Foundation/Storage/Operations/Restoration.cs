@@ -73,8 +73,7 @@ internal static class Restoration
     /// <summary>Writes a backup as a server's snapshot, without the members.</summary>
     public static StoredSnapshot WriteState(Backup backup, IDisk snapshots, LogIdentity identity)
     {
-        var label = backup.ReadLabel();
-        if (label.LastOffset is { } offset)
+        if (backup.ReadLabel().LastOffset is { } offset)
         {
             // The snapshot's commit syncs the directory, and so this file's name.
             using var marker = snapshots.Create(OffsetMarker.Name);
@@ -82,7 +81,7 @@ internal static class Restoration
             marker.Sync();
         }
 
-        return WriteSnapshot(backup, label, snapshots, identity);
+        return WriteSnapshot(backup, snapshots, identity);
     }
 
     /// <summary>Writes a new log that starts after a snapshot, in the term of its last entry.</summary>
@@ -171,11 +170,10 @@ internal static class Restoration
         snapshots.SyncDirectory();
     }
 
-    private static StoredSnapshot WriteSnapshot(
-        Backup backup, StateLabel label, IDisk snapshots, LogIdentity identity)
+    private static StoredSnapshot WriteSnapshot(Backup backup, IDisk snapshots, LogIdentity identity)
     {
         using var reader = backup.Read();
-        var head = new SnapshotHead(backup.Snapshot.Last, ReadOnlyMemory<byte>.Empty) { Label = label };
+        var head = backup.Snapshot.Head with { Configuration = ReadOnlyMemory<byte>.Empty };
         using var writer = new SnapshotFileWriter(
             snapshots, identity, head, SnapshotFileNames.Of(head.Last), SnapshotFileNames.UnfinishedOf(head.Last));
         foreach (var section in (SnapshotSection[])[SnapshotSection.Sessions, SnapshotSection.Machine])

@@ -25,7 +25,7 @@ namespace RaftAkka.Snapshots;
 ///       105  u8   the same for the group
 ///       170  i64  size of the checkpoint
 ///       178  u8   the <see cref="StateKind"/>; releases before 0.5.0 write 0, and ignore it
-///       179  i64  a journal's last offset; otherwise 0
+///       179  i64  a journal's last offset plus 1; 0 if there is none
 ///       187       zeros
 ///       192       the configuration
 ///
@@ -63,7 +63,7 @@ internal sealed record SnapshotFileHeader(ClusterId Cluster, GroupName Group, Sn
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(8), Head.CheckpointBytes is null ? Version : CheckpointVersion);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(CheckpointOffset), Head.CheckpointBytes ?? 0);
         bytes[LabelOffset] = Head.Label.Kind.Number;
-        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(LabelOffset + 1), Head.Label.LastOffset ?? 0);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(LabelOffset + 1), (Head.Label.LastOffset + 1) ?? 0);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(16), Head.Last.Term.Value);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(24), Head.Last.Index.Value);
         BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(32), Head.Configuration.Length);
@@ -124,12 +124,9 @@ internal sealed record SnapshotFileHeader(ClusterId Cluster, GroupName Group, Sn
         }
     }
 
-    private static StateLabel ReadLabel(ReadOnlySpan<byte> place)
-    {
-        var kind = new StateKind(place[0]);
-        var lastOffset = BinaryPrimitives.ReadInt64LittleEndian(place[1..]);
-        return new(kind, kind == StateKind.Journal ? lastOffset : null);
-    }
+    private static StateLabel ReadLabel(ReadOnlySpan<byte> place) => new(
+        new StateKind(place[0]),
+        BinaryPrimitives.ReadInt64LittleEndian(place[1..]) is > 0 and var stored ? stored - 1 : null);
 
     private static void WriteName(Span<byte> place, string name) =>
         place[0] = (byte)Encoding.ASCII.GetBytes(name, place[1..]);

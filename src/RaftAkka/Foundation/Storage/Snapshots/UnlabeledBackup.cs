@@ -20,10 +20,10 @@ internal static class UnlabeledBackup
             // A journal's first full backup usually precedes its first write, and then has no keys. An empty
             // machine of an application looks the same, but overlooking a journal does more harm: its
             // application could start empty beside the restored directory.
-            if (!pairs.MoveNext()) return new(StateKind.Journal, LastOffset: 0);
+            if (!pairs.MoveNext()) return new(StateKind.Journal);
 
             // Only the mark of an unfinished import sorts before the counters.
-            if (pairs.Key is [(byte)'!'] && !pairs.MoveNext()) return new(StateKind.Journal, LastOffset: 0);
+            if (pairs.Key is [(byte)'!'] && !pairs.MoveNext()) return new(StateKind.Journal);
 
             // The counters are varints: the format, the last offset, and at least two more.
             if (pairs.Key is not [(byte)'#']
