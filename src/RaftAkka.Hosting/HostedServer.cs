@@ -47,7 +47,7 @@ internal sealed class HostedServer(Func<ServerPlan> readPlan, IServiceProvider s
     protected override void StartInHost()
     {
         var owner = HostLogger.OwnerOf(Application, Loggers);
-        Group = new ServerStart(Settings, Plan.Config, () => Plan.Machine(Services), owner)
+        Group = new ServerStarter(Settings, Plan.Config, () => Plan.Machine(Services), owner)
         {
             Warnings = Plan.Warnings,
             OnEvent = (_, message) => OnNodeEvent(message),

@@ -30,7 +30,7 @@ internal sealed class GroupNode
         SettingWarnings.Log(application, plan.Client.Warnings.Union(plan.Server?.Warnings ?? []));
         if (plan.Server is { Settings: var settings, Config: var config })
         {
-            Server = new ServerStart(settings, config, machine, _owner)
+            Server = new ServerStarter(settings, config, machine, _owner)
             {
                 HasPort = !plan.IsEmbedded,
                 Memory = memory,

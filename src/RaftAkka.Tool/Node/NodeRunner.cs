@@ -125,7 +125,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
         {
             await OwnAddress.EnsureIsFreeAsync(file.Settings);
             var config = file.Config.WithFallback(Machine.Dispatcher);
-            var started = new ServerStart(file.Settings, config, CreateMachine, new HostOwner(this, Log: _ => { }))
+            var started = new ServerStarter(file.Settings, config, CreateMachine, new HostOwner(this, Log: _ => { }))
             {
                 Logger = StandardErrorLogger.Hocon(file.LogLevel, format),
                 Memory = Machine.Memory,

@@ -51,7 +51,7 @@ internal static class TrialServer
             DataDirectory = data.Directory,
             Heals = false,
         };
-        var server = new ServerStart(settings, machine.Defaults, machine.Create, new(data, Log: _ => { }))
+        var server = new ServerStarter(settings, machine.Defaults, machine.Create, new(data, Log: _ => { }))
         {
             HasPort = false,
             Memory = machine.Memory,

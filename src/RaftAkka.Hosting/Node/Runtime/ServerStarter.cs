@@ -18,7 +18,7 @@ namespace RaftAkka.Hosting.Runtime;
 /// <param name="Config">Its HOCON settings, such as those of TLS.</param>
 /// <param name="Machine">Creates a new, empty state machine.</param>
 /// <param name="Owner">The application.</param>
-internal sealed record ServerStart(
+internal sealed record ServerStarter(
     RaftNodeSettings Settings, Config Config, Func<IStateMachine> Machine, HostOwner Owner)
 {
     /// <summary>False for an embedded server, which no other process can reach.</summary>
