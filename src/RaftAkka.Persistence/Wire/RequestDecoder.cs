@@ -92,7 +92,8 @@ internal static class RequestDecoder
             KnownOffset = Known(frame.N3),
         },
         FrameKind.ChangeReminders when frame.Source == Source.Id => new ChangeReminders(frame.Edits),
-        FrameKind.ClaimReminders when frame is { Name.Span: [(byte)'/'], N1: 0, N2: 0, N3: 0, N4: 0, N5: 0 } =>
+        FrameKind.ClaimReminders
+            when frame is { Name.Span: [(byte)'/'], N1: 0, N2: 0, N3: 0, N4: 0, N5: 0 } =>
             new AdoptReminders(),
         FrameKind.ClaimReminders => new ClaimReminders(
             frame.Name, NodeTime: frame.N4, CountMax: frame.N3, MinBackoff: frame.N1, MaxBackoff: frame.N2)

@@ -80,7 +80,7 @@ internal static class StopSteps
     public static readonly AfterAllActors AwaitStoppingNodes = new("await-stopping-nodes", Seconds(7));
 
     /// <summary>
-    /// Drains the clients of <c>WithRaftCluster</c>. Then its two servers transfer their leadership, and stop.
+    /// Drains the clients of <c>WithRaftCluster</c>. Then its servers transfer their leadership, and stop.
     /// </summary>
     public static readonly AfterAllActors StopClusterGroups = new("stop-cluster-groups", Seconds(29));
 

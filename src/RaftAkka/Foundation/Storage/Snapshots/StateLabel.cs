@@ -8,14 +8,14 @@ namespace RaftAkka.Snapshots;
 /// tools and clients can handle a backup without knowing the format of its state.
 /// </summary>
 /// <param name="Kind">The machine.</param>
-/// <param name="LastOffset">A journal's last offset; null for other machines and an unwritten journal.</param>
+/// <param name="LastOffset">A written journal's last offset; otherwise null.</param>
 internal readonly record struct StateLabel(StateKind Kind, long? LastOffset = null)
 {
     /// <summary>Finds the label of a backup of any release. The reader must be at its start.</summary>
     public static StateLabel Of(SnapshotFileReader backup) =>
         backup.Head.Label.Kind == StateKind.Unknown ? UnlabeledBackup.Infer(backup) : backup.Head.Label;
 
-    /// <summary>Reads only the start of a server's newest snapshot, so it takes no lock and no time.</summary>
+    /// <summary>Reads only the start of a server's newest snapshot, and takes no lock.</summary>
     /// <returns>The unknown kind if there is no snapshot, or if its start is damaged.</returns>
     /// <exception cref="DiskException">The file cannot be read.</exception>
     public static StateLabel OfNewest(IDisk snapshots, LogIdentity owner)
