@@ -90,8 +90,9 @@ public sealed partial class FolderTests
             Formation   : HandOver
             HandOver    :
             Groups      :
-            Projections : Reminders
-            Reminders   :
+            Projections : Reminders Capturing
+            Reminders   : Capturing
+            Capturing   :
             """,
         ["RaftAkka.Coordination"] = """
             .     : Store

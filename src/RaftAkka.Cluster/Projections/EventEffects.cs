@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
-using Akka.Persistence.Journal;
+using RaftAkka.Cluster.Capturing;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
@@ -12,35 +12,32 @@ namespace RaftAkka.Cluster.Projections;
 
 /// <summary>
 /// Encodes each effect of one event when the handler asks for it. So the first effect beyond the limit of
-/// bytes throws, before the handler has filled the heap with more.
+/// bytes throws, before the handler has filled the heap with more. An emitted event that the handler has
+/// filled since is encoded again at the end.
 /// </summary>
 internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
 {
-    private const int EmitOverheadBytes = 8;
     private const int AddOverheadBytes = 24;
 
     private readonly List<ProjectionEffect> _effects = [];
+    private readonly List<(byte[] Name, Capture Event)> _emitted = [];
+    private CapturedObjects? _objects;
     private List<byte[]>? _reminderEdits;
+    private ArgumentException? _hugeEvent;
     private int _bytes;
 
     public void Emit(string id, object emitted)
     {
         var name = Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
-        var adapter = plan.Adapters.Get(emitted.GetType());
-        var payload = adapter.ToJournal(emitted);
+        var time = plan.Clock.GetUtcNow();
+        _objects ??= new CapturedObjects();
+        var capture = _objects.Add(emitted, id, () => Encode(id, emitted, time));
 
-        // A serializer would copy a huge text or array several times.
-        if (LengthOf(payload) is var length and > JournalLimits.WriteBytesMax)
-            throw new ArgumentException(
-                $"The event for \"{MessageText.Line(id)}\" has a length of {length}; the limit is "
-                + $"{JournalLimits.WriteBytesMax} bytes. Nothing was stored. Emit a smaller one.");
+        // Filling the event may cure another failure, but not this one.
+        if (_hugeEvent is not null) throw _hugeEvent;
 
-        // The servers give the event its number.
-        using var value = new Packer();
-        new EventEncoder(plan.Payloads, plan.Clock.GetUtcNow).Write(value, [new Persistent(
-            payload, 1, id, adapter.Manifest(emitted), false, ActorRefs.NoSender, plan.Writer)]);
-        Reserve(name.Length + value.Length + EmitOverheadBytes);
-        _effects.Add(new EmitEvent(name, value.ToArray()));
+        Reserve(SizeOf(name, capture.BytesAtCall ?? []));
+        _emitted.Add((name, capture));
     }
 
     public void Add(string key, decimal amount)
@@ -58,9 +55,18 @@ internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
         _reminderEdits.Add(edit);
     }
 
+    /// <summary>Call it once, when the handler has ended.</summary>
     /// <returns>Null if the event has no effects.</returns>
     public HandledEvent? Finish()
     {
+        foreach (var (name, capture) in _emitted)
+        {
+            var bytes = _objects!.Finish(capture)
+                ?? throw CapturedObjects.Unclear(NameOf(capture.Destination), capture);
+            Reserve(SizeOf(name, bytes) - SizeOf(name, capture.BytesAtCall ?? []));
+            _effects.Add(new EmitEvent(name, bytes));
+        }
+
         if (_reminderEdits is null)
             return _effects.Count == 0 ? null : new HandledEvent(handled, _effects, _bytes, ReminderEdits: 0);
 
@@ -68,17 +74,43 @@ internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
         foreach (var edit in _reminderEdits) edits.Raw(edit);
         var id = handled.ReadId();
         return new HandledEvent(
-            handled, [.. _effects, new EditReminders(id, edits.ToArray())],
-            _bytes + id.Length + EmitOverheadBytes, _reminderEdits.Count);
+            handled, [.. _effects, new EditReminders(id, edits.ToArray())], _bytes + SizeOf(id, []),
+            _reminderEdits.Count);
     }
 
-    private static int LengthOf(object payload) => payload switch
+    private static string NameOf(string id) => $"The event for \"{MessageText.Line(id)}\"";
+
+    // In a command, an effect also has a byte for its kind, one for its number, and the two lengths.
+    private static int SizeOf(byte[] name, byte[] value) => 2 + WithLength(name) + WithLength(value);
+
+    private static int WithLength(byte[] field) => field.Length + 1 + (int.Log2(field.Length) / 7);
+
+    private byte[] Encode(string id, object emitted, DateTimeOffset time)
     {
-        Tagged tagged => LengthOf(tagged.Payload),
-        string text => text.Length,
-        byte[] bytes => bytes.Length,
-        _ => 0,
-    };
+        var adapter = plan.Adapters.Get(emitted.GetType());
+        var payload = adapter.ToJournal(emitted);
+        if (HugePayloads.PlainLengthOf(payload, plan.Payloads) is { } length)
+        {
+            _hugeEvent = new ArgumentException(
+                $"{NameOf(id)} has a length of {length}; the limit is {JournalLimits.WriteBytesMax} bytes. "
+                + "Nothing was stored. Emit a smaller one.");
+            throw _hugeEvent;
+        }
+
+        using var value = new Packer();
+        try
+        {
+            // The servers give the event its number.
+            new EventEncoder(plan.Payloads, () => time).Write(value, [new Persistent(
+                payload, 1, id, adapter.Manifest(emitted), false, ActorRefs.NoSender, plan.Writer)]);
+            return value.ToArray();
+        }
+        catch (ArgumentException e)
+        {
+            if (HugePayloads.IsHuge(payload, plan.Payloads)) _hugeEvent = e;
+            throw;
+        }
+    }
 
     private void Reserve(int bytes)
     {

@@ -20,9 +20,8 @@ public interface IProjectionHandler
 
 /// <summary>
 /// What a handler stores for one event: exactly once, and nothing if the handler throws. A call that exceeds
-/// a limit or cannot be serialized throws, and the event fails even if the handler catches that. Use it from
-/// one thread at a time, until the handler's task ends. To test a handler, create one and look at its
-/// contents.
+/// a limit throws, and the event fails even if the handler catches that. Use it from one thread at a time,
+/// until the handler's task ends. To test a handler, create one and look at its contents.
 /// </summary>
 /// <param name="cancellationToken">See <see cref="CancellationToken"/>.</param>
 public sealed class ProjectionContext(CancellationToken cancellationToken = default)
@@ -63,7 +62,8 @@ public sealed class ProjectionContext(CancellationToken cancellationToken = defa
 
     /// <summary>
     /// Appends an event to a persistence id. Event adapters and <c>Tagged</c> work as for <c>Persist</c>. The
-    /// call serializes the event.
+    /// handler may still fill the event: set empty members, and add to collections. An object that it emits
+    /// to one id several times is stored as it was at each call. Other changes make the handled event fail.
     /// </summary>
     public void Emit(string persistenceId, object @event)
     {
@@ -86,7 +86,8 @@ public sealed class ProjectionContext(CancellationToken cancellationToken = defa
 
     /// <summary>
     /// Schedules or cancels a reminder. The reminders must be in the projection's journal, and all its
-    /// servers need 0.4.0. An erase of the handled event's id removes what this has scheduled.
+    /// servers need 0.4.0. An erase of the handled event's id removes what this has scheduled. The call
+    /// serializes the message.
     /// </summary>
     public void ChangeReminder(ReminderChange change)
     {

@@ -85,14 +85,13 @@ public static class PersistWithReminders
         return all;
     }
 
-    // Encodes now, so that no more changes are taken than fit. A mistake is thrown later, in the journal,
-    // where it rejects the write.
+    // Takes now no more changes than fit. The journal encodes them after the actor's handler has ended, and
+    // there a mistake rejects the write.
     private static Func<byte[]> Encode(RaftReminders extension, IEnumerator<ReminderChange> changes)
     {
         try
         {
-            var edits = extension.Encode(FromCurrent());
-            return () => edits;
+            return extension.NewEdits().Take(FromCurrent()).Encode;
         }
         catch (Exception e)
         {

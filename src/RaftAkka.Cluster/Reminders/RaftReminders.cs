@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Client;
@@ -7,7 +6,6 @@ using RaftAkka.Hosts;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
-using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;
 
@@ -19,8 +17,6 @@ namespace RaftAkka.Cluster.Reminders;
 /// </summary>
 public sealed class RaftReminders : IExtension
 {
-    private static readonly TimeSpan Century = TimeSpan.FromDays(36_525);
-
     internal RaftReminders(ExtendedActorSystem system)
     {
         system.Settings.InjectTopLevelFallback(ReminderSettings.Defaults);
@@ -158,7 +154,7 @@ public sealed class RaftReminders : IExtension
     public async Task<Reminder?> FindAsync(
         Recipient recipient, string key, CancellationToken cancellationToken = default)
     {
-        var first = await Store.ListAsync(Named(ReminderChange.Cancel(recipient, key)), 1, cancellationToken)
+        var first = await Store.ListAsync(Named(recipient, key), 1, cancellationToken)
             .FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false);
         return first?.Key == key ? first : null;
     }
@@ -166,83 +162,17 @@ public sealed class RaftReminders : IExtension
     /// <summary>The pending reminders of a recipient, in the order of their keys.</summary>
     public IAsyncEnumerable<Reminder> ListAsync(
         Recipient recipient, CancellationToken cancellationToken = default) =>
-        Store.ListAsync(Named(ReminderChange.Cancel(recipient, "")), long.MaxValue, cancellationToken);
+        Store.ListAsync(Named(recipient, ""), long.MaxValue, cancellationToken);
 
-    /// <summary>Validates and encodes changes. It takes none after the first that exceeds a limit.</summary>
-    internal byte[] Encode(IEnumerable<ReminderChange> changes)
-    {
-        var routes = new Dictionary<string, EntityRoute?>(StringComparer.Ordinal);
-        var edits = new List<ReminderEdit>();
-        var messageBytes = 0;
-        foreach (var change in changes)
-        {
-            ArgumentNullException.ThrowIfNull(change, nameof(changes));
-            if (edits.Count == JournalLimits.ReminderEditsMax) throw TooMany(edits.Count + 1);
+    internal ReminderEdits NewEdits() => new(Store, Recipients, Settings);
 
-            edits.Add(Routed(ToEdit(change), routes));
-            messageBytes += edits[^1].Reminder.Message.Length;
-            if (messageBytes > JournalLimits.WriteBytesMax) throw TooMany(edits.Count);
-        }
+    internal byte[] Encode(IEnumerable<ReminderChange> changes) => NewEdits().Take(changes).Encode();
 
-        var bytes = ReminderEdit.Encode(edits);
-        return bytes.Length <= JournalLimits.WriteBytesMax ? bytes : throw TooMany(edits.Count);
-
-        static ArgumentException TooMany(int count) => new(
-            $"Too many reminders: the first {count} changes exceed the limit of one call, which is "
-            + $"{JournalLimits.ReminderEditsMax} with 2 MiB. Nothing was stored. Split them.");
-    }
-
-    private static StoredReminder Named(ReminderChange change)
-    {
-        Packer.Name(change.Target.Recipient, "recipient", JournalLimits.ReminderNameBytesMax);
-        Packer.Name(change.Target.Key, "reminder's key", JournalLimits.ReminderNameBytesMax);
-        return change.Target;
-    }
+    private static StoredReminder Named(Recipient recipient, string key) =>
+        ReminderEdits.TargetOf(ReminderChange.Cancel(recipient, key));
 
     private async Task<bool> AddAsync(ReminderChange change, CancellationToken token) =>
         await Store.ChangeAsync(Encode([change]), token).ConfigureAwait(false) == 0;
-
-    // A node without the region and a proxy cannot know the route. The region's nodes try it in any case.
-    private ReminderEdit Routed(ReminderEdit edit, Dictionary<string, EntityRoute?> routes)
-    {
-        if (!edit.Schedules || edit.Reminder.Queue is not [.. var type, '/']) return edit;
-
-        if (!routes.TryGetValue(type, out var route)) routes[type] = route = Recipients.FindRoute(type);
-        route?.Wrap(new Reminder(edit.Reminder, Store), "Nothing was stored.");
-        return edit;
-    }
-
-    private ReminderEdit ToEdit(ReminderChange change)
-    {
-        var (target, now) = (Named(change), Store.Now);
-        if (change.Message is null) return new ReminderEdit(change.Action, target);
-
-        Require(change.Due, DateTimeOffset.UnixEpoch, now + Century, "due", "1970 to 100 years ahead");
-        Require(change.Delay, TimeSpan.Zero, Century, "delay", "0 to 100 years");
-        Require(change.Interval, TimeSpan.FromMilliseconds(1), Century, "interval", "1 ms to 100 years");
-        var reminder = target with
-        {
-            Token = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(8)) & long.MaxValue,
-            Due = (change.Due ?? now + change.Delay).UtcTicks,
-            Interval = change.Interval?.Ticks ?? 0,
-            Message = Store.WriteMessage(target, change.Message),
-        };
-        var known = change.Action == ReminderAction.Schedule
-            ? ReminderAction.ScheduleKnown
-            : ReminderAction.ScheduleKnownUnlessExists;
-        return new ReminderEdit(
-            Recipients.Has(target.Queue) ? known : change.Action, reminder,
-            change.Due is null && !Store.HasTestClock ? Math.Max(change.Delay.Ticks, 1) : 0,
-            Settings.MaxPending);
-
-        void Require<T>(T? value, T min, T max, string name, string range)
-            where T : struct, IComparable<T>
-        {
-            if (value is { } given && (given.CompareTo(min) < 0 || given.CompareTo(max) > 0))
-                throw new ArgumentOutOfRangeException(name, given, $"A time of {ReminderText.Of(target)} is "
-                    + $"out of range: expected {range}. Nothing was stored.");
-        }
-    }
 }
 
 /// <summary>

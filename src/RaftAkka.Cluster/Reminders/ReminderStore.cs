@@ -1,5 +1,6 @@
 using System.Runtime.Serialization;
 using Akka.Event;
+using RaftAkka.Cluster.Capturing;
 using RaftAkka.Hosts;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
@@ -101,9 +102,8 @@ internal sealed class ReminderStore(
     /// </summary>
     public byte[] WriteMessage(StoredReminder target, object message)
     {
-        // A serializer would copy these several times, and hardly shrink them so much.
-        var length = (message as string)?.Length ?? (message as byte[])?.Length;
-        if (length > JournalLimits.WriteBytesMax) throw TooLarge($"a length of {length}");
+        if (HugePayloads.PlainLengthOf(message, payloads) is { } length)
+            throw TooLarge($"a length of {length}");
 
         using var bytes = new Packer();
         long size;

@@ -37,6 +37,14 @@ public sealed class EffectLimitTests(SerializingSystem system) : IClassFixture<S
     }
 
     [Fact]
+    public void Emitting_stops_at_an_object_that_alone_is_too_large()
+    {
+        List<string> lines = [new('x', 2 * MiB)];
+
+        Assert.Equal(0, Refuse("2097152", 64 * MiB, context => context.Emit("b", lines)));
+    }
+
+    [Fact]
     public void A_context_of_a_unit_test_stops_an_endless_loop_too()
     {
         var context = new ProjectionContext();

@@ -1,0 +1,101 @@
+using System.Runtime.ExceptionServices;
+using Akka.Persistence.Journal;
+
+namespace RaftAkka.Cluster.Capturing;
+
+/// <summary>
+/// The events or messages that an application hands over for one write. It may change them before the write
+/// is made: it fills an object after the call, or uses one object again. This class finds the state that the
+/// application meant, and fails where that could be either one. One caller at a time.
+/// </summary>
+/// <remarks>
+/// Release 0.3.0 stored the last state, and 0.4.0 the state at the call. Programs rely on both.
+/// </remarks>
+internal sealed class CapturedObjects
+{
+    // A stored part takes at least a byte. So this limit only hides large parts that are not stored.
+    private const int UnstoredPartsMax = 200;
+
+    private readonly List<Capture> _captures = [];
+    private readonly Dictionary<object, ObjectState> _lastStates = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<object> _changedBetweenCalls = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>Encodes an object. It may be incomplete, so a failure only counts if it stays.</summary>
+    /// <param name="value">The application's object.</param>
+    /// <param name="destination">The id or the recipient that it is for.</param>
+    /// <param name="encode">Encodes the object as it is then.</param>
+    public Capture Add(object value, string destination, Func<byte[]> encode)
+    {
+        byte[]? bytes = null;
+        ExceptionDispatchInfo? failure = null;
+        try
+        {
+            bytes = encode();
+        }
+        catch (Exception e)
+        {
+            failure = ExceptionDispatchInfo.Capture(e);
+        }
+
+        // After the serializer, which may fill the object's caches.
+        var state = ObjectState.Of(Untagged(value), (bytes?.Length ?? 0) + UnstoredPartsMax);
+        foreach (var part in state.Objects())
+        {
+            if (_lastStates.GetValueOrDefault(part.Value!)?.FindChange() >= ObjectChange.Filled)
+                _changedBetweenCalls.Add(part.Value!);
+            _lastStates[part.Value!] = part;
+        }
+
+        _captures.Add(new Capture(destination, encode, state, bytes, failure));
+        return _captures[^1];
+    }
+
+    /// <summary>The bytes to store. Call it when the application has finished with all objects.</summary>
+    /// <returns>Null if the application may have meant either of two states.</returns>
+    /// <exception cref="Exception">The object cannot be encoded.</exception>
+    public byte[]? Finish(Capture capture)
+    {
+        var change = capture.State.FindChange();
+        if (change == ObjectChange.None || IsStepOfSeries(capture))
+        {
+            capture.Failure?.Throw();
+            return capture.BytesAtCall;
+        }
+
+        var last = capture.Encode();
+        if (capture.BytesAtCall is not { } first || first.AsSpan().SequenceEqual(last)) return last;
+
+        // The hidden part may have been filled, or be a sequence that the first reading has used up.
+        if (change == ObjectChange.Unknown) return first.Length > last.Length ? first : last;
+
+        var isReused = capture.State.Objects().Any(part => _changedBetweenCalls.Contains(part.Value!));
+        return change == ObjectChange.Filled && !isReused ? last : null;
+    }
+
+    /// <summary>The error for a result of null.</summary>
+    /// <param name="subject">Names the object, at the beginning of a sentence.</param>
+    /// <param name="capture">The object.</param>
+    public static InvalidOperationException Unclear(string subject, Capture capture) => new(
+        $"{subject}, a {capture.State.Value!.GetType()}, has changed since it was handed over, and either "
+        + "state could be meant. Nothing was stored. Complete the object first, and then leave it and its "
+        + "parts unchanged.");
+
+    private static object Untagged(object value) => value is Tagged tagged ? Untagged(tagged.Payload) : value;
+
+    // Nobody changes an object between two calls in order to store its last state twice in one place.
+    private bool IsStepOfSeries(Capture capture) =>
+        _changedBetweenCalls.Contains(capture.State.Value!)
+        && _captures.Exists(other => !ReferenceEquals(other, capture)
+            && ReferenceEquals(other.State.Value, capture.State.Value)
+            && other.Destination == capture.Destination);
+}
+
+/// <summary>An application's object at the time of its call.</summary>
+/// <param name="Destination">The id or the recipient that it is for.</param>
+/// <param name="Encode">Encodes the object as it is now.</param>
+/// <param name="State">What the object held.</param>
+/// <param name="BytesAtCall">Null after a failure.</param>
+/// <param name="Failure">Why it could not be encoded; null if it could.</param>
+internal sealed record Capture(
+    string Destination, Func<byte[]> Encode, ObjectState State, byte[]? BytesAtCall,
+    ExceptionDispatchInfo? Failure);

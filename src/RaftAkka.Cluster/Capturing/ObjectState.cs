@@ -1,0 +1,127 @@
+using System.Collections;
+using System.Runtime.CompilerServices;
+
+namespace RaftAkka.Cluster.Capturing;
+
+/// <summary>What has happened to an object. The change of a whole is the highest of its parts.</summary>
+internal enum ObjectChange
+{
+    None,
+
+    /// <summary>Nothing that can be seen, but a part of the object is hidden.</summary>
+    Unknown,
+
+    /// <summary>Empty members have got values, or collections further items. Nothing is lost.</summary>
+    Filled,
+
+    /// <summary>A value was replaced or removed.</summary>
+    Overwritten,
+}
+
+/// <summary>
+/// What an object and its parts hold at one moment. Serialized bytes cannot show whether an object has
+/// changed, because an event adapter may add the time, and a serializer may encrypt.
+/// </summary>
+internal abstract class ObjectState(object? value)
+{
+    private const int DepthMax = 32;
+
+    /// <summary>The object itself, which may have changed since.</summary>
+    public object? Value => value;
+
+    /// <param name="value">The object.</param>
+    /// <param name="partsMax">Parts beyond this number count as hidden.</param>
+    public static ObjectState Of(object value, int partsMax) => new Reader(partsMax).Read(value, depth: 0);
+
+    public ObjectChange FindChange() => CompareWith(value);
+
+    /// <summary>The states of the objects that can change, among this one and its parts.</summary>
+    public virtual IEnumerable<ObjectState> Objects() => [];
+
+    protected abstract ObjectChange CompareWith(object? now);
+
+    private bool IsStill(object? now) =>
+        value is ValueType or string ? value.Equals(now) : ReferenceEquals(value, now);
+
+    private sealed class Plain(object? value) : ObjectState(value)
+    {
+        private bool IsEmpty => Value is null or ""
+            || (Value is ValueType && Value.Equals(RuntimeHelpers.GetUninitializedObject(Value.GetType())));
+
+        protected override ObjectChange CompareWith(object? now) =>
+            IsStill(now) ? ObjectChange.None : IsEmpty ? ObjectChange.Filled : ObjectChange.Overwritten;
+    }
+
+    private sealed class Hidden(object value) : ObjectState(value)
+    {
+        protected override ObjectChange CompareWith(object? now) =>
+            IsStill(now) ? ObjectChange.Unknown : ObjectChange.Overwritten;
+    }
+
+    private sealed class Buffer(byte[] value) : ObjectState(value)
+    {
+        private readonly byte[] _bytes = [.. value];
+
+        public override IEnumerable<ObjectState> Objects() => [this];
+
+        protected override ObjectChange CompareWith(object? now)
+        {
+            if (now is not byte[] bytes || bytes.Length < _bytes.Length) return ObjectChange.Overwritten;
+            if (bytes.AsSpan().SequenceEqual(_bytes)) return ObjectChange.None;
+
+            return _bytes.Zip(bytes).All(pair => pair.First == 0 || pair.First == pair.Second)
+                ? ObjectChange.Filled
+                : ObjectChange.Overwritten;
+        }
+    }
+
+    private sealed class Composite(object value, ObjectState[] parts) : ObjectState(value)
+    {
+        public override IEnumerable<ObjectState> Objects()
+        {
+            var inner = parts.SelectMany(part => part.Objects());
+            return Value is ValueType ? inner : inner.Prepend(this);
+        }
+
+        protected override ObjectChange CompareWith(object? now)
+        {
+            if (parts is [] && !IsStill(now)) return ObjectChange.Filled;
+            if (now is null || ObjectParts.Of(now, int.MaxValue - 1) is not { } current
+                || current.Length < parts.Length)
+                return ObjectChange.Overwritten;
+
+            var change = current.Length > parts.Length ? ObjectChange.Filled
+                : ObjectParts.MayHoldMore(now) ? ObjectChange.Unknown
+                : ObjectChange.None;
+            return parts.Zip(current, (part, itsValue) => part.CompareWith(itsValue)).Append(change).Max();
+        }
+    }
+
+    private sealed class Reader(int partsMax)
+    {
+        private readonly HashSet<object> _seen = new(ReferenceEqualityComparer.Instance);
+        private int _partsLeft = partsMax;
+
+        public ObjectState Read(object? value, int depth)
+        {
+            if (ObjectParts.IsPlain(value)) return new Plain(value);
+
+            // An object that is reached again has its state already, and may be part of a cycle. But all
+            // empty arrays of a type are one object, and each may be replaced.
+            if (value is not (ValueType or ICollection { Count: 0 }) && !_seen.Add(value))
+                return new Plain(value);
+
+            if (value is byte[] bytes && bytes.Length <= _partsLeft)
+            {
+                _partsLeft -= bytes.Length;
+                return new Buffer(bytes);
+            }
+
+            if (depth == DepthMax || ObjectParts.Of(value, _partsLeft) is not { } parts)
+                return new Hidden(value);
+
+            _partsLeft -= parts.Length;
+            return new Composite(value, Array.ConvertAll(parts, part => Read(part, depth + 1)));
+        }
+    }
+}

@@ -1,0 +1,107 @@
+using System.Security.Cryptography;
+using RaftAkka.Cluster.Capturing;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
+
+namespace RaftAkka.Cluster.Reminders;
+
+/// <summary>Validates and encodes the changes of one call or one write.</summary>
+internal sealed class ReminderEdits(
+    ReminderStore store, LocalRecipients recipients, ReminderSettings settings)
+{
+    private static readonly TimeSpan Century = TimeSpan.FromDays(36_525);
+
+    private readonly List<(ReminderChange Change, Capture? Message)> _changes = [];
+    private readonly CapturedObjects _messages = new();
+    private readonly Dictionary<string, EntityRoute?> _routes = new(StringComparer.Ordinal);
+    private int _messageBytes;
+
+    /// <summary>The reminder that a change is about.</summary>
+    /// <exception cref="ArgumentException">A name is invalid.</exception>
+    public static StoredReminder TargetOf(ReminderChange change)
+    {
+        Packer.Name(change.Target.Recipient, "recipient", JournalLimits.ReminderNameBytesMax);
+        Packer.Name(change.Target.Key, "reminder's key", JournalLimits.ReminderNameBytesMax);
+        return change.Target;
+    }
+
+    /// <summary>Takes changes, but none after the first that exceeds the limits of a call.</summary>
+    public ReminderEdits Take(IEnumerable<ReminderChange> changes)
+    {
+        foreach (var change in changes)
+        {
+            ArgumentNullException.ThrowIfNull(change, nameof(changes));
+            if (_changes.Count == JournalLimits.ReminderEditsMax) throw TooMany(_changes.Count + 1);
+
+            var target = TargetOf(change);
+            var message = change.Message is { } value
+                ? _messages.Add(value, target.Recipient, () => store.WriteMessage(target, value))
+                : null;
+
+            // Filling the message may cure another failure, but not its size.
+            if (message?.Failure is { SourceException: ArgumentException } tooLarge) tooLarge.Throw();
+
+            _changes.Add((change, message));
+            _messageBytes += message?.BytesAtCall?.Length ?? 0;
+            if (_messageBytes > JournalLimits.WriteBytesMax) throw TooMany(_changes.Count);
+        }
+
+        return this;
+    }
+
+    /// <summary>Call it when the application has finished with the messages.</summary>
+    public byte[] Encode()
+    {
+        var bytes = ReminderEdit.Encode(_changes.Select(one => one.Message is null
+            ? new ReminderEdit(one.Change.Action, one.Change.Target)
+            : ScheduleOf(one.Change, one.Message)));
+        return bytes.Length <= JournalLimits.WriteBytesMax ? bytes : throw TooMany(_changes.Count);
+    }
+
+    private static ArgumentException TooMany(int count) => new(
+        $"Too many reminders: the first {count} changes exceed the limit of one call, which is "
+        + $"{JournalLimits.ReminderEditsMax} with 2 MiB. Nothing was stored. Split them.");
+
+    private ReminderEdit ScheduleOf(ReminderChange change, Capture message)
+    {
+        var target = change.Target;
+        var now = store.Now;
+        Require(change.Due, DateTimeOffset.UnixEpoch, now + Century, "due", "1970 to 100 years ahead");
+        Require(change.Delay, TimeSpan.Zero, Century, "delay", "0 to 100 years");
+        Require(change.Interval, TimeSpan.FromMilliseconds(1), Century, "interval", "1 ms to 100 years");
+        var reminder = target with
+        {
+            Token = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(8)) & long.MaxValue,
+            Due = (change.Due ?? now + change.Delay).UtcTicks,
+            Interval = change.Interval?.Ticks ?? 0,
+            Message = _messages.Finish(message)
+                ?? throw CapturedObjects.Unclear($"The message of {ReminderText.Of(target)}", message),
+        };
+        CheckRoute(reminder);
+
+        var known = change.Action == ReminderAction.Schedule
+            ? ReminderAction.ScheduleKnown
+            : ReminderAction.ScheduleKnownUnlessExists;
+        return new ReminderEdit(
+            recipients.Has(target.Queue) ? known : change.Action, reminder,
+            change.Due is null && !store.HasTestClock ? Math.Max(change.Delay.Ticks, 1) : 0,
+            settings.MaxPending);
+
+        void Require<T>(T? value, T min, T max, string name, string range)
+            where T : struct, IComparable<T>
+        {
+            if (value is { } given && (given.CompareTo(min) < 0 || given.CompareTo(max) > 0))
+                throw new ArgumentOutOfRangeException(name, given, $"A time of {ReminderText.Of(target)} is "
+                    + $"out of range: expected {range}. Nothing was stored.");
+        }
+    }
+
+    // A node without the region and a proxy cannot know the route. The region's nodes try it in any case.
+    private void CheckRoute(StoredReminder reminder)
+    {
+        if (reminder.Queue is not [.. var type, '/']) return;
+
+        if (!_routes.TryGetValue(type, out var route)) _routes[type] = route = recipients.FindRoute(type);
+        route?.Wrap(new Reminder(reminder, store), "Nothing was stored.");
+    }
+}
