@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
+using Akka.Event;
 
 namespace RaftAkka.Cluster.Reminders;
 
@@ -46,7 +47,7 @@ internal sealed class LocalRecipients(
 
         try
         {
-            return RouteOf(ClusterSharding.Get(system).ShardRegion(type));
+            return RouteOf(type, ClusterSharding.Get(system).ShardRegion(type));
         }
         catch (ArgumentException)
         {
@@ -90,7 +91,11 @@ internal sealed class LocalRecipients(
         foreach (var running in Deliveries()) running.Stop.Cancel();
     }
 
-    private EntityRoute RouteOf(IActorRef region) => _routes.GetOrAdd(region, key => new EntityRoute(key));
+    private EntityRoute RouteOf(string type, IActorRef region) => _routes.GetOrAdd(region, _ =>
+        new EntityRoute(region, Logging.GetLogger(system, typeof(RaftReminders)))
+        {
+            IsProxy = !ShardTypes.Contains(type),
+        });
 
     private void Add(string queue, IActorRef actor, Action<Reminder> send)
     {
@@ -119,7 +124,7 @@ internal sealed class LocalRecipients(
         {
             var region = ClusterSharding.Get(system).ShardRegion(type);
             Add($"{type}/", region, reminder =>
-                region.Tell(RouteOf(region).Wrap(reminder, "It stays pending."), ActorRefs.NoSender));
+                region.Tell(RouteOf(type, region).Wrap(reminder, "It stays pending."), ActorRefs.NoSender));
         }
 
         KeyValuePair<string, Func<Task<IActorRef?>>>[] missing;

@@ -32,19 +32,15 @@ public sealed class HostedRegionTests : IAsyncLifetime, IDisposable
             .WithShardRegion<int>("hash", EntityOf("hash"), hash, new())
             .WithShardRegion<long>("injected", (_, _, _) => EntityOf("injected"), hash, new())
             .WithShardRegion<byte>("pair", EntityOf("pair"), PassReminder, ShardOfEnvelope, new())
-            .WithShardRegion<char>("blind", (_, _, _) => _ => Props.Empty, PassReminder, _ => null!, new())
-            .WithShardRegionProxy<bool>("elsewhere", null!, PassReminder, _ => null!));
+            .WithShardRegion<char>("blind", (_, _, _) => _ => Props.Empty, PassReminder, _ => null!, new()));
         var reminders = RaftReminders.Get(application.System);
 
         foreach (var type in reached.Keys) await ScheduleAsync(type);
 
         foreach (var entity in reached.Values)
             Assert.Equal("42", await entity.Task.WaitAsync(Within.Deadline));
-        foreach (var type in (string[])["blind", "elsewhere"])
-        {
-            var refusal = await Assert.ThrowsAsync<ReminderRefusedException>(() => ScheduleAsync(type));
-            Assert.Contains("gives no shard", refusal.Message, StringComparison.Ordinal);
-        }
+        var refusal = await Assert.ThrowsAsync<ReminderRefusedException>(() => ScheduleAsync("blind"));
+        Assert.Contains("gives no shard", refusal.Message, StringComparison.Ordinal);
 
         Func<string, Props> EntityOf(string type) => id => Props.Create<Entity>(id, reached[type]);
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Event;
@@ -12,7 +13,7 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Cluster.Tests.Reminders;
 
-/// <summary>Each kind of extractor either brings a reminder to its entity, or is refused.</summary>
+/// <summary>A correct extractor gets its reminders. A wrong one is refused, or gets a warning.</summary>
 public sealed class ReminderRouteTests(ShardingSystem shared) : IClassFixture<ShardingSystem>
 {
     private static readonly Dictionary<string, Extractor> Routing = new()
@@ -24,6 +25,17 @@ public sealed class ReminderRouteTests(ShardingSystem shared) : IClassFixture<Sh
         ["decorated hash"] = new(new Decorator(new Decorator(new Hashing()))),
         ["hash that calls its base class"] = new(new HashingFirstLetterOfCapitals()),
         ["shard from the id"] = new(new ById()),
+        ["shard from the id, with a trace of the hint"] = new(new Tracing()),
+        ["hash that checks the hint"] = new(new HashingWithCheck()),
+        ["hash that passes the hint to a function"] = new(new Delegating(new Hashing().ShardId)),
+        ["one shard for all"] = new(new ByHint(_ => "all")),
+        ["hint with envelopes that throws for others"] =
+            new(new ByHint(message => OfEnvelope(message) ?? ShardOf(((Letter)message).Id))),
+        ["hint with envelopes that hashes others"] = new(
+            new ByHint(message => OfEnvelope(message) ?? OfLetter(message) ?? $"{message.GetHashCode()}")),
+        ["hint with an unused rule for StartEntity"] = new(new ByHint(
+            message => message is ShardRegion.StartEntity ? "old" : OfEnvelope(message) ?? OfOwn(message))),
+        ["pair with one shard"] = new(_ => "all", PassesReminders: true),
         ["hint with envelopes"] = new(new ByHint(message => OfEnvelope(message) ?? OfOwn(message))),
         ["hint with envelopes and a default"] =
             new(new ByHint(message => OfEnvelope(message) ?? OfOwn(message) ?? ShardOf("7"))),
@@ -101,7 +113,7 @@ public sealed class ReminderRouteTests(ShardingSystem shared) : IClassFixture<Sh
     }
 
     [Theory, MemberData(nameof(MisroutingKinds))]
-    public async Task An_unsure_route_is_refused_and_a_stored_reminder_waits(string kind)
+    public async Task A_wrong_route_is_refused_and_a_stored_reminder_waits(string kind)
     {
         // As a node without the region does.
         _reminders.RegisterEntities(_type, _probe);
@@ -122,14 +134,72 @@ public sealed class ReminderRouteTests(ShardingSystem shared) : IClassFixture<Sh
         Assert.True(await _reminders.CancelAsync(Recipient.Entity(_type, "7"), "k"));
     }
 
-    [Fact]
-    public async Task A_node_with_a_proxy_refuses_what_the_region_could_not_route()
+    [Theory]
+    [InlineData("hint has a default shard"), InlineData("pair has a default shard")]
+    public async Task A_default_shard_is_refused_if_the_extractor_knows_a_better_one_for_StartEntity(
+        string kind)
     {
+        Start(Misrouting[kind]);
+
+        await Assert.ThrowsAsync<ReminderRefusedException>(() => ScheduleTextAsync("7"));
+    }
+
+    // No trial can find the rule for the application's own messages.
+    [Theory]
+    [InlineData("hash that prefers the tenant"), InlineData("tenant with a default shard")]
+    [InlineData("hint hashes unknown messages")]
+    public async Task A_route_that_may_be_wrong_gets_its_reminders_and_one_warning(string kind)
+    {
+        Start(Misrouting[kind]);
+
+        var warnings = await WarningsAsync(async () =>
+        {
+            await ScheduleTextAsync("7");
+            await ScheduleTextAsync("8");
+            await _kit.AdvanceAsync(TimeSpan.Zero);
+            _probe.ExpectMsg<Reminder>().Acknowledge();
+            _probe.ExpectMsg<Reminder>().Acknowledge();
+        });
+
+        Assert.Contains("a second time", Assert.Single(warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("hash"), InlineData("hash of functions"), InlineData("hint with envelopes")]
+    [InlineData("pair with envelopes")]
+    public async Task A_sure_route_gets_no_warning(string kind)
+    {
+        Start(Routing[kind]);
+
+        Assert.Empty(await WarningsAsync(() => ScheduleTextAsync("7", TimeSpan.FromDays(9))));
+    }
+
+    [Fact]
+    public async Task A_proxy_only_warns_because_reminders_use_the_extractor_of_the_region()
+    {
+        _reminders.RegisterEntities(_type, _probe);
         await ClusterSharding.Get(shared.Sys).StartProxyAsync(_type, null!, new ByHint(OfOwn));
 
-        var refusal = await Assert.ThrowsAsync<ReminderRefusedException>(() => ScheduleAsync("7"));
+        var warnings = await WarningsAsync(async () =>
+        {
+            await ScheduleAsync("7", TimeSpan.FromDays(9));
+            await ScheduleAsync("8", TimeSpan.FromDays(9));
+        });
 
-        Assert.Contains("ShardingEnvelope", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("gives no shard", Assert.Single(warnings), StringComparison.Ordinal);
+    }
+
+    // Otherwise an extractor that cannot take a Reminder would do no harm.
+    [Fact]
+    public async Task Akka_asks_the_extractor_for_the_message_in_an_envelope()
+    {
+        var asked = new TaskCompletionSource<object>();
+        var extractor = HashCodeMessageExtractor.Create(4, IdOf, message => asked.TrySetResult(message));
+        var region = Start(new(extractor));
+
+        region.Tell(new ShardingEnvelope("7", "inner"), ActorRefs.NoSender);
+
+        Assert.Equal("inner", await asked.Task.WaitAsync(Within.Deadline));
     }
 
     private static string? IdOf(object message) => (message as Letter)?.Id;
@@ -140,6 +210,8 @@ public sealed class ReminderRouteTests(ShardingSystem shared) : IClassFixture<Sh
 
     private static string? OfEnvelope(object message) =>
         message is ShardingEnvelope envelope ? ShardOf(envelope.EntityId) : null;
+
+    private static string? OfLetter(object message) => message is Letter letter ? ShardOf(letter.Id) : null;
 
     private static string? OfOwn(object message) => message switch
     {
@@ -153,6 +225,23 @@ public sealed class ReminderRouteTests(ShardingSystem shared) : IClassFixture<Sh
 
     private Task ScheduleAsync(string id, TimeSpan delay = default) =>
         _reminders.ScheduleAsync(Recipient.Entity(_type, id), "k", new Letter(id, "acme"), delay);
+
+    private Task ScheduleTextAsync(string id, TimeSpan delay = default) =>
+        _reminders.ScheduleAsync(Recipient.Entity(_type, id), "k", "ring", delay);
+
+    // The warnings about this test's extractor.
+    private async Task<List<string>> WarningsAsync(Func<Task> act)
+    {
+        var log = shared.CreateTestProbe();
+        shared.Sys.EventStream.Subscribe(log, typeof(Warning));
+        await act();
+        log.Ref.Tell("end");
+
+        var lines = new List<string>();
+        while (log.ExpectMsg<object>() is Warning warning) lines.Add($"{warning.Message}");
+        return lines.FindAll(line => line.Contains(_type, StringComparison.Ordinal)
+            && line.Contains("extractor", StringComparison.Ordinal));
+    }
 
     private IActorRef Start(Extractor extractor, bool remembers = false)
     {
@@ -227,6 +316,30 @@ public sealed class ReminderRouteTests(ShardingSystem shared) : IClassFixture<Sh
 
         public string ShardId(string entityId, object? messageHint = null) =>
             inner.ShardId(entityId, messageHint);
+    }
+
+    private sealed class Tracing : Hashing
+    {
+        public override string ShardId(string entityId, object? messageHint = null)
+        {
+            Trace.WriteLine($"{messageHint?.GetType().Name} for {entityId}");
+            return ShardOf(entityId);
+        }
+    }
+
+    private sealed class HashingWithCheck : Hashing
+    {
+        public override string ShardId(string entityId, object? messageHint = null)
+        {
+            ArgumentNullException.ThrowIfNull(messageHint);
+            return base.ShardId(entityId, messageHint);
+        }
+    }
+
+    private sealed class Delegating(Func<string, object?, string> shardOf) : Hashing
+    {
+        public override string ShardId(string entityId, object? messageHint = null) =>
+            shardOf(entityId, messageHint);
     }
 
     private sealed class HashingOnlyLetters : Hashing

@@ -11,7 +11,7 @@ public sealed class ShardingSystem : Akka.TestKit.Xunit2.TestKit
         : base(ConfigurationFactory.ParseString(
             """
             akka {
-              loglevel = ERROR, stdout-loglevel = OFF, loggers = []
+              loglevel = WARNING, stdout-loglevel = OFF, loggers = []
               test.single-expect-default = 60 s
               raft-reminders { min-backoff = 1 hour, max-rate = 50000 }
               actor.provider = cluster

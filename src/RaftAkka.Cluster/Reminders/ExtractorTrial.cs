@@ -1,0 +1,89 @@
+using Akka.Cluster.Sharding;
+
+namespace RaftAkka.Cluster.Reminders;
+
+/// <summary>
+/// Asks an extractor for the shards of other messages to the entity of a reminder. The application's own
+/// messages are unknown here, so a trial can prove a mismatch, but never that there is none.
+/// </summary>
+/// <param name="extractor">The application's extractor.</param>
+/// <param name="reminder">A reminder to an entity.</param>
+internal sealed class ExtractorTrial(IMessageExtractor extractor, Reminder reminder)
+{
+    private string Id { get; } = reminder.Recipient.EntityId!;
+
+    // Akka's own method hashes the id, whatever the message is.
+    private bool IsAkkasHash => new Func<string, object?, string>(extractor.ShardId).Method.DeclaringType
+        == typeof(HashCodeMessageExtractor);
+
+    /// <summary>Says how the extractor puts the entity into a second shard; null without a proof.</summary>
+    /// <param name="shard">The shard of the envelope.</param>
+    public string? FindMismatch(string shard)
+    {
+        if (IsAkkasHash) return null;
+
+        // The application often sends the reminder's message to the entity itself. If not, the extractor may
+        // have no shard for it but that of all unknown messages.
+        if (IsForEntity(reminder.Message) && ShardOf(Id, reminder.Message) is { } own && own != shard
+            && (own != ShardOf(Id, new Unknown()) || DependsOnId(_ => new Unknown())))
+            return $"gives a ShardingEnvelope the shard \"{shard}\", but the reminder's message \"{own}\"";
+
+        // A rule for StartEntity may be unused and outdated. But not one that spreads the ids, while all
+        // envelopes share a shard.
+        if (ShardOf(Id, StartOf(Id)) is { } started && started != shard
+            && started != ShardOf(Id, new Unknown()) && DependsOnId(StartOf) && !DependsOnId(EnvelopeOf))
+            return $"gives each ShardingEnvelope the shard \"{shard}\", but StartEntity \"{started}\"";
+
+        return null;
+    }
+
+    /// <summary>Says why the envelope's shard may be wrong; null if nothing points to that.</summary>
+    public string? FindDoubt()
+    {
+        if (IsAkkasHash) return null;
+
+        var shard = ShardOf(Id, EnvelopeOf(Id));
+        if (ShardOf(Id, new Unknown()) is not null)
+            return "has a shard for any message, so no trial shows whether it knows a ShardingEnvelope";
+
+        return ShardOf(Id, StartOf(Id)) is { } started && started != shard
+            ? $"gives a ShardingEnvelope the shard \"{shard}\", but StartEntity \"{started}\""
+            : null;
+    }
+
+    private static ShardRegion.StartEntity StartOf(string id) => new(id);
+
+    private ShardingEnvelope EnvelopeOf(string id) => new(id, reminder);
+
+    // The ids are similar to the real one, because an extractor may parse them.
+    private bool DependsOnId(Func<string, object> messageFor) => Enumerable.Range(0, 10)
+        .SelectMany(digit => (string[])[$"{Id[..^1]}{digit}", $"{Id}{digit}"]).Prepend(Id)
+        .Select(id => ShardOf(id, messageFor(id))).OfType<string>().Distinct().Skip(1).Any();
+
+    private bool IsForEntity(object sent)
+    {
+        try
+        {
+            return extractor.EntityId(sent) == Id;
+        }
+        catch (Exception)
+        {
+            return false;   // An extractor may throw for a message that it does not know.
+        }
+    }
+
+    private string? ShardOf(string id, object hint)
+    {
+        try
+        {
+            return extractor.ShardId(id, hint) is { Length: > 0 } shard ? shard : null;
+        }
+        catch (Exception)
+        {
+            return null;   // An extractor may throw for a message that it does not know.
+        }
+    }
+
+    /// <summary>A message that no extractor knows.</summary>
+    private sealed record Unknown;
+}
