@@ -1,4 +1,3 @@
-using Akka.Cluster.SBR;
 using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
@@ -16,15 +15,8 @@ internal static class AkkaDefaults
         (ClusterSingleton.DefaultConfig(), "akka.cluster.singleton.min-number-of-hand-over-retries"),
     ];
 
-    /// <summary>Whether a setting is one of Akka's defaults, which ours may replace.</summary>
-    public static bool Provide(Config config, string path) =>
-        path == TakeoverMargin.ProviderKey ? NamesAkkasResolver(config) : CameWithFile(config, path);
-
-    // Each of Akka.Hosting's options for the resolver names its provider again.
-    private static bool NamesAkkasResolver(Config config) =>
-        Type.GetType(config.GetString(TakeoverMargin.ProviderKey, "")) == typeof(SplitBrainResolverProvider);
-
-    private static bool CameWithFile(Config config, string path) => Files.Any(akkas =>
+    /// <summary>Whether a setting has Akka's default value, and came with the rest of Akka's file.</summary>
+    public static bool Provide(Config config, string path) => Files.Any(akkas =>
         akkas.File.HasPath(path) && config.GetString(path) == akkas.File.GetString(path)
         && LayerOf(config, path) is { } layer && ReferenceEquals(layer, LayerOf(layer, akkas.Marker)));
 

@@ -32,7 +32,7 @@ public sealed class RaftFormation : IExtension
     {
         _cluster = CheckedCluster(system);
         _log = Logging.GetLogger(system, typeof(RaftFormation));
-        TakeoverMargin.WarnIfReplaced(_cluster, _log);
+        RemovalMargins.WarnIfAllWait(_cluster, _log);
         var (leases, node) = (RaftLeases.Get(system), new AkkaNode(_cluster));
 
         // No lease has such a key, because names that begin with # are hashed.

@@ -1,100 +1,31 @@
 using Akka.Actor;
-using Akka.Actor.Internal;
 using Akka.Cluster;
 using Akka.Cluster.SBR;
-using Akka.Cluster.Sharding;
-using Akka.Cluster.Tools.Singleton;
-using Akka.Configuration;
-using Akka.Event;
-using RaftAkka.Hocon;
 
 namespace RaftAkka.Cluster.Formation;
 
 /// <summary>
-/// Akka's Split Brain Resolver, with a margin for each singleton and region: a short one if a lease keeps its
-/// copies apart, and otherwise a long one. An application's own <c>down-removal-margin</c> applies to all.
+/// Akka's Split Brain Resolver with <see cref="RemovalMargins"/>. Applications name this type in their HOCON.
 /// </summary>
-/// <remarks>
-/// Akka has one margin for all. But singleton managers and shard coordinators ask for it in their
-/// constructors, and their props have their settings. If no settings are found there, the margin is long. A
-/// caller that is none of Akka's actors gets zero. Applications name this type in their HOCON.
-/// </remarks>
 internal sealed class TakeoverMargin(ActorSystem system, Akka.Cluster.Cluster cluster)
     : SplitBrainResolverProvider(system, cluster), IDowningProvider
 {
-    public const string ProviderKey = "akka.cluster.downing-provider-class";
+    private readonly RemovalMargins _margins = new(system);
 
-    private const string MarginKey = "akka.cluster.down-removal-margin";
-    private const string StableAfterKey = "akka.cluster.split-brain-resolver.stable-after";
+    TimeSpan IDowningProvider.DownRemovalMargin => _margins.OfCaller(DownRemovalMargin);
+}
 
-    // A shard stops its entities at once, and keeps its lease until they have ended. A singleton gets a
-    // message, and Akka releases its lease without waiting for it.
-    private static readonly TimeSpan OfShards = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan OfSingletons = TimeSpan.FromSeconds(1);
+/// <summary>Another of Akka's downing providers with <see cref="RemovalMargins"/>.</summary>
+internal sealed class TakeoverMargin<TProvider>(ActorSystem system, Akka.Cluster.Cluster cluster)
+    : IDowningProvider
+    where TProvider : IDowningProvider
+{
+    private readonly TProvider _provider =
+        (TProvider)Activator.CreateInstance(typeof(TProvider), system, cluster)!;
 
-    private static readonly TimeSpan DefaultMargin =
-        RaftFormation.DefaultConfiguration().GetTimeSpan(MarginKey);
+    private readonly RemovalMargins _margins = new(system);
 
-    private readonly TimeSpan _stableAfter = system.Settings.Config.GetTimeSpan(StableAfterKey);
+    public Props DowningActorProps => _provider.DowningActorProps;
 
-    // An application's setting may equal our default, so this compares the objects.
-    private readonly bool _hasDefaultMargin =
-        ReferenceEquals(MarginIn(system.Settings.Config), MarginIn(RaftFormation.DefaultConfiguration()));
-
-    TimeSpan IDowningProvider.DownRemovalMargin
-    {
-        get
-        {
-            // ClusterSingletonManagerSettings.Create asks before the lease is decided. A manager whose
-            // settings have zero asks again.
-            if (InternalCurrentActorCellKeeper.Current?.Props is not { } asker || !IsOfAkka(asker))
-                return TimeSpan.Zero;
-
-            if (!_hasDefaultMargin) return DownRemovalMargin;
-
-            // A new coordinator moves the shards of a removed node at once. So its singleton manager, whose
-            // props contain the coordinator's, may only hurry if the shards have leases, too.
-            var settings = SettingsIn(asker).ToList();
-            if (settings.Count == 0 || !settings.TrueForAll(HasLease)) return WithoutLease;
-
-            return settings.Exists(one => one is ClusterShardingSettings) ? OfShards : OfSingletons;
-        }
-    }
-
-    // The store downs a node that is cut off up to stable-after before that node's own resolver does. Akka's
-    // margin, another stable-after, counts from there.
-    private TimeSpan WithoutLease => DefaultMargin < 2 * _stableAfter ? 2 * _stableAfter : DefaultMargin;
-
-    /// <summary>Warns if another downing provider makes leased singletons and shards wait, too.</summary>
-    public static void WarnIfReplaced(Akka.Cluster.Cluster cluster, ILoggingAdapter log)
-    {
-        var provider = cluster.DowningProvider;
-        if (provider is TakeoverMargin || provider.DownRemovalMargin != DefaultMargin) return;
-
-        log.Warning(
-            "{0} is {1}, so all singletons and shards wait {2} s for a downed node. Those with a lease need "
-            + "not wait, and the others need twice stable-after. Remove that setting; RaftAkka's provider "
-            + "runs the same Split Brain Resolver. With ClusterOptions.SplitBrainResolver, call "
-            + "WithClustering before WithRaftCluster or WithRaftFormation.",
-            ProviderKey, provider.GetType().FullName, DefaultMargin.TotalSeconds);
-    }
-
-    private static bool IsOfAkka(Props actor) =>
-        actor.Type.Assembly == typeof(ClusterSingletonManager).Assembly
-        || actor.Type.Assembly == typeof(ClusterSharding).Assembly;
-
-    private static object? MarginIn(Config config) =>
-        HoconTree.Find(config.Root, MarginKey)?.Values.FirstOrDefault();
-
-    private static bool HasLease(object settings) => settings
-        is ClusterSingletonManagerSettings { LeaseSettings: not null }
-        or ClusterShardingSettings { LeaseSettings: not null };
-
-    private static IEnumerable<object> SettingsIn(Props actor) =>
-        actor.Arguments.SelectMany(argument => argument switch
-        {
-            ClusterSingletonManagerSettings or ClusterShardingSettings => [argument],
-            Props child => SettingsIn(child),
-            _ => [],
-        });
+    public TimeSpan DownRemovalMargin => _margins.OfCaller(_provider.DownRemovalMargin);
 }

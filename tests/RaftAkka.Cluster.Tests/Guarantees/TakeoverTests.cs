@@ -4,10 +4,11 @@ using Akka.Actor.Internal;
 using Akka.Cluster;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Hosting.SBR;
+using Akka.Cluster.SBR;
 using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.Singleton;
+using Akka.Configuration;
 using Akka.Hosting;
-using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Cluster.Formation;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Coordination;
@@ -92,30 +93,65 @@ public sealed class TakeoverTests : IDisposable
         Assert.Equal([expected], answers);
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task An_option_of_Akkas_resolver_keeps_its_strategy_and_the_margins(bool comesFirst)
+    {
+        var option = new ClusterOptions { SplitBrainResolver = new KeepOldestOption() };
+        await using var node = await HostedNode.StartAsync(akka => _ = comesFirst
+            ? akka.WithClustering(option).WithRaftCluster(_folder.Path)
+            : akka.WithRaftCluster(_folder.Path).WithClustering(option));
+
+        var provider = Akka.Cluster.Cluster.Get(node.System).DowningProvider;
+        Assert.IsType<TakeoverMargin>(provider);
+        Assert.Contains(provider.DowningActorProps.Arguments, one => one.GetType().Name == "KeepOldest");
+        Assert.Equal(
+            RaftLease.ConfigPath,
+            node.System.Settings.Config.GetString("akka.cluster.sharded-daemon-process.sharding.use-lease"));
+        Assert.DoesNotContain(Provider, await node.ReadLogAsync(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster", "", "SplitBrainResolver")]
+    [InlineData("Akka.Cluster.SBR.SplitBrainResolverProvider,akka.cluster", "", "SplitBrainResolver")]
+    [InlineData("Akka.Cluster.SBR.SplitBrainResolverProvider", "", "SplitBrainResolver")]
+    [InlineData("Akka.Cluster.SplitBrainResolver, Akka.Cluster", "", "SplitBrainDecider")]
+    [InlineData("Akka.Cluster.NoDowning, Akka.Cluster", "", null)]
+    [InlineData("", "", null)]
+    [InlineData("", "akka.cluster.auto-down-unreachable-after = 1 hour", "AutoDown")]
+    public async Task Each_of_Akkas_providers_still_downs_and_gets_the_margins_without_a_host(
+        string type, string more, string? downingActor)
+    {
+        var config = ConfigurationFactory.ParseString($$"""
+            akka { loglevel = OFF, stdout-loglevel = OFF }
+            akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
+            akka.coordinated-shutdown.run-by-actor-system-terminate = off
+            {{Provider}} = "{{type}}"
+            {{more}}
+            """).WithFallback(RaftFormation.DefaultConfiguration());
+        var system = ActorSystem.Create("shop", config);
+        var provider = Akka.Cluster.Cluster.Get(system).DowningProvider;
+        var (actor, margin) = (provider.DowningActorProps?.Type.Name, provider.DownRemovalMargin);
+        await system.Terminate();
+
+        Assert.Equal(downingActor, actor);
+        Assert.Equal(TimeSpan.Zero, margin);   // Zero makes each singleton ask for its own margin.
+        Assert.Equal(type, config.GetString(Provider));
+    }
+
     [Fact]
-    public async Task With_another_downing_provider_all_wait_and_the_log_has_the_cure()
+    public async Task An_applications_own_provider_stays_and_the_log_has_the_cure_for_its_margin()
     {
         await using var node = await HostedNode.StartAsync(akka => akka
             .WithRaftCluster(_folder.Path)
-            .WithClustering(new() { SplitBrainResolver = SplitBrainResolverOption.Default }));
+            .AddHocon($"{Provider} = \"{typeof(OwnResolver).AssemblyQualifiedName}\"", HoconAddMode.Prepend));
 
-        var provider = Akka.Cluster.Cluster.Get(node.System).DowningProvider;
+        var provider = Assert.IsType<OwnResolver>(Akka.Cluster.Cluster.Get(node.System).DowningProvider);
         Assert.Equal(TimeSpan.FromSeconds(40), provider.DownRemovalMargin);
-        Assert.Contains("call WithClustering before", await node.ReadLogAsync(), StringComparison.Ordinal);
+        Assert.Contains("down-removal-margin = 1 s", await node.ReadLogAsync(), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void An_earlier_option_of_Akkas_resolver_keeps_its_strategy_and_hides_no_default()
-    {
-        var config = new AkkaConfigurationBuilder(new ServiceCollection(), "shop")
-            .WithClustering(new() { SplitBrainResolver = new KeepOldestOption() })
-            .WithRaftFormation().Configuration.Value;
-
-        Assert.Equal("keep-oldest", config.GetString("akka.cluster.split-brain-resolver.active-strategy"));
-        Assert.Equal(RaftFormation.DefaultConfiguration().GetString(Provider), config.GetString(Provider));
-        Assert.Equal(
-            RaftLease.ConfigPath, config.GetString("akka.cluster.sharded-daemon-process.sharding.use-lease"));
-    }
+    private sealed class OwnResolver(ActorSystem system, Akka.Cluster.Cluster cluster)
+        : SplitBrainResolverProvider(system, cluster);
 
     /// <summary>Notes the margin that the default provider gives to each of Akka's actors.</summary>
     private sealed class Spy(ActorSystem system, Akka.Cluster.Cluster cluster) : IDowningProvider
