@@ -17,6 +17,9 @@ internal sealed class ReminderBrake(string queue, ReminderStore store, ReminderS
     // each byte that it has returned: 10 MB or 10,000 small reminders a second.
     private const int ReadBytesMin = 1000;
 
+    // About what a reminder takes in a mailbox beyond its bytes.
+    private const int ObjectBytes = 500;
+
     private readonly byte[] _queue = Encoding.UTF8.GetBytes(queue);
     private readonly Dictionary<ReminderId, Sent> _unacknowledged = [];
     private readonly Dictionary<ReminderId, Sent> _retried = [];
@@ -26,6 +29,10 @@ internal sealed class ReminderBrake(string queue, ReminderStore store, ReminderS
     private TimeSpan _nextRead;
     private TimeSpan? _stalledSince;
     private TimeSpan _stallTimeout = settings.MinBackoff;
+
+    // While this is positive, new reminders are written off as they are sent.
+    private long _creditBytes;
+    private bool _hasGivenCredit;
 
     private TimeSpan Now => store.Clock.GetElapsedTime(0);
 
@@ -59,6 +66,8 @@ internal sealed class ReminderBrake(string queue, ReminderStore store, ReminderS
         var id = new ReminderId(claimed.Reminder.Token, claimed.Reminder.Due);
         var number = _unacknowledged.TryGetValue(id, out var earlier) ? earlier.Number : ++_lastNumber;
         var sent = new Sent(number, claimed.Position, ReminderStore.BytesOf(claimed.Reminder));
+        if (_creditBytes > 0 && !_unacknowledged.ContainsKey(id) && _writtenOff.Add(id))
+            _creditBytes -= sent.Bytes + ObjectBytes;
         if (!_writtenOff.Contains(id)) _unacknowledged[id] = sent;
 
         if (!IsEarlyRetry(claimed)) _retried.Remove(id);
@@ -100,12 +109,16 @@ internal sealed class ReminderBrake(string queue, ReminderStore store, ReminderS
             _stalledSince = null;
 
             // The recipients have passed the reminders that were written off, so they are not merely slow.
-            if (sent.Number > _lastNumberAtWriteOff) _stallTimeout = settings.MinBackoff;
+            if (sent.Number <= _lastNumberAtWriteOff) continue;
+
+            _stallTimeout = settings.MinBackoff;
+            _hasGivenCredit = false;
         }
     }
 
-    // Reminders that nobody acknowledges must not hold up the others for ever. But the recipient may be
-    // stuck instead, so each write-off without an answer doubles the wait for the next.
+    // A recipient may acknowledge late or never, and still wait for more reminders. So the first stall gives
+    // it as many as the heap can spare. But it may be stuck instead, so each write-off without an answer
+    // doubles the wait for the next.
     private void WriteOffIfStalled()
     {
         if (_unacknowledged.Count < Limit) return;
@@ -121,6 +134,8 @@ internal sealed class ReminderBrake(string queue, ReminderStore store, ReminderS
             _writtenOff.Add(id);
         }
 
+        if (!_hasGivenCredit) _creditBytes = settings.StallCreditBytes;
+        _hasGivenCredit = true;
         _lastNumberAtWriteOff = _lastNumber;
         _stalledSince = null;
         _stallTimeout = _stallTimeout < settings.MaxBackoff / 2 ? _stallTimeout * 2 : settings.MaxBackoff;

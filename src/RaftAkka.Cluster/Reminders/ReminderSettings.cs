@@ -16,6 +16,11 @@ internal sealed record ReminderSettings(
     /// <summary>The limit of <see cref="ReminderBrake"/>, at least 5. Only tests change it.</summary>
     public int UnacknowledgedMax { get; init; } = 5000;
 
+    /// <summary>
+    /// The memory for further reminders to a recipient that acknowledges none. Only tests change it.
+    /// </summary>
+    public int StallCreditBytes { get; init; } = 32 << 20;
+
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public static ReminderSettings Read(Config application)
     {

@@ -28,7 +28,10 @@ public sealed class SimulatedDeliveryTests(ITestOutputHelper output) : IDisposab
         new("", MaxRate: 10 * Batch, 5 * Second, 300 * Second, 1000, new Dictionary<string, string>())
         {
             UnacknowledgedMax = Limit,
+            StallCreditBytes = 0,
         };
+
+    private static readonly ReminderSettings WithCredit = Settings with { StallCreditBytes = 100_000 };
 
     // Only for its serializers.
     private readonly ActorSystem _system = ActorSystem.Create(
@@ -95,6 +98,31 @@ public sealed class SimulatedDeliveryTests(ITestOutputHelper output) : IDisposab
         // The write-offs are after 5 s and 15 s.
         Assert.Equal(12 + (2 * Batch), node.Sent);
     });
+
+    [Fact]
+    public void A_recipient_that_acknowledges_late_gets_all_reminders_after_one_pause() => RunAlone(
+        async node =>
+        {
+            await node.ScheduleAsync("collected", 100);
+
+            await node.WaitAsync(9 * Second);
+
+            Assert.Equal(100, node.Received);
+        },
+        WithCredit);
+
+    [Fact]
+    public void A_stuck_recipient_gets_the_credit_only_once() => RunAlone(
+        async node =>
+        {
+            await node.ScheduleAsync("stuck", 400);
+
+            await node.WaitAsync(60 * Second);
+
+            // The credit covers 150 of these, and the rest is the limit and a few write-offs.
+            Assert.InRange(node.Received, 150, 150 + (4 * Limit));
+        },
+        WithCredit);
 
     public void Dispose() => _system.Dispose();
 
@@ -194,8 +222,9 @@ public sealed class SimulatedDeliveryTests(ITestOutputHelper output) : IDisposab
         }
     }
 
-    private void RunAlone(Func<Node, Task> story)
+    private void RunAlone(Func<Node, Task> story, ReminderSettings? own = null)
     {
+        var settings = own ?? Settings;
         var isTold = false;
         Simulator.Run(
             () => new JournalMachine(), cluster => cluster.AddUsers(1, RoundAsync),
@@ -211,8 +240,8 @@ public sealed class SimulatedDeliveryTests(ITestOutputHelper output) : IDisposab
             }
 
             using var stop = new CancellationTokenSource();
-            var node = new Node(user, StoreOf(user, Settings));
-            var running = new ReminderDelivery(Queue, node.Send, node.Store, Settings, NoLogger.Instance)
+            var node = new Node(user, StoreOf(user, settings));
+            var running = new ReminderDelivery(Queue, node.Send, node.Store, settings, NoLogger.Instance)
                 .RunAsync(stop.Token);
             await story(node);
             isTold = true;
@@ -230,6 +259,9 @@ public sealed class SimulatedDeliveryTests(ITestOutputHelper output) : IDisposab
         public ReminderStore Store => store;
 
         public int Sent { get; private set; }
+
+        /// <summary>The number of different reminders in the mailbox.</summary>
+        public int Received => _mailbox.DistinctBy(one => one.Id).Count();
 
         public int Acknowledged => _acknowledged.Count;
 
