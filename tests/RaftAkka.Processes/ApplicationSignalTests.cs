@@ -68,13 +68,27 @@ public sealed class ApplicationSignalTests : IDisposable
         Assert.Equal(0, copy.ExitCode);
     }
 
+    [FactOn(Systems.Linux)]
+    public async Task Sighup_stops_the_copy_in_order_as_it_does_in_Akka()
+    {
+        using var copy = Start();
+        await AwaitLineAsync("Now listening on");
+
+        copy.Signal("HUP");
+
+        await copy.WaitForExitAsync().WaitAsync(Within.Deadline);
+        Assert.Equal(0, copy.ExitCode);
+    }
+
     private Child Start() => Start(_setup);
 
-    private Child Start(DeploySetup setup) => new(_folder["copy.log"], setup.CommandOf(0, release: 1), line =>
-    {
-        _log.Enqueue(line);
-        return false;
-    });
+    // Under nohup, a copy would inherit that SIGHUP is ignored.
+    private Child Start(DeploySetup setup) => new(
+        _folder["copy.log"], ["env", "--default-signal=HUP", .. setup.CommandOf(0, release: 1)], line =>
+        {
+            _log.Enqueue(line);
+            return false;
+        });
 
     private Task AwaitLineAsync(string text) => Within.Eventually(
         $"the log says '{text}'", () => _log.Any(line => line.Contains(text, StringComparison.Ordinal)));

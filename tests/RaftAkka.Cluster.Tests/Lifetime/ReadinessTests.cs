@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -75,19 +76,29 @@ public sealed class ReadinessTests : IDisposable
     }
 
     [Fact]
-    public async Task A_program_that_waits_only_for_its_actor_system_still_ends()
+    public async Task A_program_that_waits_only_for_its_actor_system_ends_after_the_hosts_whole_timeout()
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = TimeSpan.Zero);
+        var timeout = TimeSpan.FromSeconds(2);
+        builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = timeout);
         builder.Services.AddAkka("shop", akka => akka
             .AddHocon("akka.loglevel = ERROR", HoconAddMode.Prepend).WithRaftCluster(_folder.Path));
         using var host = builder.Build();
         await host.StartAsync();
         var system = host.Services.GetRequiredService<ActorSystem>();
+        var clock = Stopwatch.StartNew();
+        var servedFor = TimeSpan.Zero;
+        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "note", () =>
+        {
+            servedFor = clock.Elapsed;
+            return Task.FromResult(Akka.Done.Instance);
+        });
 
         host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
 
+        // Hosted services may use the actors for all that time. A slow machine only adds to it.
         await system.WhenTerminated.WaitAsync(Within.Deadline);
+        Assert.True(servedFor > 0.9 * timeout, $"The actors were stopped after {servedFor}.");
         Assert.IsType<CoordinatedShutdown.ClrExitReason>(CoordinatedShutdown.Get(system).ShutdownReason);
     }
 

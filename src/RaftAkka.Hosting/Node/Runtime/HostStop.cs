@@ -1,9 +1,11 @@
 using System.Runtime.InteropServices;
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Event;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
+using RaftAkka.Hocon;
 using RaftAkka.Hosting.Systems;
 
 namespace RaftAkka.Hosting.Runtime;
@@ -19,22 +21,29 @@ namespace RaftAkka.Hosting.Runtime;
 /// </remarks>
 internal sealed class HostStop
 {
+    private const string HookKey = "akka.coordinated-shutdown.run-by-clr-shutdown-hook";
+
     /// <summary>Akka's own hook would run its whole shutdown before the host learns of the signal.</summary>
-    public const string Settings = "akka.coordinated-shutdown.run-by-clr-shutdown-hook = off";
+    public static readonly Config Settings = $"{HookKey} = off";
 
     private readonly ActorSystem _system;
     private readonly IHostApplicationLifetime? _host;
-    private readonly TimeSpan _requestTime;
+    private readonly TimeSpan _hostTimeout;
     private readonly Func<TimeSpan> _delay;
     private readonly NodeRuntime _runtime;
     private readonly CoordinatedShutdown _shutdown;
+    private readonly bool _replacesAkkasHook;
+    private volatile bool _hasSigterm;
 
     private HostStop(ActorSystem system, IServiceProvider services, Func<TimeSpan> delay)
     {
         (_system, _delay) = (system, delay);
         _host = services.GetService<IHostApplicationLifetime>();
-        _requestTime = HalfOfShutdownTimeout(services);
+        _hostTimeout = ShutdownTimeoutOf(services);
         (_runtime, _shutdown) = (NodeRuntime.Of(system), CoordinatedShutdown.Get(system));
+
+        // An application's setting may equal ours, so this compares the objects.
+        _replacesAkkasHook = ReferenceEquals(HookIn(system.Settings.Config), HookIn(Settings));
     }
 
     /// <summary>
@@ -48,31 +57,39 @@ internal sealed class HostStop
         var services = ApplicationSystem.ServicesOf(system);
         var stop = new HostStop(system, services, delay);
         var signal = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => stop.OnSignal());
+        var hangUp = stop._replacesAkkasHook
+            ? PosixSignalRegistration.Create(PosixSignal.SIGHUP, stop.OnHangUp)
+            : null;
         AppDomain.CurrentDomain.ProcessExit += stop.OnProcessExit;
         stop._host?.ApplicationStopping.Register(stop.OnHostStopping);
         system.WhenTerminated.ContinueWith(
             _ =>
             {
                 signal.Dispose();
+                hangUp?.Dispose();
                 AppDomain.CurrentDomain.ProcessExit -= stop.OnProcessExit;
             },
             TaskScheduler.Default);
     }
 
+    private static object? HookIn(Config config) =>
+        HoconTree.Find(config.Root, HookKey)?.Values.FirstOrDefault();
+
     // HostOptions is in the host's own assembly, which Akka.Hosting and this package do not depend on.
-    private static TimeSpan HalfOfShutdownTimeout(IServiceProvider services)
+    private static TimeSpan ShutdownTimeoutOf(IServiceProvider services)
     {
         var type = Type.GetType("Microsoft.Extensions.Hosting.HostOptions, Microsoft.Extensions.Hosting");
         var options = type is null ? null : services.GetService(typeof(IOptions<>).MakeGenericType(type));
         return options is IOptions<object> { Value: var host }
             && type?.GetProperty("ShutdownTimeout")?.GetValue(host) is TimeSpan { Ticks: >= 0 } timeout
-                ? timeout / 2
+                ? timeout
                 : Timeout.InfiniteTimeSpan;
     }
 
     // Each signal has a thread of its own, so this wait blocks no pool, and a second signal ends it.
     private void OnSignal()
     {
+        _hasSigterm = true;
         if (_host is null)
             StopActorSystem();
         else if (_runtime.BeginStop() && _delay() is { Ticks: > 0 } delay)
@@ -82,6 +99,16 @@ internal sealed class HostStop
                 delay.TotalSeconds);
             _host.ApplicationStopping.WaitHandle.WaitOne(delay);
         }
+    }
+
+    // Akka's hook also stops the node at SIGHUP, which a host leaves to kill the process.
+    private void OnHangUp(PosixSignalContext signal)
+    {
+        if (signal.Cancel) return;   // The application has its own use for the signal.
+
+        signal.Cancel = _host is not null;
+        if (_host is null) StopActorSystem();
+        else _host.StopApplication();
     }
 
     private void OnProcessExit(object? sender, EventArgs exit) => StopActorSystem();
@@ -109,10 +136,13 @@ internal sealed class HostStop
     }
 
     // An open stream can hold the web server for the host's whole time, and a program that waits for its
-    // actor system never stops its host. The hand-over must still come before a supervisor's SIGKILL.
+    // actor system never stops its host. After SIGTERM, the hand-over must still come before a supervisor's
+    // SIGKILL. Otherwise hosted services may use the actors for as long as the host waits for them.
     private async Task StopUnlessHostDoesAsync()
     {
-        await Task.WhenAny(_system.WhenTerminated, Task.Delay(_requestTime)).ConfigureAwait(false);
+        var hurries = _hasSigterm && _replacesAkkasHook && _hostTimeout != Timeout.InfiniteTimeSpan;
+        var time = hurries ? _hostTimeout / 2 : _hostTimeout;
+        await Task.WhenAny(_system.WhenTerminated, Task.Delay(time)).ConfigureAwait(false);
         await _shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance).ConfigureAwait(false);
     }
 
