@@ -8,7 +8,7 @@ using RaftAkka.Cluster.Groups;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Coordination;
 using RaftAkka.Coordination.Store;
-using RaftAkka.Hosting.Configuration;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.KeyValue;

@@ -3,7 +3,7 @@ using Akka.Persistence.Hosting;
 using Microsoft.Extensions.Configuration;
 using RaftAkka.Cluster.Groups;
 using RaftAkka.Hocon;
-using RaftAkka.Hosting.Configuration;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster;

@@ -1,6 +1,6 @@
 using Akka.Configuration;
 using RaftAkka.Hocon;
-using RaftAkka.Hosting.Configuration;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Options;
-using RaftAkka.Hosting.Configuration;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Hosting;

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
-using RaftAkka.Hosting.Configuration;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
 

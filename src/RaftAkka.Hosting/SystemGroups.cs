@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using RaftAkka.Client;
-using RaftAkka.Hosting.Configuration;
 using RaftAkka.Hosting.Leadership;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Hosts;

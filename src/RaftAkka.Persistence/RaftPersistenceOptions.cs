@@ -1,7 +1,7 @@
 using Akka.Configuration;
 using Akka.Persistence.Hosting;
 using RaftAkka.Hocon;
-using RaftAkka.Hosting.Configuration;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Persistence;

@@ -1,4 +1,4 @@
-using RaftAkka.Hosting.Configuration;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Platform;
 using RaftAkka.Tool;
 using RaftAkka.Tool.Bench;

@@ -134,10 +134,10 @@ public sealed partial class FolderTests
             Files     :
             """,
         ["RaftAkka.Hosting"] = """
-            .             : Runtime Systems Configuration Leadership
-            Runtime       : Systems Configuration
+            .             : Runtime Systems Plans Leadership
+            Runtime       : Systems Plans
             Systems       : Leadership
-            Configuration :
+            Plans         :
             Leadership    :
             """,
         ["RaftAkka.TestKit"] = """

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using RaftAkka.Client;
-using RaftAkka.Hosting.Configuration;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Hosts;

@@ -1,6 +1,6 @@
 using Akka.Configuration;
 using RaftAkka.Hosting;
-using RaftAkka.Hosting.Configuration;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Settings;
 using RaftAkka.Tcp;
 using RaftAkka.Tls;

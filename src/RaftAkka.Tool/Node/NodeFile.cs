@@ -4,7 +4,7 @@ using RaftAkka.Access;
 using RaftAkka.Etcd.Configuration;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting;
-using RaftAkka.Hosting.Configuration;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.KeyValue;
 using RaftAkka.Protocol.Membership;

@@ -1,5 +1,5 @@
 using Akka.Configuration;
-using RaftAkka.Hosting.Configuration;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Hosts;
 using RaftAkka.Memory;

@@ -2,7 +2,7 @@ using Akka.Configuration.Hocon;
 using RaftAkka.Hocon;
 using RaftAkka.Settings;
 
-namespace RaftAkka.Hosting.Configuration;
+namespace RaftAkka.Hosting.Plans;
 
 /// <summary>The mistakes and warnings about a file, each with its line.</summary>
 internal sealed class FileFindings

@@ -5,7 +5,7 @@ using Akka.Remote;
 using RaftAkka.Hocon;
 using RaftAkka.Settings;
 
-namespace RaftAkka.Hosting.Configuration;
+namespace RaftAkka.Hosting.Plans;
 
 /// <summary>
 /// Compares the values that Akka reads itself with their defaults. Akka knows fewer spellings than

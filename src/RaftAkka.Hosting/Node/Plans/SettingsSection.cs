@@ -5,7 +5,7 @@ using RaftAkka.Hocon;
 using RaftAkka.Settings;
 using RaftAkka.Tls;
 
-namespace RaftAkka.Hosting.Configuration;
+namespace RaftAkka.Hosting.Plans;
 
 /// <summary>
 /// Reads a section of the application's configuration. A key is the name of a property, as in the options and settings, and a
@@ -80,7 +80,7 @@ internal sealed class SettingsSection(SettingValues values, List<string> mistake
     /// <param name="sources">The sources of the configuration, the weakest first.</param>
     public void ReadMembers(IConfigurationSection members, IEnumerable<IConfigurationProvider> sources)
     {
-        var addresses = members.GetChildren().ToDictionary(member => member.Key, member => member.Value ?? "");
+        var addresses = members.GetChildren().ToDictionary(one => one.Key, one => one.Value ?? "");
         values.AddIfSet("members", "Members", addresses);
 
         // The configuration ignores the case of keys and picks any spelling, but n2 and N2 are two servers.
@@ -88,8 +88,8 @@ internal sealed class SettingsSection(SettingValues values, List<string> mistake
             .Distinct(StringComparer.OrdinalIgnoreCase);
         foreach (var id in first.Except(addresses.Keys))
             mistakes.Add(
-                $"{members.Path}:{id} is spelt in another case elsewhere, perhaps in an environment variable, "
-                + "which would rename the server. Spell the id the same everywhere.");
+                $"{members.Path}:{id} is spelt in another case elsewhere, perhaps in an environment "
+                + "variable, which would rename the server. Spell the id the same everywhere.");
     }
 
     private SettingsSection Add(string name, Action<IConfigurationSection> read)

@@ -2,7 +2,7 @@ using Akka.Configuration.Hocon;
 using RaftAkka.Hocon;
 using RaftAkka.Settings;
 
-namespace RaftAkka.Hosting.Configuration;
+namespace RaftAkka.Hosting.Plans;
 
 /// <summary>
 /// Finds top-level keys that nothing in a file uses. They may belong to the application, so they are only

@@ -3,7 +3,7 @@ using Akka.Configuration.Hocon;
 using RaftAkka.Hocon;
 using RaftAkka.Settings;
 
-namespace RaftAkka.Hosting.Configuration;
+namespace RaftAkka.Hosting.Plans;
 
 /// <summary>
 /// The values of settings that do not come from a HOCON file, by the keys of <c>reference.conf</c>, each with its name in

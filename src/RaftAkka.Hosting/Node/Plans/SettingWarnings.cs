@@ -5,7 +5,7 @@ using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 using RaftAkka.Tls;
 
-namespace RaftAkka.Hosting.Configuration;
+namespace RaftAkka.Hosting.Plans;
 
 /// <summary>Finds settings that work, but that their author has probably not meant.</summary>
 internal static class SettingWarnings

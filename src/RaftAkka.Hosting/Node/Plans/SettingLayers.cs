@@ -1,7 +1,7 @@
 using Akka.Configuration;
 using RaftAkka.Settings;
 
-namespace RaftAkka.Hosting.Configuration;
+namespace RaftAkka.Hosting.Plans;
 
 /// <summary>Reads a settings record from several sources, the first of which takes precedence.</summary>
 /// <param name="values">Values from code and from the application's configuration.</param>

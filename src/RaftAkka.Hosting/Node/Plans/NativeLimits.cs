@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using Akka.Configuration.Hocon;
 using RaftAkka.Hocon;
 
-namespace RaftAkka.Hosting.Configuration;
+namespace RaftAkka.Hosting.Plans;
 
 /// <summary>Reports the types in Akka's settings that a native executable cannot use.</summary>
 internal static partial class NativeLimits
