@@ -38,11 +38,10 @@ public sealed class RaftCluster : IExtension
     internal RaftCluster(ExtendedActorSystem system)
     {
         RequireSettings(system);
-        var plan = new ClusterPlan(system.Settings.Config, system.Name);
-        SettingWarnings.Log(system, plan.CheckDirectory(system.Settings.Config));
-        var store = GroupPlan.Read(
-            plan.Store.WithFallback($"akka.loglevel = {system.Settings.LogLevel}"), ClusterPlan.Section)
-            .FoundedByApplication(plan.MayFound).BeginningAsAfterLoss();
+        var found = system.Settings.Setup.Get<NodeLocation>();
+        var plan = new ClusterPlan(system.Settings.Config, system.Name, found.HasValue ? found.Value : null);
+        SettingWarnings.Log(system, plan.CheckDirectory());
+        var store = plan.PlanStore();
         var log = Logging.GetLogger(system, typeof(RaftCluster));
         log.Info(
             plan.IsEmbedded ? "This node is alone, with embedded Raft servers."
@@ -50,11 +49,11 @@ public sealed class RaftCluster : IExtension
                 + "empty, they bootstrap their groups by themselves."
             : plan.IsListed ? $"This node hosts Raft servers at {plan.Address}."
             : "This node is a Raft client: it is not in the list of servers, or has no data directory.");
-        if (plan.IsEmbedded) LoneNode.Prepare(system, log);
+        var defaults = plan.IsEmbedded ? LoneNode.Prepare(system, log) : Config.Empty;
 
         var runtime = NodeRuntime.Of(system);
         runtime.OnStop(StopSteps.StopClusterGroups, StopGroupsAsync);
-        var journal = StartJournal(system, plan);
+        var journal = StartJournal(system, plan, defaults);
         if (!plan.IsEmbedded || !LoneNode.IsInDevelopment(system)) MissingBackups.Warn(journal.Server, log);
 
         _store = new GroupNode(system, store, () => new KeyValueMachine());
@@ -139,16 +138,12 @@ public sealed class RaftCluster : IExtension
         RaftFormation.CheckedCluster(system);
     }
 
-    private GroupNode StartJournal(ActorSystem system, ClusterPlan plan)
+    private GroupNode StartJournal(ActorSystem system, ClusterPlan plan, Config defaults)
     {
-        const string plugin = RaftPersistence.JournalPluginId;
-        var overrides = plan.JournalOverridesAt(plugin, system.Settings.Config);
-        system.Settings.InjectTopLevelFallback(plan.JournalAt(plugin));
+        system.Settings.InjectTopLevelFallback(plan.JournalSection.WithFallback(defaults));
         system.Settings.InjectTopLevelFallback(RaftPersistence.DefaultConfiguration());
-        var planned = GroupPlan.Read(overrides.WithFallback(system.Settings.Config), plugin)
-            .FoundedByApplication(plan.MayFound);
-
-        var journal = JournalConnection.Of(system, plugin).StartAsPlanned(planned);
+        var journal = JournalConnection.Of(system, RaftPersistence.JournalPluginId)
+            .StartAsPlanned(plan.PlanJournal(defaults));
         _groups = [journal];
         RaftPersistence.Get(system).GetClient();
         return journal;

@@ -91,21 +91,17 @@ public static class RaftClusterHosting
         // A build has neither the settings nor the DNS records of a deployment. Its client never connects.
         if (Inspection.IsRunning) options.Servers.Add("127.0.0.1:1");
         else configure?.Invoke(options);
-        builder.AddHocon(options.ToSection(), HoconAddMode.Prepend);
+        builder.AddHocon(options.Values.At(ClusterPlan.Section), HoconAddMode.Prepend);
 
-        var plan = new ClusterPlan(builder.Configuration.Value, systemName: "");
-
-        // The start neither waits for DNS again, nor comes to another result.
-        var decided = plan.IsListed ? $"address = \"{plan.Address}\"" : "data-directory = \"\"";
-        if (!plan.IsEmbedded)
-            builder.AddHocon($"{ClusterPlan.Section}.{decided}", HoconAddMode.Prepend);
-        if (plan.DataDirectory is { } directory)
+        var location = new NodeLocation(new ClusterSection(builder.Configuration.Value));
+        builder.AddSetup(location).AddHocon(location.Published, HoconAddMode.Prepend);
+        if (location.DataDirectory is { } directory)
             builder.AddHocon(
                 DurableStore.SettingsFor(builder.Configuration.Value, directory), HoconAddMode.Prepend);
-        if (plan.IsEmbedded) builder.AddHocon(LoneNode.BreakerSettings, HoconAddMode.Append);
-        if (plan.HasOnlyIPv6())
+        if (location.IsEmbedded) builder.AddHocon(LoneNode.BreakerSettings, HoconAddMode.Append);
+        if (location.HasOnlyIPv6())
             builder.AddHocon("akka.remote.dot-netty.tcp.dns-use-ipv6 = true", HoconAddMode.Append);
-        var (bound, reached) = plan.RemotingHosts();
+        var (bound, reached) = location.RemotingHosts();
         var published = bound == reached ? "" : $", public-hostname = \"{reached}\"";
         return builder
             .AddHocon(
@@ -117,7 +113,7 @@ public static class RaftClusterHosting
             .WithReminders()
             .WithStart((system, _) =>
             {
-                if (plan.IsEmbedded && !RaftCluster.Get(system).IsEmbedded)
+                if (location.IsEmbedded && !RaftCluster.Get(system).IsEmbedded)
                     throw new RaftConfigurationException(ClusterPlan.Owner, [
                         "raft.servers was added after WithRaftCluster, which has given Akka.Remote a "
                         + "loopback address. Add the HOCON before that call.",

@@ -1,8 +1,5 @@
-using Akka.Configuration;
 using Akka.Persistence.Hosting;
 using Microsoft.Extensions.Configuration;
-using RaftAkka.Cluster.Groups;
-using RaftAkka.Hocon;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Settings;
 
@@ -14,6 +11,22 @@ namespace RaftAkka.Cluster;
 /// </summary>
 public sealed class RaftClusterOptions
 {
+    // After an empty variable, a server would become a client, or each copy a cluster of its own.
+    private static readonly OptionTable<RaftClusterOptions> Table = new OptionTable<RaftClusterOptions>()
+        .Text(
+            "data-directory", o => o.DataDirectory, (o, x) => o.DataDirectory = x,
+            ifEmpty: "Name the directory, or remove the setting for a client.")
+        .List(
+            "servers", o => o.Servers,
+            ifEmpty: "List the servers' addresses, or remove the setting for one embedded server.")
+        .Text("address", o => o.Address, (o, x) => o.Address = x)
+        .Text("listen", o => o.Listen, (o, x) => o.Listen = x)
+        .Text("cluster-id", o => o.Cluster, (o, x) => o.Cluster = x)
+        .Text("config-file", o => o.ConfigFile, (o, x) => o.ConfigFile = x)
+        .Text("backup.target", o => o.BackupTarget, (o, x) => o.BackupTarget = x)
+        .Text("backup.restore", o => o.BackupRestore, (o, x) => o.BackupRestore = x)
+        .Switch("auto-initialize", o => o.AutoInitialize, (o, x) => o.AutoInitialize = x);
+
     /// <summary>The directory of this node's servers; empty for a client.</summary>
     public string DataDirectory { get; set; } = "";
 
@@ -52,57 +65,14 @@ public sealed class RaftClusterOptions
     /// <summary>Adds event adapters and a health check to the journal. Default: none.</summary>
     public Action<AkkaPersistenceJournalBuilder>? Journal { get; set; }
 
+    /// <summary>These options as a source of settings.</summary>
+    internal SettingValues Values => SettingValues.Of(Table.ValuesOf(this));
+
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     internal void Read(IConfigurationSection section)
     {
-        var mistakes = new List<string>();
-        new SettingsSection(new SettingValues(), mistakes)
-            .Text(nameof(DataDirectory), SetDirectory)
-            .Texts(nameof(Servers), AddServers)
-            .Text(nameof(Address), text => Address = text)
-            .Text(nameof(Listen), text => Listen = text)
-            .Text(nameof(Cluster), text => Cluster = text)
-            .Text(nameof(ConfigFile), text => ConfigFile = text)
-            .Text(nameof(BackupTarget), text => BackupTarget = text)
-            .Text(nameof(BackupRestore), text => BackupRestore = text)
-            .Switch(nameof(AutoInitialize), isOn => AutoInitialize = isOn)
-            .Read(section);
-        SettingRules.Require($"The section {section.Path}", mistakes);
-
-        // After an empty variable, a server would become a client.
-        void SetDirectory(string text)
-        {
-            DataDirectory = text;
-            if (text.Length == 0)
-                mistakes.Add(
-                    $"{section.Path}:{nameof(DataDirectory)} is empty. Name the directory, or remove the "
-                    + "setting for a client.");
-        }
-
-        // After an empty variable, each copy would be a cluster of its own.
-        void AddServers(string[] texts)
-        {
-            foreach (var server in ServerList.Split(texts)) Servers.Add(server);
-            if (Servers.Count == 0)
-                mistakes.Add(
-                    $"{section.Path}:{nameof(Servers)} is empty. List the servers' addresses, or remove the "
-                    + "setting for one embedded server.");
-        }
-    }
-
-    internal Config ToSection()
-    {
-        var values = new SettingValues();
-        values.AddIfSet("data-directory", nameof(DataDirectory), DataDirectory);
-        values.AddIfSet("backup.target", nameof(BackupTarget), BackupTarget);
-        values.AddIfSet("backup.restore", nameof(BackupRestore), BackupRestore);
-        values.AddIfSet("servers", nameof(Servers), Servers);
-        values.AddIfSet("address", nameof(Address), Address);
-        values.AddIfSet("listen", nameof(Listen), Listen);
-        values.AddIfSet("cluster-id", nameof(Cluster), Cluster);
-        values.AddIfSet("config-file", nameof(ConfigFile), ConfigFile);
-        if (AutoInitialize is { } isOn)
-            values.Add("auto-initialize", nameof(AutoInitialize), isOn ? "on" : "off");
-        return HoconTree.FromPaths([(ClusterPlan.Section, values.Config.GetValue("raft"))]).ToConfig();
+        var found = new SectionValues();
+        Table.Bind(this, new SettingsSection(found, root: null)).Read(section);
+        SettingRules.Require($"The section {section.Path}", found.Mistakes);
     }
 }

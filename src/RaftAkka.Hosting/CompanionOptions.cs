@@ -13,10 +13,21 @@ namespace RaftAkka.Hosting;
 /// Reads the options of <c>WithRaft</c> and <c>WithRaftClient</c> from the sources of <c>AddRaft</c>, and
 /// below them from the application's HOCON.
 /// </summary>
-internal sealed class CompanionOptions(ActorSystem application)
+/// <param name="services">The application's services.</param>
+/// <param name="application">The application's HOCON.</param>
+/// <param name="warn">Gets the warnings.</param>
+internal sealed class CompanionOptions(IServiceProvider services, Config application, Action<string> warn)
 {
-    private readonly IServiceProvider _services = ApplicationSystem.ServicesOf(application);
-    private readonly Config _hocon = ConfigSections.Raft(application.Settings.Config);
+    private readonly Config _hocon = ConfigSections.Raft(application);
+
+    public CompanionOptions(ActorSystem system)
+        : this(
+            ApplicationSystem.ServicesOf(system), system.Settings.Config,
+            warning => SettingWarnings.Log(system, [warning]))
+    {
+    }
+
+    private IConfiguration? Configuration => services.GetService<IConfiguration>();
 
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public ServerPlan Server(RaftOptions code)
@@ -28,14 +39,9 @@ internal sealed class CompanionOptions(ActorSystem application)
                 Path.GetFullPath(plan.Settings.DataDirectory),
                 string.Join(' ', plan.Settings.Members.Select(member => member.Address).Order()))));
 
-        ServerPlan? Read(IConfigurationSection? section, List<string> mistakes)
-        {
-            var options = new RaftOptions();
-            if (section is not null)
-                ConfiguredOptions.Read(section, options, _services.GetService<IConfiguration>());
-            code.Override(options);
-            return ServerPlan.ForOwnSystem(options, "raft", mistakes, _hocon);
-        }
+        ServerPlan? Read(IConfigurationSection? section, List<string> mistakes) => OptionPlans.Server(
+            [code, section is null ? new() : new RaftOptions().Read(section, Configuration)],
+            "raft", mistakes, _hocon);
     }
 
     /// <param name="code">The options from code.</param>
@@ -48,19 +54,18 @@ internal sealed class CompanionOptions(ActorSystem application)
             nameof(RaftClientOptions), ofGroup?.GetSection(ConfiguredOptions.Client), code.ConfigFile, Read,
             plan => (plan.Config, $"{plan.Settings.Cluster}, {plan.Settings.Group}"));
         if (ofGroup is not null && !TlsSettings.IsOn(chosen.Config) && LosesTls(ofGroup, chosen.Config))
-            Warn($"The client runs without TLS. {ofGroup.Path}:Tls is for a server; use Client:Tls.");
+            warn($"The client runs without TLS. {ofGroup.Path}:Tls is for a server; use Client:Tls.");
         return chosen;
 
         ClientPlan? Read(IConfigurationSection? section, List<string> mistakes)
         {
-            var options = new RaftClientOptions();
-            if (section is not null) ConfiguredOptions.Read(section, options);
-            code.Override(options);
+            RaftClientOptions[] options =
+                [code, section is null ? new() : new RaftClientOptions().Read(section, Configuration)];
 
             // The client follows its server into a group that only the configuration names.
             var usual = ofGroup?["Group"] is { } name && findServer(name) is not null ? name : "raft";
-            var group = ClientPlan.GroupOf(options, _hocon, usual);
-            return ClientPlan.ForOwnSystem(options, group, findServer(group), mistakes, _hocon);
+            var group = OptionPlans.GroupOf(options, _hocon, usual);
+            return OptionPlans.Client(options, group, findServer(group), mistakes, _hocon);
         }
     }
 
@@ -86,7 +91,7 @@ internal sealed class CompanionOptions(ActorSystem application)
         if (LosesTls(section, config) || (section["ConfigFile"] is not null && fileInCode is null))
             throw new RaftConfigurationException(owner, mistakes);
 
-        Warn($"Raft ignores the whole section {section.Path} of the configuration, because code and HOCON "
+        warn($"Raft ignores the whole section {section.Path} of the configuration, because code and HOCON "
             + $"have all required settings, and the section does not fit: {string.Join(' ', mistakes)}");
         return without;
     }
@@ -101,14 +106,12 @@ internal sealed class CompanionOptions(ActorSystem application)
             TlsSettings.Keys.Any(key => key != "enabled" && Spelling.IsSame(key, child.Key)));
     }
 
-    private void Warn(string warning) => SettingWarnings.Log(application, [warning]);
-
     // Null if the section belongs to a call of AddRaft or AddRaftClient.
     private IConfigurationSection? SectionOf(string? group)
     {
         var own = new RaftRegistration(group is null or "raft" ? "" : group, HasServer: false);
-        return _services.GetServices<RaftRegistration>().Any(known => known.Name == own.Name)
+        return services.GetServices<RaftRegistration>().Any(known => known.Name == own.Name)
             ? null
-            : _services.GetService<IConfiguration>()?.GetSection(own.Section);
+            : Configuration?.GetSection(own.Section);
     }
 }

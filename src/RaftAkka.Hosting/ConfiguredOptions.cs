@@ -1,7 +1,5 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Options;
-using RaftAkka.Hosting.Plans;
-using RaftAkka.Settings;
 
 namespace RaftAkka.Hosting;
 
@@ -22,7 +20,7 @@ internal sealed class ConfiguredOptions(IEnumerable<RaftRegistration> registrati
     : IConfigureNamedOptions<RaftOptions>, IConfigureNamedOptions<RaftClientOptions>
 {
     public const string Client = "Client";
-    private const string Groups = "Groups";
+    public const string Groups = "Groups";
 
     public void Configure(RaftOptions options) => Configure(Options.DefaultName, options);
 
@@ -32,61 +30,24 @@ internal sealed class ConfiguredOptions(IEnumerable<RaftRegistration> registrati
     {
         if (Find(name) is not var (registration, section)) return;
 
-        Read(section, options, configuration);
-        options.Mistakes.AddRange(WithoutReader(registration));
+        options.Read(section, configuration);
+        options.Configured.Mistakes.AddRange(WithoutReader(registration));
     }
 
     public void Configure(string? name, RaftClientOptions options)
     {
         if (Find(name) is not var (registration, section)) return;
 
-        Read(section.GetSection(Client), options);
+        options.Read(section.GetSection(Client), configuration);
         if (registration.HasServer) return;
 
         // Without a server, nothing else reads the rest of the section.
-        options.Mistakes.AddRange(section.GetChildren()
+        options.Configured.Mistakes.AddRange(section.GetChildren()
             .Where(child => !child.Key.Equals(Client, StringComparison.OrdinalIgnoreCase)
                 && !child.Key.Equals(Groups, StringComparison.OrdinalIgnoreCase))
             .Select(child => $"{child.Path} has no effect: this application has only a client. Its settings are in "
                 + $"{section.Path}:{Client}."));
-        options.Mistakes.AddRange(WithoutReader(registration));
-    }
-
-    /// <summary>Fills the options of a server from its section.</summary>
-    public static void Read(IConfigurationSection section, RaftOptions options, IConfiguration? configuration)
-    {
-        var reader = new SettingsSection(options.Configured, options.Mistakes);
-        reader
-            .Text(nameof(options.Cluster), text => options.Cluster = text)
-            .Text(nameof(options.Group), text => options.Group = text)
-            .Text(nameof(options.Server), text => options.Server = text)
-            .Text(nameof(options.Listen), text => options.Listen = text)
-            .Text(nameof(options.DataDirectory), text => options.DataDirectory = text)
-            .Text(nameof(options.ConfigFile), text => options.ConfigFile = text)
-            .Switch(nameof(options.StopApplicationOnFailure), isOn => options.StopApplicationOnFailure = isOn)
-            .Section(nameof(options.Members), members =>
-                reader.ReadMembers(members, (configuration as IConfigurationRoot)?.Providers ?? []))
-            .Section("Tls", reader.ReadTls)
-            .Section(Client, _ => { })   // The client reads it.
-            .Section(Groups, _ => { })   // Other registrations read it.
-            .Read(section, SettingTables.Node);
-    }
-
-    /// <summary>Fills the options of a client from its section.</summary>
-    public static void Read(IConfigurationSection section, RaftClientOptions options)
-    {
-        var reader = new SettingsSection(options.Configured, options.Mistakes);
-        reader
-            .Text(nameof(options.Cluster), text => options.Cluster = text)
-            .Text(nameof(options.Group), text => options.Group = text)
-            .Text(nameof(options.ServerSystem), text => options.ServerSystem = text)
-            .Text(nameof(options.ListenOn), text => options.ListenOn = text)
-            .Text(nameof(options.ConfigFile), text => options.ConfigFile = text)
-            .Duration(nameof(options.DrainTimeout), time => options.DrainTimeout = time)
-            .Section(nameof(options.Seeds), seeds => options.Configured.AddIfSet(
-                "client.seeds", nameof(options.Seeds), [.. seeds.GetChildren().Select(seed => seed.Value ?? "")]))
-            .Section("Tls", reader.ReadTls)
-            .Read(section, SettingTables.Client);
+        options.Configured.Mistakes.AddRange(WithoutReader(registration));
     }
 
     private (RaftRegistration Registration, IConfigurationSection Section)? Find(string? name) =>

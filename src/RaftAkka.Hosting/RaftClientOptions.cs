@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Configuration;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Settings;
 
@@ -10,6 +11,15 @@ namespace RaftAkka.Hosting;
 /// </summary>
 public sealed class RaftClientOptions
 {
+    private static readonly OptionTable<RaftClientOptions> Table = new OptionTable<RaftClientOptions>()
+        .Text("cluster-id", o => o.Cluster, (o, x) => o.Cluster = x)
+        .Text("group", o => o.Group, (o, x) => o.Group = x)
+        .List("client.seeds", o => o.Seeds)
+        .Text("client.server-system", o => o.ServerSystem, (o, x) => o.ServerSystem = x)
+        .Text(key: null, o => o.ListenOn, (o, x) => o.ListenOn = x)
+        .Text(key: null, o => o.ConfigFile, (o, x) => o.ConfigFile = x)
+        .Duration(nameof(DrainTimeout), (o, x) => o.DrainTimeout = x);
+
     private TimeSpan? _drainTimeout;
 
     /// <summary>The cluster's name: see <see cref="RaftClientSettings.Cluster"/>. Required without a server.</summary>
@@ -44,7 +54,7 @@ public sealed class RaftClientOptions
     /// </summary>
     public TimeSpan DrainTimeout
     {
-        get => _drainTimeout ?? TimeSpan.FromSeconds(5);
+        get => _drainTimeout ?? ClientPlan.DefaultDrainTimeout;
         set => _drainTimeout = value;
     }
 
@@ -54,32 +64,18 @@ public sealed class RaftClientOptions
     /// <summary>Changes settings without a property here, after all other sources. Default: no changes.</summary>
     public Func<RaftClientSettings, RaftClientSettings>? Tune { get; set; }
 
-    /// <summary>Values from the application's configuration for settings without a property here.</summary>
-    internal SettingValues Configured { get; } = new();
+    /// <summary>What the application's configuration has given, besides the properties.</summary>
+    internal SectionValues Configured { get; } = new();
 
-    /// <summary>The mistakes in the application's configuration.</summary>
-    internal List<string> Mistakes { get; } = [];
+    /// <summary>These options as a source of settings.</summary>
+    internal SettingValues Values => Configured.Below(Table.ValuesOf(this));
 
-    /// <summary>Overrides options from the application's configuration with what is set here.</summary>
-    internal void Override(RaftClientOptions configured)
+    internal bool HasDrainTimeout => _drainTimeout is not null;
+
+    /// <summary>Fills the options from their section.</summary>
+    internal RaftClientOptions Read(IConfigurationSection section, IConfiguration? root)
     {
-        if (Cluster is { Length: > 0 }) configured.Cluster = Cluster;
-        if (Group is { Length: > 0 }) configured.Group = Group;
-        if (ServerSystem is { Length: > 0 }) configured.ServerSystem = ServerSystem;
-        if (ListenOn is { Length: > 0 }) configured.ListenOn = ListenOn;
-        if (ConfigFile is { Length: > 0 }) configured.ConfigFile = ConfigFile;
-        foreach (var seed in Seeds) configured.Seeds.Add(seed);
-        (configured._drainTimeout, configured.Tune) = (_drainTimeout ?? configured._drainTimeout, Tune);
-    }
-
-    /// <summary>All values, by their keys in HOCON.</summary>
-    internal SettingValues ToValues()
-    {
-        var values = Configured.Copy();
-        values.AddIfSet("cluster-id", nameof(Cluster), Cluster);
-        values.AddIfSet("group", nameof(Group), Group);
-        values.AddIfSet("client.seeds", nameof(Seeds), Seeds);
-        values.AddIfSet("client.server-system", nameof(ServerSystem), ServerSystem);
-        return values;
+        Table.Bind(this, new SettingsSection(Configured, root)).OfClient().Read(section);
+        return this;
     }
 }

@@ -1,5 +1,4 @@
 using Akka.Configuration;
-using Akka.Configuration.Hocon;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Protocol;
@@ -28,22 +27,12 @@ namespace RaftAkka.Hosting;
 /// </remarks>
 public sealed class RaftConfigFile
 {
-    private readonly string _home;
+    private readonly SettingValues _values;
 
     private RaftConfigFile(string path, Config defaults)
     {
-        Path = path;
-        var loader = new HoconLoader(Open, Environment.GetEnvironmentVariable);
-        var root = Parse(loader);
-        _home = HomeOf(path);
-
-        var findings = new FileFindings();
-        UnusedKeys.Find(root, loader.Substituted, findings);
-        AkkaValues.Adapt(root, findings);
-        if (NativeLimits.IsNative) NativeLimits.Check(root, findings);
-        SettingRules.Require(path, findings.Mistakes);
-        AnchorTls(root);
-        (Config, Warnings) = (root.ToConfig().WithFallback(defaults), findings.Warnings);
+        var file = HoconFile.Load(path);
+        (Path, _values) = (path, file with { Config = file.Config.WithFallback(defaults) });
     }
 
     /// <summary>The path with which the file was loaded.</summary>
@@ -53,10 +42,10 @@ public sealed class RaftConfigFile
     /// The content of the files, including Akka's settings but without defaults. Use it before the defaults
     /// of an actor system: <c>file.Config.WithFallback(ReferenceConfig.Node)</c>.
     /// </summary>
-    public Config Config { get; }
+    public Config Config => _values.Config;
 
     /// <summary>What is suspicious in the files, but may be meant.</summary>
-    internal IReadOnlyList<string> Warnings { get; }
+    internal IReadOnlyList<string> Warnings => _values.Warnings;
 
     /// <summary>Loads a file and its included files.</summary>
     /// <param name="path">The path of the file.</param>
@@ -89,16 +78,22 @@ public sealed class RaftConfigFile
     /// <summary>The settings of a server, without looking for it in <c>raft.servers</c>.</summary>
     internal RaftNodeSettings AsWritten(ServerId? server, string? dataDirectory)
     {
-        var settings = RaftConfiguration.AsWritten(Config, Path, server, dataDirectory);
-        settings = settings with { BackupTarget = PathRules.TargetFrom(_home, settings.BackupTarget) };
-        if (dataDirectory is not null) return settings;
+        var given = new List<(string Key, string Text)>();
+        if (server is { } id) given.Add(("id", id.Value));
+        if (dataDirectory is not null) given.Add(("data-directory", dataDirectory));
+
+        var mistakes = new List<string>();
+        var planner = new NodePlanner([SettingValues.OfTexts(given), _values], mistakes) { HasOptions = false };
+        var settings = planner.ServerSettings("raft");
+        SettingRules.Require(Path, mistakes);
+        if (dataDirectory is not null) return settings with { DataDirectory = dataDirectory };
 
         const string Key = "raft.data-directory";
-        if (PathRules.Mistake(settings.DataDirectory, _home) is { } mistake)
+        if (planner.DirectoryMistake(settings.DataDirectory) is { } mistake)
             throw new RaftConfigurationException(Path, [
                 $"{Key} is \"{settings.DataDirectory}\", which {mistake}{HoconTree.Where(Config.GetValue(Key))}",
             ]);
-        return settings with { DataDirectory = System.IO.Path.GetFullPath(settings.DataDirectory, _home) };
+        return planner.WithFullDirectory(settings);
     }
 
     /// <summary>The settings of a client.</summary>
@@ -106,51 +101,4 @@ public sealed class RaftConfigFile
     /// The settings have mistakes; the message lists them.
     /// </exception>
     public RaftClientSettings ClientSettings() => RaftConfiguration.ClientSettings(Config, Path);
-
-    /// <summary>The directory at which the relative paths in a file start.</summary>
-    internal static string HomeOf(string file) =>
-        System.IO.Path.GetDirectoryName(System.IO.Path.GetFullPath(file))!;
-
-    private HoconValue Parse(HoconLoader loader)
-    {
-        if (Directory.Exists(Path))
-            throw new RaftConfigurationException(Path, ["The file cannot be read: it is a directory."]);
-        try
-        {
-            return loader.Load(Path);
-        }
-        catch (HoconException e)
-        {
-            // The message already starts with the name of the main file.
-            var (file, line) = e.Origin;
-            var included = file == System.IO.Path.GetFullPath(Path)
-                ? ""
-                : $"{System.IO.Path.GetRelativePath(HomeOf(Path), file)}: ";
-            throw new RaftConfigurationException(Path, [included + (line > 0 ? $"Line {line}: " : "") + e.Message]);
-        }
-    }
-
-    // The reader honours the byte order marks of UTF-8, UTF-16 and UTF-32.
-    private static StreamReader? Open(string file)
-    {
-        try
-        {
-            return Directory.Exists(file) ? null : new StreamReader(file);
-        }
-        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
-        {
-            return null;
-        }
-    }
-
-    // Akka's configuration does not know its file, and the names of certificates are relative to that.
-    private void AnchorTls(HoconValue root)
-    {
-        if (HoconTree.Find(root, "raft.tls")?.GetObject() is not { } tls) return;
-
-        var written = tls.GetKey("directory");
-        if (written is null || written.IsString())
-            tls.Items["directory"] = HoconTree.FromText(
-                System.IO.Path.Combine(_home, written?.GetString() ?? ""), HoconTree.OriginOf(written));
-    }
 }

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Protocol;
@@ -11,6 +12,21 @@ namespace RaftAkka.Hosting;
 /// </summary>
 public sealed class RaftOptions
 {
+    private static readonly OptionTable<RaftOptions> Table = new OptionTable<RaftOptions>()
+        .Text("cluster-id", o => o.Cluster, (o, x) => o.Cluster = x)
+        .Text("group", o => o.Group, (o, x) => o.Group = x)
+        .Text("id", o => o.Server, (o, x) => o.Server = x)
+        .Value(o => NamedValue.Members(o.Members))
+        .List("servers", o => o.Servers)
+        .Text("address", o => o.Address)
+        .Text("listen", o => o.Listen, (o, x) => o.Listen = x)
+        .Text("data-directory", o => o.DataDirectory, (o, x) => o.DataDirectory = x)
+        .Text("backup.target", o => o.BackupTarget)
+        .Text("backup.restore", o => o.BackupRestore)
+        .Switch("schedule-collections", o => o.ScheduleCollections)
+        .Text(key: null, o => o.ConfigFile, (o, x) => o.ConfigFile = x)
+        .Switch(key: null, o => o.StopApplicationOnFailure, (o, x) => o.StopApplicationOnFailure = x);
+
     private Func<IServiceProvider, IStateMachine>? _machineFromServices;
 
     /// <summary>The cluster's name: see <see cref="RaftNodeSettings.Cluster"/>. Required.</summary>
@@ -90,11 +106,11 @@ public sealed class RaftOptions
     /// </summary>
     public bool? ScheduleCollections { get; set; }
 
-    /// <summary>Values from the application's configuration for settings without a property here.</summary>
-    internal SettingValues Configured { get; } = new();
+    /// <summary>What the application's configuration has given, besides the properties.</summary>
+    internal SectionValues Configured { get; } = new();
 
-    /// <summary>The mistakes in the application's configuration.</summary>
-    internal List<string> Mistakes { get; } = [];
+    /// <summary>These options as a source of settings.</summary>
+    internal SettingValues Values => Configured.Below(Table.ValuesOf(this));
 
     /// <summary>Creates the state machine, however it was chosen; null if it was not.</summary>
     internal Func<IServiceProvider, IStateMachine>? Machine => StateMachine is { } create ? _ => create() : _machineFromServices;
@@ -117,42 +133,11 @@ public sealed class RaftOptions
         (StateMachine, _machineFromServices) = (null, create);
     }
 
-    /// <summary>Overrides options from the application's configuration with what is set here.</summary>
-    internal void Override(RaftOptions configured)
+    /// <summary>Fills the options from their section. The client and other groups read parts of it.</summary>
+    internal RaftOptions Read(IConfigurationSection section, IConfiguration? root)
     {
-        if (Cluster is { Length: > 0 }) configured.Cluster = Cluster;
-        if (Group is { Length: > 0 }) configured.Group = Group;
-        if (Server is { Length: > 0 }) configured.Server = Server;
-        if (Listen is { Length: > 0 }) configured.Listen = Listen;
-        if (DataDirectory is { Length: > 0 }) configured.DataDirectory = DataDirectory;
-        if (BackupTarget is { Length: > 0 }) configured.BackupTarget = BackupTarget;
-        if (BackupRestore is { Length: > 0 }) configured.BackupRestore = BackupRestore;
-        if (ConfigFile is { Length: > 0 }) configured.ConfigFile = ConfigFile;
-        foreach (var member in Members) configured.Members.Add(member);
-        foreach (var server in Servers) configured.Servers.Add(server);
-        if (Address is { Length: > 0 }) configured.Address = Address;
-        configured.StopApplicationOnFailure |= StopApplicationOnFailure;
-        configured.ScheduleCollections = ScheduleCollections ?? configured.ScheduleCollections;
-        (configured.StateMachine, configured._machineFromServices) = (StateMachine, _machineFromServices);
-        (configured.Tune, configured.ConfigureRemoting) = (Tune, ConfigureRemoting);
-    }
-
-    /// <summary>All values, by their keys in HOCON.</summary>
-    internal SettingValues ToValues()
-    {
-        var values = Configured.Copy();
-        values.AddIfSet("cluster-id", nameof(Cluster), Cluster);
-        values.AddIfSet("group", nameof(Group), Group);
-        values.AddIfSet("id", nameof(Server), Server);
-        values.AddIfSet("members", nameof(Members), Members);
-        values.AddIfSet("servers", nameof(Servers), Servers);
-        values.AddIfSet("address", nameof(Address), Address);
-        values.AddIfSet("listen", nameof(Listen), Listen);
-        values.AddIfSet("data-directory", nameof(DataDirectory), DataDirectory);
-        values.AddIfSet("backup.target", nameof(BackupTarget), BackupTarget);
-        values.AddIfSet("backup.restore", nameof(BackupRestore), BackupRestore);
-        if (ScheduleCollections is { } isOn)
-            values.Add("schedule-collections", nameof(ScheduleCollections), isOn ? "on" : "off");
-        return values;
+        Table.Bind(this, new SettingsSection(Configured, root)).OfServer()
+            .Ignore(ConfiguredOptions.Client).Ignore(ConfiguredOptions.Groups).Read(section);
+        return this;
     }
 }

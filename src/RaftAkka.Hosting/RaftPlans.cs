@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Options;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Hosting;
@@ -9,14 +10,14 @@ internal sealed class RaftPlans(
     IOptionsMonitor<RaftClientOptions> clients)
 {
     /// <exception cref="OptionsValidationException">The options have mistakes; the message lists them.</exception>
-    public ServerPlan Server(string name) => ServerPlan.ForOwnSystem(servers.Get(name), Find(name).Group, [])!;
+    public ServerPlan Server(string name) => OptionPlans.Server([servers.Get(name)], Find(name).Group, [])!;
 
     /// <exception cref="OptionsValidationException">The options have mistakes; the message lists them.</exception>
     public ClientPlan Client(string name)
     {
         var registration = Find(name);
         var server = registration.HasServer ? Server(name) : null;
-        return ClientPlan.ForOwnSystem(clients.Get(name), registration.Group, server, [])!;
+        return OptionPlans.Client([clients.Get(name)], registration.Group, server, [])!;
     }
 
     private RaftRegistration Find(string name) => registrations.Single(known => known.Name == name);
@@ -30,7 +31,7 @@ internal sealed class ServerValidation(IEnumerable<RaftRegistration> registratio
         if (registrations.FirstOrDefault(known => known.Name == name) is not { } registration) return ValidateOptionsResult.Skip;
 
         var mistakes = new List<string>();
-        ServerPlan.ForOwnSystem(options, registration.Group, mistakes);
+        OptionPlans.Server([options], registration.Group, mistakes);
         return mistakes.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(MessageText.Lines(mistakes));
     }
 }
@@ -47,13 +48,13 @@ internal sealed class ClientValidation(IEnumerable<RaftRegistration> registratio
         try
         {
             var server = registration.HasServer
-                ? ServerPlan.ForOwnSystem(servers.Get(registration.Name), registration.Group, mistakes)
+                ? OptionPlans.Server([servers.Get(registration.Name)], registration.Group, mistakes)
                 : null;
-            ClientPlan.ForOwnSystem(options, registration.Group, server, mistakes);
+            OptionPlans.Client([options], registration.Group, server, mistakes);
         }
         catch (OptionsValidationException)
         {
-            mistakes.AddRange(options.Mistakes);   // The server's options report their own.
+            mistakes.AddRange(options.Configured.Mistakes);   // The server's options report their own.
         }
 
         return mistakes.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(MessageText.Lines(mistakes));

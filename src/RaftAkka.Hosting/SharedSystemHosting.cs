@@ -43,10 +43,10 @@ public static class SharedSystemHosting
 
         var options = new RaftOptions();
         configure(options);
-        var plan = ServerPlan.ForApplicationSystem(options, ConfigOf(builder));
+        var plan = OptionPlans.SharedServer(options, ConfigOf(builder));
         builder.WithActors((system, _) => SettingWarnings.Log(system, plan.Warnings));
         return builder.WithTlsOf(plan.Config).StartServer(
-            plan.Settings, system => ServerPlan.ForApplicationSystem(options, system.Settings.Config).Settings, plan.Machine,
+            plan.Settings, system => OptionPlans.SharedServer(options, system.Settings.Config).Settings, plan.Machine,
             options.ConfigureRemoting);
     }
 
@@ -90,13 +90,13 @@ public static class SharedSystemHosting
         var options = new RaftClientOptions();
         configure(options);
         var application = ConfigOf(builder);
-        var plan = ClientPlan.ForApplicationSystem(options, application, system: null);   // Report mistakes now, not at the start.
+        var plan = OptionPlans.SharedClient(options, application, system: null);   // Report mistakes now, not at the start.
         builder.WithActors((system, _) => SettingWarnings.Log(system, plan.Warnings));
 
         // A server in the same actor system shares the transport, and its certificate has to name the host.
         if (!TlsSettings.IsOn(application)) builder.WithTlsOf(plan.Config);
         return builder.StartClient(
-            system => ClientPlan.ForApplicationSystem(options, system.Settings.Config, system.Name).Settings, options.ListenOn,
+            system => OptionPlans.SharedClient(options, system.Settings.Config, system.Name).Settings, options.ListenOn,
             options.DrainTimeout);
     }
 
@@ -110,7 +110,7 @@ public static class SharedSystemHosting
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(settings);
-        return builder.StartClient(_ => settings, listenOn, new RaftClientOptions().DrainTimeout);
+        return builder.StartClient(_ => settings, listenOn, ClientPlan.DefaultDrainTimeout);
     }
 
     // Remoting needs its addresses before the actor system exists. The other settings are read at the start, with all HOCON.

@@ -45,12 +45,14 @@ public static partial class RaftPersistenceHosting
 
         var journal = new Journal(options.IsDefaultPlugin) { Identifier = options.Identifier };
         var snapshots = new Snapshots(options.IsDefaultPlugin) { Identifier = options.Identifier };
+        var ofSnapshots = options.Values.Without(key => key != "serializer");
         var queries = $"akka.persistence.query.journal.{options.Identifier}";
         var defaults =
             HoconTree.FromPaths([(queries, JournalDefaults.Plugins.GetValue(JournalDefaults.ReadJournal))]);
         return builder
             .WithJournalAndSnapshot(journal, snapshots, options.Journal, options.SnapshotStore)
-            .AddHocon(options.ToSections(journal.PluginId, snapshots.PluginId), HoconAddMode.Prepend)
+            .AddHocon(options.Values.At(journal.PluginId), HoconAddMode.Prepend)
+            .AddHocon(ofSnapshots.At(snapshots.PluginId), HoconAddMode.Prepend)
             .AddHocon(
                 $"""
                 {snapshots.PluginId}.write-plugin = "{journal.PluginId}"

@@ -1,6 +1,4 @@
-using Akka.Configuration;
 using Akka.Persistence.Hosting;
-using RaftAkka.Hocon;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Settings;
 
@@ -12,6 +10,25 @@ namespace RaftAkka.Persistence;
 /// </summary>
 public sealed class RaftPersistenceOptions
 {
+    private static readonly OptionTable<RaftPersistenceOptions> Table =
+        new OptionTable<RaftPersistenceOptions>()
+            .Text("data-directory", o => o.DataDirectory)
+            .Text("cluster-id", o => o.Cluster)
+            .Text("group", o => o.Group)
+            .Text("id", o => o.Server)
+            .Value(o => NamedValue.Members(o.Members))
+            .List("servers", o => o.Servers)
+            .Text("address", o => o.Address)
+            .Value(o => NamedValue.Text("join", nameof(Join), o.Join ? "on" : null))
+            .Text("listen", o => o.Listen)
+            .List("client.seeds", o => o.Seeds)
+            .Text("client-host", o => o.ClientHost)
+            .Text("config-file", o => o.ConfigFile)
+            .Text("serializer", o => o.Serializer)
+            .Switch("auto-initialize", o => o.AutoInitialize)
+            .Text("backup.target", o => o.BackupTarget)
+            .Text("backup.restore", o => o.BackupRestore);
+
     /// <summary>
     /// The directory of the server in this process; empty for a client. Without <see cref="Members"/> or
     /// <see cref="Servers"/>, the server is embedded: it is alone, and has no port.
@@ -107,31 +124,6 @@ public sealed class RaftPersistenceOptions
     /// <summary>Adds a health check to the snapshot store. Default: none.</summary>
     public Action<AkkaPersistenceSnapshotBuilder>? SnapshotStore { get; set; }
 
-    /// <summary>The values that are set, as the plugins' sections. No text passes a parser.</summary>
-    internal Config ToSections(string journal, string snapshotStore)
-    {
-        var values = new SettingValues();
-        values.AddIfSet("data-directory", nameof(DataDirectory), DataDirectory);
-        values.AddIfSet("backup.target", nameof(BackupTarget), BackupTarget);
-        values.AddIfSet("backup.restore", nameof(BackupRestore), BackupRestore);
-        values.AddIfSet("cluster-id", nameof(Cluster), Cluster);
-        values.AddIfSet("group", nameof(Group), Group);
-        values.AddIfSet("id", nameof(Server), Server);
-        values.AddIfSet("members", nameof(Members), Members);
-        values.AddIfSet("servers", nameof(Servers), Servers);
-        values.AddIfSet("address", nameof(Address), Address);
-        values.AddIfSet("join", nameof(Join), Join ? "on" : null);
-        values.AddIfSet("listen", nameof(Listen), Listen);
-        values.AddIfSet("client.seeds", nameof(Seeds), Seeds);
-        values.AddIfSet("client-host", nameof(ClientHost), ClientHost);
-        values.AddIfSet("config-file", nameof(ConfigFile), ConfigFile);
-        if (AutoInitialize is { } isOn)
-            values.AddIfSet("auto-initialize", nameof(AutoInitialize), isOn ? "on" : "off");
-        var snapshots = new SettingValues();
-        foreach (var section in (SettingValues[])[values, snapshots])
-            section.AddIfSet("serializer", nameof(Serializer), Serializer);
-        return HoconTree.FromPaths([
-            (journal, values.Config.GetValue("raft")), (snapshotStore, snapshots.Config.GetValue("raft")),
-        ]).ToConfig();
-    }
+    /// <summary>These options as a source of the journal's settings.</summary>
+    internal SettingValues Values => SettingValues.Of(Table.ValuesOf(this));
 }

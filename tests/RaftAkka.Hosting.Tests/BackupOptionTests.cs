@@ -54,7 +54,7 @@ public sealed class BackupOptionTests : HostedApplication
         var expected = folder is null ? null : PathOf(folder);
 
         Assert.Equal(expected, RaftConfigFile.Load(file).NodeSettings().BackupTarget);
-        Assert.Equal(expected, ServerPlan.ForOwnSystem(options, "raft", [])!.Settings.BackupTarget);
+        Assert.Equal(expected, OptionPlans.Server([options], "raft", [])!.Settings.BackupTarget);
     }
 
     [Theory]

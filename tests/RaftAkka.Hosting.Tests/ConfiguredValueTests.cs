@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Configuration;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Settings;
 using RaftAkka.Tls;
 
@@ -32,7 +33,7 @@ public sealed class ConfiguredValueTests
             ("TLS:ENABLED", "yes"), ("TLS:CHECKHOST", "no"), ("Tls:Directory", "."),
             ("Tls:Certificate", "n1.pfx"), ("Tls:Authorities:0", "ca.pem"), ("Tls:Password", password));
 
-        var tls = TlsSettings.From(options.ToValues().Config)!;
+        var tls = TlsSettings.From(options.Values.Config)!;
 
         Assert.Equal((password, false), (tls.Password, tls.ChecksHost));
         Assert.Equal(Path.GetFullPath("n1.pfx"), tls.Certificate);
@@ -52,7 +53,7 @@ public sealed class ConfiguredValueTests
         "TLS is off", Assert.Single(Plan(("Tls:Certificate", "n1.pem"))!.Warnings), StringComparison.Ordinal);
 
     private ServerPlan? Plan(params (string, string?)[] values) =>
-        ServerPlan.ForOwnSystem(Options(values), "raft", _mistakes);
+        OptionPlans.Server([Options(values)], "raft", _mistakes);
 
     private static RaftOptions Options(params (string, string?)[] values)
     {

@@ -152,37 +152,6 @@ public sealed class OneHostingPathTests : HostedApplication
         Assert.Contains("No server", report.Entries["raft-live"].Description, StringComparison.Ordinal);
     }
 
-    // A new option that Override forgot would have no effect in WithRaft.
-    [Fact]
-    public void Every_option_from_code_overrides_the_configuration()
-    {
-        var (server, client) = (new RaftOptions(), new RaftClientOptions());
-        Server(server);
-        (server.Group, server.Listen, server.ConfigFile, server.Tune) = ("g", "l", "f", same => same);
-        (server.StopApplicationOnFailure, server.ConfigureRemoting) = (true, false);
-        (server.ScheduleCollections, server.Address) = (true, Address);
-        (server.BackupTarget, server.BackupRestore) = ("backups", "latest");
-        server.Servers.Add(Address);
-        (client.Cluster, client.Group, client.ServerSystem, client.ListenOn) = ("c", "g", "s", "l");
-        (client.ConfigFile, client.DrainTimeout, client.Tune) = ("f", TimeSpan.Zero, same => same);
-        client.Seeds.Add(Address);
-
-        AssertOverrides(server, server.Override);
-        AssertOverrides(client, client.Override);
-
-        static void AssertOverrides<TOptions>(TOptions code, Action<TOptions> @override)
-            where TOptions : new()
-        {
-            var (usual, merged) = (new TOptions(), new TOptions());
-            @override(merged);
-            Assert.All(typeof(TOptions).GetProperties(), option =>
-            {
-                Assert.NotEqual(option.GetValue(usual), option.GetValue(code));
-                Assert.Equal(option.GetValue(code), option.GetValue(merged));
-            });
-        }
-    }
-
     private static RaftClient ClientOf(IHost host, string group) =>
         host.Services.GetService<RaftClient>()
         ?? host.Services.GetRequiredService<ActorSystem>().GetRaftClient(group);

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.DependencyInjection;
 using Akka.Event;
 using Microsoft.Extensions.Hosting;
@@ -22,8 +23,8 @@ internal static class LoneNode
         }
         """;
 
-    /// <summary>Call it before the journal starts.</summary>
-    public static void Prepare(ActorSystem system, ILoggingAdapter log)
+    /// <summary>Warns outside of development, and returns the journal's defaults.</summary>
+    public static Config Prepare(ActorSystem system, ILoggingAdapter log)
     {
         if (!IsInDevelopment(system))
             log.Warning(
@@ -33,8 +34,8 @@ internal static class LoneNode
                 EnvironmentOf(system), ClusterPlan.Section, Environments.Development);
 
         // These defaults would hide the values of a file.
-        else if (string.IsNullOrEmpty(system.Settings.Config.GetString($"{ClusterPlan.Section}.config-file")))
-            system.Settings.InjectTopLevelFallback(DevelopmentSettings);
+        var file = system.Settings.Config.GetString($"{ClusterPlan.Section}.config-file");
+        return IsInDevelopment(system) && string.IsNullOrEmpty(file) ? DevelopmentSettings : Config.Empty;
     }
 
     public static bool IsInDevelopment(ActorSystem system) =>

@@ -25,17 +25,6 @@ internal static class ServerHosts
 
     private static readonly Lock Starting = new();
 
-    /// <summary>Akka's settings that a host decides, and where the same is set instead.</summary>
-    public static IReadOnlyDictionary<string, string> Decided { get; } = new Dictionary<string, string>
-    {
-        ["akka.remote.dot-netty.tcp.hostname"] = "Set Listen (raft.listen)",
-        ["akka.remote.dot-netty.tcp.port"] = "Set Listen (raft.listen)",
-        ["akka.remote.dot-netty.tcp.public-hostname"] = "Others use the address in Members (raft.members)",
-        ["akka.remote.dot-netty.tcp.public-port"] = "Others use the address in Members (raft.members)",
-        ["akka.loggers"] = "The application's loggers get the log",
-        ["akka.stdout-loglevel"] = "The application's loggers get the log",
-    };
-
     /// <summary>Starts a host without remoting, which no other process can reach.</summary>
     public static HostShare WithoutPort(RaftNodeSettings server, Config config, HostOwner owner) =>
         Start($"{ForwardingLogger.Hocon}\nakka.actor.provider = local", server, config, owner);

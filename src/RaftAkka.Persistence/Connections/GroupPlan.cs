@@ -1,7 +1,5 @@
 using Akka.Configuration;
-using Akka.Configuration.Hocon;
-using RaftAkka.Hocon;
-using RaftAkka.Hosting;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Log;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Settings;
@@ -53,86 +51,108 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
         foreach (var section in sections?.Where(section => section.IsObject()) ?? [])
         {
             var own = new SettingReader(section, "raft", []);
-            var file = HoconFile.Load(own.Text("config-file"), []).Config;
-            if (DirectoryOf(own, new SettingReader(file.GetValue("raft"), "raft", [])) is { } directory)
+            var file = HoconFile.Load(own.Text("config-file"), []);
+            if (DirectoryOf(own, new SettingReader(file.Section, "raft", []), file.Home) is { } directory)
                 yield return new JournalDirectory(directory);
         }
     }
 
-    /// <summary>A section's data directory, or else that of its <c>config-file</c>.</summary>
-    public static string? DirectoryOf(SettingReader section, SettingReader file) =>
-        section.Text("data-directory") ?? (file.Text("data-directory") is { } inFile
-            ? Path.Combine(RaftConfigFile.HomeOf(section.Text("config-file")!), inFile)
-            : null);
+    /// <summary>A section's data directory, or else that of its file, which is in <c>home</c>.</summary>
+    public static string? DirectoryOf(SettingReader section, SettingReader file, string home) =>
+        section.Text("data-directory")
+        ?? (file.Text("data-directory") is { } inFile ? Path.Combine(home, inFile) : null);
 
-    /// <param name="application">The application's configuration.</param>
-    /// <param name="plugin">The path of the journal's section.</param>
+    /// <summary>Plans the journal that has its section at a path of the application's HOCON.</summary>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
-    public static GroupPlan Read(Config application, string plugin)
+    public static GroupPlan Read(Config application, string plugin) =>
+        Create(plugin, [SectionOf(application, plugin, mayBegin: true)], application);
+
+    /// <summary>
+    /// A journal's section. The caller and the snapshot store can turn auto-initialize off.
+    /// </summary>
+    public static SettingValues SectionOf(Config application, string plugin, bool mayBegin)
     {
-        var owner = Owner(plugin);
-        var mistakes = new List<string>();
-        var section = application.GetValue(plugin);
-        var own = new SettingReader(section, "raft", mistakes);
+        var section = SettingValues.InSection(application.GetValue(plugin));
+        var snapshotStore = plugin.Replace(".journal.", ".snapshot-store.", StringComparison.Ordinal);
+        return mayBegin && application.GetBoolean($"{snapshotStore}.auto-initialize", true)
+            ? section
+            : new(new SettingLayers(SettingValues.OfTexts(("auto-initialize", "off")), section).Config);
+    }
+
+    /// <summary>Plans a server and its client, or only a client, as the sources ask.</summary>
+    /// <param name="path">The path of the section in messages.</param>
+    /// <param name="sections">Sources with the keys of a journal's section, the strongest first.</param>
+    /// <param name="application">The application's configuration, for its log level.</param>
+    /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
+    public static GroupPlan Create(string path, IReadOnlyList<SettingValues> sections, Config application)
+    {
+        var (owner, mistakes) = (Owner(path), new List<string>());
+        var own = new SettingLayers(sections).Reader(mistakes);
         var file = HoconFile.Load(own.Text("config-file"), mistakes);
-        var config = RaftSection(section).WithFallback(file.Config).WithFallback(JournalDefaults.Raft)
-            .WithFallback($"akka.loglevel = {application.GetString("akka.loglevel")}");
-        var options = new RaftClientOptions { ListenOn = own.Text("client-host") };
-        var raft = new SettingReader(config.GetValue("raft"), "raft", mistakes);
-        var directory = DirectoryOf(own, raft);
+        var logLevel = $"akka.loglevel = {application.GetString("akka.loglevel")}";
+
+        // Every other key is left in, so that a misspelt one is a mistake.
+        SettingValues[] sources =
+        [
+            .. sections.Select(section => section.Without(PluginKeys.Contains)), file,
+            SettingValues.OfApplication(JournalDefaults.Raft.WithFallback(logLevel)),
+        ];
+        var listenOn = own.Text("client-host");
+        var raft = new SettingLayers(sources).Reader(mistakes);
+        var directory = DirectoryOf(own, raft, file.Home);
         var members = raft.Has("members")
             ? raft.RequiredMembers("members", "{ id = n1, address = \"192.0.2.1:4051\" }")
             : [];
         var hasPeers = members.Count > 0 || raft.Has("servers");
         if (mistakes.Count == 0 && MistakeOfKind(raft, directory is not null, hasPeers) is { } mistake)
             mistakes.Add(mistake);
-        var snapshotStore = plugin.Replace(".journal.", ".snapshot-store.", StringComparison.Ordinal);
-        var mayBegin = own.Boolean("auto-initialize", true)
-            && application.GetBoolean($"{snapshotStore}.auto-initialize", true);
-        var mustNotBegin = !mayBegin && !raft.Boolean("join", false) && !raft.Has("servers");
-        if (directory is not null && mustNotBegin && raft.Text("backup.restore") is null or "off"
-            && !ReadOnlyDisk.NamesIn(directory).Any(name => SegmentHeader.TryParseName(name, out _)))
-            mistakes.Add(
-                $"auto-initialize is off, and {Path.GetFullPath(directory)} has no journal. Check the path "
-                + "and its volume. If all volumes are lost, set backup.restore = latest, or set "
-                + "auto-initialize = on to begin an empty journal.");
+        var mustNotBegin =
+            !own.Boolean("auto-initialize", true) && !raft.Boolean("join", false) && !raft.Has("servers");
+        if (directory is not null && mustNotBegin) RequireJournal(raft, directory, mistakes);
         SettingRules.Require(owner, mistakes);
 
         var isEmbedded = directory is not null && !hasPeers;
         var server = directory is null
             ? null
-            : ReadServer(config, directory, TargetOf(own, raft), isEmbedded, mistakes);
+            : new NodePlanner(
+                [OfServer(directory, TargetOf(own, raft, file), isEmbedded), .. sources], mistakes)
+                .Server("raft", _ => new JournalMachine());
         SettingRules.Require(owner, mistakes);
         if (server is not null && mustNotBegin && server.Settings.BackupRestore is not null)
             server = server with { Settings = server.Settings with { IsFoundedByRestoreOnly = true } };
 
-        if (!raft.Has("client.seeds"))
-            foreach (var member in members) options.Seeds.Add(member.Address);
-        var client = server is null
-            ? ClientPlan.ForOwnSystem(options, "raft", server: null, mistakes, config)
-            : ClientPlan.ForOwnSystem(options, server.Settings.Group.Value, server, mistakes);
+        string[] addresses = raft.Has("client.seeds") ? [] : [.. members.Select(member => member.Address)];
+        var seeds = SettingValues.Of(NamedValue.Texts("client.seeds", "Seeds", addresses));
+        var client = new NodePlanner(server is null ? [seeds, .. sources] : [seeds, server.Values], mistakes)
+            .Client("raft", server?.Settings);
         SettingRules.Require(owner, mistakes);
-        return new(server, client! with { File = file }, isEmbedded);
+        return new(server, client with { ListenOn = listenOn }, isEmbedded);
+    }
+
+    private static void RequireJournal(SettingReader raft, string directory, List<string> mistakes)
+    {
+        if (raft.Text("backup.restore") is null or "off"
+            && !ReadOnlyDisk.NamesIn(directory).Any(name => SegmentHeader.TryParseName(name, out _)))
+            mistakes.Add(
+                $"auto-initialize is off, and {Path.GetFullPath(directory)} has no journal. Check the path "
+                + "and its volume. If all volumes are lost, set backup.restore = latest, or set "
+                + "auto-initialize = on to begin an empty journal.");
     }
 
     // A relative path in config-file starts at that file's directory.
-    private static string? TargetOf(SettingReader section, SettingReader merged) =>
-        !section.Has("backup.target") && section.Text("config-file") is { } file
-            ? PathRules.TargetFrom(RaftConfigFile.HomeOf(file), merged.Text("backup.target"))
+    private static string? TargetOf(SettingReader section, SettingReader merged, SettingValues file) =>
+        !section.Has("backup.target") && file.Home.Length > 0
+            ? PathRules.TargetFrom(file.Home, merged.Text("backup.target"))
             : null;
 
-    private static ServerPlan? ReadServer(
-        Config config, string directory, string? target, bool isEmbedded, List<string> mistakes)
+    private static SettingValues OfServer(string directory, string? target, bool isEmbedded)
     {
-        var options = new RaftOptions
-        {
-            DataDirectory = directory,
-            BackupTarget = target,
-            StateMachine = () => new JournalMachine(),
-        };
-        if (isEmbedded)
-            (options.Server, options.Members[EmbeddedId]) = (EmbeddedId, EmbeddedAddress.Placeholder);
-        return ServerPlan.ForOwnSystem(options, "raft", mistakes, config);
+        var alone = new Dictionary<string, string> { [EmbeddedId] = EmbeddedAddress.Placeholder };
+        return SettingValues.Of(
+            NamedValue.Text("data-directory", "DataDirectory", directory),
+            NamedValue.Text("backup.target", "BackupTarget", target),
+            isEmbedded ? NamedValue.Text("id", "Server", EmbeddedId) : null,
+            isEmbedded ? NamedValue.Members(alone) : null);
     }
 
     // A node that was meant to use a cluster must not start a journal of its own.
@@ -156,14 +176,5 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
                 + "data-directory for a client.",
             _ => null,
         };
-    }
-
-    // Every other key is left in, so that a misspelt one is a mistake.
-    private static Config RaftSection(HoconValue? section)
-    {
-        var raft = HoconTree.EmptySection();
-        foreach (var (key, value) in section?.GetObject()?.Items ?? [])
-            if (!PluginKeys.Contains(key)) raft.GetObject().Items[key] = value;
-        return raft.AtKey("raft");
     }
 }

@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Memory;
 using RaftAkka.Protocol;
@@ -112,7 +113,7 @@ internal static class CheckVerb
 
             var own = new SettingReader(section, path, mistakes);
             var below = new SettingReader(
-                HoconFile.Load(own.Text("config-file"), mistakes).Config.GetValue("raft"), "raft", mistakes);
+                HoconFile.Load(own.Text("config-file"), mistakes).Section, "raft", mistakes);
             if ((own.Text("data-directory") ?? below.Text("data-directory")) is not { } data) continue;
 
             RaftNodeSettings settings =

@@ -20,10 +20,9 @@ public sealed class ClusterPlanTests : IDisposable
         var plan = Plan(Three, hostName: "shop-1");
 
         Assert.Equal(("shop-1:4051", true, true), (plan.Address, plan.IsListed, plan.MayFound));
-        Assert.Equal(("shop-1", "shop-1"), plan.RemotingHosts());
-        Assert.Equal(Path.Combine("data", "journal"), plan.JournalAt("j").GetString("j.data-directory"));
-        Assert.Equal(
-            Path.Combine("data", "leases"), plan.Store.GetString("akka.raft-cluster.data-directory"));
+        Assert.Equal(("shop-1", "shop-1"), Locate(Three, hostName: "shop-1").RemotingHosts());
+        Assert.Equal(Path.Combine("data", "journal"), JournalOf(plan)!.DataDirectory);
+        Assert.Equal(Path.Combine("data", "leases"), plan.PlanStore().Server!.Settings.DataDirectory);
     }
 
     [Theory, InlineData("web-7a"), InlineData("shop-3"), InlineData("frontend")]
@@ -32,7 +31,7 @@ public sealed class ClusterPlanTests : IDisposable
         var plan = Plan(Three, hostName);
 
         Assert.Equal((false, false), (plan.IsListed, plan.MayFound));
-        Assert.Equal("", plan.JournalAt("j").GetString("j.data-directory"));
+        Assert.Null(JournalOf(plan));
     }
 
     [Theory]
@@ -55,10 +54,10 @@ public sealed class ClusterPlanTests : IDisposable
             Log = _ => { },
         };
 
-        var plan = new ClusterPlan(
-            "akka.raft-cluster { servers = \"shop:4051\", data-directory = data }", "shop", search);
+        var location = new NodeLocation(
+            new ClusterSection(Hocon("servers = \"shop:4051\", data-directory = data")), search);
 
-        Assert.True(plan.IsListed);
+        Assert.True(location.IsListed);
     }
 
     [Theory]
@@ -76,9 +75,9 @@ public sealed class ClusterPlanTests : IDisposable
                 host == "shop-1" ? [.. records.Split(' ').Select(IPAddress.Parse)] : []),
         };
 
-        var plan = new ClusterPlan($"akka.raft-cluster {{ {section} }}", "shop", search);
+        var location = new NodeLocation(new ClusterSection(Hocon(section)), search);
 
-        Assert.Equal(expected, plan.HasOnlyIPv6());
+        Assert.Equal(expected, location.HasOnlyIPv6());
     }
 
     [Fact]
@@ -87,11 +86,23 @@ public sealed class ClusterPlanTests : IDisposable
         File.WriteAllText(
             _folder["raft.conf"], $"raft {{ {Three}, cluster-id = sales, listen = \"0.0.0.0:4051\" }}");
 
-        var plan = Plan($"config-file = \"{_folder["raft.conf"].Replace('\\', '/')}\"", hostName: "shop-1");
+        var section = $"config-file = \"{_folder["raft.conf"].Replace('\\', '/')}\"";
 
-        Assert.Equal(("sales", ("0.0.0.0", "shop-1")), (plan.ClusterId, plan.RemotingHosts()));
-        Assert.Equal(
-            Path.Combine(_folder["data"], "journal"), plan.JournalAt("j").GetString("j.data-directory"));
+        var plan = Plan(section, hostName: "shop-1");
+
+        Assert.Equal(("0.0.0.0", "shop-1"), Locate(section, hostName: "shop-1").RemotingHosts());
+        Assert.Equal("sales", plan.ClusterId);
+        Assert.Equal(Path.Combine(_folder["data"], "journal"), JournalOf(plan)!.DataDirectory);
+    }
+
+    [Theory, InlineData("", 60), InlineData(", session-timeout = 7 minutes", 7)]
+    public void The_section_takes_precedence_over_the_defaults_for_development(string more, int minutes)
+    {
+        var plan = Plan($"data-directory = data{more}", hostName: "shop-1");
+
+        var journal = plan.PlanJournal("akka.persistence.journal.raft.session-timeout = 60 minutes");
+
+        Assert.Equal(TimeSpan.FromMinutes(minutes), journal.Server!.Settings.SessionTimeout);
     }
 
     [Theory]
@@ -106,10 +117,21 @@ public sealed class ClusterPlanTests : IDisposable
         expected, Assert.Throws<RaftConfigurationException>(() => Plan(section, "shop-1")).Message,
         StringComparison.Ordinal);
 
-    private static ClusterPlan Plan(string section, string hostName) => new(
-        ConfigurationFactory.ParseString($"akka.raft-cluster {{ {section} }}")
-            .WithFallback(RaftCluster.DefaultConfiguration()),
-        "shop",
+    private static RaftNodeSettings? JournalOf(ClusterPlan plan) =>
+        plan.PlanJournal(Config.Empty).Server?.Settings;
+
+    private static Config Hocon(string section) => ConfigurationFactory
+        .ParseString($"akka.raft-cluster {{ {section} }}\nakka.loglevel = INFO")
+        .WithFallback(RaftCluster.DefaultConfiguration());
+
+    private static ClusterPlan Plan(string section, string hostName)
+    {
+        var location = Locate(section, hostName);
+        return new(location.Published.WithFallback(Hocon(section)), "shop", location);
+    }
+
+    private static NodeLocation Locate(string section, string hostName) => new(
+        new ClusterSection(Hocon(section)),
         new AddressSearch
         {
             HostName = () => hostName,

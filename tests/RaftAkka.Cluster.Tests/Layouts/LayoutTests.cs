@@ -78,7 +78,7 @@ public sealed class LayoutTests : IAsyncLifetime, IDisposable
 
         await tool.FailsAsync(0, $"{other} has another journal", "check", _site["n1.conf"]);
         await tool.FailsAsync(2, $"{other} has a journal", "ids");
-        var warning = Assert.Single(new ClusterPlan(ofCluster, "shop").CheckDirectory(Config.Empty));
+        var warning = Assert.Single(new ClusterPlan(ofCluster, "shop").CheckDirectory());
         Assert.Contains($"{other} has another journal", warning, StringComparison.Ordinal);
     }
 

@@ -1,8 +1,6 @@
 using System.Globalization;
-using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Configuration;
-using Akka.DependencyInjection;
-using Akka.Event;
 using Akka.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -85,19 +83,14 @@ internal static class HostingWays
     private static void Beside(PlanInputs inputs, PlanFacts facts, Action<CompanionOptions> plan)
     {
         using var provider = Services(inputs.Configuration("Raft")).BuildServiceProvider();
-        var config = inputs.Hocon("hocon", "raft")
-            .WithFallback("akka { loggers = [], stdout-loglevel = OFF }");
-        using var system = ActorSystem.Create(
-            "shop", BootstrapSetup.Create().WithConfig(config).And(DependencyResolverSetup.Create(provider)));
-        system.EventStream.Subscribe(new WarningSink(facts), typeof(Warning));
-        plan(new CompanionOptions(system));
+        plan(new(provider, inputs.Hocon("hocon", "raft"), warning => facts.Add("log", "warning", warning)));
     }
 
     private static void SharedServer(PlanInputs inputs, PlanFacts facts)
     {
         var application = Build(inputs, "raft", akka => akka.WithRaftInSharedSystem(
             options => inputs.Configure(options).StateMachine = () => new KeyValueMachine()));
-        var plan = ServerPlan.ForApplicationSystem(ServerOptions(inputs), application.Config);
+        var plan = OptionPlans.SharedServer(ServerOptions(inputs), application.Config);
         facts.Add("server", plan.Settings, Config.Empty, plan.Warnings);
         facts.AddHocon(application.Config, Defaults, "raft.tls", $"{Remoting}.hostname", $"{Remoting}.port");
     }
@@ -107,7 +100,7 @@ internal static class HostingWays
         var application = Build(
             inputs, "raft", akka => akka.WithRaftClientInSharedSystem(options => inputs.Configure(options)));
         var options = inputs.Configure(new RaftClientOptions());
-        var plan = ClientPlan.ForApplicationSystem(options, application.Config, "shop");
+        var plan = OptionPlans.SharedClient(options, application.Config, "shop");
         facts.Add("client", plan with { Config = Config.Empty });
         facts.AddHocon(application.Config, Defaults, "raft.tls", $"{Remoting}.hostname");
     }
@@ -135,13 +128,11 @@ internal static class HostingWays
 
     private static void PlanCluster(Akka.Actor.Settings application, PlanFacts facts)
     {
-        var plan = new ClusterPlan(application.Config, "shop");
-        var store = GroupPlan.Read(plan.Store.WithFallback("akka.loglevel = INFO"), ClusterPlan.Section);
-        facts.Add("leases ", store.FoundedByApplication(plan.MayFound).BeginningAsAfterLoss());
-        var overrides = plan.JournalOverridesAt(Journal, application.Config);
-        application.InjectTopLevelFallback(plan.JournalAt(Journal));
-        var journal = GroupPlan.Read(overrides.WithFallback(application.Config), Journal);
-        facts.Add("journal ", journal.FoundedByApplication(plan.MayFound));
+        var found = application.Setup.Get<NodeLocation>();
+        var plan = new ClusterPlan(application.Config, "shop", found.HasValue ? found.Value : null);
+        facts.Add("leases ", plan.PlanStore());
+        facts.Add("journal ", plan.PlanJournal(Config.Empty));
+        application.InjectTopLevelFallback(plan.JournalSection);
         facts.AddHocon(
             application.Config, Defaults, ClusterPlan.Section, Journal, $"{Remoting}.hostname",
             $"{Remoting}.public-hostname");
@@ -178,7 +169,7 @@ internal static class HostingWays
         call(akka);
         akka.AddHocon(inputs.Hocon("prepended", section), HoconAddMode.Prepend);
         akka.AddHocon(inputs.Hocon("appended", section), HoconAddMode.Append);
-        return new(null, akka.Configuration.Value);
+        return new(null, akka.Configuration.Value, ActorSystemSetup.Create([.. akka.Setups]));
     }
 
     private static Akka.Actor.Settings OfExtension(PlanInputs inputs, string section, Config defaults)
@@ -190,14 +181,4 @@ internal static class HostingWays
 
     private static Config HoconOf(PlanInputs inputs, string section) =>
         inputs.Hocon("hocon", section).SafeWithFallback(inputs.Hocon("journal", Journal));
-
-    private sealed class WarningSink(PlanFacts facts) : MinimalActorRef
-    {
-        public override ActorPath Path { get; } = new RootActorPath(Address.AllSystems) / "warnings";
-
-        public override IActorRefProvider Provider => throw new NotSupportedException();
-
-        protected override void TellInternal(object message, IActorRef sender) =>
-            facts.Add("log", "warning", $"{((Warning)message).Message}");
-    }
 }

@@ -2,7 +2,7 @@ using System.Collections;
 using System.Reflection;
 using Akka.Configuration;
 using RaftAkka.Hocon;
-using RaftAkka.Hosting;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;

@@ -1,52 +1,44 @@
 using Akka.Configuration;
+using RaftAkka.Hocon;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Hosting.Plans;
 
-/// <summary>Reads a settings record from several sources, the first of which takes precedence.</summary>
-/// <param name="values">Values from code and from the application's configuration.</param>
-/// <param name="file">The content of a HOCON file; an empty configuration if there is none.</param>
-/// <param name="server">The HOCON of the server that is hosted with a client; null if there is none.</param>
-/// <param name="application">The application's HOCON; null if it does not apply.</param>
-/// <param name="mistakes">Gets the mistakes.</param>
-internal sealed class SettingLayers(
-    SettingValues values, Config file, Config? server, Config? application, List<string> mistakes)
+/// <summary>
+/// Sources of settings in their order. A setting has the value of the first one that has it.
+/// </summary>
+internal sealed class SettingLayers(params IReadOnlyList<SettingValues> sources)
 {
-    private readonly Config _hocon = Merge(file, server, application);
+    /// <summary>The HOCON of all sources.</summary>
+    public Config Config { get; } = sources.Aggregate(
+        Config.Empty, (upper, lower) => lower.Config.IsEmpty ? upper : upper.WithFallback(lower.Config));
 
-    // An application may have added ReferenceConfig to its configuration, and the values there are no choices
-    // of the application.
-    private readonly Config? _defaults = application is { IsEmpty: false } ? ReferenceConfig.Default : null;
+    public IReadOnlyList<string> Warnings => [.. sources.SelectMany(source => source.Warnings)];
 
-    /// <summary>The HOCON of all layers, with Akka's settings in the file.</summary>
-    public Config Config => field ??= _hocon.IsEmpty ? values.Config : values.Config.WithFallback(_hocon);
+    /// <summary>Reads single keys, and leaves unknown ones alone.</summary>
+    public SettingReader Reader(List<string> mistakes) =>
+        new(HoconTree.Find(Config.Root, SettingKeys.Root), SettingKeys.Root, mistakes);
 
-    /// <summary>Reads a record. Each mistake has the name of the setting in its source.</summary>
-    /// <param name="table">The record's settings.</param>
-    /// <param name="usual">The record with the values for settings without a source.</param>
-    /// <param name="tune">Changes the record in code; null for no changes.</param>
-    public TSettings Read<TSettings>(SettingTable<TSettings> table, TSettings usual, Func<TSettings, TSettings>? tune)
+    /// <summary>The name of a setting in its source.</summary>
+    public string NameOf(string key) => SourceOf(key)?.Names.GetValueOrDefault(key) ?? InHocon(key);
+
+    /// <summary>Whether somebody has chosen a setting's value.</summary>
+    public bool IsSet(string key)
     {
-        var keys = table.Settings.ToDictionary(setting => setting.Property, setting => setting.Key);
-        var properties = table.Settings.ToDictionary(setting => setting.Key, setting => setting.Property);
-        var reader = new SettingReader(Config, key =>
-            values.NameOf(key) ?? (IsInFile(key) ? InHocon(key) : properties.GetValueOrDefault(key, InHocon(key))));
+        if (SourceOf(key) is not { } source || HoconTree.Find(Config.Root, InHocon(key)) is not { } value)
+            return false;
 
-        // A setting without a source keeps its default. If it needs a value, the rules of the table say so.
-        var settings = table.Read(reader, usual, property => values.NameOf(keys[property]) is null && !IsInFile(keys[property]));
-        if (tune is not null) settings = tune(settings);
-        mistakes.AddRange([.. reader.Mistakes, .. table.Mistakes(settings, reader)]);
-        return settings;
+        return source.Names.ContainsKey(key) || !sources.Any(one => one.MayHoldDefaults)
+            || value.ToString() != ReferenceConfig.Default.GetValue(InHocon(key))?.ToString();
     }
 
-    /// <summary>Whether a setting's value comes from the file.</summary>
-    public bool IsFromFile(string key) => values.NameOf(key) is null && IsInFile(key);
-
-    private static Config Merge(params Config?[] layers) => layers.Aggregate(
-        Config.Empty, (upper, lower) => lower is { IsEmpty: false } ? upper.WithFallback(lower) : upper);
+    /// <summary>
+    /// The directory at which a relative path in a setting starts; empty for the working one.
+    /// </summary>
+    public string HomeOf(string key) => IsSet(key) ? SourceOf(key)!.Home : "";
 
     private static string InHocon(string key) => $"{SettingKeys.Root}.{key}";
 
-    private bool IsInFile(string key) => !_hocon.IsEmpty && _hocon.GetValue(InHocon(key)) is { } value
-        && value.ToString() != _defaults?.GetValue(InHocon(key))?.ToString();
+    private SettingValues? SourceOf(string key) =>
+        sources.FirstOrDefault(source => HoconTree.Find(source.Section, key) is not null);
 }

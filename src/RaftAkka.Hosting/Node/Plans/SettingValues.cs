@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using RaftAkka.Hocon;
@@ -6,45 +7,69 @@ using RaftAkka.Settings;
 namespace RaftAkka.Hosting.Plans;
 
 /// <summary>
-/// The values of settings that do not come from a HOCON file, by the keys of <c>reference.conf</c>, each with its name in
-/// messages. A later value replaces an earlier one.
+/// The values of one source of settings: options in code, a section of .NET's configuration, a section of
+/// HOCON, or a file. <see cref="NodePlanner"/> turns an ordered list of them into plans.
 /// </summary>
-internal sealed class SettingValues
+/// <param name="Config">The values, below <c>raft</c>. A file may also have settings of Akka.</param>
+internal sealed record SettingValues(Config Config)
 {
-    private readonly Dictionary<string, (string Name, HoconValue Hocon)> _values = new(StringComparer.Ordinal);
+    /// <summary>A source without values.</summary>
+    public static SettingValues None { get; } = new(Config.Empty);
 
-    /// <summary>The values as HOCON, below <c>raft</c>.</summary>
-    public Config Config => HoconTree.FromPaths(_values.Select(value => (value.Key, value.Value.Hocon)))
-        .AtKey(SettingKeys.Root);
+    /// <summary>The names of values in messages, by their keys. Values from HOCON have none.</summary>
+    public IReadOnlyDictionary<string, string> Names { get; private init; } =
+        FrozenDictionary<string, string>.Empty;
 
-    /// <summary>The name of a setting's value in messages; null if the value comes from elsewhere.</summary>
-    public string? NameOf(string key) => _values.TryGetValue(key, out var value) ? value.Name : null;
+    /// <summary>The directory at which relative paths start; empty for the working directory.</summary>
+    public string Home { get; init; } = "";
 
-    public void Add(string key, string name, string text) => AddHocon(key, name, HoconTree.FromText(text));
+    /// <summary>
+    /// Whether an application may have added <see cref="ReferenceConfig"/> to these values. A value that
+    /// equals its default is then no choice of the application.
+    /// </summary>
+    public bool MayHoldDefaults { get; private init; }
 
-    public void AddIfSet(string key, string name, string? text)
+    /// <summary>What is suspicious in the source, but may be meant.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>The section <c>raft</c>; null if there is none.</summary>
+    public HoconValue? Section => HoconTree.Find(Config.Root, SettingKeys.Root);
+
+    /// <summary>Values with names. A later value replaces an earlier one, and null is no value.</summary>
+    public static SettingValues Of(params IEnumerable<NamedValue?> values)
     {
-        if (!string.IsNullOrEmpty(text)) Add(key, name, text);
+        var byKey = new Dictionary<string, NamedValue>(StringComparer.Ordinal);
+        foreach (var value in values.OfType<NamedValue>()) byKey[value.Key] = value;
+        return InSection(HoconTree.FromPaths(byKey.Select(pair => (pair.Key, pair.Value.Value)))) with
+        {
+            Names = byKey.ToDictionary(pair => pair.Key, pair => pair.Value.Name),
+        };
     }
 
-    public void AddIfSet(string key, string name, ICollection<string> texts)
+    /// <summary>
+    /// Texts that messages call by their keys. An empty one hides the weaker sources' value.
+    /// </summary>
+    public static SettingValues OfTexts(params IEnumerable<(string Key, string Text)> texts) =>
+        InSection(HoconTree.FromPaths(texts.Select(one => (one.Key, HoconTree.FromText(one.Text)))));
+
+    /// <summary>A section of HOCON that takes the settings of <c>raft</c>, such as a journal's.</summary>
+    public static SettingValues InSection(HoconValue? section) =>
+        section is null ? None : new(section.AtKey(SettingKeys.Root));
+
+    /// <summary>The HOCON of an application, with its section <c>raft</c>.</summary>
+    public static SettingValues OfApplication(Config? config) =>
+        config is { IsEmpty: false } ? new(config) { MayHoldDefaults = true } : None;
+
+    /// <summary>The same source without some of its top-level keys.</summary>
+    public SettingValues Without(Predicate<string> isLeftOut)
     {
-        if (texts.Count > 0) AddHocon(key, name, HoconTree.FromItems(texts.Select(text => HoconTree.FromText(text))));
+        var rest = HoconTree.EmptySection();
+        foreach (var (key, value) in Section?.GetObject()?.Items ?? [])
+            if (!isLeftOut(key)) rest.GetObject().Items[key] = value;
+        return this with { Config = rest.AtKey(SettingKeys.Root) };
     }
 
-    public void AddIfSet(string key, string name, IDictionary<string, string> members)
-    {
-        var items = members.Select(member => HoconTree.FromPaths(
-            [("id", HoconTree.FromText(member.Key)), ("address", HoconTree.FromText(member.Value))]));
-        if (members.Count > 0) AddHocon(key, name, HoconTree.FromItems(items));
-    }
-
-    public void AddHocon(string key, string name, HoconValue hocon) => _values[key] = (name, hocon);
-
-    public SettingValues Copy()
-    {
-        var copy = new SettingValues();
-        foreach (var (key, value) in _values) copy._values.Add(key, value);
-        return copy;
-    }
+    /// <summary>The values as a section of an actor system's configuration.</summary>
+    public Config At(string path) =>
+        HoconTree.FromPaths([(path, Section ?? HoconTree.EmptySection())]).ToConfig();
 }

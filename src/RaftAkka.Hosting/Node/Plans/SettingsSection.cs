@@ -8,110 +8,136 @@ using RaftAkka.Tls;
 namespace RaftAkka.Hosting.Plans;
 
 /// <summary>
-/// Reads a section of the application's configuration. A key is the name of a property, as in the options and settings, and a
-/// value has the form of <c>reference.conf</c>, or of .NET (<c>00:00:05</c>, <c>true</c>).
+/// Reads a section of .NET's configuration. A key is the name of a property, as in the options and settings.
+/// A value has the form of <c>reference.conf</c>, or of .NET (<c>00:00:05</c>, <c>true</c>). Add the keys
+/// that the section takes, and then read it. The first way to read a key stays.
 /// </summary>
-/// <param name="values">Gets the values of settings without an option.</param>
-/// <param name="mistakes">Gets the mistakes, each with the path of the key.</param>
-internal sealed class SettingsSection(SettingValues values, List<string> mistakes)
+/// <param name="found">Gets the values and mistakes.</param>
+/// <param name="root">The whole configuration; null if it is not at hand.</param>
+internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
 {
-    private readonly Dictionary<string, Action<IConfigurationSection>> _options = new(StringComparer.OrdinalIgnoreCase);
+    private readonly Dictionary<string, Action<IConfigurationSection>> _readers =
+        new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Adds an option that has a single value.</summary>
-    public SettingsSection Text(string name, Action<string> set) => Add(name, section =>
+    /// <summary>Adds a key that has a single value.</summary>
+    public SettingsSection Text(string name, Action<string> set, string? ifEmpty = null) => Add(name, key =>
     {
-        if (section.Value is { } text) set(text);
-        else if (section.Exists()) mistakes.Add($"{section.Path} is a section. Expected a single value.");
+        if (key.Value is "" && ifEmpty is not null) Refuse(key, $"is empty. {ifEmpty}");
+        else if (key.Value is { } text) set(text);
+        else if (key.Exists()) Refuse(key, "is a section. Expected a single value.");
     });
 
     public SettingsSection Duration(string name, Action<TimeSpan> set) => Text(name, text =>
     {
         if (Units.TryDuration(WithSeconds(text), out var duration)) set(duration.Value);
-        else mistakes.Add($"{name} is '{text}'. Expected a duration like 5 s or 00:00:05.");
+        else found.Mistakes.Add($"{name} is '{text}'. Expected a duration like 5 s or 00:00:05.");
     });
 
     public SettingsSection Switch(string name, Action<bool> set) => Text(name, text =>
     {
         if (Units.TryBoolean(text, out var isOn)) set(isOn);
-        else mistakes.Add($"{name} is '{text}'. Expected true or false.");
+        else found.Mistakes.Add($"{name} is '{text}'. Expected true or false.");
     });
 
-    /// <summary>Adds an option that is a section of its own.</summary>
-    public SettingsSection Section(string name, Action<IConfigurationSection> read) => Add(name, section =>
+    /// <summary>Adds a list of addresses, or one text with commas. If it is both, the text wins.</summary>
+    public SettingsSection Addresses(string name, Action<string> add, string ifEmpty) => Add(name, section =>
     {
-        if (!string.IsNullOrEmpty(section.Value))
-            mistakes.Add($"{section.Path} is a single value. Expected a section or a list: keys that start with {section.Path}:");
-        read(section);
+        var addresses = ServerList.Split(
+            string.IsNullOrEmpty(section.Value) ? Items(section) : [section.Value]);
+        foreach (var address in addresses) add(address);
+        if (addresses.Count == 0 && section.Exists()) Refuse(section, $"is empty. {ifEmpty}");
     });
 
-    /// <summary>Adds an option that is a single value or a list. If it is both, the value wins.</summary>
-    public SettingsSection Texts(string name, Action<string[]> set) => Add(name, section =>
-    {
-        if (!string.IsNullOrEmpty(section.Value)) set([section.Value]);
-        else if (section.Exists()) set([.. section.GetChildren().Select(item => item.Value ?? "")]);
-    });
+    /// <summary>Adds a section that somebody else reads.</summary>
+    public SettingsSection Ignore(string name) => Section(name, _ => { });
 
-    /// <summary>Reads all keys of a section that has only options. Any other key is a mistake.</summary>
-    public void Read(IConfigurationSection section) => Read(section, new SettingTable<object>());
+    /// <summary>Adds the settings of a server, and of TLS.</summary>
+    public SettingsSection OfServer() => Section(nameof(RaftNodeSettings.Members), ReadMembers)
+        .Section("Tls", ReadTls).Rows(SettingTables.Node);
 
-    /// <summary>Reads all keys of a section. A key that is neither an option nor a setting is a mistake.</summary>
-    public void Read<TSettings>(IConfigurationSection section, SettingTable<TSettings> table)
+    /// <summary>Adds the settings of a client, and of TLS.</summary>
+    public SettingsSection OfClient() => Section(nameof(RaftClientSettings.Seeds), ReadSeeds)
+        .Section("Tls", ReadTls).Rows(SettingTables.Client);
+
+    /// <summary>Reads all keys of a section. One that was not added is a mistake.</summary>
+    public void Read(IConfigurationSection section)
     {
         foreach (var child in section.GetChildren())
         {
-            if (_options.TryGetValue(child.Key, out var read)) read(child);
-            else if (table.Settings.FirstOrDefault(
-                setting => setting.Property.Equals(child.Key, StringComparison.OrdinalIgnoreCase)) is { } setting)
-                values.AddHocon(
-                    setting.Key, child.Path, child.Value is { } text ? HoconTree.FromText(WithSeconds(text)) : Hocon(child));
-            else mistakes.Add(Unknown(section, child, table.Settings.Select(setting => setting.Property)));
+            if (_readers.TryGetValue(child.Key, out var read)) read(child);
+            else if (Spelling.Nearest(child.Key, _readers.Keys) is { } nearest)
+                Refuse(child, $"is not a setting. Did you mean {section.Path}:{nearest}?");
+            else Refuse(child, "is not a setting.");
         }
     }
 
-    /// <summary>Takes over the section of TLS, whose keys are checked elsewhere.</summary>
-    public void ReadTls(IConfigurationSection section)
+    private SettingsSection Rows<TSettings>(SettingTable<TSettings> table)
     {
-        foreach (var child in section.GetChildren())
-            values.AddHocon($"tls.{KeyOf(child)}", child.Path, Hocon(child));
+        foreach (var setting in table.Settings)
+            Add(setting.Property, child => found.Values.Add(new(
+                setting.Key, child.Path,
+                child.Value is { } text ? HoconTree.FromText(WithSeconds(text)) : Hocon(child))));
+        return this;
     }
 
-    /// <summary>Reads the servers' ids and addresses.</summary>
-    /// <param name="members">The section.</param>
-    /// <param name="sources">The sources of the configuration, the weakest first.</param>
-    public void ReadMembers(IConfigurationSection members, IEnumerable<IConfigurationProvider> sources)
+    private SettingsSection Section(string name, Action<IConfigurationSection> read) => Add(name, section =>
+    {
+        if (!string.IsNullOrEmpty(section.Value))
+            Refuse(
+                section,
+                $"is a single value. Expected a section or a list: keys that start with {section.Path}:");
+        read(section);
+    });
+
+    private SettingsSection Add(string name, Action<IConfigurationSection> read)
+    {
+        _readers.TryAdd(name, read);
+        return this;
+    }
+
+    private void Refuse(IConfigurationSection section, string mistake) =>
+        found.Mistakes.Add($"{section.Path} {mistake}");
+
+    // TlsSettings checks the keys.
+    private void ReadTls(IConfigurationSection section)
+    {
+        foreach (var child in section.GetChildren())
+            found.Values.Add(new($"tls.{KeyOf(child)}", child.Path, Hocon(child)));
+    }
+
+    private void ReadSeeds(IConfigurationSection seeds) =>
+        found.Values.Add(NamedValue.Texts("client.seeds", nameof(RaftClientSettings.Seeds), Items(seeds)));
+
+    private void ReadMembers(IConfigurationSection members)
     {
         var addresses = members.GetChildren().ToDictionary(one => one.Key, one => one.Value ?? "");
-        values.AddIfSet("members", "Members", addresses);
+        found.Values.Add(NamedValue.Members(addresses));
 
         // The configuration ignores the case of keys and picks any spelling, but n2 and N2 are two servers.
-        var first = sources.SelectMany(source => source.GetChildKeys([], members.Path))
+        var first = ((root as IConfigurationRoot)?.Providers ?? [])
+            .SelectMany(source => source.GetChildKeys([], members.Path))
             .Distinct(StringComparer.OrdinalIgnoreCase);
         foreach (var id in first.Except(addresses.Keys))
-            mistakes.Add(
+            found.Mistakes.Add(
                 $"{members.Path}:{id} is spelt in another case elsewhere, perhaps in an environment "
                 + "variable, which would rename the server. Spell the id the same everywhere.");
     }
 
-    private SettingsSection Add(string name, Action<IConfigurationSection> read)
-    {
-        _options.Add(name, read);
-        return this;
-    }
-
-    private string Unknown(IConfigurationSection section, IConfigurationSection child, IEnumerable<string> settings) =>
-        $"{child.Path} is not a setting." + (Spelling.Nearest(child.Key, settings.Concat(_options.Keys)) is { } nearest
-            ? $" Did you mean {section.Path}:{nearest}?"
-            : "");
+    private static string[] Items(IConfigurationSection list) =>
+        [.. list.GetChildren().Select(item => item.Value ?? "")];
 
     private static HoconValue Hocon(IConfigurationSection section)
     {
         if (section.Value is { } text) return HoconTree.FromText(text);
 
         var children = section.GetChildren().ToArray();
-        return children.All(child => int.TryParse(child.Key, NumberStyles.None, CultureInfo.InvariantCulture, out _))
+        return children.All(IsIndex)
             ? HoconTree.FromItems(children.Select(Hocon))
             : HoconTree.FromPaths(children.Select(child => (KeyOf(child), Hocon(child))));
     }
+
+    private static bool IsIndex(IConfigurationSection item) =>
+        int.TryParse(item.Key, NumberStyles.None, CultureInfo.InvariantCulture, out _);
 
     // Only .NET's configuration settles that 00:05 is five minutes, and not five seconds.
     private static string WithSeconds(string text) =>

@@ -26,7 +26,7 @@ public static class RaftConfiguration
         new AddressSearch().Resolve(AsWritten(config, source, server, dataDirectory), source);
 
     /// <summary>Reads the settings of a server, without looking for it in <c>raft.servers</c>.</summary>
-    internal static RaftNodeSettings AsWritten(Config config, string source, ServerId? server, string? dataDirectory)
+    private static RaftNodeSettings AsWritten(Config config, string source, ServerId? server, string? dataDirectory)
     {
         ArgumentNullException.ThrowIfNull(config);
         var reader = new SettingReader(config);

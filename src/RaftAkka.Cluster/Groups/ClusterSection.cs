@@ -1,0 +1,69 @@
+using Akka.Configuration;
+using RaftAkka.Hosting.Plans;
+using RaftAkka.Persistence;
+using RaftAkka.Persistence.Connections;
+using RaftAkka.Protocol;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Cluster.Groups;
+
+/// <summary>
+/// The section <c>akka.raft-cluster</c>, which also has the options of <c>WithRaftCluster</c>. Its properties
+/// are the settings that concern the whole node, from the section or else from its file.
+/// </summary>
+internal sealed class ClusterSection
+{
+    /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
+    public ClusterSection(Config application)
+    {
+        var mistakes = new List<string>();
+        var section = application.GetConfig(ClusterPlan.Section)?.Root;
+        var own = new SettingReader(section, SettingKeys.Root, mistakes);
+
+        // The empty defaults must not hide the values of the file.
+        Values = SettingValues.InSection(section)
+            .Without(key => key == ClusterPlan.StopDelay || !own.Has(key));
+        var file = HoconFile.Load(own.Text("config-file"), mistakes);
+        var inFile = new SettingReader(file.Section, SettingKeys.Root, mistakes);
+        Servers = ServerList.Split(Source("servers").Texts("servers"));
+        (ClusterId, Address, Listen) = (Text("cluster-id"), Text("address"), Text("listen"));
+        DataDirectory = GroupPlan.DirectoryOf(own, inFile, file.Home);
+        Id = Source("id").Name("id", default, text => new ServerId(text));
+        var journal = application.GetConfig(RaftPersistence.JournalPluginId)?.Root;
+        MayBegin = own.Boolean("auto-initialize", true)
+            && new SettingReader(journal, SettingKeys.Root, mistakes).Boolean("auto-initialize", true);
+
+        mistakes.AddRange(ServerList.Mistakes(Servers, "raft.servers"));
+        mistakes.AddRange(SettingRules.Address(Address, "raft.address"));
+        mistakes.AddRange(SettingRules.Listen(Listen, "raft.listen"));
+        mistakes.AddRange(((string[])["members", "group", "join", "client.seeds"])
+            .Where(key => Source(key).Has(key))
+            .Select(key => $"raft.{key} has no use here. Set only servers."));
+        if (Servers.Count == 0 && (DataDirectory is null || Address is not null))
+            mistakes.Add(
+                "raft.servers is missing. Set it, or set only data-directory for one embedded server.");
+        SettingRules.Require(ClusterPlan.Owner, mistakes);
+
+        SettingReader Source(string key) => own.Has(key) ? own : inFile;
+
+        string? Text(string key) => Source(key).Text(key);
+    }
+
+    /// <summary>The values of the section for both groups.</summary>
+    public SettingValues Values { get; }
+
+    public IReadOnlyList<string> Servers { get; }
+
+    public string? ClusterId { get; }
+
+    public string? Address { get; }
+
+    public string? Listen { get; }
+
+    public string? DataDirectory { get; }
+
+    public ServerId Id { get; }
+
+    /// <summary>Whether servers that are all empty may begin a new journal.</summary>
+    public bool MayBegin { get; }
+}

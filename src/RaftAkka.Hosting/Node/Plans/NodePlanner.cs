@@ -1,0 +1,119 @@
+using RaftAkka.Protocol;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Hosting.Plans;
+
+/// <summary>
+/// Turns sources of settings into the plans of a node's servers and clients. Every way of hosting ends here,
+/// and differs only in its list of sources. <see cref="SettingTables"/> has a row for each setting.
+/// </summary>
+/// <param name="sources">The sources, the strongest first.</param>
+/// <param name="mistakes">Gets all mistakes. A plan is only valid if there are none.</param>
+internal sealed class NodePlanner(IReadOnlyList<SettingValues> sources, List<string> mistakes)
+{
+    private const string DataDirectory = "data-directory";
+
+    private readonly SettingLayers _layers = new(sources);
+
+    /// <summary>
+    /// False in the application's actor system, whose settings for Akka are not ours to check.
+    /// </summary>
+    public bool HasOwnSystem { get; init; } = true;
+
+    /// <summary>
+    /// False for a user who writes no code, so that a missing setting is called by its key.
+    /// </summary>
+    public bool HasOptions { get; init; } = true;
+
+    /// <summary>Plans a hosted server, and finds it in <c>raft.servers</c>.</summary>
+    /// <param name="group">The group's name if no source has one.</param>
+    /// <param name="machine">Creates the state machine; null if the user has chosen none.</param>
+    /// <param name="tune">Changes the settings after all sources; null for no changes.</param>
+    public ServerPlan Server(
+        string group, Func<IServiceProvider, IStateMachine>? machine,
+        Func<RaftNodeSettings, RaftNodeSettings>? tune = null)
+    {
+        var settings = ServerSettings(group, tune);
+        if (settings.DataDirectory is { Length: > 0 } path && DirectoryMistake(path) is { } mistake)
+            mistakes.Add($"The data directory \"{path}\" {mistake}");
+        else
+            settings = WithFullDirectory(settings);
+
+        if (machine is null) mistakes.Add("StateMachine is missing: say what the cluster replicates.");
+        try
+        {
+            if (mistakes.Count == 0) settings = new AddressSearch().Resolve(settings, "RaftOptions");
+        }
+        catch (RaftConfigurationException e)
+        {
+            mistakes.AddRange(e.Mistakes);
+        }
+
+        if (HasOwnSystem) OwnSystemRules.Check(_layers.Config, isLoneClient: false, mistakes);
+        return new(settings, machine!, _layers.Config, _layers.Warnings);
+    }
+
+    /// <summary>Plans a hosted client.</summary>
+    /// <param name="group">The group's name if no source has one.</param>
+    /// <param name="server">The server that is hosted with the client; null if there is none.</param>
+    /// <param name="tune">Changes the settings after all sources; null for no changes.</param>
+    /// <param name="serverSystem">The name of the servers' actor system, if it is not the default.</param>
+    public ClientPlan Client(
+        string group, RaftNodeSettings? server, Func<RaftClientSettings, RaftClientSettings>? tune = null,
+        string? serverSystem = null)
+    {
+        var raft = _layers.Reader(mistakes);
+        var usual = new RaftClientSettings
+        {
+            Cluster = server?.Cluster ?? default,
+            Group = server?.Group ?? new GroupName(group),
+            Seeds = server?.Seeds ?? raft.SeedsOfServers() ?? [],
+        };
+        if (serverSystem is not null) usual = usual with { ServerSystem = serverSystem };
+
+        var settings = Read(SettingTables.Client, usual, tune);
+        if (HasOwnSystem) OwnSystemRules.Check(_layers.Config, isLoneClient: server is null, mistakes);
+        return new(settings, _layers.Config, _layers.Warnings);
+    }
+
+    /// <summary>A server's settings, with its data directory as it is written.</summary>
+    public RaftNodeSettings ServerSettings(
+        string group, Func<RaftNodeSettings, RaftNodeSettings>? tune = null)
+    {
+        var usual = new RaftNodeSettings
+        {
+            Cluster = default,
+            Group = new GroupName(group),
+            Server = default,
+            Members = [],
+            DataDirectory = "",
+        };
+        var settings = Read(SettingTables.Node, usual, tune);
+        return _layers.HomeOf("backup.target") is { Length: > 0 } home
+            ? settings with { BackupTarget = PathRules.TargetFrom(home, settings.BackupTarget) }
+            : settings;
+    }
+
+    /// <summary>The rest of a sentence about an unusable data directory; null if it is usable.</summary>
+    public string? DirectoryMistake(string path) => PathRules.Mistake(path, _layers.HomeOf(DataDirectory));
+
+    /// <summary>Lets a relative data directory from a file start at that file's directory.</summary>
+    public RaftNodeSettings WithFullDirectory(RaftNodeSettings settings) =>
+        _layers.HomeOf(DataDirectory) is { Length: > 0 } home
+            ? settings with { DataDirectory = Path.GetFullPath(settings.DataDirectory, home) }
+            : settings;
+
+    // A setting without a source keeps its usual value. If it needs one, its row says so.
+    private TSettings Read<TSettings>(
+        SettingTable<TSettings> table, TSettings usual, Func<TSettings, TSettings>? tune)
+    {
+        var unset = table.Settings.Where(setting => HasOptions && !_layers.IsSet(setting.Key))
+            .ToDictionary(setting => setting.Key, setting => setting.Property);
+        var reader = new SettingReader(
+            _layers.Config, key => unset.GetValueOrDefault(key) ?? _layers.NameOf(key));
+        var settings = table.Read(reader, usual, unset.ContainsValue);
+        if (tune is not null) settings = tune(settings);
+        mistakes.AddRange([.. reader.Mistakes, .. table.Mistakes(settings, reader)]);
+        return settings;
+    }
+}

@@ -1,0 +1,24 @@
+using Akka.Configuration;
+using RaftAkka.Protocol;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Hosting.Plans;
+
+/// <summary>What a hosted server starts with.</summary>
+/// <param name="Settings">Its settings.</param>
+/// <param name="Machine">Creates its state machine.</param>
+/// <param name="Config">The HOCON of all sources, for an actor system of its own.</param>
+/// <param name="SourceWarnings">The warnings about its sources.</param>
+internal sealed record ServerPlan(
+    RaftNodeSettings Settings, Func<IServiceProvider, IStateMachine> Machine, Config Config,
+    IReadOnlyList<string> SourceWarnings)
+{
+    /// <summary>Whether the application stops when the server fails.</summary>
+    public bool StopsApplicationOnFailure { get; init; }
+
+    /// <summary>What is suspicious in the settings, but may be meant.</summary>
+    public IEnumerable<string> Warnings => SourceWarnings.Concat(SettingWarnings.Of(Config, Settings));
+
+    /// <summary>The server's values, as a source for the client that is hosted with it.</summary>
+    public SettingValues Values => new(Config);
+}
