@@ -114,8 +114,7 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
         var isEmbedded = directory is not null && !hasPeers;
         var server = directory is null
             ? null
-            : new NodePlanner(
-                [OfServer(directory, TargetOf(own, raft, file), isEmbedded), .. sources], mistakes)
+            : new NodePlanner([OfServer(directory, isEmbedded), .. sources], mistakes)
                 .Server("raft", _ => new JournalMachine());
         SettingRules.Require(owner, mistakes);
         if (server is not null && mustNotBegin && server.Settings.BackupRestore is not null)
@@ -139,18 +138,11 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
                 + "auto-initialize = on to begin an empty journal.");
     }
 
-    // A relative path in config-file starts at that file's directory.
-    private static string? TargetOf(SettingReader section, SettingReader merged, SettingValues file) =>
-        !section.Has("backup.target") && file.Home.Length > 0
-            ? PathRules.TargetFrom(file.Home, merged.Text("backup.target"))
-            : null;
-
-    private static SettingValues OfServer(string directory, string? target, bool isEmbedded)
+    private static SettingValues OfServer(string directory, bool isEmbedded)
     {
         var alone = new Dictionary<string, string> { [EmbeddedId] = EmbeddedAddress.Placeholder };
         return SettingValues.Of(
             NamedValue.Text("data-directory", "DataDirectory", directory),
-            NamedValue.Text("backup.target", "BackupTarget", target),
             isEmbedded ? NamedValue.Text("id", "Server", EmbeddedId) : null,
             isEmbedded ? NamedValue.Members(alone) : null);
     }

@@ -134,6 +134,9 @@ internal static class CheckVerb
             Decided("raft.id", id, arguments.Id), Decided("raft.data-directory", data, arguments.Data),
             Decided(
                 "raft.address", node.Settings.Address ?? "", (object?)arguments.Port ?? arguments.Address),
+            .. node.Settings.BackupTarget is null
+                ? [("raft.backup.target", HoconTree.FromText(""))]
+                : Array.Empty<(string, HoconValue)>(),
         ]);
         var ofTls = TlsCheck.Run(node.Config, node.Settings, DateTimeOffset.UtcNow);
         return new Use(

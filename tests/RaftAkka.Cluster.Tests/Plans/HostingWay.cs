@@ -13,6 +13,8 @@ namespace RaftAkka.Cluster.Tests.Plans;
 internal sealed record HostingWay(
     string Name, Type? Options, string Sources, string Least, Action<PlanInputs, PlanFacts> MakePlans)
 {
+    public bool HasServer => !Name.EndsWith("client", StringComparison.OrdinalIgnoreCase);
+
     /// <summary>Whether a user can write these inputs for this way.</summary>
     public bool Takes(PlanInputs inputs) => !inputs.Sources.Except(Sources.Split(' ')).Any()
         && inputs.Pairs("code").All(pair => Options!.GetProperty(pair.Name.Split(':')[0]) is not null);

@@ -88,10 +88,12 @@ internal sealed class NodePlanner(IReadOnlyList<SettingValues> sources, List<str
             Members = [],
             DataDirectory = "",
         };
-        var settings = Read(SettingTables.Node, usual, tune);
-        return _layers.HomeOf("backup.target") is { Length: > 0 } home
-            ? settings with { BackupTarget = PathRules.TargetFrom(home, settings.BackupTarget) }
-            : settings;
+        var home = _layers.HomeOf("backup.target");
+        return Read(SettingTables.Node, usual, read =>
+        {
+            var settings = tune is null ? read : tune(read);
+            return settings with { BackupTarget = TargetRules.Resolve(settings.BackupTarget, home) };
+        });
     }
 
     /// <summary>The rest of a sentence about an unusable data directory; null if it is usable.</summary>

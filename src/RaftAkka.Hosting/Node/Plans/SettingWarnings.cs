@@ -27,6 +27,12 @@ internal static class SettingWarnings
         if (config.GetString("raft.data-directory") is { } path && PathRules.Doubt(path) is { } doubt)
             yield return $"The data directory \"{path}\" {doubt} Move its data before you change it.";
 
+        if (new SettingReader(config).Text("backup.target") is { } target
+            && server.BackupTarget?.EndsWith(target, StringComparison.Ordinal) is true
+            && TargetRules.Doubt(target) is { } odd)
+            yield return $"Backups go to the folder {Path.GetFullPath(server.BackupTarget)}, only because it "
+                + $"already has files. Its setting {odd}";
+
         var ids = server.Members.Select(member => member.Server.Value);
         foreach (var same in ids.GroupBy(id => id, StringComparer.OrdinalIgnoreCase))
             if (same.Count() > 1)

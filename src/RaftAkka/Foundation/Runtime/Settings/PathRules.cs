@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using RaftAkka.Targets;
 
 namespace RaftAkka.Settings;
 
@@ -32,14 +31,6 @@ internal static partial class PathRules
             "is a path of Windows. Write one of this system.",
         _ => null,
     };
-
-    /// <summary>
-    /// A backup target from a settings file, where a relative path starts at that file's directory.
-    /// </summary>
-    public static string? TargetFrom(string home, string? target) =>
-        target is null || BackupTargets.IsAddress(target) || Mistake(target, home) is not null
-            ? target
-            : Path.GetFullPath(target, home);
 
     [GeneratedRegex(@"\$[{(]|(^|/)\$[A-Za-z_]|%[A-Za-z_]{3,}%")]
     private static partial Regex Variable();

@@ -40,6 +40,7 @@ public static class RaftConfiguration
             nameof(RaftNodeSettings.DataDirectory) => dataDirectory is not null,
             _ => false,
         });
+        settings = settings with { BackupTarget = TargetRules.Resolve(settings.BackupTarget, home: "") };
         SettingRules.Require(source, [.. reader.Mistakes, .. SettingTables.Node.Mistakes(settings, reader)]);
         return settings;
     }

@@ -33,7 +33,7 @@ internal static class SettingRules
     public static IEnumerable<string> BackupTarget(string? target, string name)
     {
         if (target is null) return [];
-        if (PathRules.Mistake(target) is { } mistake) return [$"{name} {mistake}"];
+        if (TargetRules.Mistake(target) is { } mistake) return [$"{name} {mistake}"];
 
         try
         {
