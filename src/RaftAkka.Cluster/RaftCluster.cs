@@ -38,6 +38,7 @@ public sealed class RaftCluster : IExtension
     internal RaftCluster(ExtendedActorSystem system)
     {
         RequireSettings(system);
+        if (system.Settings.Setup.Get<SectionCheck>() is { HasValue: true } check) check.Value.Verify(system);
         var found = system.Settings.Setup.Get<NodeLocation>();
         var plan = new ClusterPlan(system.Settings.Config, system.Name, found.HasValue ? found.Value : null);
         SettingWarnings.Log(system, plan.CheckDirectory());

@@ -58,8 +58,9 @@ public static class RaftClusterHosting
     /// <summary>Gives a node the journal, the lease, reminders and its Akka cluster.</summary>
     /// <param name="builder">The builder of the application's actor system.</param>
     /// <param name="section">
-    /// Its keys are named like the <see cref="RaftClusterOptions"/>, and any other key is a mistake.
-    /// <c>Servers</c> is a list, or one text with commas.
+    /// Its keys are named like the properties of <see cref="RaftClusterOptions"/> and
+    /// <see cref="RaftNodeSettings"/>, and below <c>Client</c> like those of
+    /// <see cref="RaftClientSettings"/>. It also takes <c>Tls</c> and <c>StopDelay</c>.
     /// </param>
     /// <param name="configure">Changes the options afterwards; null to leave them.</param>
     /// <returns>The same builder.</returns>
@@ -70,7 +71,7 @@ public static class RaftClusterHosting
         ArgumentNullException.ThrowIfNull(section);
         return builder.WithRaftCluster(options =>
         {
-            options.Read(section);
+            builder.AddSetup(options.Read(section));
             configure?.Invoke(options);
         });
     }

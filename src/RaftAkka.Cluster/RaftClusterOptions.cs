@@ -1,5 +1,6 @@
 using Akka.Persistence.Hosting;
 using Microsoft.Extensions.Configuration;
+using RaftAkka.Cluster.Groups;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Settings;
 
@@ -27,6 +28,8 @@ public sealed class RaftClusterOptions
         .Text("backup.restore", o => o.BackupRestore, (o, x) => o.BackupRestore = x)
         .Switch("auto-initialize", o => o.AutoInitialize, (o, x) => o.AutoInitialize = x);
 
+    private readonly SectionValues _configured = new();
+
     /// <summary>The directory of this node's servers; empty for a client.</summary>
     public string DataDirectory { get; set; } = "";
 
@@ -47,7 +50,7 @@ public sealed class RaftClusterOptions
     /// <summary>The cluster's name, which is stored with the data. Default: the actor system's.</summary>
     public string? Cluster { get; set; }
 
-    /// <summary>A HOCON file with a section <c>raft</c>, for TLS and other settings. Default: none.</summary>
+    /// <summary>A HOCON file with a section <c>raft</c>, for any other settings. Default: none.</summary>
     public string? ConfigFile { get; set; }
 
     /// <summary>
@@ -66,13 +69,15 @@ public sealed class RaftClusterOptions
     public Action<AkkaPersistenceJournalBuilder>? Journal { get; set; }
 
     /// <summary>These options as a source of settings.</summary>
-    internal SettingValues Values => SettingValues.Of(Table.ValuesOf(this));
+    internal SettingValues Values => _configured.Below(Table.ValuesOf(this));
 
+    /// <summary>Fills the options from a section, and returns what the start has to verify.</summary>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
-    internal void Read(IConfigurationSection section)
+    internal SectionCheck Read(IConfigurationSection section)
     {
-        var found = new SectionValues();
-        Table.Bind(this, new SettingsSection(found, root: null)).Read(section);
-        SettingRules.Require($"The section {section.Path}", found.Mistakes);
+        Table.Bind(this, new SettingsSection(_configured, root: null))
+            .Value("StopDelay", ClusterPlan.StopDelay).Value("ClientHost", "client-host")
+            .OfGroup().Read(section);
+        return new SectionCheck(section, _configured).RequireValidValues();
     }
 }

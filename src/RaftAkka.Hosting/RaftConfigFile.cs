@@ -27,13 +27,11 @@ namespace RaftAkka.Hosting;
 /// </remarks>
 public sealed class RaftConfigFile
 {
-    private readonly SettingValues _values;
+    private readonly IReadOnlyList<SettingValues> _sources;
+    private readonly SettingLayers _layers;
 
-    private RaftConfigFile(string path, Config defaults)
-    {
-        var file = HoconFile.Load(path);
-        (Path, _values) = (path, file with { Config = file.Config.WithFallback(defaults) });
-    }
+    private RaftConfigFile(string path, IReadOnlyList<SettingValues> sources) =>
+        (Path, _sources, _layers) = (path, sources, new SettingLayers(sources));
 
     /// <summary>The path with which the file was loaded.</summary>
     public string Path { get; }
@@ -42,10 +40,10 @@ public sealed class RaftConfigFile
     /// The content of the files, including Akka's settings but without defaults. Use it before the defaults
     /// of an actor system: <c>file.Config.WithFallback(ReferenceConfig.Node)</c>.
     /// </summary>
-    public Config Config => _values.Config;
+    public Config Config => _layers.Config;
 
     /// <summary>What is suspicious in the files, but may be meant.</summary>
-    internal IReadOnlyList<string> Warnings => _values.Warnings;
+    internal IReadOnlyList<string> Warnings => _layers.Warnings;
 
     /// <summary>Loads a file and its included files.</summary>
     /// <param name="path">The path of the file.</param>
@@ -55,11 +53,14 @@ public sealed class RaftConfigFile
     public static RaftConfigFile Load(string path)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
-        return new RaftConfigFile(path, Config.Empty);
+        return new RaftConfigFile(path, [HoconFile.Load(path)]);
     }
 
     /// <summary>Loads a file over the defaults of a state machine.</summary>
-    internal static RaftConfigFile Load(string path, Config defaults) => new(path, defaults);
+    internal static RaftConfigFile Load(string path, Config defaults) => new(path, [HoconFile.Load(path), new(defaults)]);
+
+    /// <summary>The same file below a stronger source.</summary>
+    internal RaftConfigFile Below(SettingValues stronger) => new(Path, [stronger, .. _sources]);
 
     /// <summary>
     /// The settings of a server. A relative <c>raft.data-directory</c> starts at the file's directory, not at
@@ -83,16 +84,14 @@ public sealed class RaftConfigFile
         if (dataDirectory is not null) given.Add(("data-directory", dataDirectory));
 
         var mistakes = new List<string>();
-        var planner = new NodePlanner([SettingValues.OfTexts(given), _values], mistakes) { HasOptions = false };
+        var planner = new NodePlanner([SettingValues.OfTexts(given), .. _sources], mistakes) { HasOptions = false };
         var settings = planner.ServerSettings("raft");
         SettingRules.Require(Path, mistakes);
         if (dataDirectory is not null) return settings with { DataDirectory = dataDirectory };
 
-        const string Key = "raft.data-directory";
+        var (name, where) = (_layers.NameOf("data-directory"), HoconTree.Where(Config.GetValue("raft.data-directory")));
         if (planner.DirectoryMistake(settings.DataDirectory) is { } mistake)
-            throw new RaftConfigurationException(Path, [
-                $"{Key} is \"{settings.DataDirectory}\", which {mistake}{HoconTree.Where(Config.GetValue(Key))}",
-            ]);
+            throw new RaftConfigurationException(Path, [$"{name} is \"{settings.DataDirectory}\", which {mistake}{where}"]);
         return planner.WithFullDirectory(settings);
     }
 

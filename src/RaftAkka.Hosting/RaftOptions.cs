@@ -136,8 +136,9 @@ public sealed class RaftOptions
     /// <summary>Fills the options from their section. The client and other groups read parts of it.</summary>
     internal RaftOptions Read(IConfigurationSection section, IConfiguration? root)
     {
-        Table.Bind(this, new SettingsSection(Configured, root)).OfServer()
+        Table.Bind(this, new SettingsSection(Configured, root)).OfServer().OfEtcd()
             .Ignore(ConfiguredOptions.Client).Ignore(ConfiguredOptions.Groups).Read(section);
+        if (root is not null) Configured.CheckLists(root);
         return this;
     }
 }

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
+using Microsoft.Extensions.Configuration;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
@@ -52,6 +53,25 @@ public static class SharedSystemHosting
 
     /// <summary>Hosts a server in this actor system.</summary>
     /// <param name="builder">The builder of the actor system.</param>
+    /// <param name="section">A section with the keys of the section <c>Raft</c> of <c>AddRaft</c>.</param>
+    /// <param name="configure">Changes the options afterwards, and sets the state machine.</param>
+    /// <returns>The same builder.</returns>
+    /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
+    public static AkkaConfigurationBuilder WithRaftInSharedSystem(
+        this AkkaConfigurationBuilder builder, IConfigurationSection section, Action<RaftOptions> configure)
+    {
+        ArgumentNullException.ThrowIfNull(section);
+        ArgumentNullException.ThrowIfNull(configure);
+        return builder.WithRaftInSharedSystem(options =>
+        {
+            var check = new SectionCheck(section, options.Read(section, root: null).Configured);
+            builder.WithStart((system, _) => check.Verify(system));
+            configure(options);
+        });
+    }
+
+    /// <summary>Hosts a server in this actor system.</summary>
+    /// <param name="builder">The builder of the actor system.</param>
     /// <param name="settings">The settings of the server.</param>
     /// <param name="machine">Creates a new, empty state machine.</param>
     /// <param name="configureRemoting">Whether to configure remoting to listen on the server's own address.</param>
@@ -98,6 +118,25 @@ public static class SharedSystemHosting
         return builder.StartClient(
             system => OptionPlans.SharedClient(options, system.Settings.Config, system.Name).Settings, options.ListenOn,
             options.DrainTimeout);
+    }
+
+    /// <summary>Starts a client in this actor system.</summary>
+    /// <param name="builder">The builder of the actor system.</param>
+    /// <param name="section">A section with the keys of the section <c>Raft:Client</c> of <c>AddRaft</c>.</param>
+    /// <param name="configure">Changes the options afterwards; null to leave them.</param>
+    /// <returns>The same builder.</returns>
+    /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
+    public static AkkaConfigurationBuilder WithRaftClientInSharedSystem(
+        this AkkaConfigurationBuilder builder, IConfigurationSection section,
+        Action<RaftClientOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(section);
+        return builder.WithRaftClientInSharedSystem(options =>
+        {
+            var check = new SectionCheck(section, options.Read(section, root: null).Configured);
+            builder.WithStart((system, _) => check.Verify(system));
+            configure?.Invoke(options);
+        });
     }
 
     /// <summary>Starts a client in this actor system.</summary>

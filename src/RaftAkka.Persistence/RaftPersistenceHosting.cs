@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Persistence.Hosting;
+using Microsoft.Extensions.Configuration;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence.Connections;
@@ -26,6 +27,29 @@ public static partial class RaftPersistenceHosting
     {
         ArgumentException.ThrowIfNullOrEmpty(dataDirectory);
         return builder.WithRaftPersistence(options => options.DataDirectory = dataDirectory);
+    }
+
+    /// <summary>Stores events and snapshots in an embedded server or in a cluster.</summary>
+    /// <param name="builder">The builder of the application's actor system.</param>
+    /// <param name="section">
+    /// Its keys are named like the properties of <see cref="RaftPersistenceOptions"/> and
+    /// <see cref="RaftNodeSettings"/>, and below <c>Client</c> like those of
+    /// <see cref="RaftClientSettings"/>. It also takes <c>Tls</c>. Only code sets <c>Identifier</c> and
+    /// <c>IsDefaultPlugin</c>.
+    /// </param>
+    /// <param name="configure">Changes the options afterwards; null to leave them.</param>
+    /// <returns>The same builder.</returns>
+    public static AkkaConfigurationBuilder WithRaftPersistence(
+        this AkkaConfigurationBuilder builder, IConfigurationSection section,
+        Action<RaftPersistenceOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(section);
+        return builder.WithRaftPersistence(options =>
+        {
+            var check = options.Read(section);
+            builder.WithStart((system, _) => check.Verify(system));
+            configure?.Invoke(options);
+        });
     }
 
     /// <summary>Stores events and snapshots in an embedded server or in a cluster.</summary>

@@ -1,4 +1,5 @@
 using Akka.Persistence.Hosting;
+using Microsoft.Extensions.Configuration;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Settings;
 
@@ -10,24 +11,29 @@ namespace RaftAkka.Persistence;
 /// </summary>
 public sealed class RaftPersistenceOptions
 {
+    // After an empty variable, a server would become a client, or each copy would have a journal of its own.
     private static readonly OptionTable<RaftPersistenceOptions> Table =
         new OptionTable<RaftPersistenceOptions>()
-            .Text("data-directory", o => o.DataDirectory)
-            .Text("cluster-id", o => o.Cluster)
-            .Text("group", o => o.Group)
-            .Text("id", o => o.Server)
+            .Text(
+                "data-directory", o => o.DataDirectory, (o, x) => o.DataDirectory = x,
+                ifEmpty: "Name the directory, or remove the setting for a client.")
+            .Text("cluster-id", o => o.Cluster, (o, x) => o.Cluster = x)
+            .Text("group", o => o.Group, (o, x) => o.Group = x)
+            .Text("id", o => o.Server, (o, x) => o.Server = x)
             .Value(o => NamedValue.Members(o.Members))
-            .List("servers", o => o.Servers)
-            .Text("address", o => o.Address)
+            .List("servers", o => o.Servers, ifEmpty: "List the servers' addresses, or remove the setting.")
+            .Text("address", o => o.Address, (o, x) => o.Address = x)
             .Value(o => NamedValue.Text("join", nameof(Join), o.Join ? "on" : null))
-            .Text("listen", o => o.Listen)
-            .List("client.seeds", o => o.Seeds)
-            .Text("client-host", o => o.ClientHost)
-            .Text("config-file", o => o.ConfigFile)
-            .Text("serializer", o => o.Serializer)
-            .Switch("auto-initialize", o => o.AutoInitialize)
-            .Text("backup.target", o => o.BackupTarget)
-            .Text("backup.restore", o => o.BackupRestore);
+            .Text("listen", o => o.Listen, (o, x) => o.Listen = x)
+            .List("client.seeds", o => o.Seeds, ifEmpty: "List the addresses, or remove the setting.")
+            .Text("client-host", o => o.ClientHost, (o, x) => o.ClientHost = x)
+            .Text("config-file", o => o.ConfigFile, (o, x) => o.ConfigFile = x)
+            .Text("serializer", o => o.Serializer, (o, x) => o.Serializer = x)
+            .Switch("auto-initialize", o => o.AutoInitialize, (o, x) => o.AutoInitialize = x)
+            .Text("backup.target", o => o.BackupTarget, (o, x) => o.BackupTarget = x)
+            .Text("backup.restore", o => o.BackupRestore, (o, x) => o.BackupRestore = x);
+
+    private readonly SectionValues _configured = new();
 
     /// <summary>
     /// The directory of the server in this process; empty for a client. Without <see cref="Members"/> or
@@ -125,5 +131,14 @@ public sealed class RaftPersistenceOptions
     public Action<AkkaPersistenceSnapshotBuilder>? SnapshotStore { get; set; }
 
     /// <summary>These options as a source of the journal's settings.</summary>
-    internal SettingValues Values => SettingValues.Of(Table.ValuesOf(this));
+    internal SettingValues Values => _configured.Below(Table.ValuesOf(this));
+
+    /// <summary>Fills the options from a section, and returns what the start has to verify.</summary>
+    /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
+    internal SectionCheck Read(IConfigurationSection section)
+    {
+        Table.Bind(this, new SettingsSection(_configured, root: null))
+            .Value(nameof(Join), "join").OfGroup().Read(section);
+        return new SectionCheck(section, _configured).RequireValidValues();
+    }
 }

@@ -141,7 +141,6 @@ public sealed class RaftOptionsTests : HostedApplication
     [Theory]
     [InlineData("Tls", "true", "Tls is a single value")]
     [InlineData("Members", "n1=127.0.0.1:1", "Members is a single value")]
-    [InlineData("Client:Seeds", "127.0.0.1:1", "Client:Seeds is a single value")]
     [InlineData("Groups:stock:Server", "n1", "Groups has no effect")]
     public async Task A_value_of_the_wrong_shape_is_a_mistake(string key, string value, string mistake)
     {

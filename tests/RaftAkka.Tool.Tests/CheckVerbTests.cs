@@ -193,9 +193,24 @@ public sealed class CheckVerbTests : IDisposable
         Assert.Contains("not UTF-8", new Calling().With("check", FilePath).Error, StringComparison.Ordinal);
     }
 
-    private Called Check(string lines)
+    [Theory]
+    [InlineData("snapshots.keep=3", 0, "raft.snapshots.keep = 3\n")]
+    [InlineData("raft.tls.check-host=off", 0, "raft.tls.check-host = off\n")]
+    [InlineData("etcd.listen=h:2", 0, "etcd calls and watches")]
+    [InlineData("backup.target=off", 0, "raft.backup.target = \"\"\n")]
+    [InlineData("snapshots.keep=many", 2, "SnapshotsKept is 'many'")]
+    [InlineData("snapshots.keep", 2, "--set needs a key and a value")]
+    public void A_flag_takes_precedence_over_the_file(string setting, int status, string expected)
+    {
+        var called = Check("raft { snapshots.keep = 4, backup.target = backups }", "--set", setting);
+
+        Assert.Equal(status, called.Status);
+        Assert.Contains(expected, called.Out + called.Error, StringComparison.Ordinal);
+    }
+
+    private Called Check(string lines, params string[] flags)
     {
         File.WriteAllText(FilePath, $"{Node}\n{lines}");
-        return new Calling().With("check", FilePath);
+        return new Calling().With(["check", FilePath, .. flags]);
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Event;
+using Microsoft.Extensions.Configuration;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
 
@@ -15,6 +16,12 @@ internal sealed record NodeArguments(
 {
     /// <summary>The server's address, which overrides <c>raft.address</c> in the file; or null.</summary>
     public string? Address { get; init; }
+
+    /// <summary>The values of <c>--set</c>, each as <c>KEY=VALUE</c>; null if there are none.</summary>
+    public IReadOnlyList<string>? Settings { get; init; }
+
+    /// <summary>The environment's variables; null for those of this process.</summary>
+    public IConfiguration? Environment { get; init; }
 
     /// <summary>Finds the server among <c>raft.servers</c>. By default it waits for no DNS record.</summary>
     public AddressSearch Search { get; init; } = new() { Timeout = TimeSpan.Zero };

@@ -47,11 +47,12 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool U
     /// <exception cref="RaftAkka.Settings.RaftConfigurationException">The file has mistakes.</exception>
     /// <exception cref="ToolException">Another server has the port.</exception>
     public static NodeFile Load(NodeArguments arguments, NodeMachine? machine = null) =>
-        From(Open(arguments.File, machine ??= NodeMachine.Store), arguments, machine);
+        From(Open(arguments, machine ??= NodeMachine.Store), arguments, machine);
 
-    /// <summary>Loads a file over the defaults of a process that only runs a server of this machine.</summary>
-    public static RaftConfigFile Open(string path, NodeMachine machine) =>
-        RaftConfigFile.Load(path, machine.Defaults.WithFallback("raft.schedule-collections = on"));
+    /// <summary>Loads a file below its overrides, and over the defaults of a process that only runs a server.</summary>
+    public static RaftConfigFile Open(NodeArguments arguments, NodeMachine machine) =>
+        RaftConfigFile.Load(arguments.File, machine.Defaults.WithFallback("raft.schedule-collections = on"))
+            .Below(NodeOverrides.Read(arguments));
 
     public static NodeFile From(RaftConfigFile file, NodeArguments arguments, NodeMachine machine)
     {

@@ -46,6 +46,7 @@ internal static class CheckVerb
             HelpName = "HOST:PORT",
             CustomParser = Parse.Address,
         };
+        var set = NodeOverrides.MakeOption();
         var verb = new Verb(
             "check",
             "Checks a settings file and its certificates. Writes the effective settings without "
@@ -54,13 +55,14 @@ internal static class CheckVerb
             $"{program} check hocon/node1.conf",
             $"{program} check hocon/cluster.conf --id n2 --data /var/lib/raft/n2")
         {
-            file, id, port, address, data,
+            file, id, port, address, data, set,
         };
         verb.SetAction(result => Run(console, machine, new NodeArguments(
             result.GetRequiredValue(file), result.GetValue(id), result.GetValue(port),
             result.GetValue(data), false)
         {
             Address = result.GetValue(address),
+            Settings = result.GetValue(set),
         }));
         return verb;
     }
@@ -68,7 +70,7 @@ internal static class CheckVerb
     private static int Run(ToolConsole console, NodeMachine machine, NodeArguments arguments)
     {
         // A client's file may include that of the cluster, so members do not make it a server's.
-        var file = NodeFile.Open(arguments.File, machine);
+        var file = NodeFile.Open(arguments, machine);
         var journals = JournalsIn(file);
         var raft = new SettingReader(file.Config);
         var hasSeeds = file.Config.GetValue("raft.client.seeds") is { } seeds

@@ -49,6 +49,8 @@ internal sealed class NodeVerb
         HelpName = "DIR",
     };
 
+    private readonly Option<string[]> _set = NodeOverrides.MakeOption();
+
     private readonly Option<LogLevel?> _level = new("--log-level")
     {
         Description = "The least important events to log: error, warning, info or debug. Default: akka.loglevel in the "
@@ -108,13 +110,14 @@ internal sealed class NodeVerb
             $"{program} node hocon/local.conf --port 4051 --data hocon/data/4051",
             $"{program} node hocon/cluster.conf --id n2 --data /var/lib/raft/n2")
         {
-            _file, _id, _port, _address, _listen, _data, _level, _format, _http, _etcd, _stopOnInputEnd, _verbose,
+            _file, _id, _port, _address, _listen, _data, _set, _level, _format, _http, _etcd, _stopOnInputEnd, _verbose,
         };
         verb.SetAction(result => run(new NodeArguments(
             result.GetRequiredValue(_file), result.GetValue(_id), result.GetValue(_port), result.GetValue(_data),
             result.GetValue(_stopOnInputEnd))
         {
             Address = result.GetValue(_address),
+            Settings = result.GetValue(_set) is { Length: > 0 } settings ? settings : null,
             Listen = result.GetValue(_listen),
             LogLevel = result.GetValue(_level),
             LogFormat = result.GetValue(_format),

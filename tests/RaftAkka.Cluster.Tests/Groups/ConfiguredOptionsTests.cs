@@ -29,7 +29,10 @@ public sealed class ConfiguredOptionsTests
     [Theory]
     [InlineData("Servers=", "RaftCluster:Servers is empty")]
     [InlineData("DataDirectory=", "RaftCluster:DataDirectory is empty")]
-    [InlineData("Server=a:1", "Did you mean RaftCluster:Servers?")]
+    [InlineData("Serverz=a:1", "Did you mean RaftCluster:Server")]
+    [InlineData("Server=a:1", "RaftCluster:Server is 'a:1'. Expected a name")]
+    [InlineData("Healing:ReplaceEmpty=on", "Did you mean RaftCluster:ReplacesEmpty?")]
+    [InlineData("Client:Timeout=soon", "RaftCluster:Client:Timeout is 'soon'")]
     [InlineData("AutoInitialize=never", "Expected true or false")]
     public void A_mistake_is_refused(string settings, string expected) => Assert.Contains(
         expected, Assert.Throws<RaftConfigurationException>(() => Read(settings)).Message,

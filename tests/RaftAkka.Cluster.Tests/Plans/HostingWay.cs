@@ -7,7 +7,7 @@ namespace RaftAkka.Cluster.Tests.Plans;
 /// <summary>One way of hosting, which makes its plans and starts nothing.</summary>
 /// <param name="Name">Its name in the record.</param>
 /// <param name="Options">The type of its options in code; null if it has none.</param>
-/// <param name="Sources">The sources of <see cref="PlanInputs"/> that it has, with spaces.</param>
+/// <param name="Sources">The sources of <see cref="PlanInputs"/> that it has, the strongest first.</param>
 /// <param name="Least">The least inputs with which it starts.</param>
 /// <param name="MakePlans">Makes the plans.</param>
 internal sealed record HostingWay(

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Cluster.Groups;
 using RaftAkka.Hosting;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.KeyValue;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Connections;
@@ -25,12 +26,14 @@ internal static class HostingWays
     private const string Client = $"cluster-id = shop, {Servers}";
     private const string Embedded = "data-directory = \"TMP/data\"";
 
-    private const string OfServices = "code config file root";
+    private const string Configured = "arguments environment json config";
+    private const string OfServices = $"code {Configured} file root";
+    private const string OfShared = $"prepended {OfServices} hocon appended";
     private const string OfCompanion = $"{OfServices} hocon";
-    private const string OfAkka = "code hocon prepended appended file root";
-    private const string OfCluster = $"{OfAkka} config journal";
+    private const string OfAkka = $"prepended code {Configured} hocon appended file root";
+    private const string OfCluster = $"journal {OfAkka}";
     private const string OfHocon = "hocon file root";
-    private const string OfTool = "file root flags";
+    private const string OfTool = "flags set environment config file root";
 
     private static readonly Config Defaults = RaftCluster.DefaultConfiguration()
         .WithFallback(ConfigurationFactory.Default());
@@ -41,8 +44,8 @@ internal static class HostingWays
         new("AddRaftClient", typeof(RaftClientOptions), OfServices, $"file: {Client}", AddRaftClient),
         new("WithRaft", typeof(RaftOptions), OfCompanion, $"hocon: {Server}", WithRaft),
         new("WithRaftClient", typeof(RaftClientOptions), OfCompanion, $"hocon: {Client}", WithClient),
-        new("shared server", typeof(RaftOptions), OfAkka, $"hocon: {Server}", SharedServer),
-        new("shared client", typeof(RaftClientOptions), OfAkka, $"hocon: {Client}", SharedClient),
+        new("shared server", typeof(RaftOptions), OfShared, $"hocon: {Server}", SharedServer),
+        new("shared client", typeof(RaftClientOptions), OfShared, $"hocon: {Client}", SharedClient),
         new("embedded journal", typeof(RaftPersistenceOptions), OfAkka, $"hocon: {Embedded}", WithJournal),
         new("journal server", typeof(RaftPersistenceOptions), OfAkka, $"hocon: {Listed}", WithJournal),
         new("journal client", typeof(RaftPersistenceOptions), OfAkka, $"hocon: {Servers}", WithJournal),
@@ -50,7 +53,7 @@ internal static class HostingWays
         new("embedded cluster", typeof(RaftClusterOptions), OfCluster, $"hocon: {Embedded}", WithCluster),
         new("cluster server", typeof(RaftClusterOptions), OfCluster, $"hocon: {Listed}", WithCluster),
         new("cluster client", typeof(RaftClusterOptions), OfCluster, $"hocon: {Servers}", WithCluster),
-        new("cluster extension", null, $"{OfHocon} journal", $"hocon: {Listed}", ClusterExtension),
+        new("cluster extension", null, $"journal {OfHocon}", $"hocon: {Listed}", ClusterExtension),
         new("raftakka", null, OfTool, $"file: {Server}", (inputs, facts) =>
             Tool(NodeMachine.Store, inputs, facts)),
         new("raftakka-journal", null, OfTool, $"file: {Listed}", (inputs, facts) =>
@@ -88,26 +91,35 @@ internal static class HostingWays
 
     private static void SharedServer(PlanInputs inputs, PlanFacts facts)
     {
+        var (root, options) = (inputs.Configuration("Raft"), new RaftOptions());
         var application = Build(inputs, "raft", akka => akka.WithRaftInSharedSystem(
-            options => inputs.Configure(options).StateMachine = () => new KeyValueMachine()));
-        var plan = OptionPlans.SharedServer(ServerOptions(inputs), application.Config);
+            root.GetSection("Raft"),
+            read => (options = inputs.Configure(read)).StateMachine = () => new KeyValueMachine()));
+        Verify(new SectionCheck(root.GetSection("Raft"), options.Configured), root, facts);
+        var plan = OptionPlans.SharedServer(options, application.Config);
         facts.Add("server", plan.Settings, Config.Empty, plan.Warnings);
         facts.AddHocon(application.Config, Defaults, "raft.tls", $"{Remoting}.hostname", $"{Remoting}.port");
     }
 
     private static void SharedClient(PlanInputs inputs, PlanFacts facts)
     {
-        var application = Build(
-            inputs, "raft", akka => akka.WithRaftClientInSharedSystem(options => inputs.Configure(options)));
-        var options = inputs.Configure(new RaftClientOptions());
+        var (root, options) = (inputs.Configuration("Raft"), new RaftClientOptions());
+        var application = Build(inputs, "raft", akka => akka.WithRaftClientInSharedSystem(
+            root.GetSection("Raft:Client"), read => options = inputs.Configure(read)));
+        Verify(new SectionCheck(root.GetSection("Raft:Client"), options.Configured), root, facts);
         var plan = OptionPlans.SharedClient(options, application.Config, "shop");
         facts.Add("client", plan with { Config = Config.Empty });
         facts.AddHocon(application.Config, Defaults, "raft.tls", $"{Remoting}.hostname");
     }
 
-    private static void WithJournal(PlanInputs inputs, PlanFacts facts) => PlanJournal(
-        Build(inputs, Journal, akka => akka.WithRaftPersistence(options => inputs.Configure(options))),
-        facts);
+    private static void WithJournal(PlanInputs inputs, PlanFacts facts)
+    {
+        var root = inputs.Configuration("Raft");
+        var application = Build(inputs, Journal, akka => akka.WithRaftPersistence(
+            root.GetSection("Raft"), options => inputs.Configure(options)));
+        Verify(new RaftPersistenceOptions().Read(root.GetSection("Raft")), root, facts);
+        PlanJournal(application, facts);
+    }
 
     private static void JournalExtension(PlanInputs inputs, PlanFacts facts) =>
         PlanJournal(OfExtension(inputs, Journal, RaftPersistence.DefaultConfiguration()), facts);
@@ -118,10 +130,14 @@ internal static class HostingWays
         facts.AddHocon(application.Config, Defaults, Journal, RaftPersistence.SnapshotPluginId);
     }
 
-    private static void WithCluster(PlanInputs inputs, PlanFacts facts) => PlanCluster(
-        Build(inputs, ClusterPlan.Section, akka => akka.WithRaftCluster(
-            inputs.Configuration("Raft").GetSection("Raft"), options => inputs.Configure(options))),
-        facts);
+    private static void WithCluster(PlanInputs inputs, PlanFacts facts)
+    {
+        var root = inputs.Configuration("Raft");
+        var application = Build(inputs, ClusterPlan.Section, akka => akka.WithRaftCluster(
+            root.GetSection("Raft"), options => inputs.Configure(options)));
+        Verify(application.Setup.Get<SectionCheck>().Value, root, facts);
+        PlanCluster(application, facts);
+    }
 
     private static void ClusterExtension(PlanInputs inputs, PlanFacts facts) =>
         PlanCluster(OfExtension(inputs, ClusterPlan.Section, RaftCluster.DefaultConfiguration()), facts);
@@ -142,7 +158,7 @@ internal static class HostingWays
     {
         var flags = inputs.Pairs("flags").ToDictionary();
         var arguments = new NodeArguments(
-            inputs.WriteFile()!,
+            inputs.WriteFile(isRequired: true)!,
             flags.TryGetValue("id", out var id) ? new ServerId(id) : null,
             flags.TryGetValue("port", out var port) ? int.Parse(port, CultureInfo.InvariantCulture) : null,
             flags.GetValueOrDefault("data"),
@@ -150,9 +166,16 @@ internal static class HostingWays
         {
             Address = flags.GetValueOrDefault("address"),
             Listen = flags.GetValueOrDefault("listen"),
+            Settings = [.. inputs.Pairs("set").Select(pair => $"{pair.Name}={pair.Value}")],
+            Environment = inputs.Configuration(NodeOverrides.Section),
         };
         var node = NodeFile.Load(arguments, machine);
         facts.Add("server", node.Settings, node.Config, node.Warnings);
+    }
+
+    private static void Verify(SectionCheck check, IConfiguration root, PlanFacts facts)
+    {
+        foreach (var warning in check.Verify(root)) facts.Add("log", "warning", warning);
     }
 
     private static RaftOptions ServerOptions(PlanInputs inputs) =>

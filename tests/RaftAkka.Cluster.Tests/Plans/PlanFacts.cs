@@ -79,7 +79,7 @@ internal sealed class PlanFacts
         foreach (var warning in warnings) Add(part, "warning", warning);
     }
 
-    private static string Show(object? value) => value switch
+    public static string Show(object? value) => value switch
     {
         string text => text,
         MemberAddress member => $"{member.Server}@{member.Address}",

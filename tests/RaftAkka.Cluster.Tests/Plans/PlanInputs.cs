@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using Akka.Configuration;
 using Microsoft.Extensions.Configuration;
 
@@ -9,11 +10,12 @@ namespace RaftAkka.Cluster.Tests.Plans;
 /// <list type="bullet">
 /// <item><c>code</c>: properties of the options, as <c>Name=value; Name=value</c>.</item>
 /// <item><c>config</c>: one provider of .NET's configuration, likewise. A later one is stronger.</item>
+/// <item><c>json</c>, <c>environment</c>, <c>arguments</c>: .NET's providers, the weakest first.</item>
 /// <item><c>hocon</c>: the HOCON section of the way of hosting.</item>
 /// <item><c>journal</c>: the journal's own HOCON section.</item>
 /// <item><c>prepended</c> and <c>appended</c>: like <c>hocon</c>, but added after the call.</item>
 /// <item><c>file</c>: the section <c>raft</c> of a file. <c>root</c> is the rest of that file.</item>
-/// <item><c>flags</c>: the flags of the tool, as <c>name=value; name=value</c>.</item>
+/// <item><c>flags</c>: the flags of the tool, as <c>name=value</c>. <c>set</c> has those of --set.</item>
 /// </list>
 /// </summary>
 internal sealed class PlanInputs(string text, string folder)
@@ -28,10 +30,10 @@ internal sealed class PlanInputs(string text, string folder)
 
     public IEnumerable<(string Name, string Value)> Pairs(string source) => _parts[source].SelectMany(Split);
 
-    /// <summary>Writes the file, and returns its path; null if the inputs have no file.</summary>
-    public string? WriteFile()
+    /// <summary>Writes the file, and returns its path; null if there need be none.</summary>
+    public string? WriteFile(bool isRequired = false)
     {
-        if (!Has("file") && !Has("root")) return null;
+        if (!isRequired && !Has("file") && !Has("root")) return null;
 
         var path = Path.Combine(Directory.CreateDirectory(Path.Combine(folder, "etc")).FullName, "node.conf");
         File.WriteAllLines(path, _parts["file"].Select(part => $"raft {{ {part} }}").Concat(_parts["root"]));
@@ -48,7 +50,17 @@ internal sealed class PlanInputs(string text, string folder)
         foreach (var provider in _parts["config"])
             builder.AddInMemoryCollection(Split(provider).Select(
                 pair => KeyValuePair.Create($"{section}:{pair.Name}", (string?)pair.Value)));
-        return builder.Build();
+        var json = JsonSerializer.SerializeToUtf8Bytes(
+            Pairs("json").ToDictionary(pair => $"{section}:{pair.Name}", pair => pair.Value));
+        var prefix = $"T{Guid.NewGuid():N}_";
+        var variables = Pairs("environment")
+            .ToDictionary(pair => $"{prefix}{section}:{pair.Name}".Replace(":", "__"), pair => pair.Value);
+        foreach (var (name, value) in variables) Environment.SetEnvironmentVariable(name, value);
+        var root = builder.AddJsonStream(new MemoryStream(json)).AddEnvironmentVariables(prefix)
+            .AddCommandLine([.. Pairs("arguments").Select(pair => $"--{section}:{pair.Name}={pair.Value}")])
+            .Build();
+        foreach (var name in variables.Keys) Environment.SetEnvironmentVariable(name, null);
+        return root;
     }
 
     /// <summary>Sets the options that the inputs have in code, and names the file.</summary>

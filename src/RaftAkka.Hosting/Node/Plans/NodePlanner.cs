@@ -80,16 +80,8 @@ internal sealed class NodePlanner(IReadOnlyList<SettingValues> sources, List<str
     public RaftNodeSettings ServerSettings(
         string group, Func<RaftNodeSettings, RaftNodeSettings>? tune = null)
     {
-        var usual = new RaftNodeSettings
-        {
-            Cluster = default,
-            Group = new GroupName(group),
-            Server = default,
-            Members = [],
-            DataDirectory = "",
-        };
         var home = _layers.HomeOf("backup.target");
-        return Read(SettingTables.Node, usual, read =>
+        return Read(SettingTables.Node, UsualServer(group), read =>
         {
             var settings = tune is null ? read : tune(read);
             return settings with { BackupTarget = TargetRules.Resolve(settings.BackupTarget, home) };
@@ -104,6 +96,34 @@ internal sealed class NodePlanner(IReadOnlyList<SettingValues> sources, List<str
         _layers.HomeOf(DataDirectory) is { Length: > 0 } home
             ? settings with { DataDirectory = Path.GetFullPath(settings.DataDirectory, home) }
             : settings;
+
+    /// <summary>Checks each value by itself, for sources to which others will add.</summary>
+    public void CheckValues()
+    {
+        CheckValues(SettingTables.Node, UsualServer("raft"));
+        CheckValues(SettingTables.Client, new RaftClientSettings { Cluster = default, Seeds = [] });
+    }
+
+    private static RaftNodeSettings UsualServer(string group) => new()
+    {
+        Cluster = default,
+        Group = new GroupName(group),
+        Server = default,
+        Members = [],
+        DataDirectory = "",
+    };
+
+    private void CheckValues<TSettings>(SettingTable<TSettings> table, TSettings usual)
+    {
+        var reader = new SettingReader(_layers.Config, _layers.NameOf);
+        foreach (var row in table.Settings.Where(row => reader.Has(row.Key)))
+        {
+            var settings = row.Read(reader, usual);
+            if (reader.IsValid(row.Key)) mistakes.AddRange(row.Mistakes(settings, reader.NameOf(row.Key)));
+        }
+
+        mistakes.AddRange(reader.Mistakes);
+    }
 
     // A setting without a source keeps its usual value. If it needs one, its row says so.
     private TSettings Read<TSettings>(

@@ -1,15 +1,35 @@
+using Microsoft.Extensions.Configuration;
+
 namespace RaftAkka.Hosting.Plans;
 
 /// <summary>What a section of .NET's configuration has given to options, besides their properties.</summary>
 internal sealed class SectionValues
 {
+    private readonly List<string> _warnings = [];
+
     /// <summary>The values of settings that fill no property.</summary>
     public List<NamedValue?> Values { get; } = [];
 
     /// <summary>The mistakes, each with the path of its key.</summary>
     public List<string> Mistakes { get; } = [];
 
+    /// <summary>The keys that have items.</summary>
+    public List<ListChoice> Lists { get; } = [];
+
     /// <summary>These values below those of the options' properties.</summary>
     public SettingValues Below(IEnumerable<NamedValue?> properties) =>
-        SettingValues.Of(Values.Concat(properties));
+        SettingValues.Of(Values.Concat(properties)) with { Warnings = [.. _warnings] };
+
+    public IEnumerable<string> ListMistakes(IConfiguration? root) =>
+        Lists.Select(list => list.Mistake(root)).OfType<string>();
+
+    public IEnumerable<string> ListWarnings(IConfiguration? root) =>
+        Lists.Select(list => list.Warning(root)).OfType<string>();
+
+    /// <summary>Checks the lists at once, for a reader that has the whole configuration.</summary>
+    public void CheckLists(IConfiguration root)
+    {
+        Mistakes.AddRange(ListMistakes(root));
+        _warnings.AddRange(ListWarnings(root));
+    }
 }

@@ -54,7 +54,7 @@ internal sealed record SettingValues(Config Config)
 
     /// <summary>A section of HOCON that takes the settings of <c>raft</c>, such as a journal's.</summary>
     public static SettingValues InSection(HoconValue? section) =>
-        section is null ? None : new(section.AtKey(SettingKeys.Root));
+        section is null or { IsEmpty: true } ? None : new(section.AtKey(SettingKeys.Root));
 
     /// <summary>The HOCON of an application, with its section <c>raft</c>.</summary>
     public static SettingValues OfApplication(Config? config) =>

@@ -19,6 +19,8 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
     private readonly Dictionary<string, Action<IConfigurationSection>> _readers =
         new(StringComparer.OrdinalIgnoreCase);
 
+    private readonly List<(string Key, string Name)> _keys = [];
+
     /// <summary>Adds a key that has a single value.</summary>
     public SettingsSection Text(string name, Action<string> set, string? ifEmpty = null) => Add(name, key =>
     {
@@ -39,25 +41,46 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
         else found.Mistakes.Add($"{name} is '{text}'. Expected true or false.");
     });
 
-    /// <summary>Adds a list of addresses, or one text with commas. If it is both, the text wins.</summary>
+    /// <summary>Adds a list of addresses, or one text with commas.</summary>
     public SettingsSection Addresses(string name, Action<string> add, string ifEmpty) => Add(name, section =>
     {
-        var addresses = ServerList.Split(
-            string.IsNullOrEmpty(section.Value) ? Items(section) : [section.Value]);
+        var addresses = ServerList.Split(SingleText(section) is { } text ? [text] : Items(section));
         foreach (var address in addresses) add(address);
         if (addresses.Count == 0 && section.Exists()) Refuse(section, $"is empty. {ifEmpty}");
     });
+
+    /// <summary>Adds a key whose value goes to a key of HOCON, whose reader checks it.</summary>
+    public SettingsSection Value(string name, string key)
+    {
+        _keys.Add((key, name));
+        return Add(name, child => found.Values.Add(new(key, child.Path, Hocon(child, WithSeconds))));
+    }
 
     /// <summary>Adds a section that somebody else reads.</summary>
     public SettingsSection Ignore(string name) => Section(name, _ => { });
 
     /// <summary>Adds the settings of a server, and of TLS.</summary>
     public SettingsSection OfServer() => Section(nameof(RaftNodeSettings.Members), ReadMembers)
-        .Section("Tls", ReadTls).Rows(SettingTables.Node);
+        .Section("Tls", ReadTls).Rows(SettingTables.Node.Settings);
+
+    /// <summary>Adds the settings of etcd's endpoint.</summary>
+    public SettingsSection OfEtcd() =>
+        Section("Etcd", section => TakeOver(section, ReferenceFiles.EndpointSection));
 
     /// <summary>Adds the settings of a client, and of TLS.</summary>
-    public SettingsSection OfClient() => Section(nameof(RaftClientSettings.Seeds), ReadSeeds)
-        .Section("Tls", ReadTls).Rows(SettingTables.Client);
+    public SettingsSection OfClient() => Add(nameof(RaftClientSettings.Seeds), ReadSeeds)
+        .Section("Tls", ReadTls).Rows(SettingTables.Client.Settings);
+
+    /// <summary>
+    /// Adds the settings of a server, and below <c>Client</c> those that only its client has.
+    /// </summary>
+    public SettingsSection OfGroup()
+    {
+        var rows = SettingTables.Client.Settings
+            .Where(row => row.Key.StartsWith("client.", StringComparison.Ordinal));
+        var client = new SettingsSection(found, root).Add(nameof(RaftClientSettings.Seeds), ReadSeeds);
+        return OfServer().Section("Client", client.Rows(rows).Read);
+    }
 
     /// <summary>Reads all keys of a section. One that was not added is a mistake.</summary>
     public void Read(IConfigurationSection section)
@@ -65,24 +88,28 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
         foreach (var child in section.GetChildren())
         {
             if (_readers.TryGetValue(child.Key, out var read)) read(child);
-            else if (Spelling.Nearest(child.Key, _readers.Keys) is { } nearest)
+            else if ((NameOfHoconKey(child) ?? Spelling.Nearest(child.Key, _readers.Keys)) is { } nearest)
                 Refuse(child, $"is not a setting. Did you mean {section.Path}:{nearest}?");
             else Refuse(child, "is not a setting.");
         }
     }
 
-    private SettingsSection Rows<TSettings>(SettingTable<TSettings> table)
+    // The settings reference has healing.replace-empty, which users write as Healing:ReplaceEmpty.
+    private string? NameOfHoconKey(IConfigurationSection unknown)
     {
-        foreach (var setting in table.Settings)
-            Add(setting.Property, child => found.Values.Add(new(
-                setting.Key, child.Path,
-                child.Value is { } text ? HoconTree.FromText(WithSeconds(text)) : Hocon(child))));
+        var written = unknown.GetChildren().Select(child => $"{unknown.Key}.{child.Key}").Append(unknown.Key);
+        return _keys.Find(known => written.Any(key => Spelling.IsSame(key, known.Key))).Name;
+    }
+
+    private SettingsSection Rows<TSettings>(IEnumerable<Setting<TSettings>> rows)
+    {
+        foreach (var row in rows) Value(row.Property, row.Key);
         return this;
     }
 
     private SettingsSection Section(string name, Action<IConfigurationSection> read) => Add(name, section =>
     {
-        if (!string.IsNullOrEmpty(section.Value))
+        if (SingleText(section) is not null)
             Refuse(
                 section,
                 $"is a single value. Expected a section or a list: keys that start with {section.Path}:");
@@ -98,15 +125,18 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
     private void Refuse(IConfigurationSection section, string mistake) =>
         found.Mistakes.Add($"{section.Path} {mistake}");
 
-    // TlsSettings checks the keys.
-    private void ReadTls(IConfigurationSection section)
+    private void ReadTls(IConfigurationSection section) => TakeOver(section, "tls");
+
+    // The reader of that section of HOCON checks the keys.
+    private void TakeOver(IConfigurationSection section, string key)
     {
         foreach (var child in section.GetChildren())
-            found.Values.Add(new($"tls.{KeyOf(child)}", child.Path, Hocon(child)));
+            found.Values.Add(new($"{key}.{KeyOf(child)}", child.Path, Hocon(child)));
     }
 
-    private void ReadSeeds(IConfigurationSection seeds) =>
-        found.Values.Add(NamedValue.Texts("client.seeds", nameof(RaftClientSettings.Seeds), Items(seeds)));
+    private void ReadSeeds(IConfigurationSection seeds) => found.Values.Add(NamedValue.Texts(
+        "client.seeds", nameof(RaftClientSettings.Seeds),
+        SingleText(seeds) is { } text ? [.. ServerList.Split([text])] : Items(seeds)));
 
     private void ReadMembers(IConfigurationSection members)
     {
@@ -126,13 +156,27 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
     private static string[] Items(IConfigurationSection list) =>
         [.. list.GetChildren().Select(item => item.Value ?? "")];
 
-    private static HoconValue Hocon(IConfigurationSection section)
+    // The text of a key for which an empty one says nothing; null if its items apply.
+    private string? SingleText(IConfigurationSection key) =>
+        Stronger(key, key.Value is "" ? null : key.Value);
+
+    private string? Stronger(IConfigurationSection key, string? text)
     {
-        if (section.Value is { } text) return HoconTree.FromText(text);
+        if (!key.GetChildren().Any()) return text;
+
+        var choice = new ListChoice(key, text, root);
+        found.Lists.Add(choice);
+        return choice.TakesList ? null : text;
+    }
+
+    private HoconValue Hocon(IConfigurationSection section, Func<string, string>? respell = null)
+    {
+        if (Stronger(section, section.Value) is { } text)
+            return HoconTree.FromText(respell?.Invoke(text) ?? text);
 
         var children = section.GetChildren().ToArray();
         return children.All(IsIndex)
-            ? HoconTree.FromItems(children.Select(Hocon))
+            ? HoconTree.FromItems(children.Select(child => Hocon(child)))
             : HoconTree.FromPaths(children.Select(child => (KeyOf(child), Hocon(child))));
     }
 
