@@ -21,6 +21,9 @@ internal sealed class StatusCall(TimeSpan timeout) : AdminCall<ClusterStatus>(ti
     /// <summary>Whether to ask every seed, even if the known members name a leader.</summary>
     public bool AsksAllSeeds { get; init; }
 
+    /// <summary>After a refusal, the cluster that all refusing servers have named; otherwise null.</summary>
+    public ClusterId? OtherCluster { get; set; }
+
     public override void Refuse(string reason) => Fail(new QueryFailedException(reason));
 }
 
@@ -45,7 +48,7 @@ internal sealed class StatusCollector(
     private readonly Dictionary<string, DialFailure?> _asked = new(StringComparer.Ordinal);
     private readonly HashSet<string> _answered = new(StringComparer.OrdinalIgnoreCase);
     private readonly StatusAnswers _answers = new(members);
-    private readonly SortedDictionary<ServerId, string> _refusals = [];
+    private readonly SortedDictionary<ServerId, ClientRefused> _refusals = [];
     private TimeSpan? _otherSeedsDeadline;
 
     private IReadOnlyList<MemberAddress> Members => _answers.Members;
@@ -117,7 +120,7 @@ internal sealed class StatusCollector(
 
     private void OnRefused(ClientRefused refused)
     {
-        _refusals[refused.Server] = refused.Reason;
+        _refusals[refused.Server] = refused;
         NoteSender();
         EndIfComplete();
     }
@@ -172,9 +175,16 @@ internal sealed class StatusCollector(
     {
         // For example the name of another cluster. The servers answer, so this is not an outage.
         if (Members.Count == 0 && _answers.All.Count == 0 && _refusals.Count > 0)
-            call.Refuse(string.Join(" ", _refusals.Values.Distinct()));
+            Refuse();
         else
             call.Complete(Combine());
+    }
+
+    private void Refuse()
+    {
+        if (_refusals.Values.Select(refusal => refusal.Cluster).Distinct().ToList() is [var other])
+            call.OtherCluster = other;
+        call.Refuse(string.Join(" ", _refusals.Values.Select(refusal => refusal.Reason).Distinct()));
     }
 
     private ClusterStatus Combine()
@@ -260,7 +270,7 @@ internal sealed class StatusCollector(
     {
         var failure = FailureAt(address);
         var timeout = $"The server did not answer within {Units.Duration(call.Timeout)}.";
-        var problem = server is { } id && _refusals.TryGetValue(id, out var refusal) ? refusal
+        var problem = server is { } id && _refusals.TryGetValue(id, out var refusal) ? refusal.Reason
             : failure is not null ? $"Cannot connect: {failure.Reason}."
             : server is null && Host.Dials.HasAccepted(address) ? $"{timeout} {LastError.NoServerAt(address, settings)}."
             : timeout + Host.Dials.NoteOn(address);

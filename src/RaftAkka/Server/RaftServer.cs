@@ -284,7 +284,8 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
                 var status = ServerReports.Status(_context, _role, _backups);
                 if (ask.EndpointWarning is { } warning)
                     status = status with { Problems = [.. status.Problems, warning] };
-                Sender.Tell(status with { Clients = ask.Clients, EndpointUrl = ask.EndpointUrl });
+                Sender.Tell(
+                    status with { Clients = ask.Clients, EndpointUrl = ask.EndpointUrl, Groups = ask.Groups });
                 return true;
             case AskProblems ask:
                 Sender.Tell(ServerReports.ForHealth(_context, _role, _backups, isOwn: ask == AskProblems.Own));

@@ -156,6 +156,7 @@ internal sealed class ClientSessions : UntypedActor
         OnRequest(ask with
         {
             Clients = _clients.Count,
+            Groups = RaftHost.Of(Context.System).Groups.Started,
             EndpointUrl = RaftHost.Of(Context.System).Groups[_settings.Group.Value].EndpointUrl,
             EndpointWarning = RaftHost.Of(Context.System).Groups[_settings.Group.Value].EndpointWarning,
         });
@@ -215,15 +216,15 @@ internal sealed class ClientSessions : UntypedActor
             $"{_settings.Server} belongs to group '{_settings.Group}' of cluster '{_settings.Cluster}', but the client "
             + $"expects group '{group}' of cluster '{cluster}'. Correct the client's cluster and group, or "
             + "its seeds; raftakka takes the cluster's name with --cluster.",
-            isFinal: true);
+            isFinal: true, _settings.Cluster);
         return false;
     }
 
-    private void Refuse(string reason, bool isFinal)
+    private void Refuse(string reason, bool isFinal, ClusterId? ownCluster = null)
     {
         // Debug level, so that repeated requests from outside do not fill the log.
         _log.Debug("raft {0}: refused client {1}: {2}", _settings.Server, Sender.Path, reason);
-        Sender.Tell(new ClientRefused(_settings.Server, reason, isFinal), Self);
+        Sender.Tell(new ClientRefused(_settings.Server, reason, isFinal) { Cluster = ownCluster }, Self);
     }
 
     private static bool IsClientName(string name) =>

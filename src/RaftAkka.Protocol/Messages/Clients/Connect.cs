@@ -77,6 +77,9 @@ public sealed record ClientRefused(ServerId Server, string Reason, bool IsFinal)
 
     /// <summary>Whether the server is still preparing a backup, so that the client should keep waiting.</summary>
     internal bool IsWorking { get; init; }
+
+    /// <summary>The server's cluster, if the client has expected another. Null before 0.5.0.</summary>
+    internal ClusterId? Cluster { get; init; }
 }
 
 /// <summary>

@@ -24,6 +24,9 @@ public sealed record AskStatus(ClusterId Cluster, GroupName Group) : IClusterReq
 
     /// <summary>The endpoint's problems, which that actor also sets. Not on the wire.</summary>
     internal string? EndpointWarning { get; init; }
+
+    /// <summary>The groups at the server's address, which that actor also sets. Not on the wire.</summary>
+    internal IReadOnlyList<GroupName> Groups { get; init; } = [];
 }
 
 /// <summary>The status of a server.</summary>
@@ -111,6 +114,11 @@ public sealed record ServerStatus(
 
     /// <summary>Whether the server holds committed writes that a leader contradicts.</summary>
     internal bool IsContradicted { get; init; }
+
+    /// <summary>
+    /// The groups whose servers run at this address, or have run there, with this one. Empty before 0.5.0.
+    /// </summary>
+    internal IReadOnlyList<GroupName> Groups { get; init; } = [];
 
     /// <summary>The URL at which the server speaks another protocol; empty if there is none.</summary>
     internal string EndpointUrl { get; init; } = "";

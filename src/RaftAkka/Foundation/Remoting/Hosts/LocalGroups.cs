@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using Akka.Actor;
+using RaftAkka.Protocol;
 
 namespace RaftAkka.Hosts;
 
@@ -12,6 +13,13 @@ internal sealed class LocalGroups
 
     /// <summary>Whether a server has started.</summary>
     public bool HasServer => _groups.Any(known => known.Group.Node is not null);
+
+    /// <summary>The groups whose servers have started.</summary>
+    public IReadOnlyList<GroupName> Started =>
+    [
+        .. _groups.Where(known => known.Group.Node is not null)
+            .Select(known => new GroupName(Encoding.UTF8.GetString(known.Name))),
+    ];
 
     /// <summary>Whether a group has access rules of its own.</summary>
     public bool HaveAccessRules => _groups.Any(known => known.Group.Access is not null);

@@ -31,6 +31,7 @@ internal static class ClientReplies
     {
         Server = message.Server.Value, Reason = Fields.CutText(message.Reason), IsFinal = message.IsFinal,
         IsNotPermitted = message.IsNotPermitted, IsWorking = message.IsWorking,
+        Cluster = message.Cluster?.Value ?? "",
     };
 
     public static ClientRefused FromProto(string manifest, Proto.ClientRefused proto) => new(
@@ -38,6 +39,7 @@ internal static class ClientReplies
         Fields.Text(manifest, "the reason", proto.Reason), proto.IsFinal)
     {
         IsNotPermitted = proto.IsNotPermitted, IsWorking = proto.IsWorking,
+        Cluster = proto.Cluster.Length == 0 ? null : Fields.Cluster(manifest, "the cluster", proto.Cluster),
     };
 
     public static IMessage ToProto(KeepAliveReply message) => new Proto.KeepAliveReply
@@ -134,6 +136,7 @@ internal static class ClientReplies
         IsContradicted = message.IsContradicted,
         LastRestorable = message.LastRestorable?.ToUnixTimeMilliseconds() ?? 0,
         Address = message.Address,
+        Groups = { message.Groups.Take(WireLimits.GroupsMax).Select(group => group.Value) },
         Unheard = { message.Unheard.Select(server => server.Value) },
     };
 
@@ -166,6 +169,8 @@ internal static class ClientReplies
         IsContradicted = proto.IsContradicted,
         LastRestorable = Fields.Time(manifest, "the last restorable moment", proto.LastRestorable),
         Address = Fields.Text(manifest, "the address", proto.Address),
+        Groups = [.. Fields.Texts(manifest, "a group", "groups", proto.Groups, WireLimits.GroupsMax)
+            .Select(group => Fields.Group(manifest, "a group", group))],
         Unheard = [.. Fields.Texts(manifest, "a server", "servers", proto.Unheard, 2 * Configuration.MembersMax)
             .Select(server => Fields.Server(manifest, "an unheard server", server))],
     };

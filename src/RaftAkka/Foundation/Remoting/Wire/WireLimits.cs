@@ -47,6 +47,9 @@ internal static class WireLimits
     /// <summary>The maximum number of removed servers in a message to a client, which take up to 16 KiB.</summary>
     public const int RemovedMax = 256;
 
+    /// <summary>The most groups that a server names in its status.</summary>
+    public const int GroupsMax = 64;
+
     /// <summary>
     /// The maximum number of results in one message, because more commands do not fit into a batch.
     /// </summary>
