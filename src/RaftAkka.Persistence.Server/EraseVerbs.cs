@@ -49,6 +49,8 @@ internal static class EraseVerbs
             console.Error.WriteLine(
                 "No server's files have deleted data now. Backups, exports, copies of disks and the "
                 + "directories of removed servers are not covered.");
+            foreach (var removed in await RemovedCopy.FindAsync(run.Raft, run.Journal, run.Stop))
+                console.Error.WriteLine($"Not covered: {removed}.");
             if ((await run.Journal.ListViewsAsync(run.Stop)).Holds.Count > 0)
                 console.Error.WriteLine(
                     "The views' files are purged, too. The servers still keep the events that actors have "

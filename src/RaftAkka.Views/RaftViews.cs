@@ -81,6 +81,7 @@ public sealed class RaftViews : IExtension
             Folder = Path.GetFullPath(folder),
             Fingerprint = contexts.FingerprintOf(options),
             Journal = () => connection.Client,
+            CopyIdNow = stored => CopyOwner.IdFor(stored, connection.Server),
             NewWriter = contexts.NewWriter,
             NewHandler = () => NewHandler<TContext>(services, typeof(THandler)),
             CanErase = typeof(THandler).IsAssignableTo(typeof(IErasingViewHandler<TContext>)),

@@ -110,7 +110,7 @@ public sealed partial class FolderTests
         ["RaftAkka.Persistence"] = """
             .           : Connections Moving Queries Calls Wire Reminders Formats
             Handling    : Calls Views Projections Formats
-            Connections : Calls Storage Wire Formats
+            Connections : Calls Storage Wire Views Formats
             Moving      : Calls Copying Views Projections Reminders Events Formats
             Queries     : Calls Wire Projections Events Formats
             Calls       : Wire Copying Erasing Views Projections Reminders Snapshots Events Formats

@@ -29,7 +29,8 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
         await PrepareAsync(journal, token).ConfigureAwait(false);
 
         // The views come first, because the servers have the erased ids until the copies have read them.
-        var problems = await journal.PurgeViewsAsync(_timeout, token).ConfigureAwait(false);
+        var removed = await RemovedCopy.FindAsync(raft, journal, token).ConfigureAwait(false);
+        var problems = await journal.PurgeViewsAsync(_timeout, token, removed).ConfigureAwait(false);
         var lacksAnswer = problems.Count > 0;
         var holders = lacksAnswer ? "servers or views" : "servers";
         var leader = await FindLeaderAsync(token).ConfigureAwait(false);

@@ -47,9 +47,11 @@ internal static class ViewCalls
     /// <param name="client">The journal.</param>
     /// <param name="timeout">How long the copies may all make no progress.</param>
     /// <param name="token">Ends the wait.</param>
+    /// <param name="removed">The copies of removed servers, which need not confirm it.</param>
     /// <returns>A line for each copy that has not confirmed it.</returns>
     public static async Task<List<string>> PurgeViewsAsync(
-        this JournalClient client, TimeSpan timeout, CancellationToken token)
+        this JournalClient client, TimeSpan timeout, CancellationToken token,
+        IEnumerable<RemovedCopy>? removed = null)
     {
         if ((await client.ListViewsAsync(token).ConfigureAwait(false)).Holds.Count == 0) return [];
 
@@ -57,19 +59,21 @@ internal static class ViewCalls
             return ["The views: an import into the journal is unfinished."];
 
         var through = (await client.ListViewsAsync(token).ConfigureAwait(false)).PurgeThrough;
-        var missing = await AwaitCopiesAsync(client, through, timeout, token).ConfigureAwait(false);
+        HashSet<string> exempt = [.. removed?.Select(one => one.Copy.Id) ?? []];
+        var missing = await AwaitCopiesAsync(client, through, exempt, timeout, token).ConfigureAwait(false);
         await client.ExecuteAsync(new DropNotices(through), token).ConfigureAwait(false);
         return missing.ConvertAll(Explain);
     }
 
     private static async Task<List<ListedCopy>> AwaitCopiesAsync(
-        JournalClient client, long through, TimeSpan timeout, CancellationToken token)
+        JournalClient client, long through, HashSet<string> exempt, TimeSpan timeout, CancellationToken token)
     {
         var (lastProgress, silence) = ((Copies: 0, Offsets: Int128.Zero), Stopwatch.StartNew());
         for (var pause = 5; ; pause = Math.Min(2 * pause, PauseMillisecondsMax))
         {
             var listing = await client.ListViewsAsync(token).ConfigureAwait(false);
-            var missing = listing.Copies.FindAll(copy => copy.Report.PurgedThrough < through);
+            var missing = listing.Copies.FindAll(
+                copy => copy.Report.PurgedThrough < through && !exempt.Contains(copy.Id));
 
             // Beyond that offset, a copy only follows new events.
             var offsets = missing.Select(copy => (Int128)Math.Min(copy.Report.Offset, through));

@@ -20,7 +20,7 @@ internal sealed record EndSearch(
 
 /// <summary>Stores the report of a copy, if the view has a hold.</summary>
 /// <param name="Name">The view's name.</param>
-/// <param name="Copy">The random id in the copy's folder.</param>
+/// <param name="Copy">The id in the copy's folder: see <see cref="CopyId"/>.</param>
 /// <param name="Report">The report.</param>
 /// <param name="HasNewFolder">Whether its folder was empty. It then replaces others at its place.</param>
 internal sealed record ReportCopy(

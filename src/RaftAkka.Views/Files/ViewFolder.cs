@@ -28,15 +28,11 @@ internal sealed class ViewFolder : IDisposable
         _lock = Lock(path);
         try
         {
-            var idFile = Path.Combine(path, IdName);
-            CopyId = File.Exists(idFile) ? File.ReadAllBytes(idFile) : [];
+            CopyId = File.Exists(IdFile) ? File.ReadAllBytes(IdFile) : [];
             if (ProjectionRecord.IsName(CopyId)) return;
 
             IsNew = true;
-            CopyId = Encoding.ASCII.GetBytes(RandomName());
-            using var created = new FileStream(idFile, FileMode.Create);
-            created.Write(CopyId);
-            created.Flush(flushToDisk: true);
+            Rename(Encoding.ASCII.GetBytes(RandomName()));
         }
         catch
         {
@@ -48,7 +44,7 @@ internal sealed class ViewFolder : IDisposable
     public string FullPath { get; }
 
     /// <summary>Names this folder in the journal, also when its machine gets another name.</summary>
-    public byte[] CopyId { get; }
+    public byte[] CopyId { get; private set; }
 
     /// <summary>Whether the id was made just now.</summary>
     public bool IsNew { get; }
@@ -57,6 +53,17 @@ internal sealed class ViewFolder : IDisposable
     public bool IsIntact => File.Exists(Path.Combine(FullPath, LockName));
 
     public bool HasFiles => Directory.Exists(FullPath) && Directory.GetFiles(FullPath, "*-*.db*").Length > 0;
+
+    private string IdFile => Path.Combine(FullPath, IdName);
+
+    /// <summary>Stores another <see cref="CopyId"/>.</summary>
+    public void Rename(byte[] copyId)
+    {
+        using var file = new FileStream(IdFile, FileMode.Create);
+        file.Write(copyId);
+        file.Flush(flushToDisk: true);
+        CopyId = copyId;
+    }
 
     /// <summary>Whether all files of the folder have been through the purge with an offset.</summary>
     public bool HasSeenPurge(long through) =>

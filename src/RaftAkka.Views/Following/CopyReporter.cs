@@ -49,9 +49,17 @@ internal sealed class CopyReporter(ViewPlan plan, ViewProgress progress)
             if (Folder is not { } folder) return;
 
             var isNew = folder.IsNew && folder != _introduced;
-            var report = new ReportCopy(plan.Key, folder.CopyId, progress.Report(), isNew);
-            if (await plan.Journal().ExecuteAsync(report, stop).ConfigureAwait(false) is Done)
-                _introduced = folder;
+            var id = plan.CopyIdNow(folder.CopyId);
+            var report = new ReportCopy(plan.Key, id, progress.Report(), isNew);
+            if (await plan.Journal().ExecuteAsync(report, stop).ConfigureAwait(false) is not Done) return;
+
+            _introduced = folder;
+            if (id.SequenceEqual(folder.CopyId)) return;
+
+            // In this order, the journal always knows the folder, and a start after a crash repeats the rest.
+            var former = new ForgetCopy(plan.Key, folder.CopyId);
+            if (await plan.Journal().ExecuteAsync(former, stop).ConfigureAwait(false) is Done or UnknownView)
+                folder.Rename(id);
         }
         finally
         {

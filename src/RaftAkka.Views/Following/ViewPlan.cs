@@ -36,6 +36,9 @@ internal sealed record ViewPlan(string Name, HandlerLimits Limits, EventTypeFilt
 
     public required Func<JournalClient> Journal { get; init; }
 
+    /// <summary>Turns the id in the folder into the one that names this process's server.</summary>
+    public required Func<byte[], byte[]> CopyIdNow { get; init; }
+
     /// <summary>Creates a context that writes through a connection, and does not own it.</summary>
     public required Func<SqliteConnection, DbContext> NewWriter { get; init; }
 
