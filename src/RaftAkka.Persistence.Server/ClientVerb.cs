@@ -4,6 +4,7 @@ using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Server.Groups;
 using RaftAkka.Protocol;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Cluster;
@@ -69,7 +70,7 @@ internal static class ClientVerb
         using var stopping = call.Stop.Register(call.Raft.Dispose);
         try
         {
-            await RequireJournalAsync(call);
+            await JournalCheck.RequireJournalAsync(call.Journal, call.Stop);
             return await run(call);
         }
         catch (RaftClientException e) when (call.Stop.IsCancellationRequested)
@@ -90,21 +91,5 @@ internal static class ClientVerb
         {
             throw ToolException.Failed(e.Message);
         }
-    }
-
-    private static async Task RequireJournalAsync(VerbRun call)
-    {
-        try
-        {
-            if (await call.Journal.QueryAsync(new PingJournal(), call.Stop)) return;
-        }
-        catch (QueryFailedException e) when (e.IsFinal)
-        {
-            // Another state machine cannot read the request.
-        }
-
-        throw ToolException.Failed(
-            "The cluster is no journal: its servers run another state machine. Nothing was done. Use "
-            + "raftakka for a key-value store.");
     }
 }

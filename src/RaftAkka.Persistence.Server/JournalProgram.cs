@@ -11,9 +11,15 @@ namespace RaftAkka.Persistence.Server;
 /// <summary>The verbs of <c>raftakka-journal</c>.</summary>
 internal static class JournalProgram
 {
-    public const string Name = "raftakka-journal";
+    public const string Name = JournalAdvice.Tool;
 
-    public static CommandLine Make(ToolConsole console, CancellationToken stop)
+    public static CommandLine Make(ToolConsole console, CancellationToken stop) =>
+        Make(console, useMembers: null, stop);
+
+    /// <param name="console">The streams.</param>
+    /// <param name="useMembers">Stands in for the servers in a test of the member verbs.</param>
+    /// <param name="stop">A signal cancels it.</param>
+    public static CommandLine Make(ToolConsole console, UseMembers? useMembers, CancellationToken stop)
     {
         var machine = new NodeMachine(() => new JournalMachine(), JournalDefaults.Raft)
         {
@@ -23,20 +29,25 @@ internal static class JournalProgram
         };
         var node = NodeVerb.Make(new NodeRunner(console, stop) { Machine = machine }.RunAsync, Name);
         node.Options.Single(option => option.Name == "--etcd").Hidden = true;
-        var read = new ReadVerbs(console);
+        var (read, groups) = (new ReadVerbs(console), new GroupVerbs(console));
         return new CommandLine(
             console,
             Name,
-            "Runs a server of a journal for Akka.Persistence, and works with its events. Administer its "
-                + "cluster with raftakka.",
+            "Operates a journal of Akka.Persistence, or an application with WithRaftCluster: its servers, "
+                + "backups and events.",
             [
-                node, InitVerb.Make(console, Name, ClientVerb.Cluster),
-                CheckVerb.Make(console, machine, Name), BackupsVerbs.Make(console, Name, machine),
+                node, groups.Init(), groups.Status(), .. groups.Members(useMembers),
+                CheckVerb.Make(console, machine, Name), DirectoryVerbs.Inspect(console),
+                groups.Backup(), BackupsVerbs.Make(console, Name, machine),
+                new RestoreVerb(console).Make(), DirectoryVerbs.Recover(console),
                 read.Ids(), read.Events(), read.Snapshots(), read.LastOffset(), ReminderVerb.Make(console),
                 new ProjectionVerbs(console).Make(), new ViewVerbs(console).Make(),
                 EraseVerbs.Erase(console), EraseVerbs.Purge(console),
                 CopyVerbs.Export(console), CopyVerbs.Import(console),
             ],
-            [$"{Name} node hocon/node1.conf", $"{Name} events --seed 127.0.0.1:4051 account-7"]);
+            [$"{Name} node hocon/node1.conf", $"{Name} events --seed 127.0.0.1:4051 account-7"])
+        {
+            Reword = JournalAdvice.In,
+        };
     }
 }

@@ -38,14 +38,15 @@ internal sealed class CommandLine
     {
         _root.Add(UpVerb.Make(services));
         _root.Add(NodeVerb.Make(services.RunNode));
-        _root.Add(InitVerb.Make(console, "raftakka"));
+        _root.Add(InitVerb.Make(console));
         foreach (var verb in KeyVerbs.All(console, services)) _root.Add(verb);
         _root.Add(new StoreVerbs(console, services).Make());
         _root.Add(new LeaseVerbs(console, services).Make());
         _root.Add(new LockVerbs(console, services).Lock());
         _root.Add(new LockVerbs(console, services).Elect());
-        _root.Add(MemberVerbs.Make(console, services));
-        _root.Add(MemberVerbs.Transfer(console, services));
+        var members = MemberVerbs.OfOneGroup(console, services);
+        _root.Add(members.Member());
+        _root.Add(members.Transfer());
         _root.Add(new VerifyVerbs(console, services).Verify());
         _root.Add(new VerifyVerbs(console, services).Repair());
         _root.Add(PageVerb.Make(console, services));
@@ -66,6 +67,9 @@ internal sealed class CommandLine
 
     /// <summary>The verbs and their help.</summary>
     public RootCommand Root => _root;
+
+    /// <summary>Changes the message of a failure, as to name another program in its advice.</summary>
+    public Func<string, string> Reword { get; init; } = message => message;
 
     /// <summary>Whether the verb of a command line handles cancellation, and then ends cleanly.</summary>
     public static bool HandlesCancellation(IReadOnlyList<string> arguments) => arguments.Count > 0 && arguments[0]
@@ -116,7 +120,7 @@ internal sealed class CommandLine
         }
         catch (Exception exception) when (Failures.Explain(exception) is { } failure)
         {
-            _console.Error.WriteLine($"{_root.HelpName}: {ArgumentRules.Printable(failure.Message, arguments)}");
+            _console.Error.WriteLine($"{_root.HelpName}: {ArgumentRules.Printable(Reword(failure.Message), arguments)}");
             return failure.ExitCode;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)

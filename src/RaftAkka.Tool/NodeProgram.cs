@@ -49,9 +49,12 @@ internal static class NodeProgram
     {
         TuneProcess(args);
         UnixSignals.IgnoreFileSize();
-        using var signals = new StopSignals();
+
+        // A verb on files survives a crash, and a signal must end it at once, also at its question.
+        using var signals = args is ["inspect" or "recover" or "restore", ..] ? null : new StopSignals();
+        var stop = signals?.Token ?? CancellationToken.None;
         return OpenConsole(name, args) is { } console
-            ? await verbs(console, signals.Token).RunAsync(args, signals.Token)
+            ? await verbs(console, stop).RunAsync(args, stop)
             : ExitCode.Usage;
     }
 }

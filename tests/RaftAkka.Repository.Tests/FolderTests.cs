@@ -127,6 +127,10 @@ public sealed partial class FolderTests
             Formats     :
             Rocks       :
             """,
+        ["RaftAkka.Persistence.Server"] = """
+            .      : Groups
+            Groups :
+            """,
         ["RaftAkka.Views"] = """
             .         : Following Reading
             Following : Reading Files

@@ -18,6 +18,9 @@ internal sealed class FakeCluster : IClusterCommands
     /// <summary>What every call throws, if anything.</summary>
     public Exception? Failure { get; set; }
 
+    /// <summary>What a change of the members throws, if anything.</summary>
+    public Exception? ChangeFailure { get; set; }
+
     public ClusterReport Report { get; set; } = new(null, 0, false, []);
 
     public (string File, string? Server, bool Overwrite)? BackupAsked { get; private set; }
@@ -194,6 +197,8 @@ internal sealed class FakeCluster : IClusterCommands
     public Task<ClusterMembers> ChangeMembersAsync(IReadOnlyList<MemberChange> changes, CancellationToken stop)
     {
         ThrowOnDemand();
+        if (ChangeFailure is not null) throw ChangeFailure;
+
         ChangesAsked.AddRange(changes);
         if (Cancel is { } cancel)
         {

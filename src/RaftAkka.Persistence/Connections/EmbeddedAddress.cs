@@ -38,7 +38,7 @@ internal static class EmbeddedAddress
         {
             Logging.GetLogger(system, typeof(EmbeddedAddress)).Warning(
                 "raft {0}: could not write its new address to the log: {1} Run "
-                + "'raftakka member update {0} {2}' before other servers join.",
+                + "'raftakka-journal member update {0} {2}' before other servers join.",
                 settings.Server, e.Message, address);
         }
     }

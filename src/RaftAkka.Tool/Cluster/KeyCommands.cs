@@ -101,7 +101,7 @@ internal sealed class KeyCommands(IClusterCommands cluster, Results results)
     {
         var report = await cluster.StatusAsync(stop);
         results.Status(report);
-        return report is { Quorum: true, IsStateLost: false } ? ExitCode.Done : ExitCode.Unknown;
+        return report.Serves ? ExitCode.Done : ExitCode.Unknown;
     }
 
     public async Task<int> SnapshotAsync(string server, CancellationToken stop)

@@ -5,6 +5,7 @@ using RaftAkka.Client;
 using RaftAkka.KeyValue;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
+using RaftAkka.Settings;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Output;
 
@@ -14,7 +15,7 @@ namespace RaftAkka.Tool.Cluster;
 internal sealed partial class RaftCommands : IClusterCommands
 {
     // Long enough for an election, and short enough for a user who waits for an unreachable server.
-    private static readonly TimeSpan DefaultStatusTimeout = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan DefaultStatusTimeout = TimeSpan.FromSeconds(2);
 
     // A large state takes a while to write.
     private static readonly TimeSpan DefaultSnapshotTimeout = TimeSpan.FromMinutes(1);
@@ -33,6 +34,8 @@ internal sealed partial class RaftCommands : IClusterCommands
         """;
 
     private readonly ActorSystem _system;
+    private readonly bool _ownsSystem;
+    private readonly TimeSpan? _givenTimeout;
     private readonly RaftClient _raft;
     private readonly RaftAdminClient _admin;
     private readonly KeyValueClient _store;
@@ -40,21 +43,24 @@ internal sealed partial class RaftCommands : IClusterCommands
     private readonly TimeSpan _statusTimeout;
     private readonly TimeSpan _snapshotTimeout;
 
-    private RaftCommands(ClientFile file, TimeSpan? timeout, ReadConsistency consistency)
+    private RaftCommands(
+        ActorSystem system, bool ownsSystem, RaftClientSettings settings, TimeSpan? timeout, ReadConsistency consistency)
     {
-        (Name, _system) = (file.Settings.Cluster, StartSystem(file));
-        _timeout = timeout ?? file.Settings.Timeout;
+        (_system, _ownsSystem, Settings, _givenTimeout) = (system, ownsSystem, settings, timeout);
+        _timeout = timeout ?? settings.Timeout;
 
         // Locks use the client's default timeout, which has to exceed the wait for one server, and is at most a day.
-        var ticks = Math.Min(Math.Max(_timeout.Ticks, file.Settings.ServerTimeout.Ticks + 1), TimeSpan.TicksPerDay);
-        _raft = RaftClient.Start(_system, file.Settings with { Timeout = TimeSpan.FromTicks(ticks) });
+        var ticks = Math.Min(Math.Max(_timeout.Ticks, settings.ServerTimeout.Ticks + 1), TimeSpan.TicksPerDay);
+        _raft = RaftClient.Start(_system, settings with { Timeout = TimeSpan.FromTicks(ticks) });
         _admin = new RaftAdminClient(_raft);
         _store = new KeyValueClient(_raft).WithReads(consistency);
         _statusTimeout = timeout ?? DefaultStatusTimeout;
         _snapshotTimeout = timeout ?? DefaultSnapshotTimeout;
     }
 
-    public ClusterId Name { get; }
+    public ClusterId Name => Settings.Cluster;
+
+    public RaftClientSettings Settings { get; }
 
     public RaftClient Client => _raft;
 
@@ -67,8 +73,12 @@ internal sealed partial class RaftCommands : IClusterCommands
     {
         var file = ClientFile.Load(target);
         warn(file.Warnings);
-        return new RaftCommands(file, target.Timeout, target.Consistency);
+        return new RaftCommands(StartSystem(file), ownsSystem: true, file.Settings, target.Timeout, target.Consistency);
     }
+
+    /// <summary>Another client in this one's actor system, which may have a port. Dispose of that client first.</summary>
+    public RaftCommands Beside(RaftClientSettings settings) =>
+        new(_system, ownsSystem: false, settings, _givenTimeout, consistency: default);
 
     /// <summary>Starts an actor system for clients. It listens only if the file gives it a host.</summary>
     public static ActorSystem StartSystem(ClientFile file) => ActorSystem.Create("raftakka-client", ConfigurationFactory
@@ -151,7 +161,7 @@ internal sealed partial class RaftCommands : IClusterCommands
     public async ValueTask DisposeAsync()
     {
         await _raft.StopAsync();
-        await _system.Terminate();
+        if (_ownsSystem) await _system.Terminate();
     }
 
     private ServerFinder Finder(CancellationToken stop) => new(call => _raft.AskAsync(call, stop));

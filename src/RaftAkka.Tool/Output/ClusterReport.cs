@@ -29,6 +29,9 @@ internal sealed record ClusterReport(
     /// <inheritdoc cref="ClusterStatus.Outsiders"/>
     public IReadOnlyList<ServerReport> Outsiders { get; init; } = [];
 
+    /// <summary>Whether the cluster is known to serve clients.</summary>
+    public bool Serves => Quorum && !IsStateLost;
+
     public int Reachable => Servers.Count(server => server.State is not null);
 
     public int Majority => (Servers.Count(server => server.IsVoter) / 2) + 1;

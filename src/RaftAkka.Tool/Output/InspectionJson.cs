@@ -8,7 +8,10 @@ namespace RaftAkka.Tool.Output;
 internal static class InspectionJson
 {
     public static void Write(DataReport report, ToolConsole console) =>
-        console.WriteBytes(JsonLine.Of(Head(report)
+        console.WriteBytes(JsonLine.Of(Of(report)));
+
+    public static JsonObject Of(DataReport report) =>
+        Head(report)
             .WithKnown("lastOffset", report.JournalEnd?.Offset)
             .WithKnown("lastOffsetIndex", report.JournalEnd?.Index.Value)
             .With("segments", report.Segments.ToJson(segment => File(segment.Name, segment.Bytes)
@@ -18,7 +21,7 @@ internal static class InspectionJson
                 .With("sound", snapshot.IsValid)))   // Its name in release aed9852.
             .With("oldData", report.OldData)
             .With("leftovers", report.Leftovers.ToJson(text => text))
-            .With("damages", report.Damages.ToJson(text => text))));
+            .With("damages", report.Damages.ToJson(text => text));
 
     private static JsonObject Head(DataReport report) => new()
     {

@@ -40,16 +40,21 @@ internal static class BackupsVerbs
     {
         if (!BackupTargets.IsAddress(location)) EtcdSetup.RefuseData(location);
         using var target = Open(location);
-        foreach (var (place, group) in restoreFrom(target).Run(directory, server, CancellationToken.None))
-        {
-            console.Warn(group.Damages);
-            console.Error.WriteLine($"ok, {place} contains {group}");
-        }
-
+        Report(restoreFrom(target).Run(directory, server, CancellationToken.None), console);
         console.Error.WriteLine(
             "Start this server, and the others with empty directories. If raft.servers has dns:, then run "
             + "'raftakka init'. Restart the clients.");
         return ExitCode.Done;
+    }
+
+    public static void Report(
+        IEnumerable<(string Directory, RestoredGroup Group)> restored, ToolConsole console)
+    {
+        foreach (var (place, group) in restored)
+        {
+            console.Warn(group.Damages);
+            console.Error.WriteLine($"ok, {place} contains {group}");
+        }
     }
 
     /// <summary>Checks the options of a restore whose source is no target.</summary>
@@ -142,7 +147,7 @@ internal static class BackupsVerbs
     }
 
     /// <summary>Opens a target. A wrong location is a mistake of usage.</summary>
-    private static IBackupTarget Open(string location)
+    public static IBackupTarget Open(string location)
     {
         if (!IsTarget(location))
             throw ToolException.Usage($"'{location}' is neither a folder nor s3://bucket/prefix.");

@@ -106,7 +106,9 @@ internal sealed class ClientOptions(ClusterId? fallbackCluster = null)
 
     public bool IsJson(ParseResult result) => result.GetValue(_json);
 
-    public Results Results(ParseResult result, ToolConsole console) => IsJson(result)
+    public Results Results(ParseResult result, ToolConsole console) => Results(IsJson(result), console);
+
+    public static Results Results(bool isJson, ToolConsole console) => isJson
         ? new JsonResults(console)
         : new TextResults(console, valueEndsLine: console.OutIsTerminal);
 }

@@ -25,7 +25,17 @@ internal static class DataVerbs
         + "A journal's offsets jump likewise, and readers beyond the last restored offset fail. "
         + "Exit status 0: done; 1: the backup is damaged, or a disk error; 2: wrong usage, nothing was changed.";
 
-    public static Verb Inspect(ToolConsole console)
+    public static Verb Inspect(ToolConsole console) => Inspect("raftakka", (directory, isJson) =>
+    {
+        var report = DataDirectory.Inspect(directory);
+        if (isJson) InspectionJson.Write(report, console);
+        else InspectionText.Write(report, console);
+        return ExitCodeOf(report);
+    });
+
+    /// <param name="program">The program's name.</param>
+    /// <param name="inspect">Gets the directory and whether to write JSON, and returns the exit status.</param>
+    public static Verb Inspect(string program, Func<string, bool, int> inspect)
     {
         var directory = new Argument<string>("DIR") { Description = "A server's data directory." };
         var json = new Option<bool>("--json")
@@ -38,26 +48,22 @@ internal static class DataVerbs
                 + "nothing. The server must not run, and cannot start during the inspection. "
                 + "Exit status 0: valid; 1: damaged, with advice; 2: not a data directory, or not readable; "
                 + "3: a running node uses it.",
-            "raftakka inspect /var/lib/raft/n1",
-            "raftakka inspect --json raftakka-data/n1")
+            $"{program} inspect /var/lib/raft/n1",
+            $"{program} inspect --json raftakka-data/n1")
         {
             directory, json,
         };
-        verb.SetAction(result =>
-        {
-            var report = DataDirectory.Inspect(result.GetRequiredValue(directory));
-            if (result.GetValue(json)) InspectionJson.Write(report, console);
-            else InspectionText.Write(report, console);
-            return report.Verdict switch
-            {
-                DataVerdict.Valid => ExitCode.Done,
-                DataVerdict.Damaged => ExitCode.Failed,
-                DataVerdict.NotData or DataVerdict.Unreadable => ExitCode.Usage,
-                _ => ExitCode.Unknown,
-            };
-        });
+        verb.SetAction(result => inspect(result.GetRequiredValue(directory), result.GetValue(json)));
         return verb;
     }
+
+    public static int ExitCodeOf(DataReport report) => report.Verdict switch
+    {
+        DataVerdict.Valid => ExitCode.Done,
+        DataVerdict.Damaged => ExitCode.Failed,
+        DataVerdict.NotData or DataVerdict.Unreadable => ExitCode.Usage,
+        _ => ExitCode.Unknown,
+    };
 
     public static Verb Restore(ToolConsole console)
     {
@@ -116,18 +122,25 @@ internal static class DataVerbs
             BackupsVerbs.RequireOptionsOfFile(result.GetValue(cluster), result.GetValue(time)?.Time);
             var (name, server) = (result.GetRequiredValue(cluster)!.Value, result.GetRequiredValue(id)!.Value);
             using var ofEtcd = EtcdBackup.From(result.GetRequiredValue(file), console);
-            var restored = Restoration.Run(
-                ofEtcd?.File ?? result.GetRequiredValue(file), result.GetRequiredValue(data), name, server, result.GetValue(group));
-            using var snapshots = ReadOnlyDisk.Unlocked(
-                Path.Combine(result.GetRequiredValue(data), SnapshotFileNames.Directory));
-            var end = OffsetMarker.Find(snapshots);
-            console.Warn(WarningsOfJournalsAbove(Path.GetFullPath(result.GetRequiredValue(data))));
-            console.Error.WriteLine(
-                $"ok, {result.GetRequiredValue(data)} contains the data of server {server} of cluster {name}, "
-                + $"up to index {restored.Last.Index}" + (end is null ? "" : $"; last offset {end.Offset}"));
+            RestoreFile(
+                ofEtcd?.File ?? result.GetRequiredValue(file), result.GetRequiredValue(data), name, server,
+                result.GetValue(group), console);
             return ExitCode.Done;
         });
         return verb;
+    }
+
+    /// <summary>Restores a file into the directory of one group, and reports that.</summary>
+    public static void RestoreFile(
+        string file, string directory, ClusterId cluster, ServerId server, GroupName? group, ToolConsole console)
+    {
+        var restored = Restoration.Run(file, directory, cluster, server, group);
+        using var snapshots = ReadOnlyDisk.Unlocked(Path.Combine(directory, SnapshotFileNames.Directory));
+        var end = OffsetMarker.Find(snapshots);
+        console.Warn(WarningsOfJournalsAbove(Path.GetFullPath(directory)));
+        console.Error.WriteLine(
+            $"ok, {directory} contains the data of server {server} of cluster {cluster}, "
+            + $"up to index {restored.Last.Index}" + (end is null ? "" : $"; last offset {end.Offset}"));
     }
 
     // No refusal, because the journals of one application may be inside each other.

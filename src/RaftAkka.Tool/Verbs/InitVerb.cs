@@ -10,7 +10,23 @@ namespace RaftAkka.Tool.Verbs;
 /// <summary><c>raftakka init</c>: founds the cluster of servers with <c>raft.servers</c>.</summary>
 internal static class InitVerb
 {
-    public static Verb Make(ToolConsole console, string program, ClusterId? fallbackCluster = null)
+    public static Verb Make(ToolConsole console)
+    {
+        var options = new ClientOptions();
+        var verb = Describe("raftakka", options);
+        verb.SetAction(async (line, stop) =>
+        {
+            await using var cluster = RaftCommands.Connect(options.Target(line), console.Warn);
+            var isNew = await RunAsync(cluster.Client, ClientOptions.Timeout(line), console, stop);
+            if (options.IsJson(line)) console.WriteBytes(JsonLine.Of(Json(cluster.Name, isNew)));
+            else console.Error.WriteLine(Text($"cluster {cluster.Name}", isNew));
+            return ExitCode.Done;
+        });
+        return verb;
+    }
+
+    /// <summary>The verb without its action.</summary>
+    public static Verb Describe(string program, ClientOptions options)
     {
         var verb = new Verb(
             "init",
@@ -20,27 +36,26 @@ internal static class InitVerb
                 + "cluster exists; 1: refused; 2: wrong usage; 3: no leader in time, by default 1m; "
                 + "4: not permitted.",
             $"{program} init --config hocon/local.conf");
-        var options = new ClientOptions(fallbackCluster);
         options.AddTo(verb);
-        verb.SetAction(async (line, stop) =>
-        {
-            await using var cluster = RaftCommands.Connect(options.Target(line), console.Warn);
-            try
-            {
-                var isNew = await new RaftAdminClient(cluster.Client)
-                    .InitAsync(new Changes(console), ClientOptions.Timeout(line), stop);
-                if (options.IsJson(line)) console.WriteBytes(JsonLine.Of(Json(cluster.Name, isNew)));
-                else if (isNew) console.Error.WriteLine($"ok, bootstrapped cluster {cluster.Name}");
-                else console.Error.WriteLine($"ok, cluster {cluster.Name} exists; nothing was bootstrapped");
-                return ExitCode.Done;
-            }
-            catch (MembersNotChangedException late) when (late.Kind == FailureKind.Unavailable)
-            {
-                throw ToolException.Unknown(late.Message);
-            }
-        });
         return verb;
     }
+
+    /// <returns>Whether the call has bootstrapped the group.</returns>
+    public static async Task<bool> RunAsync(
+        RaftClient group, TimeSpan? timeout, ToolConsole console, CancellationToken stop)
+    {
+        try
+        {
+            return await new RaftAdminClient(group).InitAsync(new Changes(console), timeout, stop);
+        }
+        catch (MembersNotChangedException late) when (late.Kind == FailureKind.Unavailable)
+        {
+            throw ToolException.Unknown(late.Message);
+        }
+    }
+
+    public static string Text(string what, bool isNew) =>
+        isNew ? $"ok, bootstrapped {what}" : $"ok, {what} exists; nothing was bootstrapped";
 
     public static JsonObject Json(ClusterId cluster, bool isNew) =>
         new() { ["cluster"] = cluster.Value, ["founded"] = isNew };

@@ -27,7 +27,7 @@ internal sealed partial class KeyVerbs
         var verbs = new KeyVerbs(console, services);
         return [
             verbs.Put(), verbs.Get(), verbs.Delete(), verbs.CompareAndSwap(), verbs.List(), verbs.Transact(), verbs.Compact(),
-            verbs.Watch(), verbs.Status(), verbs.Snapshot(), verbs.Backup()];
+            verbs.Watch(), verbs.Status(), verbs.Snapshot(), Backup("raftakka", (verb, run) => verbs.Make(verb, run))];
     }
 
     private Verb Put()
@@ -146,7 +146,10 @@ internal sealed partial class KeyVerbs
             (commands, result, stop) => commands.SnapshotAsync(result.GetRequiredValue(server), stop));
     }
 
-    private Verb Backup()
+    /// <param name="program">The program's name.</param>
+    /// <param name="make">Gives the verb its options, and an action that connects and does the work.</param>
+    public static Verb Backup(
+        string program, Func<Verb, Func<KeyCommands, ParseResult, CancellationToken, Task<int>>, Verb> make)
     {
         var file = Text("FILE", "The path of the backup. Its directory must exist.");
         var server = new Option<string?>("--server")
@@ -155,15 +158,15 @@ internal sealed partial class KeyVerbs
             HelpName = "ID",
         };
         var force = new Option<bool>("--force") { Description = "Replace an existing file." };
-        return Make(
+        return make(
             new Verb("backup", "Writes the cluster's state to a file. The backup contains everything that was acknowledged "
                 + "before the command started, like a linearizable read, and perhaps later writes; this needs a quorum. The "
                 + "servers keep serving clients. The file gets its name when it is complete, verified and on the disk. "
-                + "'raftakka restore' creates a new cluster from it. Gives up after a minute, or --timeout, without "
+                + $"'{program} restore' creates a new cluster from it. Gives up after a minute, or --timeout, without "
                 + "progress. Exit status 0: done; 1: no backup, with the reason; 2: wrong usage; 3: no answer from "
                 + "a server that could provide it; 4: not permitted.",
-                "raftakka backup --seed 127.0.0.1:4051 friday.backup",
-                "raftakka backup --config hocon/client.conf --server n2 --force latest.backup")
+                $"{program} backup --seed 127.0.0.1:4051 friday.backup",
+                $"{program} backup --config hocon/client.conf --server n2 --force latest.backup")
             {
                 file, server, force,
             },

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using RaftAkka.Client;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Tool.Cli;
@@ -7,8 +8,15 @@ using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Tool.Verbs;
 
+/// <summary>Connects to a cluster, lets a verb use its members, and returns the verb's exit status.</summary>
+internal delegate Task<int> UseMembers(
+    ClientTarget target, bool isJson, Func<IMemberCommands, Task<int>> verb, CancellationToken stop);
+
 /// <summary>The verbs <c>member</c> and <c>transfer</c>, which show and change the members and the leader.</summary>
-internal sealed class MemberVerbs
+/// <param name="program">The program's name.</param>
+/// <param name="use">Runs a verb.</param>
+/// <param name="fallbackCluster">The default name of the cluster, in a program other than raftakka.</param>
+internal sealed class MemberVerbs(string program, UseMembers use, ClusterId? fallbackCluster = null)
 {
     private const string Statuses =
         " Exit status 0: done; 1: refused, with the reason; 2: wrong usage; 3: outcome unknown, or no quorum within "
@@ -16,27 +24,31 @@ internal sealed class MemberVerbs
 
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromMinutes(1);
 
-    private readonly ToolConsole _console;
-    private readonly Services _services;
+    /// <summary>The verbs of raftakka, which act on one group.</summary>
+    public static MemberVerbs OfOneGroup(ToolConsole console, Services services) =>
+        new("raftakka", async (target, isJson, verb, stop) =>
+        {
+            await using var cluster = await services.Connect(target);
+            var status = await verb(new MemberCommands(cluster, ClientOptions.Results(isJson, console), console));
+            if (target.Group is null) await WarnOfOtherGroupAsync(cluster, console, stop);
+            return status;
+        });
 
-    private MemberVerbs(ToolConsole console, Services services) => (_console, _services) = (console, services);
-
-    public static Verb Make(ToolConsole console, Services services)
+    public Verb Member()
     {
-        var verbs = new MemberVerbs(console, services);
         return new Verb(
             "member",
             "Shows or changes the members of a cluster while it serves clients. Make one change at a time. A change is in "
                 + "effect when the command returns, even if the leader changes.",
-            "raftakka member list --config hocon/client.conf",
-            "raftakka member add --config hocon/client.conf n6 192.0.2.6:4051",
-            "raftakka member remove --config hocon/client.conf n1")
+            $"{program} member list --config hocon/client.conf",
+            $"{program} member add --config hocon/client.conf n6 192.0.2.6:4051",
+            $"{program} member remove --config hocon/client.conf n1")
         {
-            verbs.List(), verbs.Add(), verbs.Remove(), verbs.Promote(), verbs.Update(),
+            List(), Add(), Remove(), Promote(), Update(),
         };
     }
 
-    public static Verb Transfer(ToolConsole console, Services services)
+    public Verb Transfer()
     {
         var id = new Argument<ServerId?>("ID")
         {
@@ -44,20 +56,33 @@ internal sealed class MemberVerbs
             Arity = ArgumentArity.ZeroOrOne,
             CustomParser = Parse.ServerId,
         };
-        return new MemberVerbs(console, services).WithAction(
+        return WithAction(
             new Verb("transfer", "Transfers leadership without an outage: commands wait during the transfer. If the next leader is "
                 + "dead or far behind, the current leader gives up after an election timeout and the time of four commits, "
                 + "and continues." + Statuses,
-                "raftakka transfer --seed 127.0.0.1:4051 n2", "raftakka transfer --config hocon/client.conf")
+                $"{program} transfer --seed 127.0.0.1:4051 n2", $"{program} transfer --config hocon/client.conf")
             {
                 id,
             },
             (commands, result, stop) => commands.TransferAsync(result.GetValue(id), stop));
     }
 
+    private static async Task WarnOfOtherGroupAsync(IClusterCommands cluster, ToolConsole console, CancellationToken stop)
+    {
+        try
+        {
+            var anyAnswer = new StatusCall(RaftCommands.DefaultStatusTimeout) { Until = _ => true };
+            console.Warn(GroupFolders.WarningsOfMembers(await cluster.ObserveAsync(anyAnswer, stop)));
+        }
+        catch (Exception e) when (e is RaftClientException or OperationCanceledException)
+        {
+            // The verb has done its work.
+        }
+    }
+
     private Verb List() => WithAction(
         new Verb("list", "Lists the members and their progress, as the leader knows them." + Statuses,
-            "raftakka member list --seed 127.0.0.1:4051", "raftakka member list --config hocon/client.conf --json"),
+            $"{program} member list --seed 127.0.0.1:4051", $"{program} member list --config hocon/client.conf --json"),
         (commands, _, stop) => commands.ListAsync(stop));
 
     private Verb Add()
@@ -72,8 +97,8 @@ internal sealed class MemberVerbs
             new Verb("add", "Adds a server. Start it with raft.join = on, before or after this command. The server does not count "
                 + "for any majority until it has received the snapshot and the log; then it becomes a voter automatically. "
                 + "The command waits for that, up to a minute or --timeout." + Statuses,
-                "raftakka member add --seed 127.0.0.1:4051 n6 192.0.2.6:4051",
-                "raftakka member add --config hocon/client.conf --replica reports 192.0.2.9:4051")
+                $"{program} member add --seed 127.0.0.1:4051 n6 192.0.2.6:4051",
+                $"{program} member add --config hocon/client.conf --replica reports 192.0.2.9:4051")
             {
                 id, address, replica, noWait,
             },
@@ -88,7 +113,7 @@ internal sealed class MemberVerbs
         return WithAction(
             new Verb("remove", "Removes a server permanently, running or not, even the leader. Its id cannot be used again: to "
                 + "return, the server needs a new id and an empty data directory." + Statuses,
-                "raftakka member remove --seed 127.0.0.1:4051 n2")
+                $"{program} member remove --seed 127.0.0.1:4051 n2")
             {
                 id,
             },
@@ -102,7 +127,7 @@ internal sealed class MemberVerbs
         return WithAction(
             new Verb("promote", "Makes a learner or a replica a voter now, even if it is far behind. This is safe, but commits may "
                 + "have to wait for it." + Statuses,
-                "raftakka member promote --seed 127.0.0.1:4051 reports")
+                $"{program} member promote --seed 127.0.0.1:4051 reports")
             {
                 id,
             },
@@ -128,8 +153,8 @@ internal sealed class MemberVerbs
         return WithAction(
             new Verb("update", "Changes the address of a server that has moved with its data, or its priority as a leader. "
                 + "Servers and clients learn the address from the log. Correct it in the server's own file, too." + Statuses,
-                "raftakka member update --seed 127.0.0.1:4051 n2 192.0.2.12:4051",
-                "raftakka member update --config hocon/client.conf n1 --priority 1")
+                $"{program} member update --seed 127.0.0.1:4051 n2 192.0.2.12:4051",
+                $"{program} member update --config hocon/client.conf n1 --priority 1")
             {
                 id, address, priority,
             },
@@ -148,15 +173,12 @@ internal sealed class MemberVerbs
             : throw ToolException.Usage("Specify what to change: HOST:PORT or --priority N.");
     }
 
-    private Verb WithAction(Verb verb, Func<MemberCommands, ParseResult, CancellationToken, Task<int>> run)
+    private Verb WithAction(Verb verb, Func<IMemberCommands, ParseResult, CancellationToken, Task<int>> run)
     {
-        var options = new ClientOptions();
+        var options = new ClientOptions(fallbackCluster);
         options.AddTo(verb);
-        verb.SetAction(async (result, stop) =>
-        {
-            await using var cluster = await _services.Connect(options.Target(result));
-            return await run(new MemberCommands(cluster, options.Results(result, _console), _console), result, stop);
-        });
+        verb.SetAction((result, stop) =>
+            use(options.Target(result), options.IsJson(result), commands => run(commands, result, stop), stop));
         return verb;
     }
 

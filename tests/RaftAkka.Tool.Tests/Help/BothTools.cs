@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using RaftAkka.Persistence.Server;
+using RaftAkka.Persistence.Server.Groups;
 using RaftAkka.Tool.Bench;
 using RaftAkka.Tool.Cluster;
 using RaftAkka.Tool.Node;
@@ -20,7 +21,9 @@ internal static class BothTools
 
     public static CommandLine Make(
         string program, ToolConsole console, Services services, CancellationToken stop) =>
-        program == Journal ? JournalProgram.Make(console, stop) : new CommandLine(console, services);
+        program == Journal
+            ? JournalProgram.Make(console, MembersOf(services, console), stop)
+            : new CommandLine(console, services);
 
     public static RootCommand Tree(string program) =>
         Make(program, new ToolConsole(Stream.Null, Stream.Null, Stream.Null), NoServices, default).Root;
@@ -54,6 +57,13 @@ internal static class BothTools
         var called = await RunAsync(words);
         Assert.True(called.Status == 0, $"{string.Join(' ', words)}: {called.Error}");
     }
+
+    private static UseMembers MembersOf(Services services, ToolConsole console) =>
+        async (target, isJson, verb, _) =>
+        {
+            await using var cluster = await services.Connect(target);
+            return await verb(new GroupMembers([new(new("raft"), cluster)], journal: null, isJson, console));
+        };
 
     // The servers of 'up' are processes, which UpTests starts from such files.
     private static async Task<int> WriteFilesAsync(UpArguments arguments)

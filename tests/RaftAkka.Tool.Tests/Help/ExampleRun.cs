@@ -150,7 +150,7 @@ internal sealed partial class ExampleRun : IDisposable
         }
         else if (Verb == "restore" && path == _words[2])
         {
-            var port = await _servers.PortOfAsync(new(BothTools.Store, "demo", "n1", Purpose: null));
+            var port = await _servers.PortOfAsync(new(Program, "demo", "n1", Purpose: null));
             await BothTools.PrepareAsync(BothTools.Store, "backup", "--seed", $"127.0.0.1:{port}", local);
         }
         else if (Verb is "inspect" or "recover") ExampleData.WriteDataDirectory(local, Has("--end-doubt"));

@@ -104,7 +104,8 @@ internal static class Restoration
         return journal.Contents.Last;
     }
 
-    private static void RefuseSameName(Backup backup, ClusterId cluster)
+    /// <exception cref="OperationRefusedException">The new cluster has the name of the old one.</exception>
+    public static void RefuseSameName(Backup backup, ClusterId cluster)
     {
         if (backup.Cluster == cluster)
             throw new OperationRefusedException(

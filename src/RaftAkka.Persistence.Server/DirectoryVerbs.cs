@@ -1,0 +1,53 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using RaftAkka.Operations;
+using RaftAkka.Persistence.Server.Groups;
+using RaftAkka.Protocol;
+using RaftAkka.Tool.Cli;
+using RaftAkka.Tool.Output;
+using RaftAkka.Tool.Verbs;
+
+namespace RaftAkka.Persistence.Server;
+
+/// <summary>The verbs <c>inspect</c> and <c>recover</c>, for all groups of a stopped server.</summary>
+internal static class DirectoryVerbs
+{
+    private const string BothGroups =
+        " With WithRaftCluster, give the application's directory, which has the journal and the leases.";
+
+    public static Verb Inspect(ToolConsole console)
+    {
+        var verb = DataVerbs.Inspect(JournalProgram.Name, (directory, isJson) =>
+        {
+            var reports = new ServerDirectory(directory).Groups.Select(DataDirectory.Inspect).ToList();
+            if (isJson)
+                console.WriteBytes(
+                    JsonLine.Of(new JsonObject { ["groups"] = reports.ToJson(InspectionJson.Of) }));
+            else
+                reports.ForEach(report => InspectionText.Write(report, console));
+
+            // Damage counts most.
+            var statuses = reports.ConvertAll(DataVerbs.ExitCodeOf);
+            return statuses.Contains(ExitCode.Failed) ? ExitCode.Failed : statuses.Max();
+        });
+        verb.Description += BothGroups;
+        return verb;
+    }
+
+    public static Verb Recover(ToolConsole console)
+    {
+        var group = new Option<GroupName?>("--group")
+        {
+            Description = "The only group to recover, if the other has kept its majority, or has no data.",
+            HelpName = "NAME",
+            CustomParser = Parse.GroupName,
+        };
+        var verb = RecoverVerb.Make(
+            console, JournalProgram.Name,
+            (directory, line) => new ServerDirectory(directory).GroupsToRecover(line.GetValue(group)));
+        verb.Add(group);
+        verb.Description += BothGroups + " It checks both before it changes either. If it is interrupted, "
+            + "repeat it.";
+        return verb;
+    }
+}

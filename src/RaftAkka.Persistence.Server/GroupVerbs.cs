@@ -1,0 +1,167 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Connections;
+using RaftAkka.Persistence.Server.Groups;
+using RaftAkka.Tool.Cli;
+using RaftAkka.Tool.Cluster;
+using RaftAkka.Tool.Output;
+using RaftAkka.Tool.Verbs;
+
+namespace RaftAkka.Persistence.Server;
+
+/// <summary>The verbs that act on the running servers of a journal, and of the leases beside it.</summary>
+internal sealed class GroupVerbs(ToolConsole console)
+{
+    private const string BothGroups = " With WithRaftCluster, it covers the journal and the leases.";
+
+    private const string Changes = BothGroups + " It begins only if both have a leader. If it then fails in "
+        + "one, it says so: repeat it. A server's id in either group stands for its address in both.";
+
+    public Verb Status()
+    {
+        var options = new ClientOptions(ClientVerb.Cluster);
+        var verb = new Verb(
+            "status",
+            "Shows the state of every server." + BothGroups + " Exit status 0: each group has a quorum; "
+            + "1: the servers are of another cluster; 2: wrong usage; 3: a group has none, or too few "
+            + "servers answer to tell; 4: not permitted. Unknown values are null in JSON.",
+            $"{JournalProgram.Name} status --seed 127.0.0.1:4051");
+        options.AddTo(verb);
+        verb.SetAction((line, stop) => StatusAsync(options.Target(line), options.IsJson(line), stop));
+        return WithGroupOptions(verb);
+    }
+
+    /// <param name="use">Runs the verbs; null for the servers that the command line names.</param>
+    public Verb[] Members(UseMembers? use)
+    {
+        var verbs = new MemberVerbs(JournalProgram.Name, use ?? UseMembersAsync, ClientVerb.Cluster);
+        var (member, transfer) = (verbs.Member(), verbs.Transfer());
+        member.Description += Changes;
+        transfer.Description += BothGroups;
+        member.Subcommands.Single(verb => verb.Name == "remove").Description +=
+            " It forgets the copies of the server's views, which needs the roles read and write, and names "
+            + "the folders that may still hold data.";
+        return [WithGroupOptions(member), WithGroupOptions(transfer)];
+    }
+
+    public Verb Init()
+    {
+        var options = new ClientOptions(ClientVerb.Cluster);
+        var verb = InitVerb.Describe(JournalProgram.Name, options);
+        verb.Description += BothGroups;
+        verb.SetAction((line, stop) => InitAsync(options.Target(line), options.IsJson(line), stop));
+        return verb;
+    }
+
+    public Verb Backup() => KeyVerbs.Backup(JournalProgram.Name, (verb, run) =>
+    {
+        var options = new ClientOptions(ClientVerb.Cluster);
+        options.AddTo(verb);
+        verb.Description += " The file has only the journal, because an application makes new leases.";
+        verb.SetAction(async (line, stop) =>
+        {
+            await using var finder = new GroupFinder(options.Target(line), console);
+            var journal = (await RequireGroupsAsync(finder, "Nothing was done.", stop)).Clients[0];
+            return await run(new KeyCommands(journal, options.Results(line, console)), line, stop);
+        });
+        return WithGroupOptions(verb);
+    });
+
+    private static T WithGroupOptions<T>(T verb) where T : Command
+    {
+        foreach (var inner in verb.Subcommands) WithGroupOptions(inner);
+        foreach (var option in verb.Options)
+            option.Description = option.Name switch
+            {
+                "--cluster" => "The name that the cluster must have. Without it or a name in the file, any "
+                    + "name is accepted.",
+                "--group" => "The only group to act on.",
+                "--timeout" => "The timeout of each step, such as 500ms, 5s or 2m. Default: from the file, "
+                    + "or 10s; 2s for status; 1m for backup and member add.",
+                "--json" => "Write one JSON document to standard output. It has what raftakka writes, in a "
+                    + "list of groups if the command covers both.",
+                _ => option.Description,
+            };
+        return verb;
+    }
+
+    private static ClusterReport Reworded(ClusterReport report) => report with
+    {
+        Servers = [.. report.Servers.Select(Reworded)],
+        Outsiders = [.. report.Outsiders.Select(Reworded)],
+    };
+
+    private static ServerReport Reworded(ServerReport server) => server.State is { } state
+        ? server with { State = state with { Problems = [.. state.Problems.Select(JournalAdvice.In)] } }
+        : server;
+
+    private static async Task<FoundGroups> RequireGroupsAsync(
+        GroupFinder finder, string outcome, CancellationToken stop)
+    {
+        var found = await finder.FindAsync(finder.First.Settings.Timeout, stop);
+        return found.Silence is { } silence
+            ? throw ToolException.Unknown($"No server answers here. {silence} {outcome}")
+            : found;
+    }
+
+    private async Task<int> StatusAsync(ClientTarget target, bool isJson, CancellationToken stop)
+    {
+        await using var finder = new GroupFinder(target, console);
+        var found = await finder.FindAsync(RaftCommands.DefaultStatusTimeout, stop);
+        ServerGroup[] groups = [.. found.Clients.Select(ServerGroup.Of)];
+        var reports = await Task.WhenAll(groups.Select(group => group.Commands.StatusAsync(stop)));
+
+        var outcomes = new GroupOutcomes(groups, isJson, console);
+        foreach (var (group, report) in groups.Zip(reports.Select(Reworded)))
+            outcomes.Add(group, new GroupOutcome(
+                () => StatusTable.Write(report, console.Out, console.UsesColour), StatusJson.Of(report)));
+
+        // A server may have begun to answer after the search.
+        var areKnown = found.Silence is null || target.Group is not null;
+        outcomes.Write(
+            new JsonObject { ["groupsKnown"] = areKnown },
+            areKnown ? [] : ["No server has named its groups, so there may be others."]);
+        return areKnown && Array.TrueForAll(reports, report => report.Serves)
+            ? ExitCode.Done
+            : ExitCode.Unknown;
+    }
+
+    private async Task<int> UseMembersAsync(
+        ClientTarget target, bool isJson, Func<IMemberCommands, Task<int>> verb, CancellationToken stop)
+    {
+        await using var finder = new GroupFinder(target, console);
+        var clients = (await RequireGroupsAsync(finder, "Nothing was done.", stop)).Clients;
+        var journal = clients[0].Settings.Group == GroupFinder.Leases
+            ? null
+            : new JournalClient(clients[0].Client);
+        return await verb(new GroupMembers([.. clients.Select(ServerGroup.Of)], journal, isJson, console));
+    }
+
+    // The journal comes before the search, because its call waits for servers that have yet to start.
+    private async Task<int> InitAsync(ClientTarget target, bool isJson, CancellationToken stop)
+    {
+        await using var finder = new GroupFinder(target, console);
+        var isAnyNew = await InitVerb.RunAsync(finder.First.Client, target.Timeout, console, stop);
+        if (!isJson) console.Error.WriteLine(InitVerb.Text($"cluster {finder.First.Name}", isAnyNew));
+
+        var done = $"Group {finder.First.Settings.Group} exists. Repeat the command for the other groups.";
+        foreach (var other in (await RequireGroupsAsync(finder, done, stop)).Clients.Skip(1))
+        {
+            try
+            {
+                var isNew = await InitVerb.RunAsync(other.Client, target.Timeout, console, stop);
+                if (!isJson) console.Error.WriteLine(InitVerb.Text($"{ServerGroup.Of(other)}", isNew));
+                isAnyNew |= isNew;
+            }
+            catch (Exception e) when (Failures.Explain(e) is { } failure)
+            {
+                throw new ToolException(
+                    failure.ExitCode, $"group {other.Settings.Group}: {failure.Message}\n{done}");
+            }
+        }
+
+        if (isJson) console.WriteBytes(JsonLine.Of(InitVerb.Json(finder.First.Name, isAnyNew)));
+        return ExitCode.Done;
+    }
+}

@@ -1,0 +1,145 @@
+using RaftAkka.Client;
+using RaftAkka.Persistence.Connections;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Settings;
+using RaftAkka.Tool.Cluster;
+using RaftAkka.Tool.Output;
+
+namespace RaftAkka.Persistence.Server.Groups;
+
+/// <summary>The groups at an address, the journal first.</summary>
+/// <param name="Clients">A client of each.</param>
+/// <param name="Silence">If no server has answered, the reasons. Then the groups are unknown.</param>
+internal sealed record FoundGroups(IReadOnlyList<RaftCommands> Clients, string? Silence = null);
+
+/// <summary>
+/// Finds out whether the servers at an address have a journal alone, or the two groups of an application. A
+/// server does not answer for a group that it lacks, so silence proves nothing: its status names its groups.
+/// </summary>
+internal sealed class GroupFinder : IAsyncDisposable
+{
+    public static readonly GroupName Leases = new(JournalDirectory.StoreFolder);
+
+    private readonly ClientTarget _target;
+    private readonly ToolConsole _console;
+    private readonly Stack<RaftCommands> _clients = new();
+
+    public GroupFinder(ClientTarget target, ToolConsole console)
+    {
+        (_target, _console) = (target, console);
+        First = RaftCommands.Connect(target, console.Warn);
+        _clients.Push(First);
+    }
+
+    /// <summary>The client of the group and the cluster that the command line or its defaults name.</summary>
+    public RaftCommands First { get; }
+
+    /// <summary>Finds the groups, and the cluster's name unless the operator has given one.</summary>
+    /// <param name="timeout">How long to wait for an answer, unless the command line says it.</param>
+    /// <param name="stop">Cancels the search.</param>
+    public async Task<FoundGroups> FindAsync(TimeSpan timeout, CancellationToken stop)
+    {
+        var ask = new Question(_target.Timeout ?? timeout, TakesName: !IsClusterNamed(), stop);
+        var journal = await AskAsync(First, ask);
+        if (_target.Group is not null || First.Settings.Group == Leases)
+            return new([journal.Client], journal.Silence);
+
+        // The journal has passed the check of the name. The leases beside it may have another one.
+        if (journal.Groups.Contains(Leases))
+            return new([journal.Client, await BesideAsync(journal, Leases, ask)]);
+        if (journal.Groups.Count > 0) return new([journal.Client]);
+
+        return journal.Silence is null ? await FindInOldServersAsync(journal, ask)
+            : await FindByLeasesAsync(journal, ask);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        while (_clients.TryPop(out var client)) await client.DisposeAsync();
+    }
+
+    private bool IsClusterNamed()
+    {
+        var none = new ClusterId($"{Guid.NewGuid():N}");
+        return ClientFile.Load(_target with { FallbackCluster = none }).Settings.Cluster != none;
+    }
+
+    private async Task<FoundGroups> FindInOldServersAsync(Answer journal, Question ask)
+    {
+        var timeout = _target.Timeout ?? RaftCommands.DefaultStatusTimeout;
+        var leases = await AskAsync(Open(journal, Leases), ask with { Timeout = timeout, TakesName = true });
+        if (leases.Silence is null) return new([journal.Client, leases.Client]);
+
+        _console.Warn([
+            $"Servers before 0.5.0 do not name their groups, and no group {Leases} has answered, so this "
+            + $"command covers only the journal. If they have that group, repeat it with --group {Leases}.",
+        ]);
+        return new([journal.Client]);
+    }
+
+    // The journal may have another name than the default, or its server at the seed may have failed.
+    private async Task<FoundGroups> FindByLeasesAsync(Answer journal, Question ask)
+    {
+        var unknown = new FoundGroups([journal.Client], journal.Silence);
+        if (!journal.Status.Servers.Any(server => server.HasAccepted)) return unknown;
+
+        var leases = await AskAsync(Open(journal, Leases), ask);
+        if (leases.Silence is not null) return unknown;
+
+        var name = leases.Groups.Except([Leases]).ToList() is [var only] ? only : First.Settings.Group;
+        return new([await BesideAsync(leases, name, ask), leases.Client]);
+    }
+
+    private async Task<RaftCommands> BesideAsync(Answer known, GroupName group, Question ask) =>
+        (await AskAsync(Open(known, group), ask with { TakesName = true })).Client;
+
+    // The groups share their addresses, and the seed's server of this group may be down.
+    private RaftCommands Open(Answer known, GroupName group)
+    {
+        string[] addresses =
+        [
+            .. known.Status.Servers.Select(server => server.Address)
+                .Union(known.Status.Outsiders.Select(server => server.Address))
+                .Where(address => address.Length > 0),
+        ];
+        return Open(known.Client.Settings with { Group = group, Seeds = addresses });
+    }
+
+    private RaftCommands Open(RaftClientSettings settings)
+    {
+        _clients.Push(First.Beside(settings));
+        return _clients.Peek();
+    }
+
+    private async Task<Answer> AskAsync(RaftCommands client, Question ask)
+    {
+        var call = new StatusCall(ask.Timeout) { Until = status => new Answer(client, status).IsEnough };
+        try
+        {
+            return new(client, await client.ObserveAsync(call, ask.Stop));
+        }
+        catch (QueryFailedException) when (ask.TakesName && call.OtherCluster is { } name)
+        {
+            var named = Open(client.Settings with { Cluster = name });
+            return await AskAsync(named, ask with { TakesName = false });
+        }
+    }
+
+    private sealed record Question(TimeSpan Timeout, bool TakesName, CancellationToken Stop);
+
+    private sealed record Answer(RaftCommands Client, ClusterStatus Status)
+    {
+        public List<GroupName> Groups => [.. Reports.SelectMany(report => report.Groups).Distinct()];
+
+        // A copy that is starting may have only its journal yet.
+        public bool IsEnough => Groups.Contains(Leases) || Status.HasQuorum || Status.Servers.All(
+            server => server.IsReachable || !server.IsAsked || server.DialFailure is not null);
+
+        public string? Silence => Reports.Any() ? null
+            : string.Join(' ', Status.Servers.Select(server => $"{server.Address}: {server.Problem}"));
+
+        private IEnumerable<ServerStatus> Reports =>
+            Status.Servers.Select(server => server.Status).OfType<ServerStatus>().Concat(Status.Outsiders);
+    }
+}

@@ -1,0 +1,123 @@
+using RaftAkka.Log;
+using RaftAkka.Operations;
+using RaftAkka.Persistence.Connections;
+using RaftAkka.Protocol;
+using RaftAkka.Tool.Cli;
+using RaftAkka.Tool.Output;
+using RaftAkka.Tool.Verbs;
+
+namespace RaftAkka.Persistence.Server.Groups;
+
+/// <summary>Restores each group of a backup to the folder in which its server will look for it.</summary>
+/// <param name="directory">The directory of the application, or of a journal alone.</param>
+/// <param name="server">The server's id.</param>
+/// <param name="console">The streams.</param>
+internal sealed class GroupRestore(ServerDirectory directory, ServerId server, ToolConsole console)
+{
+    /// <summary>Whether the directory is that of a journal without WithRaftCluster.</summary>
+    public bool IsPlain { get; init; }
+
+    /// <summary>The only group of a target, or the new name of a file's group.</summary>
+    public GroupName? Group { get; init; }
+
+    /// <param name="location">The target.</param>
+    /// <param name="cluster">The new name; null to keep the old one.</param>
+    /// <param name="time">The moment; null for the latest.</param>
+    /// <param name="stop">Interrupts the restore.</param>
+    public void FromTarget(string location, ClusterId? cluster, DateTimeOffset? time, CancellationToken stop)
+    {
+        using var target = BackupsVerbs.Open(location);
+        GroupName[] stored =
+            [.. DirectoryRestore.CataloguesOf(target, only: null, stop).Select(group => group.Group)];
+        var chosen = Group is { } only ? [only] : stored;
+        var hasLeases = stored.Contains(GroupFinder.Leases);
+        if (chosen.Length > 1 && (IsPlain || chosen.Length > 2 || !hasLeases))
+            throw ToolException.Usage(
+                $"{location} has the groups {string.Join(" and ", stored)}, and the directory takes only a "
+                + "journal, with or without its leases. Nothing was changed. Choose one with --group.");
+
+        var place = directory.FullPath;
+        if (chosen is [var one])
+            place = Prepare(isLeases: one == GroupFinder.Leases, isOfApplication: hasLeases, cluster);
+        else
+            directory.RequireApplication();
+
+        var restore = new DirectoryRestore(target)
+        {
+            Time = time,
+            Group = Group,
+            Cluster = cluster,
+            FoldersOf = GroupFolders.Of,
+        };
+        BackupsVerbs.Report(restore.Run(place, server, stop), console);
+        if (!IsPlain && chosen.Length < stored.Length && hasLeases) WarnOfMissingGroup(place, stored);
+        if (!IsPlain && !hasLeases && OtherFolderOf(place) is null)
+            console.Error.WriteLine(
+                "The target has no leases, so this is the layout of a journal alone. For WithRaftCluster, "
+                + $"empty the directory, and restore with --data {Path.Combine(place, "journal")}.");
+        if (cluster is { } name) console.Error.WriteLine(Renaming(name));
+        console.Error.WriteLine(
+            "Start this server, and the others with empty directories. If raft.servers has dns:, then run "
+            + $"'{JournalAdvice.Tool} init'. Restart the clients.");
+    }
+
+    /// <param name="file">The backup.</param>
+    /// <param name="cluster">The new name.</param>
+    public void FromFile(string file, ClusterId cluster)
+    {
+        var full = Path.GetFullPath(file);
+        using var folder = ReadOnlyDisk.Unlocked(Path.GetDirectoryName(full)!);
+        var backup = Backup.Open(folder, Path.GetFileName(full));
+        var isJournal = backup.ReadLabel().Kind == StateKind.Journal;
+        if (!isJournal && (Group ?? backup.Group) != GroupFinder.Leases)
+            throw ToolException.Usage(
+                $"{file} is a backup of group {backup.Group}, which is neither a journal nor the leases of "
+                + "an application. Nothing was changed. Restore it with raftakka.");
+
+        Restoration.RefuseSameName(backup, cluster);
+        var place = Prepare(isLeases: !isJournal, isOfApplication: true, cluster);
+        DataVerbs.RestoreFile(file, place, cluster, server, Group, console);
+        console.Error.WriteLine(Renaming(cluster));
+        console.Error.WriteLine(
+            "Restore the file on each server, with another --id, and give them a new backup target. "
+            + (place == directory.FullPath
+                ? $"If they then wait to be bootstrapped, run '{JournalAdvice.Tool} init'."
+                : $"This is the layout of WithRaftCluster. For a journal alone, data-directory is {place}."));
+    }
+
+    private static string Renaming(ClusterId cluster) =>
+        $"Set cluster-id, or the option Cluster, to {cluster} on every server and client.";
+
+    private static string? OtherFolderOf(string place) => Path.GetFileName(place) switch
+    {
+        JournalDirectory.JournalFolder => Path.Combine(place, "..", JournalDirectory.StoreFolder),
+        JournalDirectory.StoreFolder => Path.Combine(place, "..", JournalDirectory.JournalFolder),
+        _ => null,
+    } is { } other ? Path.GetFullPath(other) : null;
+
+    private string Prepare(bool isLeases, bool isOfApplication, ClusterId? cluster)
+    {
+        if (IsPlain) return directory.FullPath;
+
+        // The application would refuse one of two names, or wait for a journal that the old leases remember.
+        var place = directory.PlaceOf(isLeases, isOfApplication);
+        if (cluster is not null && OtherFolderOf(place) is { } other && StoredIdentity.In(other) is { } kept
+            && kept.Cluster != cluster)
+            throw ToolException.Usage(
+                $"{other} has data of cluster {kept.Cluster}, and cannot serve beside a group of cluster "
+                + $"{cluster}. Nothing was changed. Move it away, too, or use an empty directory.");
+
+        // For its owner only, which a missing parent would not be.
+        if (place != directory.FullPath) DirectoryHandle.Create(directory.FullPath);
+        return place;
+    }
+
+    private void WarnOfMissingGroup(string place, GroupName[] stored)
+    {
+        if (OtherFolderOf(place) is { } other && StoredIdentity.In(other) is null)
+            console.Warn([
+                $"{other} has no data. Unless other servers still have that group, the application will wait "
+                + $"for it: restore it with --group {stored.First(group => group != Group)}.",
+            ]);
+    }
+}
