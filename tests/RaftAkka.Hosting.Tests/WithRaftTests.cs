@@ -115,7 +115,9 @@ public sealed class WithRaftTests : HostedApplication
             .WithRaft(Server).WithRaftClient(),
         system =>
         {
-            Assert.Equal(TimeSpan.FromSeconds(60), CoordinatedShutdown.Get(system).Timeout(CoordinatedShutdown.PhaseBeforeActorSystemTerminate));
+            Assert.Equal(
+                TimeSpan.FromSeconds(60),
+                CoordinatedShutdown.Get(system).Timeout(CoordinatedShutdown.PhaseBeforeActorSystemTerminate));
             return Task.CompletedTask;
         });
 

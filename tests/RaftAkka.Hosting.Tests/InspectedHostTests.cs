@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Reflection.Emit;
+using System.Text.Json;
 using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
@@ -27,9 +28,9 @@ namespace RaftAkka.Hosting.Tests;
 /// A tool that only inspects an application starts its host. The entry assembly is the whole process's, so
 /// these tests run alone.
 /// </summary>
-[CollectionDefinition(nameof(InspectionTests), DisableParallelization = true)]
-[Collection(nameof(InspectionTests))]
-public sealed class InspectionTests : IDisposable
+[CollectionDefinition(nameof(InspectedHostTests), DisableParallelization = true)]
+[Collection(nameof(InspectedHostTests))]
+public sealed class InspectedHostTests : IDisposable
 {
     private const string Address = "127.0.0.1:1";
 
@@ -51,9 +52,17 @@ public sealed class InspectionTests : IDisposable
             .AddAkka("shop", akka => akka.WithRaftPersistence(data))
             .AddView<Library.Loans, Library.LoanRows>(Library.ViewName, data),
         ["WithRaftCluster"] = (services, data) => AddCluster(services, data, ("DataDirectory", data)),
-        ["WithRaftCluster, listed"] = (services, data) =>
-            AddCluster(services, data, ("DataDirectory", data), ("Servers", Address), ("Address", Address)),
         ["WithRaftCluster, without settings"] = (services, data) => AddCluster(services, data),
+        ["WithRaftCluster, from HOCON"] = (services, data) => services.AddAkka("shop", akka => akka
+            .AddHocon(
+                $$"""
+                akka.raft-cluster {
+                  servers = ["{{Address}}"], address = "{{Address}}", config-file = "/missing/raft.conf"
+                  data-directory = {{JsonSerializer.Serialize(data)}}
+                }
+                """,
+                HoconAddMode.Prepend)
+            .WithRaftCluster()),
     };
 
     private readonly Assembly? _entry = Assembly.GetEntryAssembly();
