@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using RaftAkka.Log;
 using RaftAkka.Targets;
 
 namespace RaftAkka.Settings;
@@ -52,12 +53,13 @@ internal static partial class TargetRules
 
     private static bool HasFiles(string target, string home)
     {
-        var folder = Path.Combine(home, target);
+        // With a separator at its end, only a directory exists.
+        var folder = Path.Combine(home, target) + Path.DirectorySeparatorChar;
         try
         {
-            return Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any();
+            return Path.Exists(folder) && ReadOnlyDisk.NamesIn(folder).Count > 0;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (DiskException)
         {
             return true;   // It may have some, and the server reports that it cannot use the folder.
         }
