@@ -45,7 +45,7 @@ public sealed partial class FolderTests
             Client.Connections  : UserCode Settings Dispatch Telemetry Wire
             Inbound             : Hosts Access Settings Wire Telemetry
             Server.Roles        : Server.Healing Server.Leadership Server.StateMachine Server.Reads Server.Membership
-                                  Server.State Server.Messages Machine Snapshots Peers Log Dispatch Wire
+                                  Server.State Server.Messages Machine Snapshots Peers Log Dispatch Wire Telemetry
             Server.Healing      : Server.Leadership Server.StateMachine Server.Reads Server.Membership Server.State
                                   Digests Snapshots Peers Settings Log Telemetry
             Server.Leadership   : Server.StateMachine Server.Reads Server.Membership Server.State Server.Messages

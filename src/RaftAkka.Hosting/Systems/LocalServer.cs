@@ -4,6 +4,7 @@ using RaftAkka.Machine;
 using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Server.Messages;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Hosting.Systems;
 
@@ -28,15 +29,17 @@ internal sealed class LocalServer(ICanTell server) : ILeadershipProof
 
     /// <summary>The problems in the server's status; none if it does not answer.</summary>
     public async Task<string[]> ProblemsAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
-        await AskAsync(AskProblems.Instance, timeout, cancellationToken).ConfigureAwait(false) as string[] ?? [];
+        [.. (await AskProblemsAsync(timeout, cancellationToken).ConfigureAwait(false) ?? []).Select(one => one.Text)];
 
     /// <summary>The problems of its backups; none if it does not answer.</summary>
     public async Task<string[]> BackupProblemsAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
-        await AskAsync(new AskBackupProblems(), timeout, cancellationToken).ConfigureAwait(false) as string[] ?? [];
+        [.. (await AskProblemsAsync(timeout, cancellationToken).ConfigureAwait(false) ?? [])
+            .Where(one => one.Code == ProblemCode.Backup).Select(one => one.Text)];
 
     /// <summary>Whether it has a problem besides those of its followers, or does not answer.</summary>
     public async Task<bool> HasOwnProblemAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
-        await AskAsync(AskProblems.Own, timeout, cancellationToken).ConfigureAwait(false) is not string[] { Length: 0 };
+        (await AskProblemsAsync(timeout, cancellationToken).ConfigureAwait(false))
+            ?.Any(one => one.Severity > ProblemSeverity.Notice) ?? true;
 
     /// <inheritdoc/>
     public async Task<long?> ClaimAsync(TimeSpan timeout, CancellationToken cancellationToken)
@@ -50,6 +53,9 @@ internal sealed class LocalServer(ICanTell server) : ILeadershipProof
     /// <inheritdoc/>
     public async Task<bool> ConfirmAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
         await AskAsync(ConfirmLeadership.Instance, timeout, cancellationToken).ConfigureAwait(false) is LeadershipConfirmed;
+
+    private async Task<Problem[]?> AskProblemsAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
+        await AskAsync(new AskProblems(), timeout, cancellationToken).ConfigureAwait(false) as Problem[];
 
     // Null without an answer: the server has stopped or hangs, or the caller does not wait.
     private async Task<object?> AskAsync(object question, TimeSpan timeout, CancellationToken cancellationToken)

@@ -1,6 +1,6 @@
 using RaftAkka.Log;
 using RaftAkka.Server.Messages;
-using RaftAkka.Server.State;
+using RaftAkka.Telemetry;
 using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.TestKit.Faults;
@@ -35,13 +35,12 @@ internal static class LogDamage
         if (!world.Servers.Concat(members).Any(server => server.IsDamaged)) return;
 
         foreach (var server in world.Servers)
-            server.Ask(AskProblems.Instance, problems => FollowAdvice(world, (string[])problems));
+            server.Ask(new AskProblems(), problems => FollowAdvice(world, (Problem[])problems));
     }
 
-    private static void FollowAdvice(World world, string[] problems)
+    private static void FollowAdvice(World world, Problem[] problems)
     {
-        if (!problems.Any(one => one.Contains(ServerProblems.EndDoubtCommand, StringComparison.Ordinal)))
-            return;
+        if (!problems.Any(one => one.Code == ProblemCode.ElectionWaits)) return;
         if (world.Settings.Node.Heals && world.Protocol.Members.HasMajority(
             voter => world[voter] is { IsDamaged: false, IsDoubtful: false, IsGone: false })) return;
 

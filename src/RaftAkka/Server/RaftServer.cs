@@ -287,10 +287,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
                 Sender.Tell(
                     status with { Clients = ask.Clients, EndpointUrl = ask.EndpointUrl, Groups = ask.Groups });
                 return true;
-            case AskProblems ask:
-                Sender.Tell(ServerReports.ForHealth(_context, _role, _backups, isOwn: ask == AskProblems.Own));
-                return true;
-            case AskBackupProblems: Sender.Tell(ServerReports.BackupProblems(_context, _backups).ToArray()); return true;
+            case AskProblems: Sender.Tell(ServerReports.Problems(_context, _role, _backups)); return true;
             case AskCommitState: Sender.Tell(ServerReports.ForBackups(_context, _role)); return true;
             case AskToken ask: Sender.Tell(_context.Members.Current.Marks.Tokens.TokenAt(ask.Index)); return true;
             case AskReplayProgress:

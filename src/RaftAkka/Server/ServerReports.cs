@@ -36,7 +36,10 @@ internal static class ServerReports
                 .Select(member => member.Server)],
             IsSpare = server.Settings.IsSpare && context.Members.Current.Find(server.Id)?.Role == MemberRole.Replica,
             Address = server.Settings.OwnAddress ?? "",
-            Problems = [.. Problems(context, role), .. BackupProblems(context, backups)],
+
+            // The status has a field for the failures that the cluster can take.
+            Problems = [.. Problems(context, role, backups)
+                .Where(problem => problem.Code != ProblemCode.FailuresLeft).Select(problem => problem.Text)],
         };
     }
 
@@ -55,16 +58,6 @@ internal static class ServerReports
             role.Progress);
     }
 
-    // The status has a field for the failures that the cluster can take.
-    public static string[] ForHealth(RoleContext context, Role role, BackupHealth? backups, bool isOwn)
-    {
-        var seats = context.Members.Current.Members.Count(member => member.Role != MemberRole.Replica);
-        string[] strength = !isOwn && role.Tolerance?.LastFailures is { } left && left < (seats - 1) / 2
-            ? [ServerProblems.FailuresLeft(left)]
-            : [];
-        return [.. Problems(context, role, ofFollowers: !isOwn), .. BackupProblems(context, backups), .. strength];
-    }
-
     public static CommitState ForBackups(RoleContext context, Role role)
     {
         var (server, state) = (context.Server, context.Server.State);
@@ -79,8 +72,62 @@ internal static class ServerReports
         };
     }
 
+    /// <summary>All that the server's status and its health checks name.</summary>
+    public static Problem[] Problems(RoleContext context, Role role, BackupHealth? backups) =>
+    [
+        .. StateProblems(context),
+        .. MembershipProblems(context),
+        .. context.Doubt.Problems,
+        .. role.Problems,
+        .. role.FollowerProblems.Select(ProblemCode.Follower.Notice),
+        .. BackupProblems(context, backups).Select(ProblemCode.Backup.Degraded),
+        .. FailuresLeft(context, role),
+    ];
+
+    private static IEnumerable<Problem> StateProblems(RoleContext context)
+    {
+        if (context.Disk.Problem is { } disk) yield return ProblemCode.Disk.Degraded(disk);
+        if (context.Server.MachineHealth.Problem is { } machine) yield return ProblemCode.Machine.Degraded(machine);
+        if (context.Replica.RepairStep is { } repair) yield return ProblemCode.Healing.Degraded(repair);
+        foreach (var finding in context.Scrub.Problems) yield return ProblemCode.Damage.Degraded(finding);
+        if (context.Snapshots.Problem is { } snapshot) yield return ProblemCode.Snapshot.Degraded(snapshot);
+        if (context.Snapshots.SpaceProblem is { } space) yield return ProblemCode.DiskSpace.Degraded(space);
+        if (context.Server.Capacity.Problem is { } store) yield return ProblemCode.Memory.Degraded(store);
+        if (context.Replica.Difference is { } difference) yield return ProblemCode.Divergence.Degraded(difference);
+    }
+
+    private static IEnumerable<Problem> MembershipProblems(RoleContext context)
+    {
+        var (members, membership) = (context.Members, ProblemCode.Membership);
+
+        // The other problems of a refused server may advise to delete its data.
+        if (context.Identity.Contradiction.Problem is { } contradiction)
+        {
+            yield return membership.Degraded(contradiction);
+        }
+        else if (context.Applicant.Problem is { } step)
+        {
+            yield return ProblemCode.Healing.Degraded(step);
+        }
+        else if (context.Identity.Refusal is { } refusal)
+        {
+            yield return membership.Degraded(refusal);
+        }
+        else
+        {
+            if ((members.Removal ?? context.Identity.Doubt) is { } removal) yield return membership.Degraded(removal);
+            foreach (var member in members.Current.Members.Where(member => member.Disk == DiskId.RolledBack))
+                yield return membership.Degraded(ServerProblems.MemberIsRolledBack(member.Id));
+        }
+
+        if (context.Identity.Split.Problem is { } split) yield return membership.Degraded(split);
+        if (context.Identity.CopyProblem is { } copy) yield return membership.Degraded(copy);
+        if (context.Bootstrap.Problem is { } bootstrap) yield return ProblemCode.Bootstrap.Degraded(bootstrap);
+        if (members.AddressProblem is { } addresses) yield return membership.Degraded(addresses);
+    }
+
     // Without a leader there are no writes to lose, and the cluster has a more urgent problem.
-    public static IEnumerable<string> BackupProblems(RoleContext context, BackupHealth? backups)
+    private static IEnumerable<string> BackupProblems(RoleContext context, BackupHealth? backups)
     {
         if (backups is null) yield break;
 
@@ -89,44 +136,10 @@ internal static class ServerReports
             yield return late;
     }
 
-    public static IEnumerable<string> Problems(RoleContext context, Role role, bool ofFollowers = true)
+    private static IEnumerable<Problem> FailuresLeft(RoleContext context, Role role)
     {
-        var members = context.Members;
-        if (context.Disk.Problem is { } disk) yield return disk;
-        if (context.Server.MachineHealth.Problem is { } machine) yield return machine;
-        if (context.Replica.RepairStep is { } repair) yield return repair;
-        foreach (var finding in context.Scrub.Problems) yield return finding;
-        if (context.Snapshots.Problem is { } snapshot) yield return snapshot;
-        if (context.Snapshots.SpaceProblem is { } space) yield return space;
-        if (context.Server.Capacity.Problem is { } store) yield return store;
-        if (context.Replica.Difference is { } difference) yield return difference;
-
-        // The other problems of a refused server may advise to delete its data.
-        if (context.Identity.Contradiction.Problem is { } contradiction)
-        {
-            yield return contradiction;
-        }
-        else if (context.Applicant.Problem is { } step)
-        {
-            yield return step;
-        }
-        else if (context.Identity.Refusal is { } refusal)
-        {
-            yield return refusal;
-        }
-        else
-        {
-            if (members.Removal is { } removal) yield return removal;
-            else if (context.Identity.Doubt is { } doubt) yield return doubt;
-            foreach (var member in members.Current.Members)
-                if (member.Disk == DiskId.RolledBack) yield return ServerProblems.MemberIsRolledBack(member.Id);
-        }
-
-        if (context.Identity.Split.Problem is { } split) yield return split;
-        if (context.Identity.CopyProblem is { } copy) yield return copy;
-        if (context.Bootstrap.Problem is { } bootstrap) yield return bootstrap;
-        if (members.AddressProblem is { } addresses) yield return addresses;
-        foreach (var problem in context.Doubt.Problems.Concat(role.Problems)) yield return problem;
-        foreach (var problem in ofFollowers ? role.FollowerProblems : []) yield return problem;
+        var seats = context.Members.Current.Members.Count(member => member.Role != MemberRole.Replica);
+        if (role.Tolerance?.LastFailures is { } left && left < (seats - 1) / 2)
+            yield return ProblemCode.FailuresLeft.Notice(ServerProblems.FailuresLeft(left));
     }
 }

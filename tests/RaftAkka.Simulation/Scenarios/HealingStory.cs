@@ -4,6 +4,7 @@ using RaftAkka.Server.Messages;
 using RaftAkka.Server.State;
 using RaftAkka.Settings;
 using RaftAkka.Simulation.Workloads;
+using RaftAkka.Telemetry;
 using RaftAkka.TestKit.Engine;
 using RaftAkka.TestKit.Worlds;
 
@@ -119,7 +120,7 @@ internal sealed class HealingStory : Breakage
     }
 
     public string ProblemsOf(SimulatedServer server) =>
-        string.Join('\n', Asks<string[]>(server, AskProblems.Instance));
+        string.Join('\n', Asks<Problem[]>(server, new AskProblems()).Select(problem => problem.Text));
 
     public T Asks<T>(SimulatedServer server, object question)
     {

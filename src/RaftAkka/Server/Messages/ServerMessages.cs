@@ -48,17 +48,8 @@ internal sealed class ReadyToStop : INoSerializationVerificationNeeded
     public static readonly ReadyToStop Instance = new();
 }
 
-/// <summary>A health check asks for the problems in the server's status. Answered with their array.</summary>
-internal sealed class AskProblems : INoSerializationVerificationNeeded
-{
-    public static readonly AskProblems Instance = new();
-
-    /// <summary>Leaves out the problems of a leader's followers.</summary>
-    public static readonly AskProblems Own = new();
-}
-
-/// <summary>A health check asks for the problems of the backups alone. Answered with their array.</summary>
-internal sealed record AskBackupProblems : INoSerializationVerificationNeeded;
+/// <summary>A health check asks for the server's problems. Answered with an array of <c>Problem</c>.</summary>
+internal sealed record AskProblems : INoSerializationVerificationNeeded;
 
 /// <summary>A health check asks for the server's <see cref="HealingStep"/>.</summary>
 internal sealed record AskHealingStep : INoSerializationVerificationNeeded;

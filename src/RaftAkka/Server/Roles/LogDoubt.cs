@@ -5,6 +5,7 @@ using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Protocol.Rules;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.State;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Server.Roles;
 
@@ -24,8 +25,15 @@ internal sealed class LogDoubt(ServerContext server, Members members)
     public Term Term { get; private set; }
 
     /// <summary>This server's doubt, and an election that waits because of one, for the operator.</summary>
-    public IEnumerable<string> Problems =>
-        new[] { Term == Term.Zero ? null : ServerProblems.LogInDoubt(Term), _waiting }.OfType<string>();
+    public IEnumerable<Problem> Problems
+    {
+        get
+        {
+            if (Term != Term.Zero)
+                yield return ProblemCode.DoubtfulLog.Degraded(ServerProblems.LogInDoubt(Term));
+            if (_waiting is { } election) yield return ProblemCode.ElectionWaits.Degraded(election);
+        }
+    }
 
     // The requests for reads have the ids after this one.
     private ReadId OwnRequest => new(server.Parts.Start.Incarnation);

@@ -1,6 +1,7 @@
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Server.State;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Server.Roles;
 
@@ -32,8 +33,9 @@ internal sealed class PreCandidate : Role
 
     public override ServerRole Name => ServerRole.PreCandidate;
 
-    public override IEnumerable<string> Problems =>
-        _ballot.IsBootstrap && _ballot.Missing.Any() ? [ServerProblems.AwaitsBootstrap(_ballot.Missing)] : [];
+    public override IEnumerable<Problem> Problems => _ballot.IsBootstrap && _ballot.Missing.Any()
+        ? [ProblemCode.Bootstrap.Degraded(ServerProblems.AwaitsBootstrap(_ballot.Missing))]
+        : [];
 
     public override void Begin()
     {

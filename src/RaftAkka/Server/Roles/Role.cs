@@ -9,6 +9,7 @@ using RaftAkka.Server.Membership;
 using RaftAkka.Server.State;
 using RaftAkka.Server.StateMachine;
 using RaftAkka.Snapshots;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Server.Roles;
 
@@ -31,7 +32,7 @@ internal abstract class Role(RoleContext context)
     public virtual bool HearsPeers => true;
 
     /// <summary>The role's problems, for the operator.</summary>
-    public virtual IEnumerable<string> Problems => [];
+    public virtual IEnumerable<Problem> Problems => [];
 
     /// <summary>The problems of the followers, for the operator.</summary>
     public virtual IEnumerable<string> FollowerProblems => [];

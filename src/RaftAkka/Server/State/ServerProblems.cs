@@ -8,8 +8,6 @@ internal static class ServerProblems
     public const string Removed =
         "It was removed from the cluster. Stop it. Its data can be deleted.";
 
-    public const string EndDoubtCommand = "raftakka recover --end-doubt";
-
     private const string ByHand = "Unless it heals by itself, remove it, and add it under a new server id with an empty directory.";
 
     public static string DiskIsSlow(string slowness) =>
@@ -74,7 +72,7 @@ internal static class ServerProblems
     public static string ElectionWaits(IEnumerable<ServerId> doubtful, IEnumerable<ServerId> missing) =>
         $"The election waits for the votes of {string.Join(", ", missing)}, which may have acknowledged writes that the "
         + $"doubtful logs of {string.Join(", ", doubtful)} have lost. Start or reconnect these voters. If they are gone for good, "
-        + $"or their logs are damaged, stop each doubtful server, run '{EndDoubtCommand} --data DIR', and start it: "
+        + "or their logs are damaged, stop each doubtful server, run 'raftakka recover --end-doubt --data DIR', and start it: "
         + "this gives up any such writes.";
 
     public static string MemberIsRolledBack(ServerId member) =>

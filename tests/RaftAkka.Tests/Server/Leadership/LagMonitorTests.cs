@@ -1,5 +1,6 @@
 using Akka.Event;
 using RaftAkka.Server.Messages;
+using RaftAkka.Telemetry;
 using RaftAkka.Tests.Server.Cast;
 
 namespace RaftAkka.Tests.Server.Leadership;
@@ -32,9 +33,11 @@ public sealed class LagMonitorTests : ServerStory
     {
         UnderLoad(beats: 120, () => { });
 
-        Clem.Says(AskProblems.Own);
+        Clem.Says(new AskProblems());
 
-        Assert.Empty(Clem.Hears<string[]>());
+        var problems = Clem.Hears<Problem[]>();
+        Assert.Contains(problems, problem => problem.Code == ProblemCode.Follower);
+        Assert.All(problems, problem => Assert.Equal(ProblemSeverity.Notice, problem.Severity));
     }
 
     [Fact]

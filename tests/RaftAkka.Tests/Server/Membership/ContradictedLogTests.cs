@@ -1,6 +1,8 @@
 using RaftAkka.Server.Messages;
 using RaftAkka.Snapshots;
+using RaftAkka.Telemetry;
 using RaftAkka.Tests.Server.Cast;
+
 using static RaftAkka.Testing.Logs;
 
 namespace RaftAkka.Tests.Server.Membership;
@@ -19,8 +21,8 @@ public sealed class ContradictedLogTests : ServerStory
         Assert.StartsWith("It holds committed writes that the leader bea", problem, StringComparison.Ordinal);
         Assert.Contains("Keep its disk", problem, StringComparison.Ordinal);
         Assert.True(Status().IsContradicted);
-        Clem.Says(AskProblems.Own);
-        Assert.Equal([problem], Clem.Hears<string[]>());
+        Clem.Says(new AskProblems());
+        Assert.Equal([ProblemCode.Membership.Degraded(problem)], Clem.Hears<Problem[]>());
     }
 
     [Fact]
