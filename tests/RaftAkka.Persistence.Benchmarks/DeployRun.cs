@@ -23,7 +23,8 @@ internal static class DeployRun
     private static readonly string[] OtherSteps = ["scale", "kill", "kill-all", "pause", Partition];
 
     public static bool Accepts(string[] words) =>
-        words.All(word => word == Stock || OtherSteps.Contains(word) || DeploysIn(word) > 0);
+        words.All(word => OtherSteps.Append(Stock).Contains(word) || DeploysIn(word) > 0
+            || (DeploySteps.Parts.Contains(word) && !words.Contains(Stock)));
 
     /// <summary>Runs the steps on loopback. Partitions need a network of their own, and so root.</summary>
     public static async Task<int> RunAsync(string[] words) => StepsIn(words).Contains(Partition)
@@ -73,7 +74,8 @@ internal static class DeployRun
     private static string[] StepsIn(string[] words)
     {
         var chosen = words.Where(word => word != Stock).ToArray();
-        return chosen.Length > 0 ? chosen : [$"{Deploys}", .. OtherSteps];
+        string[] parts = words.Contains(Stock) ? [] : DeploySteps.Parts;
+        return chosen.Length > 0 ? chosen : [$"{Deploys}", .. parts, .. OtherSteps];
     }
 
     private static int DeploysIn(string word) => int.TryParse(word, out var count) ? count : 0;
@@ -89,6 +91,7 @@ internal static class DeployRun
             steps.Partition(ShortFault, CampaignNetwork.Cut),
             steps.Partition(LongFault, CampaignNetwork.Cut),
         ],
+        _ when DeploySteps.Parts.Contains(word) => [steps.Add(release: 1, word), steps.Remove(word)],
         _ => Enumerable.Range(0, DeploysIn(word)).Select(at => steps.Deploy(Releases[at % Releases.Length]))
             .Append(steps.Rebalance()),
     };

@@ -37,7 +37,7 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
             .Select(ports => new CopyHost($"127.0.0.1:{ports[0]}", $"127.0.0.1:{ports[1]}", [])),
     ];
 
-    public string[] CommandOf(int copy, int release)
+    public string[] CommandOf(int copy, int release, params string[] adds)
     {
         var host = Hosts[copy];
         string[] storage = Postgres is not null ? ["--Postgres", Postgres]
@@ -47,11 +47,12 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
             ? []
             : ["--Servers", string.Join(',', Hosts.Take(Servers).Select(server => server.Cluster))];
         string[] hocon = Hocon is null ? [] : ["--Hocon", Hocon];
+        string[] additions = adds.Length == 0 ? [] : ["--Adds", string.Join(',', adds)];
         return
         [
             .. host.Prefix, "dotnet", Path.Combine(FolderOf(release), "Wallets.dll"),
             "--urls", $"http://{host.Http}", "--Address", host.Cluster,
-            .. servers, .. storage, .. hocon,
+            .. servers, .. storage, .. hocon, .. additions,
         ];
     }
 

@@ -3,6 +3,9 @@ namespace RaftAkka.Persistence.Benchmarks.Deploys;
 /// <summary>What operators and accidents do to the service. The faults hit its oldest copy.</summary>
 internal sealed class DeploySteps(ServiceCopies copies, ReadinessBalancer balancer, DepositLoad load)
 {
+    /// <summary>The kinds of parts that a release can add.</summary>
+    public static readonly string[] Parts = ["region", "singleton", "daemon", "projection", "view"];
+
     private static readonly TimeSpan RecoveryTimeout = TimeSpan.FromMinutes(3);
 
     // Akka rebalances every 10 s.
@@ -27,6 +30,20 @@ internal sealed class DeploySteps(ServiceCopies copies, ReadinessBalancer balanc
     /// <summary>Replaces one copy after the other, the last first, as a StatefulSet does.</summary>
     public DeployStep Deploy(int release) =>
         new($"deploy release {release}", DeployStepKind.Planned, () => DeployAsync(release));
+
+    /// <summary>Deploys a release with further parts. They must then work through every copy.</summary>
+    public DeployStep Add(int release, params string[] parts) =>
+        new($"add a {string.Join(", a ", parts)}", DeployStepKind.Planned, async () =>
+        {
+            var times = await DeployAsync(release, parts);
+            var deployed = DeployClock.Now;
+            foreach (var process in copies.Running) await _reader.AwaitAdditionsAsync(process.Copy);
+            return $"{times}; the new parts answered {Seconds(DeployClock.Now - deployed)} later";
+        });
+
+    /// <summary>Takes back what <see cref="Add"/> has deployed.</summary>
+    public DeployStep Remove(string part) =>
+        new($"remove the {part}", DeployStepKind.Planned, () => DeployAsync(Release));
 
     /// <summary>Shards still move to the last copy of a deploy after it has become ready.</summary>
     public DeployStep Rebalance() => new("rebalancing after the deploys", DeployStepKind.Planned, async () =>
@@ -94,18 +111,23 @@ internal sealed class DeploySteps(ServiceCopies copies, ReadinessBalancer balanc
 
     private static string Seconds(TimeSpan time) => $"{time.TotalSeconds:0.#} s";
 
-    private async Task<string> DeployAsync(int release)
+    private async Task<string> DeployAsync(int release, params string[] adds)
     {
         var times = new List<string>();
         foreach (var copy in copies.Running.Select(process => process.Copy).Reverse())
         {
             var signalled = DeployClock.Now;
             await copies.StopAsync(copy);
-            var began = copies.Start(copy, release).Began;
+            var began = copies.Start(copy, release, adds).Began;
             await AwaitReadyAsync(began);
             times.Add(
                 $"copy {copy} stopped in {Seconds(began - signalled)}, "
                 + $"ready in {Seconds(DeployClock.Now - began)}");
+
+            // The first copy is alone with its new parts. Only a view runs without the other copies.
+            if (times.Count > 1) continue;
+            foreach (var part in adds.Except(["view"]))
+                await _reader.AwaitDegradedAsync(copy, $"added-{part}");
         }
 
         return string.Join("; ", times);

@@ -8,6 +8,9 @@ internal sealed record CopyProcess(int Copy, int Release, Child Child, TimeSpan 
 {
     /// <summary>When its host had started, and its web server listened.</summary>
     public required Task<TimeSpan> Listening { get; init; }
+
+    /// <summary>The kinds of parts that it adds to its release.</summary>
+    public required string[] Adds { get; init; }
 }
 
 internal sealed record CopyExit(int Copy, int Status);
@@ -30,12 +33,12 @@ internal sealed class ServiceCopies(DeploySetup setup) : IDisposable
     /// <summary>The copy that ran the singleton last. It also has the coordinators of the shards.</summary>
     public int Oldest => _work.Last(record => record.Job == JobJudge.Jobs[0]).Copy;
 
-    public CopyProcess Start(int copy, int release)
+    public CopyProcess Start(int copy, int release, params string[] adds)
     {
         var listening = new TaskCompletionSource<TimeSpan>();
         var began = DeployClock.Now;
-        Note(copy, $"starting release {release}");
-        var child = new Child(LogOf(copy), setup.CommandOf(copy, release), line =>
+        Note(copy, string.Join(" + ", adds.Prepend($"starting release {release}")));
+        var child = new Child(LogOf(copy), setup.CommandOf(copy, release, adds), line =>
         {
             if (line.Contains("Application started.", StringComparison.Ordinal))
                 listening.TrySetResult(DeployClock.Now);
@@ -44,7 +47,7 @@ internal sealed class ServiceCopies(DeploySetup setup) : IDisposable
             _work.Enqueue(record);
             return true;
         });
-        return _running[copy] = new(copy, release, child, began) { Listening = listening.Task };
+        return _running[copy] = new(copy, release, child, began) { Listening = listening.Task, Adds = adds };
     }
 
     /// <summary>Sends SIGTERM, and SIGKILL after the grace period, and waits for the exit.</summary>
@@ -82,7 +85,7 @@ internal sealed class ServiceCopies(DeploySetup setup) : IDisposable
         foreach (var ended in Running.Where(process => process.Child.ExitCode is not null))
         {
             await RemoveAsync(ended.Copy);
-            Start(ended.Copy, ended.Release);
+            Start(ended.Copy, ended.Release, ended.Adds);
         }
     }
 

@@ -55,6 +55,32 @@ internal sealed class WalletReader(ReadinessBalancer balancer)
         }
     }
 
+    /// <summary>Waits until a copy is degraded, and names a part as the reason.</summary>
+    public Task AwaitDegradedAsync(int copy, string part) => Testing.Within.Eventually(
+        $"copy {copy} names {part}", () => TryReadTextAsync(copy, "/health"),
+        text => text?.StartsWith("Degraded", StringComparison.Ordinal) == true
+            && text.Contains($"'{part}'", StringComparison.Ordinal));
+
+    /// <summary>Waits until the parts that its release has added work through a copy.</summary>
+    public Task AwaitAdditionsAsync(int copy) => Testing.Within.Eventually(
+        $"the new parts answer through copy {copy}", () => TryReadTextAsync(copy, "/additions"),
+        text => text is not null);
+
+    private static bool IsNoAnswer(Exception e) =>
+        e is HttpRequestException or IOException or OperationCanceledException;
+
+    private async Task<string?> TryReadTextAsync(int copy, string path)
+    {
+        try
+        {
+            return await balancer.Http.GetStringAsync(balancer.UrlOf(copy, path));
+        }
+        catch (Exception e) when (IsNoAnswer(e))
+        {
+            return null;
+        }
+    }
+
     private async Task<T> ReadAsync<T>(string path) => (await Testing.Within.Eventually(
         $"{path} answers", () => TryReadAsync<T>(path), answer => answer is not null))!;
 
@@ -66,7 +92,7 @@ internal sealed class WalletReader(ReadinessBalancer balancer)
         {
             return await balancer.Http.GetFromJsonAsync<T>(balancer.UrlOf(copy, path));
         }
-        catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
+        catch (Exception e) when (IsNoAnswer(e))
         {
             return default;
         }

@@ -23,5 +23,7 @@ internal sealed class Job(string name) : UntypedActor, IWithTimers
     {
         if (message is Tick)
             Console.WriteLine($"work {name} {_instance} {Stopwatch.GetElapsedTime(0).Ticks}");
+        else if (message is Locate)
+            Sender.Tell(Environment.ProcessId);
     }
 }

@@ -7,7 +7,7 @@ using Akka.Streams.Dsl;
 using Wallets;
 
 // An ordinary service: it keeps all defaults, and never retries. Do not work around a failed request here.
-// Settings: --urls and --Address; optionally --Servers, either --Data or --Postgres, --Hocon and --Jobs.
+// Settings: --urls and --Address; optionally --Servers, either --Data or --Postgres, --Hocon, --Jobs, --Adds.
 var builder = WebApplication.CreateBuilder(args);
 builder.Logging
     .AddSimpleConsole(console => (console.SingleLine, console.TimestampFormat) = (true, "HH:mm:ss.fff "))
@@ -20,6 +20,7 @@ IBackend backend =
     builder.Configuration["Data"] is { } data ? new RaftBackend(data, servers, address)
     : builder.Configuration["Postgres"] is { } sql ? new StockBackend(sql, servers ?? address, address)
     : new MemoryBackend(servers ?? address, address);
+var additions = new Additions(builder.Configuration["Adds"]?.Split(',') ?? []);
 
 builder.Services.AddHealthChecks();
 builder.Services.AddAkka("wallets", akka =>
@@ -28,14 +29,23 @@ builder.Services.AddAkka("wallets", akka =>
     if (builder.Configuration["Hocon"] is { } hocon) akka.AddHocon(hocon, HoconAddMode.Prepend);
     backend.AddTo(akka);
     akka.WithShardRegion<Wallet>("wallets", Wallet.Create, Wallet.Extractor, new ShardOptions());
+    additions.AddTo(akka);
     if (!builder.Configuration.GetValue("Jobs", defaultValue: true)) return;
 
     akka.WithSingleton<Job>("singleton", Job.Create("singleton"), createProxyToo: false)
         .WithShardedDaemonProcess<Job>("workers", 3, (_, _, _) => number => Job.Create($"worker-{number}"));
 });
+additions.AddTo(builder.Services, builder.Configuration["Data"]);
 
 var app = builder.Build();
 app.MapHealthChecks("/ready", new() { Predicate = check => check.Name == backend.ReadinessCheck });
+app.MapHealthChecks("/health", new()
+{
+    Predicate = check => check.Name == backend.ReadinessCheck,
+    ResponseWriter = (http, report) => http.Response.WriteAsync(
+        $"{report.Status}: {report.Entries[backend.ReadinessCheck].Description}"),
+});
+app.MapGet("/additions", (HttpRequest request) => additions.UseAsync(request.HttpContext.RequestServices));
 app.MapPost("/deposits", (Deposit deposit, IRequiredActor<Wallet> wallets) =>
     AskAsync<Receipt>(wallets, deposit));
 app.MapGet("/wallets/{id}/process", (string id, IRequiredActor<Wallet> wallets) =>
