@@ -5,6 +5,7 @@ using RaftAkka.Cluster.Groups;
 using RaftAkka.Cluster.Lifetime;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Settings;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster;
 
@@ -29,7 +30,8 @@ internal static class LifetimeHosting
     private static void OrderStop(ActorSystem system)
     {
         var delay = StopDelayOf(system);
-        HostStop.Order(system, () => Readiness.Of(system).WasReady && HasOtherMembers() ? delay : default);
+        var health = NodeRuntime.Of(system).Health;
+        HostStop.Order(system, () => health.WasReady && HasOtherMembers() ? delay : default);
 
         bool HasOtherMembers() => Akka.Cluster.Cluster.Get(system).State.Members.Count > 1;
     }
@@ -48,20 +50,8 @@ internal static class LifetimeHosting
 
     private static async Task<HealthCheckResult> CheckHealthAsync(ActorSystem system, CancellationToken stop)
     {
-        var problem = await Readiness.Of(system).FindProblemAsync(FindServerProblemAsync)
-            .ConfigureAwait(false);
-        if (problem is not null) return HealthCheckResult.Unhealthy(problem);
-
-        // Only degraded, because the node serves as well without backups.
-        var backups = system.HasExtension<RaftCluster>()
-            ? await RaftCluster.Get(system).BackupProblemsAsync(stop).ConfigureAwait(false)
-            : [];
-        return new HealthCheckResult(
-            backups.Length > 0 ? HealthStatus.Degraded : HealthStatus.Healthy,
-            string.Join(' ', backups.Prepend("This node is a member of the Akka cluster.")));
-
-        Task<string?> FindServerProblemAsync() => system.HasExtension<RaftCluster>()
-            ? RaftCluster.Get(system).FindProblemAsync(stop)
-            : Task.FromResult<string?>(null);
+        var report = await Readiness.ReportAsync(system, stop).ConfigureAwait(false);
+        if (report.IsReady) report = new(report.Problems.Where(one => one.Code == ProblemCode.Backup));
+        return report.ToResult("This node is a member of the Akka cluster.");
     }
 }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
@@ -24,13 +23,10 @@ namespace RaftAkka.Cluster;
 /// </summary>
 public sealed class RaftCluster : IExtension
 {
-    private static readonly TimeSpan DetailsTimeout = TimeSpan.FromMilliseconds(500);
-
     private static readonly Config Defaults = ConfigurationFactory
         .FromResource("RaftAkka.Cluster.Groups.reference.conf", typeof(RaftCluster).Assembly);
 
     private readonly GroupNode _store;
-    private readonly ConcurrentDictionary<HostedGroup, ServerReadiness> _readiness = new();
 
     // The stop may read it while the constructor still starts groups.
     private volatile GroupNode[] _groups = [];
@@ -59,6 +55,7 @@ public sealed class RaftCluster : IExtension
 
         _store = new GroupNode(system, store, () => new KeyValueMachine());
         _groups = [_store, journal];
+        foreach (var server in Servers) runtime.Health.Require(server.Health);
         var leases = StartLeases(system, plan);
         if (plan.MayFound)
             _ = new GroupFounding(_store.Client, journal.Client, log).RunAsync(leases.Store, plan.ClusterId);
@@ -95,34 +92,6 @@ public sealed class RaftCluster : IExtension
     /// <exception cref="InvalidOperationException">A server cannot start; the message says why.</exception>
     public static RaftCluster Get(ActorSystem system) =>
         system.WithExtension<RaftCluster, RaftClusterProvider>();
-
-    /// <summary>Why a server in this process is not ready; null if all are. A rollout must wait.</summary>
-    internal async Task<string?> FindProblemAsync(CancellationToken stop)
-    {
-        foreach (var server in Servers)
-        {
-            var local =
-                new LocalServer(server.System.ActorSelection($"/user/{server.Settings.Group}/server"));
-            var problem = server.Failure?.Message ?? (server.IsStopped ? "it is stopped" : null)
-                ?? await _readiness.GetOrAdd(server, _ => new(local.CatchUpAsync, TimeProvider.System))
-                    .FindProblemAsync(stop).ConfigureAwait(false);
-            if (problem is null) continue;
-
-            var details = await local.ProblemsAsync(DetailsTimeout, stop).ConfigureAwait(false);
-            return $"The Raft server in {server.Settings.DataDirectory} is not ready: "
-                + string.Join(". ", [problem, .. details]);
-        }
-
-        return null;
-    }
-
-    /// <summary>The problems of both groups' backups, as the servers in this process see them.</summary>
-    internal async Task<string[]> BackupProblemsAsync(CancellationToken stop)
-    {
-        var problems = await Task.WhenAll(Servers.Select(server => server.BackupProblemsAsync(stop)))
-            .ConfigureAwait(false);
-        return [.. problems.SelectMany(ofGroup => ofGroup).Distinct()];
-    }
 
     private static void RequireSettings(ActorSystem system)
     {

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Options;
-using RaftAkka.Hosts;
+using RaftAkka.Hosting.Health;
 
 namespace RaftAkka.Hosting;
 
@@ -61,38 +61,15 @@ public static class RaftHealth
 
     private sealed class ReadyCheck(HostedServer server) : IHealthCheck
     {
-        // Long enough for an election, and short enough for the caller of a health check.
-        private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
-
         public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken)
         {
-            var problem = server switch
-            {
-                { Failure: not null } => "it has failed",
-                { Group.IsStopped: true } => "the application has stopped it",
-                { Local: null } => "it has not started yet",
-                _ => await server.Local.CatchUpAsync(Timeout, cancellationToken).ConfigureAwait(false),
-            };
-            var (name, leader) = (server.Settings.Server, server.Leaders.Current.Leader?.Value ?? "no server");
-            var problems = server is { Failure: null, Group.IsStopped: false, Local: { } local }
-                ? await local.ProblemsAsync(Timeout, cancellationToken).ConfigureAwait(false)
-                : [];
-            if (problem is not null)
-                return new HealthCheckResult(
-                    context.Registration.FailureStatus,
-                    string.Join(' ', problems.Prepend($"Server {name} is not ready: {problem.TrimEnd('.')}.")));
+            var (name, failure) = ($"Server {server.Settings.Server}", context.Registration.FailureStatus);
+            if (server.Group is not { } group) return new(failure, $"{name} is not ready: it has not started yet.");
 
-            // Only degraded, because the application is served as long as the open connections last.
-            var certificates = RaftHost.Of(server.Group!.System).Certificates;
-            var ready = $"Server {name} has applied everything that is committed. {leader} leads.";
-            if (certificates.Fault is { } fault) problems = [fault, .. problems];
-
-            // A follower's problem is named, but must not take a working leader out of service.
-            var isDegraded = certificates.Fault is not null || (problems.Length > 0
-                && await server.Local!.HasOwnProblemAsync(Timeout, cancellationToken).ConfigureAwait(false));
-            return isDegraded
-                ? HealthCheckResult.Degraded(string.Join(' ', problems.Prepend(ready)))
-                : HealthCheckResult.Healthy(string.Join(' ', [ready, .. problems, .. certificates.ExpiryWarnings]));
+            var report = await group.Health.ReportAsync(cancellationToken).ConfigureAwait(false);
+            var leader = group.View.Leader?.Value ?? "no server";
+            return new ProblemReport(report.Problems.Select(problem => GroupHealth.About(name, problem)))
+                .ToResult($"{name} has applied everything that is committed. {leader} leads.", failure);
         }
     }
 }

@@ -3,7 +3,6 @@ using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Hosting.Runtime;
-using RaftAkka.Persistence.Handling;
 using RaftAkka.Telemetry;
 using RaftAkka.Views.Following;
 using RaftAkka.Views.Reading;
@@ -32,7 +31,9 @@ internal sealed class RunningView(ViewPlan plan)
         if (Inspection.IsRunning) return;
 
         GC.KeepAlive(Meter);
-        StartObstacles.Of(system).Add(() => _progress.WasBuilt ? null : _progress.Describe());
+        NodeRuntime.Of(system).Health.Add(() => _progress.WasBuilt
+            ? []
+            : [new Problem(new ProblemCode("view"), ProblemSeverity.DelaysStart, _progress.Describe())]);
 
         // The source has no timer to free.
         var stop = new CancellationTokenSource();

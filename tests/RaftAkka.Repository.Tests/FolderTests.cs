@@ -138,10 +138,11 @@ public sealed partial class FolderTests
             Files     :
             """,
         ["RaftAkka.Hosting"] = """
-            .             : Runtime Systems Plans Leadership
-            Runtime       : Systems Plans
-            Systems       : Leadership
+            .             : Runtime Systems Plans Leadership Health
+            Runtime       : Systems Plans Health
+            Systems       : Leadership Health
             Plans         :
+            Health        :
             Leadership    :
             """,
         ["RaftAkka.TestKit"] = """

@@ -2,55 +2,57 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
 using RaftAkka.Cluster.Formation;
+using RaftAkka.Hosting.Health;
 using RaftAkka.Hosting.Runtime;
-using RaftAkka.Persistence.Handling;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Lifetime;
 
-/// <summary>Whether a node should get requests: from when it can serve them until its stop begins.</summary>
+/// <summary>Adds to the health of a node what a member of an Akka cluster needs before it can serve.</summary>
 internal sealed class Readiness : IExtension
 {
     private static readonly TimeSpan RegionTimeout = TimeSpan.FromMilliseconds(500);
+    private static readonly ProblemCode Member = new("cluster-member");
 
     private readonly ActorSystem _system;
-    private volatile bool _wasReady;
+    private readonly NodeHealth _health;
 
-    private Readiness(ActorSystem system) => _system = system;
-
-    /// <summary>Whether a caller has been told that the node is ready.</summary>
-    public bool WasReady => _wasReady;
-
-    public static Readiness Of(ActorSystem system) => system.WithExtension<Readiness, Provider>();
-
-    /// <summary>Why the node is not ready; null if it is.</summary>
-    /// <param name="findServerProblem">The same for the Raft servers in this process.</param>
-    public async Task<string?> FindProblemAsync(Func<Task<string?>> findServerProblem)
+    private Readiness(ActorSystem system)
     {
-        var problem = RaftFormation.Get(_system).Obstacle ?? StopProblem()
-            ?? await findServerProblem().ConfigureAwait(false);
-
-        // Only at the start. While a coordinator moves, all nodes would be not ready at once.
-        if (!_wasReady) problem ??= await FindStartProblemAsync().ConfigureAwait(false);
-
-        problem ??= StopProblem();
-        if (problem is null) _wasReady = true;
-        return problem;
+        (_system, _health) = (system, NodeRuntime.Of(system).Health);
+        _health.Add(MembershipProblems);
+        _health.Add(RegionProblemsAsync);
     }
 
-    private string? StopProblem() => NodeRuntime.Of(_system).IsStopping ? "This node is stopping." : null;
+    /// <summary>
+    /// The first call adds the checks. A probe can come before the start of the actors, and must not find a
+    /// node without checks ready.
+    /// </summary>
+    public static Task<ProblemReport> ReportAsync(ActorSystem system, CancellationToken stop) =>
+        system.WithExtension<Readiness, Provider>()._health.ReportAsync(stop);
 
-    private async Task<string?> FindStartProblemAsync()
+    private IEnumerable<Problem> MembershipProblems()
     {
+        if (RaftFormation.Get(_system).Obstacle is { } obstacle) return [Member.NotReady(obstacle)];
+
         var status = Akka.Cluster.Cluster.Get(_system).SelfMember.Status;
-        if (status != MemberStatus.Up) return $"This node's status in the Akka cluster is {status}, not Up.";
-        if (StartObstacles.Of(_system).Find() is { } obstacle) return obstacle;
-        if (!_system.HasExtension<ClusterSharding>()) return null;
+        var text = $"This node's status in the Akka cluster is {status}, not Up.";
+        return status == MemberStatus.Up ? [] : [new Problem(Member, ProblemSeverity.DelaysStart, text)];
+    }
+
+    private async Task<IEnumerable<Problem>> RegionProblemsAsync(CancellationToken stop)
+    {
+        if (_health.WasReady || !_system.HasExtension<ClusterSharding>()) return [];
 
         var sharding = ClusterSharding.Get(_system);
         foreach (var type in sharding.ShardTypeNames)
+        {
+            var text = $"The shard region '{type}' has not reached its coordinator yet.";
             if (!await HasCoordinatorAsync(sharding.ShardRegion(type)).ConfigureAwait(false))
-                return $"The shard region '{type}' has not reached its coordinator yet.";
-        return null;
+                return [new Problem(new ProblemCode("region"), ProblemSeverity.DelaysStart, text)];
+        }
+
+        return [];
     }
 
     // A region passes this question on to its coordinator, and without one it names no region.

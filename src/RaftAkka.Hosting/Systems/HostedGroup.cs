@@ -1,7 +1,7 @@
 using Akka.Actor;
 using RaftAkka.Dispatch;
+using RaftAkka.Hosting.Health;
 using RaftAkka.Hosts;
-using RaftAkka.Memory;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Server.Messages;
@@ -37,6 +37,12 @@ internal sealed class HostedGroup : IRaftServer
         Action<HostedGroup, object>? onEvent = null, HostShare? share = null)
     {
         (_host, Settings, Share) = (host, settings, share);
+        Health = new GroupHealth(host, settings.Group)
+        {
+            Name = $"The Raft server in {settings.DataDirectory}",
+            Failure = () => Failure,
+            IsStopped = () => IsStopped,
+        };
         SpareThreads.Start();
         Action<object> listen = message => OnEvent(message, onEvent);
         var parts = RaftNodeParts.OfProduction(settings, machine);
@@ -68,12 +74,7 @@ internal sealed class HostedGroup : IRaftServer
     /// <summary>The server's term, leader and members.</summary>
     public ClusterView View => _host.Groups[Settings.Group.Value].View;
 
-    /// <summary>The problems of the server's backups, quickly enough for a probe.</summary>
-    public Task<string[]> BackupProblemsAsync(CancellationToken cancellationToken) =>
-        Settings.BackupTarget is null || IsStopped
-            ? Task.FromResult<string[]>([])
-            : new LocalServer(System.ActorSelection($"/user/{Settings.Group}/server"))
-                .BackupProblemsAsync(TimeSpan.FromMilliseconds(200), cancellationToken);
+    public GroupHealth Health { get; }
 
     /// <summary>
     /// Ends when the server takes part in its group, after its latest start; a stop cancels it.

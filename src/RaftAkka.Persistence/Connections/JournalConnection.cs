@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Persistence;
 using RaftAkka.Client;
+using RaftAkka.Hosting.Health;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
@@ -10,6 +11,7 @@ using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Persistence.Wire;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Persistence.Connections;
 
@@ -110,12 +112,13 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
                     PersistenceHealthStatus.Degraded,
                     $"The server in this process has failed: {cause.Message}", cause);
 
-            var backups = host.Server is { } server
-                ? await server.BackupProblemsAsync(token).ConfigureAwait(false)
+            var warnings = host.Server is { Health: var health }
+                ? await health.WarningsAsync(GroupHealth.ShortTimeout, token).ConfigureAwait(false)
                 : [];
+            var report = new ProblemReport(warnings.Where(problem => problem.Code == ProblemCode.Backup));
             return new(
-                backups.Length > 0 ? PersistenceHealthStatus.Degraded : PersistenceHealthStatus.Healthy,
-                string.Join(' ', backups.Prepend(finding)));
+                report.IsDegraded ? PersistenceHealthStatus.Degraded : PersistenceHealthStatus.Healthy,
+                string.Join(' ', report.Texts.Prepend(finding)));
         }
         catch (Exception e)
         {

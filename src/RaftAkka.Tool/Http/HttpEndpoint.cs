@@ -10,6 +10,7 @@ using OpenTelemetry;
 using OpenTelemetry.Metrics;
 using RaftAkka.Etcd;
 using RaftAkka.Etcd.Http;
+using RaftAkka.Hosting.Health;
 using RaftAkka.Inbound;
 using RaftAkka.Platform;
 using RaftAkka.Tcp;
@@ -57,7 +58,7 @@ internal sealed class HttpEndpoint : IAsyncDisposable
     /// <param name="warnings">The log for refused connections; null for none.</param>
     /// <exception cref="ToolException">The address is in use, or not one of this machine.</exception>
     public static Task<HttpEndpoint> StartAsync(
-        IReadOnlyList<IPEndPoint> addresses, MeterProvider metrics, NodeHealth health, LiveFeed feed, RemoteWarnings? warnings = null) =>
+        IReadOnlyList<IPEndPoint> addresses, MeterProvider metrics, GroupHealth health, LiveFeed feed, RemoteWarnings? warnings = null) =>
         StartAsync(addresses, feed, warnings, others =>
         {
             others.UseOpenTelemetryPrometheusScrapingEndpoint(
@@ -129,27 +130,21 @@ internal sealed class HttpEndpoint : IAsyncDisposable
         await _web.DisposeAsync();
     }
 
-    private static async Task AnswerAsync(HttpContext context, NodeHealth health)
+    private static async Task AnswerAsync(HttpContext context, GroupHealth health)
     {
-        var obstacle = context.Request.Path.Value switch
+        var (status, text) = context.Request.Path.Value switch
         {
-            "/health/live" => health.Failure,
-            "/health/ready" => await health.FindObstacleAsync(context.RequestAborted),
-            _ => null,
-        };
-        var isKnown = context.Request.Path.StartsWithSegments("/health", StringComparison.Ordinal, out var check)
-            && check.Value is "/live" or "/ready";
-        var (status, text) = (isKnown, obstacle) switch
-        {
-            (false, _) => (HttpStatusCode.NotFound, "Not found. There are /, /metrics, /health/live and /health/ready."),
-            (true, null) when check.Value == "/ready" =>
-                (HttpStatusCode.OK,
-                    string.Join('\n', (await health.WarningsAsync(context.RequestAborted)).Prepend("ok"))),
-            (true, null) => (HttpStatusCode.OK, "ok"),
-            (true, _) => (HttpStatusCode.ServiceUnavailable, obstacle),
+            "/health/live" => Format(new(health.Outage is { Severity: ProblemSeverity.Failed } failure ? [failure] : [])),
+            "/health/ready" => Format(await health.ReportAsync(context.RequestAborted)),
+            _ => (HttpStatusCode.NotFound, "Not found. There are /, /metrics, /health/live and /health/ready."),
         };
         context.Response.StatusCode = (int)status;
         context.Response.ContentType = "text/plain; charset=utf-8";
         await context.Response.WriteAsync($"{text}\n", context.RequestAborted);
     }
+
+    private static (HttpStatusCode, string) Format(ProblemReport report) =>
+        report.IsReady && !report.Problems.Any(one => one.Code == ProblemCode.Certificate && one.Severity > ProblemSeverity.Notice)
+        ? (HttpStatusCode.OK, string.Join('\n', report.Texts.Prepend("ok")))
+        : (HttpStatusCode.ServiceUnavailable, string.Join('\n', report.Texts));
 }

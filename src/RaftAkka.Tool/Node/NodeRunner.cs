@@ -8,7 +8,6 @@ using RaftAkka.Hosting.Systems;
 using RaftAkka.Hosts;
 using RaftAkka.Inbound;
 using RaftAkka.KeyValue;
-using RaftAkka.Peers;
 using RaftAkka.Platform;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
@@ -107,8 +106,6 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
     {
         var (system, settings) = (server.System, server.Settings);
         var node = $"/user/{settings.Group}";
-        var health = new NodeHealth(
-            system.ActorSelection($"{node}/{MemberAddresses.ServerName}"), server.Failed, RaftHost.Of(system).Certificates);
         var cluster = new LocalCluster(system.ActorSelection($"{node}/{RaftNode.SessionsName}"), () => _store);
         var feed = new LiveFeed(new ClusterHistory(settings.Cluster, settings.Server), cluster.AskAsync, TimeProvider.System)
         {
@@ -116,7 +113,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
         };
         _refreshLivePage = feed.Refresh;
         var warnings = new RemoteWarnings(Logging.GetLogger(system, "http"), () => system.Scheduler.MonotonicClock);
-        return HttpEndpoint.StartAsync(addresses, metrics, health, feed, warnings);
+        return HttpEndpoint.StartAsync(addresses, metrics, server.Health, feed, warnings);
     }
 
     private async Task<HostedGroup> StartAsync(NodeFile file, LogFormat format)

@@ -70,11 +70,11 @@ internal static class TrialServer
     {
         var actor =
             server.System.ActorSelection($"/user/{server.Settings.Group}/{MemberAddresses.ServerName}");
-        var (local, still) = (new LocalServer(actor), Stopwatch.StartNew());
+        var (health, still) = (server.Health, Stopwatch.StartNew());
         ReplayProgress? before = null;
         while (server.Failure is null)
         {
-            if (await local.CatchUpAsync(AskTimeout, stop) is null) return null;
+            if (await health.CatchUpAsync(AskTimeout, stop) is null) return null;
 
             var progress = await ProgressAsync(actor, stop) ?? before;
             if (progress?.Suspension is { } suspension) return suspension;
@@ -82,8 +82,9 @@ internal static class TrialServer
             before = progress;
 
             // A large state takes long to open, so time alone is no failure. A full disk is one.
-            if (still.Elapsed > Patience && await local.ProblemsAsync(AskTimeout, stop) is [_, ..] problems)
-                return $"it has applied nothing for a minute. {string.Join(' ', problems)}";
+            if (still.Elapsed > Patience && await health.WarningsAsync(AskTimeout, stop) is [_, ..] found)
+                return "it has applied nothing for a minute. "
+                    + string.Join(' ', found.Select(problem => problem.Text));
             await Task.Delay(AskEvery, stop);
         }
 

@@ -1,4 +1,4 @@
-using RaftAkka.Cluster.Groups;
+using RaftAkka.Hosting.Health;
 using RaftAkka.Testing;
 
 namespace RaftAkka.Cluster.Tests.Lifetime;

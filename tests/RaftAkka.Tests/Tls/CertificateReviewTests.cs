@@ -140,7 +140,7 @@ public sealed class CertificateReviewTests : StillTestKit
         certificates.Load(TlsSettings.From(ConfigOf(files))!, isForClients: false, NoLogger.Instance);
 
         Assert.Equal((Now + Day).ToUnixTimeSeconds(), certificates.FirstEnd?.ToUnixTimeSeconds());
-        Assert.Matches($"{name} expires on ", Assert.Single(certificates.ExpiryWarnings));
+        Assert.Matches($"{name} expires on ", Assert.Single(certificates.Problems).Text);
         Assert.Null(certificates.Fault);
 
         Pass(2 * Day);

@@ -2,11 +2,13 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
+using RaftAkka.Hosting.Health;
 using RaftAkka.Hosts;
 using RaftAkka.Tool.Http;
 using RaftAkka.Tool.Live;
 using RaftAkka.Tool.Tests.Live;
 using RaftAkka.Tool.Up;
+
 using static RaftAkka.Repository.Tests.Repository;
 
 namespace RaftAkka.Tool.Tests.Released;
@@ -41,9 +43,12 @@ public sealed class ReleasedNamesTests
         var cluster = Task.FromResult(Observed.Cluster(commit: 1, term: 1, "n1"));
         var feed = new LiveFeed(new(new("orders"), new("n1")), () => cluster, TimeProvider.System);
         using var system = ActorSystem.Create("routes");
-        var failed = new NodeHealth(
-            ActorRefs.Nobody, Task.FromResult<Exception>(new IOException()),
-            RaftHost.Of(system).Certificates);
+        var failed = new GroupHealth(RaftHost.Of(system), new("raft"))
+        {
+            Name = "n1",
+            Failure = () => new IOException(),
+            IsStopped = () => false,
+        };
         using var metrics = HttpEndpoint.CollectMetrics();
         await using var endpoint = await HttpEndpoint.StartAsync([address], metrics, failed, feed);
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });

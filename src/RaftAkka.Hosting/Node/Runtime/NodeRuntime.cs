@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using RaftAkka.Hosting.Health;
 using RaftAkka.Hosting.Systems;
 
 namespace RaftAkka.Hosting.Runtime;
@@ -15,10 +16,17 @@ internal sealed class NodeRuntime : IExtension
     private readonly ConcurrentQueue<HostedGroup> _servers = new();
     private volatile bool _isHostStopping;
 
-    private NodeRuntime(ActorSystem system) => (_system, _stop) = (system, new NodeStop(system));
+    private NodeRuntime(ActorSystem system)
+    {
+        (_system, _stop) = (system, new NodeStop(system));
+        Health = new NodeHealth(() => _servers.Select(server => server.Health), () => IsStopping);
+    }
 
     /// <summary>The Raft servers of this node, in the order of their start.</summary>
     public IReadOnlyCollection<HostedGroup> Servers => _servers;
+
+    /// <summary>The node's readiness and problems. A feature adds its check there.</summary>
+    public NodeHealth Health { get; }
 
     public MembershipGate Gate { get; } = new();
 

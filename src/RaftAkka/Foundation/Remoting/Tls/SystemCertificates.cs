@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Settings;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Tls;
 
@@ -17,9 +18,11 @@ internal sealed class SystemCertificates(ITimeProvider clock)
     /// <summary>Why new connections fail; null if the certificates work.</summary>
     public string? Fault => _stores.Select(one => one.Store.Fault).FirstOrDefault(fault => fault is not null);
 
-    /// <summary>A warning for each certificate that is not valid, or expires soon.</summary>
-    public IEnumerable<string> ExpiryWarnings =>
-        _stores.SelectMany(one => one.Store.Current.Review.ExpiryWarningsAt(clock.Now)).Distinct();
+    /// <summary>The fault, and each certificate that is not valid, or expires soon.</summary>
+    public IEnumerable<Problem> Problems => Fault is { } fault
+        ? [ProblemCode.Certificate.Degraded(fault)]
+        : _stores.SelectMany(one => one.Store.Current.Review.ExpiryWarningsAt(clock.Now)).Distinct()
+            .Select(ProblemCode.Certificate.Notice);
 
     /// <summary>The certificate that the system shows to servers; null without TLS.</summary>
     public X509Certificate2? Own => Current?.Own.TargetCertificate;

@@ -18,6 +18,7 @@ internal readonly record struct ProblemCode(string Name)
     public static readonly ProblemCode Follower = new("follower");
     public static readonly ProblemCode FailuresLeft = new("failures-left");
     public static readonly ProblemCode Backup = new("backup");
+    public static readonly ProblemCode Certificate = new("certificate");
 
     public Problem Notice(string text) => new(this, ProblemSeverity.Notice, text);
 

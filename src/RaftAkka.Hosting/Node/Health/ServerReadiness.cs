@@ -1,4 +1,4 @@
-namespace RaftAkka.Cluster.Groups;
+namespace RaftAkka.Hosting.Health;
 
 /// <summary>Whether a Raft server of this node votes and has caught up. A rollout waits for that.</summary>
 /// <remarks>
@@ -11,10 +11,6 @@ internal sealed class ServerReadiness(
     Func<TimeSpan, CancellationToken, Task<string?>> catchUp, TimeProvider time)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
-
-    // A probe usually waits for a second, and a node has two servers.
-    private static readonly TimeSpan PatientTimeout = TimeSpan.FromMilliseconds(300);
 
     private long _readyAt;
     private volatile bool _wasReady;
@@ -23,7 +19,8 @@ internal sealed class ServerReadiness(
     public async Task<string?> FindProblemAsync(CancellationToken stop)
     {
         var isPatient = _wasReady && time.GetElapsedTime(Volatile.Read(ref _readyAt)) < Patience;
-        var problem = await catchUp(isPatient ? PatientTimeout : Timeout, stop).ConfigureAwait(false);
+        var timeout = isPatient ? GroupHealth.ShortTimeout : GroupHealth.Timeout;
+        var problem = await catchUp(timeout, stop).ConfigureAwait(false);
         if (problem is not null) return isPatient ? null : problem;
 
         Volatile.Write(ref _readyAt, time.GetTimestamp());

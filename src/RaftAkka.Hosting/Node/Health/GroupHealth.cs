@@ -1,0 +1,106 @@
+using Akka.Actor;
+using RaftAkka.Hosts;
+using RaftAkka.Machine;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Server.Messages;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Hosting.Health;
+
+/// <summary>
+/// The health of one group's server in this process, however it is hosted. A problem that prevents readiness
+/// has a clause as its text, such as "it knows no leader"; <see cref="About"/> makes a sentence of it.
+/// </summary>
+/// <param name="host">The server's host.</param>
+/// <param name="group">The server's group.</param>
+internal sealed class GroupHealth(RaftHost host, GroupName group)
+{
+    /// <summary>Long enough for an election, and short enough for the caller of a health check.</summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>For a check that has other questions, too. A probe usually waits for a second.</summary>
+    public static readonly TimeSpan ShortTimeout = TimeSpan.FromMilliseconds(300);
+
+    private static readonly ProblemCode Down = new("down");
+    private static readonly ProblemCode Behind = new("behind");
+
+    private readonly ActorSelection _server = host.System.ActorSelection($"/user/{group}/server");
+
+    /// <summary>How a report calls the server among others of the same node.</summary>
+    public required string Name { get; init; }
+
+    /// <summary>Tells why the server has failed; null if it has not.</summary>
+    public required Func<Exception?> Failure { get; init; }
+
+    /// <summary>Tells whether the application has stopped the server.</summary>
+    public required Func<bool> IsStopped { get; init; }
+
+    /// <summary>Why the server does not run; null if it does.</summary>
+    public Problem? Outage =>
+        Failure() is { } failure ? new(Down, ProblemSeverity.Failed, $"it has failed: {failure.Message}")
+        : IsStopped() ? Down.NotReady("the application has stopped it")
+        : null;
+
+    /// <summary>Names the server in a problem, unless all servers of its node have that problem alike.</summary>
+    public static Problem About(string name, Problem problem) =>
+        problem.Severity >= ProblemSeverity.NotReady
+            ? problem with { Text = $"{name} is not ready: {problem.Text.TrimEnd('.')}." }
+        : problem.Code == ProblemCode.Certificate || problem.Code == ProblemCode.Backup ? problem
+        : problem with { Text = $"{name}: {problem.Text}" };
+
+    /// <summary>Finds out whether the server is ready, and all its problems.</summary>
+    public Task<ProblemReport> ReportAsync(CancellationToken stop) =>
+        ReportAsync(token => CatchUpAsync(Timeout, token), Timeout, stop);
+
+    /// <inheritdoc cref="ReportAsync(CancellationToken)"/>
+    /// <param name="catchUp">Says why the running server is not ready; null if it is.</param>
+    /// <param name="timeout">How long to wait for the server's other problems.</param>
+    /// <param name="stop">Ends the waits.</param>
+    public async Task<ProblemReport> ReportAsync(
+        Func<CancellationToken, Task<string?>> catchUp, TimeSpan timeout, CancellationToken stop)
+    {
+        var obstacle = Outage
+            ?? (await catchUp(stop).ConfigureAwait(false) is { } reason ? Behind.NotReady(reason) : null);
+        var warnings = await WarningsAsync(timeout, stop).ConfigureAwait(false);
+        return new ProblemReport(obstacle is null ? warnings : [obstacle, .. warnings]);
+    }
+
+    /// <summary>
+    /// The problems that do not prevent readiness: those of the certificates, and of the server's status. A
+    /// server that does not answer has only the former.
+    /// </summary>
+    public async Task<Problem[]> WarningsAsync(TimeSpan timeout, CancellationToken stop)
+    {
+        var answer = Outage is null ? await AskAsync(new AskProblems(), timeout, stop).ConfigureAwait(false) : null;
+        return [.. host.Certificates.Problems, .. answer as Problem[] ?? []];
+    }
+
+    /// <summary>
+    /// Waits until the server has applied everything that the cluster had committed before the call.
+    /// </summary>
+    /// <returns>Null, or why that is not so.</returns>
+    public async Task<string?> CatchUpAsync(TimeSpan timeout, CancellationToken stop) =>
+        await AskAsync(ValidatedQueries.Barrier, timeout, stop).ConfigureAwait(false) switch
+        {
+            // A learner can have all entries before it votes, and a rolling restart must wait for its vote.
+            QueriesAnswered => await AskAsync(new AskHealingStep(), timeout, stop).ConfigureAwait(false)
+                is HealingStep.None ? null : "it has not finished healing",
+            ProposalRefused { Reason: RefusalReason.NotLeader } => "it knows no leader",
+            ProposalRefused refused => $"it is busy: {refused.Facts}",
+            _ => "it has not applied everything that is committed, or has no contact with the leader",
+        };
+
+    // Null without an answer: the server has stopped or hangs, or the caller does not wait.
+    private async Task<object?> AskAsync(object question, TimeSpan timeout, CancellationToken stop)
+    {
+        try
+        {
+            return await _server.Ask<object>(question, timeout, stop).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is AskTimeoutException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+}

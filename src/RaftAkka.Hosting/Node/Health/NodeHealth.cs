@@ -1,0 +1,66 @@
+using System.Collections.Concurrent;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Hosting.Health;
+
+/// <summary>Finds the problems of one feature of a node. It answers within about half a second.</summary>
+internal delegate Task<IEnumerable<Problem>> NodeCheck(CancellationToken stop);
+
+/// <summary>
+/// Whether a node should get requests: from when it can serve them until its stop begins. Its report has the
+/// problems of all its servers, and of the checks that features have added. Thread-safe.
+/// </summary>
+/// <param name="servers">Returns the servers of the node.</param>
+/// <param name="isStopping">Tells whether its stop has begun.</param>
+internal sealed class NodeHealth(Func<IEnumerable<GroupHealth>> servers, Func<bool> isStopping)
+{
+    private static readonly Problem Stopping = new ProblemCode("stopping").NotReady("This node is stopping.");
+
+    private readonly ConcurrentQueue<NodeCheck> _checks = new();
+    private readonly ConcurrentDictionary<GroupHealth, ServerReadiness> _required = new();
+    private volatile bool _wasReady;
+
+    /// <summary>Whether a caller has been told that the node is ready.</summary>
+    public bool WasReady => _wasReady;
+
+    public void Add(NodeCheck check) => _checks.Enqueue(check);
+
+    /// <summary>Adds a check that does not wait.</summary>
+    public void Add(Func<IEnumerable<Problem>> check) => Add(_ => Task.FromResult(check()));
+
+    /// <summary>
+    /// Makes the node wait for one of its servers. Any other can only degrade it, because that belongs to a
+    /// group of the application, which has a check of its own.
+    /// </summary>
+    public void Require(GroupHealth server) =>
+        _required[server] = new ServerReadiness(server.CatchUpAsync, TimeProvider.System);
+
+    public async Task<ProblemReport> ReportAsync(CancellationToken stop)
+    {
+        if (isStopping()) return new ProblemReport([Stopping]);
+
+        var found = await Task.WhenAll([
+            .. _checks.Select(check => check(stop)),
+            .. servers().Select(server => CheckAsync(server, stop)),
+        ]).ConfigureAwait(false);
+        if (isStopping()) return new ProblemReport([Stopping]);
+
+        var report = new ProblemReport(found.SelectMany(problems => problems).Select(problem =>
+            _wasReady && problem.Severity == ProblemSeverity.DelaysStart ? OnlyDegrading(problem) : problem));
+        if (report.IsReady) _wasReady = true;
+        return report;
+    }
+
+    private static Problem OnlyDegrading(Problem problem) =>
+        problem.Severity > ProblemSeverity.Degraded ? problem.Code.Degraded(problem.Text) : problem;
+
+    private async Task<IEnumerable<Problem>> CheckAsync(GroupHealth server, CancellationToken stop)
+    {
+        var readiness = _required.GetValueOrDefault(server);
+        var report = await server.ReportAsync(
+            token => readiness?.FindProblemAsync(token) ?? Task.FromResult<string?>(null),
+            GroupHealth.ShortTimeout, stop).ConfigureAwait(false);
+        var problems = report.Problems.Select(problem => GroupHealth.About(server.Name, problem));
+        return readiness is null ? problems.Select(OnlyDegrading) : problems;
+    }
+}
