@@ -5,7 +5,6 @@ using RaftAkka.Cluster.Groups;
 using RaftAkka.Cluster.Lifetime;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Settings;
-using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster;
 
@@ -51,7 +50,6 @@ internal static class LifetimeHosting
     private static async Task<HealthCheckResult> CheckHealthAsync(ActorSystem system, CancellationToken stop)
     {
         var report = await Readiness.ReportAsync(system, stop).ConfigureAwait(false);
-        if (report.IsReady) report = new(report.Problems.Where(one => one.Code == ProblemCode.Backup));
         return report.ToResult("This node is a member of the Akka cluster.");
     }
 }

@@ -4,6 +4,7 @@ using Akka.Cluster.Sharding;
 using RaftAkka.Cluster.Formation;
 using RaftAkka.Hosting.Health;
 using RaftAkka.Hosting.Runtime;
+using RaftAkka.Hosts;
 using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Lifetime;
@@ -21,6 +22,9 @@ internal sealed class Readiness : IExtension
     {
         (_system, _health) = (system, NodeRuntime.Of(system).Health);
         _health.Add(MembershipProblems);
+
+        // Akka.Remote can have certificates of its own.
+        _health.Add(() => RaftHost.Of(system).Certificates.Problems);
         _health.Add(RegionProblemsAsync);
     }
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using RaftAkka.Client;
+using RaftAkka.Hosting.Health;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
@@ -51,7 +52,9 @@ internal sealed class GroupNode
             throw;
         }
 
-        if (Server is not null) NodeRuntime.Of(application).Add(Server);
+        var runtime = NodeRuntime.Of(application);
+        if (Server is not null) runtime.Add(Server);
+        else runtime.Health.AddClient(plan.Client.Settings.Group.Value, RaftHost.Of(_client!.System));
     }
 
     public RaftClient Client { get; }
@@ -64,6 +67,11 @@ internal sealed class GroupNode
 
     /// <summary>Why the server in this process has failed; null if it has not, or if there is none.</summary>
     public Exception? Failure => _refusal ?? Server?.Failure;
+
+    /// <summary>The problems that do not keep the client from working through the other servers.</summary>
+    public async Task<ProblemReport> WarningsAsync(CancellationToken stop) => new(Server is null
+        ? RaftHost.Of(_client!.System).Certificates.Problems
+        : await Server.Health.WarningsAsync(GroupHealth.ShortTimeout, stop).ConfigureAwait(false));
 
     /// <summary>Ends when the open calls have their results, and the directory is free.</summary>
     /// <param name="drains">Whether to wait for those results. Otherwise the calls fail at once.</param>

@@ -3,7 +3,6 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Persistence;
 using RaftAkka.Client;
-using RaftAkka.Hosting.Health;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
@@ -11,7 +10,6 @@ using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Persistence.Wire;
-using RaftAkka.Telemetry;
 
 namespace RaftAkka.Persistence.Connections;
 
@@ -112,10 +110,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
                     PersistenceHealthStatus.Degraded,
                     $"The server in this process has failed: {cause.Message}", cause);
 
-            var warnings = host.Server is { Health: var health }
-                ? await health.WarningsAsync(GroupHealth.ShortTimeout, token).ConfigureAwait(false)
-                : [];
-            var report = new ProblemReport(warnings.Where(problem => problem.Code == ProblemCode.Backup));
+            var report = await host.WarningsAsync(token).ConfigureAwait(false);
             return new(
                 report.IsDegraded ? PersistenceHealthStatus.Degraded : PersistenceHealthStatus.Healthy,
                 string.Join(' ', report.Texts.Prepend(finding)));

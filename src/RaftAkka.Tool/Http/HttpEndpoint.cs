@@ -143,8 +143,7 @@ internal sealed class HttpEndpoint : IAsyncDisposable
         await context.Response.WriteAsync($"{text}\n", context.RequestAborted);
     }
 
-    private static (HttpStatusCode, string) Format(ProblemReport report) =>
-        report.IsReady && !report.Problems.Any(one => one.Code == ProblemCode.Certificate && one.Severity > ProblemSeverity.Notice)
+    private static (HttpStatusCode, string) Format(ProblemReport report) => report.IsReady
         ? (HttpStatusCode.OK, string.Join('\n', report.Texts.Prepend("ok")))
         : (HttpStatusCode.ServiceUnavailable, string.Join('\n', report.Texts));
 }

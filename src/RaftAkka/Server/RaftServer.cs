@@ -282,8 +282,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
             case RequestBackupSnapshot: _context.Snapshots.OnBackupRequest(Sender); return true;
             case AskStatus ask:
                 var status = ServerReports.Status(_context, _role, _backups);
-                if (ask.EndpointWarning is { } warning)
-                    status = status with { Problems = [.. status.Problems, warning] };
+                status = status with { Problems = [.. status.Problems, .. ask.HostProblems] };
                 Sender.Tell(
                     status with { Clients = ask.Clients, EndpointUrl = ask.EndpointUrl, Groups = ask.Groups });
                 return true;

@@ -158,7 +158,11 @@ internal sealed class ClientSessions : UntypedActor
             Clients = _clients.Count,
             Groups = RaftHost.Of(Context.System).Groups.Started,
             EndpointUrl = RaftHost.Of(Context.System).Groups[_settings.Group.Value].EndpointUrl,
-            EndpointWarning = RaftHost.Of(Context.System).Groups[_settings.Group.Value].EndpointWarning,
+
+            // A certificate that is issued for a few days would always be in the status.
+            HostProblems = [.. RaftHost.Of(Context.System).ProblemsOf(_settings.Group.Value)
+                .Where(one => one.Code != ProblemCode.Certificate || one.Severity > ProblemSeverity.Notice)
+                .Select(one => one.Text)],
         });
 
     // The server answers the client directly.

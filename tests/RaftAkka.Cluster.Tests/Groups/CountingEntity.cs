@@ -26,7 +26,8 @@ internal sealed class CountingEntity : ReceivePersistentActor
     public override string PersistenceId { get; }
 
     /// <summary>Adds the region first, so that Akka's defaults are there before ours.</summary>
-    public static async Task<IHost> StartAsync(Action<AkkaConfigurationBuilder> configure)
+    public static async Task<IHost> StartAsync(
+        Action<AkkaConfigurationBuilder> configure, Action<IServiceCollection>? services = null)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddHealthChecks();
@@ -41,6 +42,7 @@ internal sealed class CountingEntity : ReceivePersistentActor
             .WithShardRegion<CountingEntity>(
                 "tallies", id => Props.Create(() => new CountingEntity(id)),
                 HashCodeMessageExtractor.Create(4, message => message as string), new ShardOptions())));
+        services?.Invoke(builder.Services);
         var host = builder.Build();
         await host.StartAsync();
         return host;

@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Event;
 using RaftAkka.Hosts;
 using RaftAkka.Settings;
+using RaftAkka.Telemetry;
 using RaftAkka.Tests.Support;
 using RaftAkka.Tls;
 
@@ -145,6 +146,7 @@ public sealed class CertificateReviewTests : StillTestKit
 
         Pass(2 * Day);
         Assert.Matches($"{name} expired on ", certificates.Fault);
+        Assert.Equal([ProblemCode.Certificate.Degraded(certificates.Fault!)], certificates.Problems);
     }
 
     protected override void AfterAll()

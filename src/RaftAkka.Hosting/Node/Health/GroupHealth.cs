@@ -42,7 +42,7 @@ internal sealed class GroupHealth(RaftHost host, GroupName group)
         : IsStopped() ? Down.NotReady("the application has stopped it")
         : null;
 
-    /// <summary>Names the server in a problem, unless all servers of its node have that problem alike.</summary>
+    /// <summary>Names the server in a problem, unless all servers of a node share that problem.</summary>
     public static Problem About(string name, Problem problem) =>
         problem.Severity >= ProblemSeverity.NotReady
             ? problem with { Text = $"{name} is not ready: {problem.Text.TrimEnd('.')}." }
@@ -67,13 +67,15 @@ internal sealed class GroupHealth(RaftHost host, GroupName group)
     }
 
     /// <summary>
-    /// The problems that do not prevent readiness: those of the certificates, and of the server's status. A
-    /// server that does not answer has only the former.
+    /// The problems that do not prevent readiness: those of the host, such as its certificates, and the
+    /// server's own. A server that does not answer has only the former.
     /// </summary>
     public async Task<Problem[]> WarningsAsync(TimeSpan timeout, CancellationToken stop)
     {
-        var answer = Outage is null ? await AskAsync(new AskProblems(), timeout, stop).ConfigureAwait(false) : null;
-        return [.. host.Certificates.Problems, .. answer as Problem[] ?? []];
+        var answer = Outage is null
+            ? await AskAsync(new AskProblems(), timeout, stop).ConfigureAwait(false)
+            : null;
+        return [.. host.ProblemsOf(group.Value), .. answer as Problem[] ?? []];
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using RaftAkka.Hosts;
 using RaftAkka.Telemetry;
 
 namespace RaftAkka.Hosting.Health;
@@ -18,6 +19,7 @@ internal sealed class NodeHealth(Func<IEnumerable<GroupHealth>> servers, Func<bo
 
     private readonly ConcurrentQueue<NodeCheck> _checks = new();
     private readonly ConcurrentDictionary<GroupHealth, ServerReadiness> _required = new();
+    private readonly ConcurrentQueue<(string Group, RaftHost Host)> _clients = new();
     private volatile bool _wasReady;
 
     /// <summary>Whether a caller has been told that the node is ready.</summary>
@@ -34,6 +36,19 @@ internal sealed class NodeHealth(Func<IEnumerable<GroupHealth>> servers, Func<bo
     /// </summary>
     public void Require(GroupHealth server) =>
         _required[server] = new ServerReadiness(server.CatchUpAsync, TimeProvider.System);
+
+    /// <summary>Adds the client of a journal or of the leases, whose host has certificates.</summary>
+    public void AddClient(string group, RaftHost host)
+    {
+        _clients.Enqueue((group, host));
+        Add(() => host.Certificates.Problems);
+    }
+
+    /// <summary>The problems of the clients of some groups; null if the node has no such client.</summary>
+    public ProblemReport? ReportOfClients(Func<string, bool> isAsked) =>
+        _clients.Where(client => isAsked(client.Group)).ToList() is [_, ..] clients
+            ? new ProblemReport(clients.SelectMany(client => client.Host.Certificates.Problems))
+            : null;
 
     public async Task<ProblemReport> ReportAsync(CancellationToken stop)
     {

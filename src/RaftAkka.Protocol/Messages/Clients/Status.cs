@@ -22,8 +22,8 @@ public sealed record AskStatus(ClusterId Cluster, GroupName Group) : IClusterReq
     /// <summary>The URL of the endpoint, which the <c>sessions</c> actor also sets. Not on the wire.</summary>
     internal string EndpointUrl { get; init; } = "";
 
-    /// <summary>The endpoint's problems, which that actor also sets. Not on the wire.</summary>
-    internal string? EndpointWarning { get; init; }
+    /// <summary>The problems of the server's host, which that actor also sets. Not on the wire.</summary>
+    internal IReadOnlyList<string> HostProblems { get; init; } = [];
 
     /// <summary>The groups at the server's address, which that actor also sets. Not on the wire.</summary>
     internal IReadOnlyList<GroupName> Groups { get; init; } = [];

@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Remote;
 using RaftAkka.Memory;
 using RaftAkka.Protocol.Membership;
+using RaftAkka.Telemetry;
 using RaftAkka.Tls;
 using RaftAkka.Wire;
 
@@ -68,6 +69,11 @@ internal sealed class RaftHost : IExtension
     public ConcurrentDictionary<(string Host, int? Port), PeerTraffic> Traffic { get; } = [];
 
     public static RaftHost Of(ActorSystem system) => system.WithExtension<RaftHost, Provider>();
+
+    /// <summary>The problems of a group's server that its actor does not know.</summary>
+    public IEnumerable<Problem> ProblemsOf(string group) => Groups[group].EndpointWarning is { } warning
+        ? Certificates.Problems.Append(ProblemCode.Endpoint.Notice(warning))
+        : Certificates.Problems;
 
     public bool IsAt(string address) =>
         string.Equals(Address, Addresses.Canonical(address), StringComparison.OrdinalIgnoreCase);

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Tls;
 
@@ -114,6 +115,10 @@ internal sealed class CertificateReview
     /// <summary>A warning for each certificate that is not valid, or expires soon.</summary>
     public IEnumerable<string> ExpiryWarningsAt(DateTimeOffset now) =>
         _all.Select(one => one.WarningAt(now)).OfType<string>();
+
+    /// <summary>The same warnings, with their severity.</summary>
+    public IEnumerable<Problem> ProblemsAt(DateTimeOffset now) =>
+        _all.Select(one => one.ProblemAt(now)).OfType<Problem>();
 
     private string? NotValidYet(DateTimeOffset now) => _needed.Find(one => now < one.Start)?.WarningAt(now);
 

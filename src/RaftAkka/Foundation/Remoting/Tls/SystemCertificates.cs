@@ -18,11 +18,13 @@ internal sealed class SystemCertificates(ITimeProvider clock)
     /// <summary>Why new connections fail; null if the certificates work.</summary>
     public string? Fault => _stores.Select(one => one.Store.Fault).FirstOrDefault(fault => fault is not null);
 
-    /// <summary>The fault, and each certificate that is not valid, or expires soon.</summary>
-    public IEnumerable<Problem> Problems => Fault is { } fault
-        ? [ProblemCode.Certificate.Degraded(fault)]
-        : _stores.SelectMany(one => one.Store.Current.Review.ExpiryWarningsAt(clock.Now)).Distinct()
-            .Select(ProblemCode.Certificate.Notice);
+    /// <summary>
+    /// The fault, and each certificate that is not valid, or expires soon. Even a fault only degrades a
+    /// server: its open connections still work, and the certificates of all servers often end together.
+    /// </summary>
+    public IEnumerable<Problem> Problems => _stores
+        .SelectMany(one => one.Store.Current.Review.ProblemsAt(clock.Now))
+        .Union(Fault is { } fault ? [ProblemCode.Certificate.Degraded(fault)] : []);
 
     /// <summary>The certificate that the system shows to servers; null without TLS.</summary>
     public X509Certificate2? Own => Current?.Own.TargetCertificate;

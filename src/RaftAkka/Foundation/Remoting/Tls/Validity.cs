@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Tls;
 
@@ -28,4 +29,13 @@ internal sealed record Validity(string Name, DateTimeOffset Start, DateTimeOffse
             ? $"{Name} expires on {End:u}. Replace the file before then; no restart is needed."
             : null;
     }
+
+    /// <summary>
+    /// The warning as a problem. A certificate that is issued for a few days always expires soon, and is
+    /// usually renewed with a third of its time left. So that is only a notice until its last quarter.
+    /// </summary>
+    public Problem? ProblemAt(DateTimeOffset now) =>
+        WarningAt(now) is not { } warning ? null
+        : now >= Start && End - now > (End - Start) / 4 ? ProblemCode.Certificate.Notice(warning)
+        : ProblemCode.Certificate.Degraded(warning);
 }

@@ -19,6 +19,7 @@ internal readonly record struct ProblemCode(string Name)
     public static readonly ProblemCode FailuresLeft = new("failures-left");
     public static readonly ProblemCode Backup = new("backup");
     public static readonly ProblemCode Certificate = new("certificate");
+    public static readonly ProblemCode Endpoint = new("endpoint");
 
     public Problem Notice(string text) => new(this, ProblemSeverity.Notice, text);
 
