@@ -86,13 +86,14 @@ public sealed partial class FolderTests
             """,
         ["RaftAkka.Cluster"] = """
             .           : Lifetime Formation Groups Reminders
-            Lifetime    : Formation
+            Lifetime    : Formation Rollout
             Formation   : HandOver
             HandOver    :
             Groups      :
-            Projections : Reminders Capturing
+            Projections : Reminders Capturing Rollout
             Reminders   : Capturing
             Capturing   :
+            Rollout     :
             """,
         ["RaftAkka.Coordination"] = """
             .     : Store

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
-using Akka.Cluster.Sharding;
 using RaftAkka.Cluster.Formation;
+using RaftAkka.Cluster.Rollout;
 using RaftAkka.Hosting.Health;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosts;
@@ -9,10 +9,9 @@ using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Lifetime;
 
-/// <summary>Adds to the health of a node what a member of an Akka cluster needs before it can serve.</summary>
+/// <summary>Adds to the health of a node what a member of an Akka cluster needs to serve.</summary>
 internal sealed class Readiness : IExtension
 {
-    private static readonly TimeSpan RegionTimeout = TimeSpan.FromMilliseconds(500);
     private static readonly ProblemCode Member = new("cluster-member");
 
     private readonly ActorSystem _system;
@@ -22,10 +21,10 @@ internal sealed class Readiness : IExtension
     {
         (_system, _health) = (system, NodeRuntime.Of(system).Health);
         _health.Add(MembershipProblems);
+        _health.Add(WaitingParts.Of(system).FindAllAsync);
 
         // Akka.Remote can have certificates of its own.
         _health.Add(() => RaftHost.Of(system).Certificates.Problems);
-        _health.Add(RegionProblemsAsync);
     }
 
     /// <summary>
@@ -42,36 +41,6 @@ internal sealed class Readiness : IExtension
         var status = Akka.Cluster.Cluster.Get(_system).SelfMember.Status;
         var text = $"This node's status in the Akka cluster is {status}, not Up.";
         return status == MemberStatus.Up ? [] : [new Problem(Member, ProblemSeverity.DelaysStart, text)];
-    }
-
-    private async Task<IEnumerable<Problem>> RegionProblemsAsync(CancellationToken stop)
-    {
-        if (_health.WasReady || !_system.HasExtension<ClusterSharding>()) return [];
-
-        var sharding = ClusterSharding.Get(_system);
-        foreach (var type in sharding.ShardTypeNames)
-        {
-            var text = $"The shard region '{type}' has not reached its coordinator yet.";
-            if (!await HasCoordinatorAsync(sharding.ShardRegion(type)).ConfigureAwait(false))
-                return [new Problem(new ProblemCode("region"), ProblemSeverity.DelaysStart, text)];
-        }
-
-        return [];
-    }
-
-    // A region passes this question on to its coordinator, and without one it names no region.
-    private static async Task<bool> HasCoordinatorAsync(IActorRef region)
-    {
-        try
-        {
-            var answer = await region.Ask<CurrentRegions>(GetCurrentRegions.Instance, RegionTimeout)
-                .ConfigureAwait(false);
-            return answer.Regions.Count > 0;
-        }
-        catch (AskTimeoutException)
-        {
-            return false;
-        }
     }
 
     private sealed class Provider : ExtensionIdProvider<Readiness>

@@ -5,6 +5,7 @@ using Akka.Persistence.Query;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Cluster.Rollout;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
@@ -102,7 +103,7 @@ public sealed class RaftProjections : ProjectionClient, IExtension
     }
 
     /// <summary>
-    /// Degraded if a projection is paused, is stuck at an event, lags more than its <see
+    /// Degraded if a projection is paused, is stuck at an event, waits for a rollout, lags more than its <see
     /// cref="ProjectionOptions.MaxLag"/>, or has no answer from the journal within 2 s. Unhealthy only if
     /// this node has another tag for it, or its embedded server has failed: with a lag, it can still serve.
     /// </summary>
@@ -115,6 +116,11 @@ public sealed class RaftProjections : ProjectionClient, IExtension
         try
         {
             var status = await RunnableStatusAsync(name, limit.Token).ConfigureAwait(false);
+            var rollout = _system.Settings.HasCluster
+                ? await WaitingParts.Of(_system).FindRolloutAsync(name, limit.Token).ConfigureAwait(false)
+                : null;
+            if (rollout is not null) return HealthCheckResult.Degraded($"{rollout} {Describe(status)}");
+
             var isLate = status.Lag > (monitor?.Plan.Options ?? new()).MaxLag;
             return isLate || status.IsPaused || status.Failures.Count > 0
                 ? HealthCheckResult.Degraded(Describe(status))

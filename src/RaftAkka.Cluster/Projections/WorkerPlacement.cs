@@ -1,6 +1,7 @@
 using System.Globalization;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
+using RaftAkka.Cluster.Rollout;
 using RaftAkka.Persistence.Projections;
 
 namespace RaftAkka.Cluster.Projections;
@@ -36,7 +37,7 @@ internal static class WorkerPlacement
             StateStoreMode.DData,
             usual.TuningParameters, usual.CoordinatorSingletonSettings, usual.LeaseSettings);
         var region = await sharding.StartAsync(
-            $"raft-projection-{plan.Name}",
+            ClusterPart.ProjectionPrefix + plan.Name,
             id => TaskActor.Of(token =>
                 new ProjectionWorker(plan, int.Parse(id, CultureInfo.InvariantCulture)).RunAsync(token)),
             settings, new ShardPerWorker(), sharding.DefaultShardAllocationStrategy(settings), TaskActor.Stop)

@@ -1,0 +1,79 @@
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Akka.Cluster.Tools.Singleton;
+
+namespace RaftAkka.Cluster.Rollout;
+
+/// <summary>
+/// A part of the application that needs the oldest copy of its role: a singleton, or anything with a shard
+/// region, whose coordinator is a singleton.
+/// </summary>
+/// <param name="Name">How messages call it, such as "shard region 'orders'".</param>
+/// <param name="Manager">The path of its singleton's manager, which every copy with the part has.</param>
+/// <param name="Role">The role of those copies; empty for all copies.</param>
+internal sealed record ClusterPart(string Name, string Manager, string Role)
+{
+    /// <summary>Begins the name of a projection's region.</summary>
+    public const string ProjectionPrefix = "raft-projection-";
+
+    private const string DaemonPrefix = "sharded-daemon-process-";
+
+    /// <summary>Its region or proxy on this copy; null for a singleton.</summary>
+    public IActorRef? Region { get; init; }
+
+    /// <summary>The type name of its region; null for a singleton.</summary>
+    public string? Type { get; init; }
+
+    public bool IsProxy { get; init; }
+
+    /// <summary>
+    /// The parts that this copy has started. Akka keeps no list of singletons or proxies, and tells no
+    /// region's role, so this reads the <c>Props</c> of the actors.
+    /// </summary>
+    public static IEnumerable<ClusterPart> FindAll(ExtendedActorSystem system)
+    {
+        var sharding = system.SystemGuardian.GetChild(
+            [system.Settings.Config.GetString("akka.cluster.sharding.guardian-name", "sharding")]);
+        var topLevel = ChildrenOf(system.Guardian).Concat(ChildrenOf(system.SystemGuardian));
+        return ChildrenOf(sharding).Select(AsRegion).Concat(topLevel.Select(AsSingleton))
+            .OfType<ClusterPart>();
+    }
+
+    private static IEnumerable<ActorRefWithCell> ChildrenOf(IActorRef parent) =>
+        (parent as ActorRefWithCell)?.Children.OfType<ActorRefWithCell>() ?? [];
+
+    private static ClusterPart? AsRegion(ActorRefWithCell actor)
+    {
+        if (actor.Underlying.Props is not { Arguments: [string type, ..] } props
+            || props.Type != typeof(ShardRegion))
+            return null;
+
+        var escaped = Uri.EscapeDataString(type);
+        var isProxy = actor.Path.Name != escaped;
+        var manager = actor.Path.Parent / $"{escaped}Coordinator";
+        var role = props.Arguments.OfType<ClusterShardingSettings>().FirstOrDefault()?.Role;
+        var name = isProxy ? $"proxy of the {NameOf(type)}" : NameOf(type);
+        return new ClusterPart(name, manager.ToStringWithoutAddress(), role ?? "")
+        {
+            Region = actor,
+            Type = type,
+            IsProxy = isProxy,
+        };
+    }
+
+    private static ClusterPart? AsSingleton(ActorRefWithCell actor)
+    {
+        if (actor.Underlying.Props is not { } props || props.Type != typeof(ClusterSingletonManager))
+            return null;
+
+        var role = props.Arguments.OfType<ClusterSingletonManagerSettings>().FirstOrDefault()?.Role;
+        return new ClusterPart(
+            $"singleton '{actor.Path.Name}'", actor.Path.ToStringWithoutAddress(), role ?? "");
+    }
+
+    private static string NameOf(string type) =>
+        type.StartsWith(ProjectionPrefix, StringComparison.Ordinal)
+            ? $"projection '{type[ProjectionPrefix.Length..]}'"
+        : type.StartsWith(DaemonPrefix, StringComparison.Ordinal) ? $"daemon '{type[DaemonPrefix.Length..]}'"
+        : $"shard region '{type}'";
+}
