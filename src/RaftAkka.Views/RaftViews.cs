@@ -111,7 +111,7 @@ public sealed class RaftViews : IExtension
     /// <summary>
     /// Unhealthy until the view has first reached the journal's end. From then on, it is degraded while it is
     /// built again, is stuck, lags more than its <see cref="ViewOptions.MaxLag"/>, or has had no answer from
-    /// the journal for 2 s.
+    /// the journal for 2 s. A built file that is stuck at an event is degraded after a restart, too.
     /// </summary>
     public HealthCheckResult CheckHealth(string name) => Find(name).CheckHealth();
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RaftAkka.Hosting.Health;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Telemetry;
 using RaftAkka.Views.Following;
@@ -12,13 +13,17 @@ namespace RaftAkka.Views;
 /// <summary>One view from its start until its actor system ends.</summary>
 internal sealed class RunningView(ViewPlan plan)
 {
+    private const string Waiting = "This copy waits for it while another copy can answer.";
+
     // Below the timeout of the journal's circuit breaker, whose error would name no cause.
     private static readonly TimeSpan DeleteTimeout = TimeSpan.FromSeconds(30);
 
     private static readonly ConcurrentDictionary<RunningView, bool> All = new();
     private static readonly Meter Meter = NewMeter();
+    private static readonly ProblemCode Code = new("view");
 
     private readonly ViewProgress _progress = new(plan);
+    private readonly OtherCopies _others = new(plan.Name, plan.Limits.MaxLag, plan.Clock);
 
     public ViewGate Gate { get; } = new();
 
@@ -31,13 +36,12 @@ internal sealed class RunningView(ViewPlan plan)
         if (Inspection.IsRunning) return;
 
         GC.KeepAlive(Meter);
-        NodeRuntime.Of(system).Health.Add(() => _progress.WasBuilt
-            ? []
-            : [new Problem(new ProblemCode("view"), ProblemSeverity.DelaysStart, _progress.Describe())]);
 
         // The source has no timer to free.
         var stop = new CancellationTokenSource();
         var runner = new ViewRunner(plan, Gate, _progress);
+        var node = NodeRuntime.Of(system).Health;
+        node.Add(token => FindProblemsAsync(node, runner, token));
         plan.Journal().Deletes.Add(runner.AllowsDeletes, DeleteTimeout, _progress.Describe);
         var run = Task.Run(() => runner.RunAsync(stop.Token));
         All[this] = true;
@@ -79,6 +83,22 @@ internal sealed class RunningView(ViewPlan plan)
             : _progress.WasBuilt ? HealthStatus.Degraded
             : HealthStatus.Unhealthy;
         return new HealthCheckResult(health, _progress.Describe());
+    }
+
+    // Waiting for the view only helps while requests can go to a copy that has it.
+    private async Task<IEnumerable<Problem>> FindProblemsAsync(
+        NodeHealth node, ViewRunner runner, CancellationToken stop)
+    {
+        var waits = !_progress.WasBuilt && !node.WasReady
+            && await _others.CanAnyAnswerAsync(plan.Journal(), runner.CopyId, stop).ConfigureAwait(false);
+        var text = _progress.Describe();
+        return CheckHealth().Status switch
+        {
+            HealthStatus.Healthy => [],
+            HealthStatus.Unhealthy when waits =>
+                [new Problem(Code, ProblemSeverity.DelaysStart, $"{text} {Waiting}")],
+            _ => [Code.Degraded(text)],
+        };
     }
 
     private static Meter NewMeter()

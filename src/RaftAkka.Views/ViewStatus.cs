@@ -2,7 +2,10 @@ namespace RaftAkka.Views;
 
 /// <summary>How far this copy's file of a view has got.</summary>
 /// <param name="Name">The view's name.</param>
-/// <param name="IsBuilt">Whether the file has reached the journal's end since it was opened or begun.</param>
+/// <param name="IsBuilt">
+/// Whether the file has reached the journal's end since it was opened or begun. A file that was built
+/// before a restart also counts once it is stuck at an event.
+/// </param>
 /// <param name="Offset">The file has the rows of all events up to this offset.</param>
 /// <param name="LastOffset">The journal's last offset, as far as the copy knows.</param>
 /// <param name="Lag">The age of the oldest event that it has read and not handled; zero at the end.</param>

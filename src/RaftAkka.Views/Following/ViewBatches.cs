@@ -110,6 +110,6 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
     private void Show(PendingEvent stuck, RecordFailure status)
     {
         _stuckAt = stuck.Offset;
-        progress.SetFailure(ProjectionText.AsSentence(Encoding.UTF8.GetString(status.Text.Span)));
+        progress.OnStuck(ProjectionText.AsSentence(Encoding.UTF8.GetString(status.Text.Span)), file.IsBuilt);
     }
 }

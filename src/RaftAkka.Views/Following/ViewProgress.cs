@@ -12,7 +12,7 @@ internal sealed class ViewProgress(ViewPlan plan)
     private volatile Snapshot _now = new();
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Whether a file has reached the journal's end since the process began.</summary>
+    /// <summary>Whether <see cref="IsBuilt"/> has been true since the process began.</summary>
     public bool WasBuilt { get; private set; }
 
     public bool IsBuilt => _now.IsBuilt;
@@ -51,7 +51,9 @@ internal sealed class ViewProgress(ViewPlan plan)
     };
 
     /// <summary>The view begins another file, or has none.</summary>
-    public void Restart(long offset) => Set(new Snapshot { Offset = offset, Failure = _now.Failure });
+    /// <remarks>The journal hears of it at once: its last report may say that this copy can answer.</remarks>
+    public void Restart(long offset) =>
+        Set(new Snapshot { Offset = offset, Failure = _now.Failure }, isUrgent: true);
 
     public void OnAsking() => Set(_now with { AskedAt = _now.AskedAt ?? plan.Clock.GetTimestamp() });
 
@@ -72,6 +74,17 @@ internal sealed class ViewProgress(ViewPlan plan)
         });
     }
 
+    /// <summary>A handler fails at an event, or takes long for it.</summary>
+    /// <param name="sentence">Says so.</param>
+    /// <param name="hasBuiltFile">
+    /// Whether the file was built, perhaps by an earlier process. The view is then as before its restart.
+    /// </param>
+    public void OnStuck(string sentence, bool hasBuiltFile)
+    {
+        WasBuilt |= hasBuiltFile;
+        Set(_now with { IsBuilt = IsBuilt || hasBuiltFile, Failure = sentence });
+    }
+
     public void OnPurged(long through) => Set(_now with { PurgedThrough = through });
 
     /// <param name="sentence">Null if the view is no longer stuck.</param>
@@ -85,9 +98,9 @@ internal sealed class ViewProgress(ViewPlan plan)
 
     private static string Say(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 
-    private void Set(Snapshot next)
+    private void Set(Snapshot next, bool isUrgent = false)
     {
-        var isUrgent = (next.IsBuilt, next.PurgedThrough, next.Failure)
+        isUrgent |= (next.IsBuilt, next.PurgedThrough, next.Failure)
             != (_now.IsBuilt, _now.PurgedThrough, _now.Failure);
         _now = next;
         if (isUrgent)

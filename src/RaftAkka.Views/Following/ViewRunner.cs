@@ -30,6 +30,9 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
     /// </summary>
     public Task AllowsDeletes => _allowsDeletes.Task;
 
+    /// <summary>This copy's id in the journal; null while this process does not own the folder.</summary>
+    public byte[]? CopyId => _reporter.Folder?.CopyId;
+
     /// <summary>Ends without an exception, when the token is canceled and the folder is free.</summary>
     public async Task RunAsync(CancellationToken stop)
     {

@@ -9,8 +9,6 @@ using RaftAkka.Cluster.Tests.HandOver;
 using RaftAkka.Settings;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
-using RaftAkka.Views;
-using Shop;
 
 namespace RaftAkka.Cluster.Tests.Lifetime;
 
@@ -53,25 +51,6 @@ public sealed class ReadinessTests : IDisposable
             seen => seen.Description?.Contains("region", StringComparison.Ordinal) ?? false);
 
         Assert.Equal(HealthStatus.Unhealthy, health.Status);
-        await host.StopAsync();
-    }
-
-    [Fact]
-    public async Task A_node_is_not_ready_until_its_view_is_built()
-    {
-        var folder = Directory.CreateDirectory(_folder["views/view-orders"]).FullName;
-        using var taken =
-            new FileStream(Path.Combine(folder, "lock"), FileMode.Create, FileAccess.Write, FileShare.None);
-        using var host = await StartAsync("akka.loglevel = OFF");
-        RaftViews.Get(host.Services.GetRequiredService<ActorSystem>()).Start<OrderList, OrderRows>(
-            "orders", _folder["views"], new() { MaxBackoff = TimeSpan.FromMilliseconds(100) });
-
-        await Within.Eventually(
-            "the view is named", () => HealthOf(host),
-            seen => seen.Description?.Contains("'orders' is being built", StringComparison.Ordinal) ?? false);
-        taken.Close();
-
-        await Within.Eventually("ready", () => HealthOf(host), seen => seen.Status == HealthStatus.Healthy);
         await host.StopAsync();
     }
 
