@@ -168,7 +168,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 3
             failureThreshold: 6
-          # It notices a stop within the 5 s.
+          # It notices a stop within the 5 s. A degraded copy answers 200, so it holds no rollout back.
           readinessProbe:
             httpGet: { path: /ready, port: http }
             periodSeconds: 1
