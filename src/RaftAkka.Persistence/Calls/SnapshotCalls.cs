@@ -1,6 +1,5 @@
 using System.Runtime.Serialization;
 using Akka.Persistence;
-using RaftAkka.Client;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Snapshots;
@@ -61,9 +60,9 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
             Chunks = chunks,
         };
         var known = actor?.Known ?? number;
-        var storing =
-            known < number ? StoreAheadAsync(client, store, known, token) : client.ExecuteAsync(store, token);
-        var stored = await storing.ConfigureAwait(false);
+        var stored = await client.ExecuteAsync(
+            known < number ? new StoreSnapshotAhead(store, known) : store, token)
+            .ConfigureAwait(false);
 
         // The actor's own later write shows that no other writer has used the numbers in between.
         if (stored is WriterConflict && actor?.Known > number)
@@ -148,27 +147,6 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
 
         var latest = Math.Min(newer.LatestTicks, actor.SnapshotTicks);
         return [.. older, newer with { To = newest.SequenceNr, LatestTicks = latest }];
-    }
-
-    private static async Task<JournalReply> StoreAheadAsync(
-        JournalClient client, StoreSnapshot store, long known, CancellationToken token)
-    {
-        try
-        {
-            var ahead = new StoreSnapshotAhead(store, known);
-            return await client.ExecuteAsync(ahead, token).ConfigureAwait(false);
-        }
-        catch (RaftClientException e) when (e.Kind == FailureKind.Permanent)
-        {
-            // Servers of 0.3.0 cannot check for another writer's events, so this client looks first. Any
-            // other refusal comes again.
-            var page = await client
-                .ReadAsync(Source.Id, store.Id.ToArray(), known, store.SequenceNr, token, knownOffset: 0)
-                .ConfigureAwait(false);
-            return page.Items.IsEmpty && page.DeletedTo <= known
-                ? await client.ExecuteAsync(store, token).ConfigureAwait(false)
-                : new WriterConflict(page.Head);
-        }
     }
 
     private static byte[] NameOf(string id) => Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
