@@ -32,9 +32,9 @@ public sealed class RandomHistoryTests
         AgreesWithTheOracle(new RandomHistories(seed, [null, "", "a"]), operations, time, histories);
     }
 
-    private static void AgreesWithTheOracle(RandomHistories source, int operations, int time, int histories)
+    private static void AgreesWithTheOracle(RandomHistories source, int operations, int time, int historiesMax)
     {
-        var legal = 0;
+        var (legal, histories) = (0, Sweep.Of(historiesMax, part: historiesMax / 4));
         for (var count = 0; count < histories; count++)
         {
             var history = source.Next(operations, time);

@@ -13,22 +13,22 @@ public sealed class SeedTests
     public static TheoryData<string> OtherWorkloads => [.. AllWorkloads.Names.Where(name => name != AllWorkloads.Default)];
 
     [Fact]
-    public void Two_hundred_seeds_with_all_faults_keep_every_promise()
+    public void Seeds_with_all_faults_keep_every_promise()
     {
         var output = new StringWriter();
 
-        var exit = SimulateCommand.Run(["--seeds", "1..200"], output, output);
+        var exit = SimulateCommand.Run(["--seeds", $"1..{Sweep.Of(200, part: 50)}"], output, output);
 
         Assert.True(exit == SimulateCommand.Held, output.ToString());
         Assert.Contains("violations: 0", output.ToString(), StringComparison.Ordinal);
     }
 
     [Theory, MemberData(nameof(OtherWorkloads))]
-    public void Twenty_seeds_of_another_workload_keep_every_promise(string name)
+    public void Seeds_of_another_workload_keep_every_promise(string name)
     {
         var output = new StringWriter();
 
-        var exit = SimulateCommand.Run(["--seeds", "1..20", "--workload", name], output, output);
+        var exit = SimulateCommand.Run(["--seeds", $"1..{Sweep.Of(20, part: 7)}", "--workload", name], output, output);
 
         Assert.True(exit == SimulateCommand.Held, output.ToString());
     }

@@ -1,3 +1,4 @@
+using RaftAkka.Testing;
 using RaftAkka.TestKit.Disks;
 
 namespace RaftAkka.Tests.Log;
@@ -5,7 +6,7 @@ namespace RaftAkka.Tests.Log;
 /// <summary>A log's story that crashes at each of its operations in turn.</summary>
 internal static class CrashStory
 {
-    private const int Restarts = 20;
+    private static readonly int Restarts = Sweep.Of(20, part: 5);
 
     /// <summary>The names of the disk faults that end the process.</summary>
     public static TheoryData<string> Crashes => [.. Enum.GetNames<DiskFault>().Where(name => name.StartsWith("Crash"))];

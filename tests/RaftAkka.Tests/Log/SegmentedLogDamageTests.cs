@@ -1,4 +1,5 @@
 using RaftAkka.Log;
+using RaftAkka.Testing;
 using RaftAkka.TestKit.Disks;
 
 namespace RaftAkka.Tests.Log;
@@ -12,7 +13,7 @@ public sealed class SegmentedLogDamageTests
     {
         get
         {
-            var count = Environment.GetEnvironmentVariable("ALL_BITS") is null ? 1 : 8;
+            var count = Sweep.Of(8, part: 1);
             var rounds = new TheoryData<int, bool>();
             for (var round = 0; round < count; round++)
             {
