@@ -24,14 +24,17 @@ internal sealed class ExtractorTrial(IMessageExtractor extractor, Reminder remin
 
         // The application often sends the reminder's message to the entity itself. If not, the extractor may
         // have no shard for it but that of all unknown messages.
-        if (IsForEntity(reminder.Message) && ShardOf(Id, reminder.Message) is { } own && own != shard
-            && (own != ShardOf(Id, new Unknown()) || DependsOnId(_ => new Unknown())))
+        var own = IsForEntity(reminder.Message) ? ShardOf(Id, reminder.Message) : null;
+        if (own == shard) return null;
+
+        var ofUnknown = ShardOf(Id, new Unknown());
+        if (own is not null && (own != ofUnknown || DependsOnId(_ => new Unknown())))
             return $"gives a ShardingEnvelope the shard \"{shard}\", but the reminder's message \"{own}\"";
 
         // A rule for StartEntity may be unused and outdated. But not one that spreads the ids, while all
-        // envelopes share a shard.
-        if (ShardOf(Id, StartOf(Id)) is { } started && started != shard
-            && started != ShardOf(Id, new Unknown()) && DependsOnId(StartOf) && !DependsOnId(EnvelopeOf))
+        // envelopes get the one shard of unknown messages.
+        if (shard == ofUnknown && ShardOf(Id, StartOf(Id)) is { } started && started != shard
+            && DependsOnId(StartOf) && !DependsOnId(EnvelopeOf))
             return $"gives each ShardingEnvelope the shard \"{shard}\", but StartEntity \"{started}\"";
 
         return null;
@@ -55,10 +58,10 @@ internal sealed class ExtractorTrial(IMessageExtractor extractor, Reminder remin
 
     private ShardingEnvelope EnvelopeOf(string id) => new(id, reminder);
 
-    // The ids are similar to the real one, because an extractor may parse them.
+    // The ids are similar to the real one, because an extractor may parse them. It may use only one end.
     private bool DependsOnId(Func<string, object> messageFor) => Enumerable.Range(0, 10)
-        .SelectMany(digit => (string[])[$"{Id[..^1]}{digit}", $"{Id}{digit}"]).Prepend(Id)
-        .Select(id => ShardOf(id, messageFor(id))).OfType<string>().Distinct().Skip(1).Any();
+        .SelectMany(digit => (string[])[$"{Id[..^1]}{digit}", $"{Id}{digit}", $"{digit}{Id[1..]}"])
+        .Prepend(Id).Select(id => ShardOf(id, messageFor(id))).OfType<string>().Distinct().Skip(1).Any();
 
     private bool IsForEntity(object sent)
     {

@@ -35,6 +35,8 @@ public sealed class ReminderRouteTests(ShardingSystem shared) : IClassFixture<Sh
             new ByHint(message => OfEnvelope(message) ?? OfLetter(message) ?? $"{message.GetHashCode()}")),
         ["hint with an unused rule for StartEntity"] = new(new ByHint(
             message => message is ShardRegion.StartEntity ? "old" : OfEnvelope(message) ?? OfOwn(message))),
+        ["one shard for all, with an unused rule for StartEntity"] =
+            new(new ByHint(message => OfStart(message) ?? "all")),
         ["pair with one shard"] = new(_ => "all", PassesReminders: true),
         ["hint with envelopes"] = new(new ByHint(message => OfEnvelope(message) ?? OfOwn(message))),
         ["hint with envelopes and a default"] =
@@ -144,6 +146,21 @@ public sealed class ReminderRouteTests(ShardingSystem shared) : IClassFixture<Sh
         await Assert.ThrowsAsync<ReminderRefusedException>(() => ScheduleTextAsync("7"));
     }
 
+    // The shard depends on the id's beginning or on the tenant. Nothing sends StartEntity.
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task An_unused_rule_for_StartEntity_refuses_no_reminder(bool hasRuleForEnvelopes)
+    {
+        var byTenant = new ByHint(
+            message => message is ShardingEnvelope ? "acme" : OfStart(message) ?? TenantOf(message));
+        var region = Start(new(hasRuleForEnvelopes ? byTenant : new ByPrefix()));
+
+        await ScheduleTextAsync("acme-7");
+        await _kit.AdvanceAsync(TimeSpan.Zero);
+
+        _probe.ExpectMsg<Reminder>().Acknowledge();
+        Assert.Equal(_probe.LastSender, await AskAsync(region, "acme-7"));
+    }
+
     // No trial can find the rule for the application's own messages.
     [Theory]
     [InlineData("hash that prefers the tenant"), InlineData("tenant with a default shard")]
@@ -213,12 +230,10 @@ public sealed class ReminderRouteTests(ShardingSystem shared) : IClassFixture<Sh
 
     private static string? OfLetter(object message) => message is Letter letter ? ShardOf(letter.Id) : null;
 
-    private static string? OfOwn(object message) => message switch
-    {
-        Letter letter => ShardOf(letter.Id),
-        ShardRegion.StartEntity start => ShardOf(start.EntityId),
-        _ => null,
-    };
+    private static string? OfStart(object? message) =>
+        message is ShardRegion.StartEntity start ? ShardOf(start.EntityId) : null;
+
+    private static string? OfOwn(object message) => OfLetter(message) ?? OfStart(message);
 
     private static Task<IActorRef> AskAsync(IActorRef region, string id) =>
         region.Ask<IActorRef>(new Letter(id, "acme"), Within.Deadline);
@@ -351,6 +366,12 @@ public sealed class ReminderRouteTests(ShardingSystem shared) : IClassFixture<Sh
     {
         public override string ShardId(string entityId, object? messageHint = null) =>
             messageHint is Letter letter ? letter.Tenant : base.ShardId(entityId, messageHint);
+    }
+
+    private sealed class ByPrefix : Hashing
+    {
+        public override string ShardId(string entityId, object? messageHint = null) =>
+            OfStart(messageHint) ?? entityId.Split('-')[0];
     }
 
     private sealed class ById : IMessageExtractor
