@@ -19,6 +19,7 @@ internal sealed class CapturedObjects
     private readonly List<Capture> _captures = [];
     private readonly Dictionary<object, ObjectState> _lastStates = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<object> _changedBetweenCalls = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<object> _overwrittenBetweenCalls = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>Encodes an object. It may be incomplete, so a failure only counts if it stays.</summary>
     /// <param name="value">The application's object.</param>
@@ -41,8 +42,10 @@ internal sealed class CapturedObjects
         var state = ObjectState.Of(Untagged(value), (bytes?.Length ?? 0) + UnstoredPartsMax);
         foreach (var part in state.Objects())
         {
-            if (_lastStates.GetValueOrDefault(part.Value!)?.FindChange() >= ObjectChange.Filled)
-                _changedBetweenCalls.Add(part.Value!);
+            var change = _lastStates.GetValueOrDefault(part.Value!)?.FindChange() & ~ObjectChange.Unknown;
+            if (change > ObjectChange.None) _changedBetweenCalls.Add(part.Value!);
+            if (change == ObjectChange.Overwritten && part == state)
+                _overwrittenBetweenCalls.Add(part.Value!);
             _lastStates[part.Value!] = part;
         }
 
@@ -56,7 +59,7 @@ internal sealed class CapturedObjects
     public byte[]? Finish(Capture capture)
     {
         var change = capture.State.FindChange();
-        if (change == ObjectChange.None || IsStepOfSeries(capture))
+        if (change == ObjectChange.None || IsUsedAgain(capture.State.Value!) || IsStepOfSeries(capture))
         {
             capture.Failure?.Throw();
             return capture.BytesAtCall;
@@ -69,7 +72,7 @@ internal sealed class CapturedObjects
         if (change == ObjectChange.Unknown) return first.Length > last.Length ? first : last;
 
         var isReused = capture.State.Objects().Any(part => _changedBetweenCalls.Contains(part.Value!));
-        return change == ObjectChange.Filled && !isReused ? last : null;
+        return isReused || change.HasFlag(ObjectChange.Overwritten) ? null : last;
     }
 
     /// <summary>The error for a result of null.</summary>
@@ -81,6 +84,11 @@ internal sealed class CapturedObjects
         + "parts unchanged.");
 
     private static object Untagged(object value) => value is Tagged tagged ? Untagged(tagged.Payload) : value;
+
+    // An object that only gets other values from call to call is not being completed.
+    private bool IsUsedAgain(object value) =>
+        _overwrittenBetweenCalls.Contains(value)
+        && !_lastStates[value].FindChange().HasFlag(ObjectChange.Filled);
 
     // Nobody changes an object between two calls in order to store its last state twice in one place.
     private bool IsStepOfSeries(Capture capture) =>

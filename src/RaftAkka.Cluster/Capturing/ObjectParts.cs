@@ -20,6 +20,10 @@ internal static class ObjectParts
     /// <summary>Whether it may hold more than its parts, like an application's class of collection.</summary>
     public static bool MayHoldMore(object value) => LayoutOf(value).MayHoldMore;
 
+    /// <summary>Whether the parts of two objects mean the same, so that they can be compared.</summary>
+    public static bool AreAlike(object one, object other) =>
+        one.GetType() == other.GetType() || (LayoutOf(one).IsCollection && LayoutOf(other).IsCollection);
+
     /// <returns>Null if it does not show them, or has more than that many.</returns>
     public static object?[]? Of(object value, int countMax)
     {

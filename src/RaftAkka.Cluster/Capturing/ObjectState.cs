@@ -3,19 +3,20 @@ using System.Runtime.CompilerServices;
 
 namespace RaftAkka.Cluster.Capturing;
 
-/// <summary>What has happened to an object. The change of a whole is the highest of its parts.</summary>
+/// <summary>What has happened to an object. A whole has the changes of all its parts.</summary>
+[Flags]
 internal enum ObjectChange
 {
-    None,
+    None = 0,
 
     /// <summary>Nothing that can be seen, but a part of the object is hidden.</summary>
-    Unknown,
+    Unknown = 1,
 
     /// <summary>Empty members have got values, or collections further items. Nothing is lost.</summary>
-    Filled,
+    Filled = 2,
 
     /// <summary>A value was replaced or removed.</summary>
-    Overwritten,
+    Overwritten = 4,
 }
 
 /// <summary>
@@ -25,6 +26,10 @@ internal enum ObjectChange
 internal abstract class ObjectState(object? value)
 {
     private const int DepthMax = 32;
+
+    private static readonly EqualityComparer<object?> Sameness = EqualityComparer<object?>.Create(
+        (one, other) => one is ValueType or string ? one.Equals(other) : ReferenceEquals(one, other),
+        one => one is ValueType or string ? one.GetHashCode() : RuntimeHelpers.GetHashCode(one));
 
     /// <summary>The object itself, which may have changed since.</summary>
     public object? Value => value;
@@ -40,8 +45,7 @@ internal abstract class ObjectState(object? value)
 
     protected abstract ObjectChange CompareWith(object? now);
 
-    private bool IsStill(object? now) =>
-        value is ValueType or string ? value.Equals(now) : ReferenceEquals(value, now);
+    private bool IsStill(object? now) => Sameness.Equals(value, now);
 
     private sealed class Plain(object? value) : ObjectState(value)
     {
@@ -86,14 +90,28 @@ internal abstract class ObjectState(object? value)
         protected override ObjectChange CompareWith(object? now)
         {
             if (parts is [] && !IsStill(now)) return ObjectChange.Filled;
-            if (now is null || ObjectParts.Of(now, int.MaxValue - 1) is not { } current
-                || current.Length < parts.Length)
+            if (now is null || !ObjectParts.AreAlike(Value!, now)
+                || ObjectParts.Of(now, int.MaxValue - 1) is not { } current || current.Length < parts.Length)
                 return ObjectChange.Overwritten;
 
-            var change = current.Length > parts.Length ? ObjectChange.Filled
-                : ObjectParts.MayHoldMore(now) ? ObjectChange.Unknown
-                : ObjectChange.None;
-            return parts.Zip(current, (part, itsValue) => part.CompareWith(itsValue)).Append(change).Max();
+            var ofParts = Combined(parts.Zip(current, (part, itsValue) => part.CompareWith(itsValue)));
+            if (current.Length == parts.Length)
+                return ObjectParts.MayHoldMore(now) ? ofParts | ObjectChange.Unknown : ofParts;
+
+            // A set or a dictionary may put a new item anywhere, and so move the others.
+            if (ofParts.HasFlag(ObjectChange.Overwritten) && HasAllParts(current))
+                ofParts = Combined(parts.Select(part => part.FindChange()));
+            return ofParts | ObjectChange.Filled;
+        }
+
+        private static ObjectChange Combined(IEnumerable<ObjectChange> changes) =>
+            changes.Aggregate(ObjectChange.None, (all, one) => all | one);
+
+        private bool HasAllParts(object?[] current)
+        {
+            var items = current.ToLookup(item => item, Sameness);
+            return parts.GroupBy(part => part.Value, Sameness)
+                .All(same => items[same.Key].Count() >= same.Count());
         }
     }
 

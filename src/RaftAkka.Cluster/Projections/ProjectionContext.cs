@@ -63,7 +63,8 @@ public sealed class ProjectionContext(CancellationToken cancellationToken = defa
     /// <summary>
     /// Appends an event to a persistence id. Event adapters and <c>Tagged</c> work as for <c>Persist</c>. The
     /// handler may still fill the event: set empty members, and add to collections. An object that it emits
-    /// to one id several times is stored as it was at each call. Other changes make the handled event fail.
+    /// again, with other values or to the same id, is stored as it was at each call. Other changes make the
+    /// handled event fail.
     /// </summary>
     public void Emit(string persistenceId, object @event)
     {

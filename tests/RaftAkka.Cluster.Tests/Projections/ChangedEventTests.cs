@@ -77,6 +77,19 @@ public sealed class ChangedEventTests(SerializingSystem system) : IClassFixture<
             for (invoice.Total = 1; invoice.Total < 3; invoice.Total++)
                 context.Emit("a", new Tagged(invoice, ["due"]));
         }, "tea for 1 | tea for 2"),
+        ["several ids get one object with other values"] = (context =>
+        {
+            var invoice = Tea();
+            for (invoice.Total = 0; invoice.Total < 3; invoice.Total++)
+                Emit(context, invoice, $"id-{invoice.Total}");
+        }, "tea | tea for 1 | tea for 2"),
+        ["a list grows at its start"] = (context => Emit(context, Tea()).Lines.Insert(0, "cup"), "cup,tea"),
+        ["a sorted dictionary grows"] = (context =>
+        {
+            var stock = new SortedDictionary<string, int> { ["tea"] = 2 };
+            context.Emit("a", new Stock(stock));
+            stock["cup"] = 1;
+        }, "[cup, 1],[tea, 2]"),
         ["a member that is not stored changes"] = (context => Emit(context, Tea()).Touch(), "tea"),
     };
 
@@ -84,6 +97,17 @@ public sealed class ChangedEventTests(SerializingSystem system) : IClassFixture<
     {
         ["a list is cleared"] = context => Emit(context, Tea()).Lines.Clear(),
         ["a number is overwritten"] = context => Emit(context, new() { Total = 5 }).Total = 7,
+        ["a part is replaced by one of another type"] =
+            context => Emit(context, new() { Next = Tea() }).Next = new Stamped { Lines = ["tea"] },
+        ["a list grows, but loses one of two equal lines"] =
+            context => Emit(context, new() { Lines = ["tea", "tea"] }).Lines = ["cup", "pot", "tea"],
+        ["an object grows and is overwritten between two ids"] = context =>
+        {
+            var invoice = Emit(context, new() { Lines = ["tea"], Total = 5 });
+            invoice.Lines.Add("cup");
+            invoice.Total += 2;
+            context.Emit("b", invoice);
+        },
         ["a part is removed"] = context => Emit(context, new() { Next = Tea() }).Next = null,
         ["the adapter copies, and a line is replaced"] =
             context => Emit(context, new Stamped { Lines = ["tea"] }).Lines[0] = "cup",
@@ -222,6 +246,11 @@ public sealed class ChangedEventTests(SerializingSystem system) : IClassFixture<
         Guid Stamp = default)
     {
         public override string ToString() => string.Join(',', Lines);
+    }
+
+    private sealed record Stock(SortedDictionary<string, int> Counts)
+    {
+        public override string ToString() => string.Join(',', Counts);
     }
 
     private sealed class Stamper : IWriteEventAdapter
