@@ -37,7 +37,7 @@ public static class ClientActorHosting
         var configured = config.GetString("raft.group", "raft");
         var isDefault = group is null || group == configured;
         var services = ApplicationSystem.ServicesOf(system);
-        var client = SystemGroups.Of(system).FindClient(group ?? configured)
+        var client = NodeRuntime.Of(system).Groups.FindClient(group ?? configured)
             ?? services.GetKeyedService<IRaftClient>(group)
             ?? (isDefault ? services.GetService<IRaftClient>() : null);
         if (client is not null) return client;

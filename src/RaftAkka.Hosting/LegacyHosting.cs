@@ -3,6 +3,7 @@ using System.Reflection;
 using Akka.Actor;
 using Akka.Hosting;
 using RaftAkka.Client;
+using RaftAkka.Hosting.Runtime;
 
 namespace RaftAkka.Hosting;
 
@@ -16,7 +17,7 @@ public static class LegacyHosting
     /// <summary>Returns the only client of an actor system, or else that of the default group.</summary>
     /// <exception cref="InvalidOperationException">The actor system has no client.</exception>
     public static RaftClient ClientOf(ActorSystem system) =>
-        SystemGroups.Of(system).OnlyClient ?? system.GetRaftClient();
+        NodeRuntime.Of(system).Groups.OnlyClient ?? system.GetRaftClient();
 
     // The old and the new WithRaft have one signature, so only the caller's assembly tells them apart.
     internal static bool IsAskedBy(Delegate configure) =>

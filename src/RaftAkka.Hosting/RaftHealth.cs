@@ -44,7 +44,7 @@ public static class RaftHealth
             var failure = context.Registration.FailureStatus;
             var hosted = provider.GetKeyedService<HostedServer>(group);
             var system = hosted is null ? provider.GetService<ActorSystem>() : null;
-            hosted ??= system is null ? null : SystemGroups.Of(system).FindHosted(group);
+            hosted ??= system is null ? null : NodeRuntime.Of(system).Groups.FindHosted(group);
             if (hosted is { Group: null }) return BeforeStart($"Server {hosted.Settings.Server}", failure);
 
             var runtime = system is null ? null : NodeRuntime.Of(system);

@@ -46,7 +46,8 @@ public static class RaftHosting
 
         var options = new RaftOptions();
         configure(options);
-        return builder.WithStart((system, _) => SystemGroups.Of(system).StartBeside(options));
+        return builder.WithStart((system, _) =>
+            NodeRuntime.Of(system).Groups.StartBeside(new CompanionOptions(system).Server(options)));
     }
 
     /// <summary>
@@ -65,7 +66,11 @@ public static class RaftHosting
         var options = new RaftClientOptions();
         configure?.Invoke(options);
         StopSteps.StopHostedGroups.ExtendPhase(builder, options.DrainTimeout);
-        return builder.WithStart((system, _) => SystemGroups.Of(system).StartBeside(options));
+        return builder.WithStart((system, _) =>
+        {
+            var groups = NodeRuntime.Of(system).Groups;
+            groups.StartBeside(new CompanionOptions(system).Client(options, group => groups.FindHosted(group)?.Plan));
+        });
     }
 
     /// <summary>
@@ -86,7 +91,7 @@ public static class RaftHosting
         ArgumentNullException.ThrowIfNull(builder);
         var timeout = LeaderTimes.StopTimeoutOf(stopTimeout);
         StopSteps.StopLeaderServices.ExtendPhase(builder, timeout);
-        return builder.WithStart((system, _) => SystemGroups.Of(system).StartLeaderService<TService>(group ?? "", timeout));
+        return builder.WithStart((system, _) => NodeRuntime.Of(system).Groups.StartLeaderService<TService>(group ?? "", timeout));
     }
 
     /// <summary>Returns the server of <c>WithRaft</c> or <c>WithRaftInSharedSystem</c>, to stop and start it.</summary>
@@ -96,7 +101,7 @@ public static class RaftHosting
     public static IRaftServer GetRaftServer(this ActorSystem system, string group = "raft")
     {
         ArgumentNullException.ThrowIfNull(system);
-        return SystemGroups.Of(system).FindServer(group) ?? throw new InvalidOperationException(
+        return NodeRuntime.Of(system).Groups.FindServer(group) ?? throw new InvalidOperationException(
             $"Actor system {system.Name} has no server of the Raft group \"{group}\": call WithRaft in AddAkka, and request the "
             + "server after the host has started.");
     }
@@ -108,7 +113,7 @@ public static class RaftHosting
     public static RaftClient GetRaftClient(this ActorSystem system, string group = "raft")
     {
         ArgumentNullException.ThrowIfNull(system);
-        return SystemGroups.Of(system).FindClient(group) ?? throw new InvalidOperationException(
+        return NodeRuntime.Of(system).Groups.FindClient(group) ?? throw new InvalidOperationException(
             $"Actor system {system.Name} has no client of the Raft group \"{group}\": call WithRaftClient in AddAkka, and "
             + "request the client after the host has started. A client of services.AddRaftClient exists before that.");
     }

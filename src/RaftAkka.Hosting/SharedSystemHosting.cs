@@ -172,7 +172,7 @@ public static class SharedSystemHosting
                 throw new RaftConfigurationException(nameof(RaftOptions),
                     ["raft.listen and raft.listen-clients have no effect in HOCON that is added after the server. Add it before."]);
 
-            var server = SystemGroups.Of(system)
+            var server = NodeRuntime.Of(system).Groups
                 .StartInside(settings, () => machine(ApplicationSystem.ServicesOf(system)));
             registry.TryRegister<RaftNode>(server.Node);
         });
@@ -185,7 +185,7 @@ public static class SharedSystemHosting
         if (listenOn is not null) builder.WithRemoting(new RemoteOptions { HostName = listenOn, Port = 0 });
         builder.AddHocon(ApplicationSystem.Additions, HoconAddMode.Append);
         StopSteps.DrainClients.ExtendPhase(builder, drainTimeout);
-        return builder.WithStart((system, _) => SystemGroups.Of(system).StartInside(settings(system), drainTimeout));
+        return builder.WithStart((system, _) => NodeRuntime.Of(system).Groups.StartInside(settings(system), drainTimeout));
     }
 
     // The transport reads raft.tls from the configuration of the actor system, and not from the file of a server or client.

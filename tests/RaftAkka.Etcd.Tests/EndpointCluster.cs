@@ -5,6 +5,7 @@ using Microsoft.Extensions.Hosting;
 using RaftAkka.Client;
 using RaftAkka.Etcd.Configuration;
 using RaftAkka.Hosting;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosts;
 using RaftAkka.KeyValue;
 using RaftAkka.Testing;

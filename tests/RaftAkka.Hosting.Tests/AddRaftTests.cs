@@ -3,6 +3,7 @@ using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Client;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.KeyValue;
 using RaftAkka.Testing.Network;
 

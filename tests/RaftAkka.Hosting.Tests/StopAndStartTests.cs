@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosts;
 using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Actors;

@@ -140,7 +140,7 @@ public sealed partial class FolderTests
             """,
         ["RaftAkka.Hosting"] = """
             .             : Runtime Systems Plans Leadership Health
-            Runtime       : Systems Plans Health
+            Runtime       : Systems Plans Health Leadership
             Systems       : Leadership Health
             Plans         :
             Health        :

@@ -19,11 +19,15 @@ internal sealed class NodeRuntime : IExtension
     private NodeRuntime(ActorSystem system)
     {
         (_system, _stop) = (system, new NodeStop(system));
+        Groups = new SystemGroups(system, this);
         Health = new NodeHealth(() => _servers.Select(server => server.Health), () => IsStopping);
     }
 
     /// <summary>The Raft servers of this node, in the order of their start.</summary>
     public IReadOnlyCollection<HostedGroup> Servers => _servers;
+
+    /// <summary>The groups that the application has added by name.</summary>
+    public SystemGroups Groups { get; }
 
     /// <summary>The node's readiness and problems. A feature adds its check there.</summary>
     public NodeHealth Health { get; }

@@ -3,20 +3,19 @@ using Akka.Actor;
 using RaftAkka.Client;
 using RaftAkka.Hosting.Leadership;
 using RaftAkka.Hosting.Plans;
-using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Hosts;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
 using RaftAkka.Tls;
 
-namespace RaftAkka.Hosting;
+namespace RaftAkka.Hosting.Runtime;
 
 /// <summary>
-/// The servers and clients of an application's actor system: at most one of each for a group. They run in it
-/// or beside it, and end with it.
+/// The servers and clients that an application adds with <c>WithRaft</c>, <c>WithRaftClient</c> and their forms
+/// for a shared actor system: at most one of each for a group. They end with that actor system.
 /// </summary>
-internal sealed class SystemGroups(ActorSystem application) : IExtension
+internal sealed class SystemGroups(ActorSystem application, NodeRuntime runtime)
 {
     // Only the start adds to these, and Akka.Hosting starts actors one after the other.
     private readonly ConcurrentDictionary<string, IRaftServer> _servers = new(StringComparer.Ordinal);
@@ -26,11 +25,7 @@ internal sealed class SystemGroups(ActorSystem application) : IExtension
 
     public RaftClient? OnlyClient => _clients.Values.ToArray() is [var only] ? only : null;
 
-    private NodeRuntime Runtime => NodeRuntime.Of(application);
-
     private IServiceProvider Services => ApplicationSystem.ServicesOf(application);
-
-    public static SystemGroups Of(ActorSystem application) => (SystemGroups)application.RegisterExtension(new Provider());
 
     public RaftClient? FindClient(string group) => _clients.GetValueOrDefault(group);
 
@@ -51,8 +46,8 @@ internal sealed class SystemGroups(ActorSystem application) : IExtension
         TlsCheck.Run(application.Settings.Config, settings, application.Scheduler.Now);
         var server = new HostedGroup(RaftHost.Of(application), settings, machine);
         _servers[settings.Group.Value] = server;
-        Runtime.Add(server);
-        Runtime.OnStop(StopSteps.TransferLeadership, server.HandOverAsync, settings.ElectionTimeoutMax * 2);
+        runtime.Add(server);
+        runtime.OnStop(StopSteps.TransferLeadership, server.HandOverAsync, settings.ElectionTimeoutMax * 2);
         return server;
     }
 
@@ -63,12 +58,11 @@ internal sealed class SystemGroups(ActorSystem application) : IExtension
         RequireFirstClient(settings.Group);
         var client = _clients[settings.Group.Value] =
             Inspection.IsRunning ? new RaftClient(settings.Timeout) : RaftClient.Start(application, settings);
-        Runtime.OnStop(StopSteps.DrainClients, () => client.StopAsync(drainTimeout), drainTimeout);
+        runtime.OnStop(StopSteps.DrainClients, () => client.StopAsync(drainTimeout), drainTimeout);
     }
 
-    public void StartBeside(RaftOptions options)
+    public void StartBeside(ServerPlan plan)
     {
-        var plan = new CompanionOptions(application).Server(options);
         RequireFirstServer(plan.Settings.Group);
 
         var server = new HostedServer(() => plan, Services,
@@ -83,13 +77,12 @@ internal sealed class SystemGroups(ActorSystem application) : IExtension
             },
         };
         Start(server);
-        if (server.Group is { } group) Runtime.Add(group);
+        if (server.Group is { } group) runtime.Add(group);
         _servers[plan.Settings.Group.Value] = server;
     }
 
-    public void StartBeside(RaftClientOptions options)
+    public void StartBeside(ClientPlan plan)
     {
-        var plan = new CompanionOptions(application).Client(options, group => FindHosted(group)?.Plan);
         var phase = StopSteps.StopHostedGroups.Phase;
         if (CoordinatedShutdown.Get(application).Timeout(phase) < plan.DrainTimeout)
             SettingWarnings.Log(application, [
@@ -110,7 +103,7 @@ internal sealed class SystemGroups(ActorSystem application) : IExtension
             $"The leader service {typeof(TService).Name} finds no server of the Raft group \"{(group is "" ? "raft" : group)}\", so "
             + "the application does not start. Call WithRaft before it; after services.AddRaft, use AddLeaderService.");
         var host = new LeaderServiceRunner<TService>(server, Services, stopTimeout);
-        Runtime.OnStop(StopSteps.StopLeaderServices, () => host.StopAsync(CancellationToken.None), stopTimeout);
+        runtime.OnStop(StopSteps.StopLeaderServices, () => host.StopAsync(CancellationToken.None), stopTimeout);
         _ = host.StartAsync(CancellationToken.None);   // It does not wait.
     }
 
@@ -118,11 +111,11 @@ internal sealed class SystemGroups(ActorSystem application) : IExtension
     {
         hosted.Start();
         _beside.Enqueue(hosted);
-        Runtime.OnStop(StopSteps.CloseHostedGroups, () => hosted.DisposeAsync().AsTask());
+        runtime.OnStop(StopSteps.CloseHostedGroups, () => hosted.DisposeAsync().AsTask());
 
         // A server waits for all clients to drain, also for later ones. They have extended the phase.
         var step = StopSteps.StopHostedGroups;
-        Runtime.OnStop(
+        runtime.OnStop(
             step, () => hosted.StoppedAsync(CancellationToken.None), CoordinatedShutdown.Get(application).Timeout(step.Phase));
     }
 
@@ -149,10 +142,5 @@ internal sealed class SystemGroups(ActorSystem application) : IExtension
         _isChecked = true;
         ApplicationSystem.RequireTransportForTls(application);
         ApplicationSystem.WarnOfMissingSettings(application);
-    }
-
-    private sealed class Provider : ExtensionIdProvider<SystemGroups>
-    {
-        public override SystemGroups CreateExtension(ExtendedActorSystem system) => new(system);
     }
 }

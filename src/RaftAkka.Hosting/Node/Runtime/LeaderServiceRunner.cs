@@ -2,9 +2,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RaftAkka.Hosting.Leadership;
-using RaftAkka.Hosting.Runtime;
 
-namespace RaftAkka.Hosting;
+namespace RaftAkka.Hosting.Runtime;
 
 /// <summary>Runs a leader service beside the application's other hosted services, while this server leads.</summary>
 internal sealed class LeaderServiceRunner<TService>(HostedServer server, IServiceProvider services, TimeSpan stopTimeout)

@@ -3,7 +3,7 @@ using RaftAkka.Client;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Systems;
 
-namespace RaftAkka.Hosting;
+namespace RaftAkka.Hosting.Runtime;
 
 /// <summary>
 /// Runs a client in a host of RaftAkka's, as long as the application runs. <see cref="Client"/> exists before that: calls

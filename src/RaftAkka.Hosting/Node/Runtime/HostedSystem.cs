@@ -1,10 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 
-namespace RaftAkka.Hosting;
+namespace RaftAkka.Hosting.Runtime;
 
 /// <summary>
 /// A server or client as a hosted service. It starts before all other services, and stops after them, because they

@@ -3,11 +3,10 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RaftAkka.Hosting.Leadership;
 using RaftAkka.Hosting.Plans;
-using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Settings;
 
-namespace RaftAkka.Hosting;
+namespace RaftAkka.Hosting.Runtime;
 
 /// <summary>Runs a server in a host of RaftAkka's, as long as the application runs.</summary>
 /// <param name="readPlan">Reads the settings.</param>
