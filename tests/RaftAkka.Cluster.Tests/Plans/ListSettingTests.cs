@@ -99,6 +99,19 @@ public sealed class ListSettingTests : IDisposable
     }
 
     [Fact]
+    public void Outside_the_hosts_configuration_a_text_from_a_file_applies_with_a_warning()
+    {
+        var root = new ConfigurationBuilder().AddInMemoryCollection([new($"{_section}:Servers:0", One)])
+            .AddInMemoryCollection([new($"{_section}:Servers", Two)]).Build();
+        var options = new RaftClusterOptions();
+
+        var warnings = options.Read(root.GetSection(_section)).Verify(new ConfigurationBuilder().Build());
+
+        Assert.Equal([Two], options.Servers);
+        Assert.Contains("the text applies", Assert.Single(warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_cluster_starts_no_server_with_the_weaker_form()
     {
         var root = new ConfigurationBuilder()

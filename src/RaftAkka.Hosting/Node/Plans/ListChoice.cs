@@ -14,6 +14,10 @@ namespace RaftAkka.Hosting.Plans;
 /// </remarks>
 internal sealed class ListChoice
 {
+    private const string Cure = "Write it in the same form in all sources.";
+    private const string UnknownOrder =
+        "The section is not a part of the host's configuration, so nothing tells which source is stronger.";
+
     private readonly IConfigurationSection _key;
     private readonly string? _text;
 
@@ -29,6 +33,8 @@ internal sealed class ListChoice
 
     public bool TakesList { get; }
 
+    private string Facts => $"{_key.Path} is both a text and a list ({_key.Path}:0 and so on)";
+
     // An empty text in a file is usually the empty list of appsettings.json.
     private bool SeemsListStronger => ListRank > TextRank || (_text is "" && TextRank == 0);
 
@@ -42,29 +48,29 @@ internal sealed class ListChoice
     {
         if (_text is null) return null;
 
-        var facts = $"{_key.Path} is both a text and a list ({_key.Path}:0 and so on)";
-        const string Cure = "Write it in the same form in all sources.";
         if (ProviderOrder.Of(root, _key) is { } order)
             return order.IsListStronger(_key.Path) == TakesList
                 ? null
-                : $"{facts}. The {(TakesList ? "text" : "list")} is from the stronger source, but a section "
+                : $"{Facts}. The {(TakesList ? "text" : "list")} is from the stronger source, but a section "
                     + $"does not tell that, so the node was prepared with the other. {Cure}";
 
-        // Applications of earlier releases rely on a text from the environment or the arguments.
-        return TextRank > ListRank || _text is ""
-            ? null
-            : $"{facts}. The section is not a part of the host's configuration, so nothing tells which "
-                + $"source is stronger. {Cure}";
+        // Earlier releases always took the text, so applications rely on it where it is the stronger one.
+        return TakesList && _text is not "" ? $"{Facts}. {UnknownOrder} {Cure}" : null;
     }
 
-    /// <summary>
-    /// Warns of a shorter list over a longer one. .NET merges them by index, and applications that replace a
-    /// single item rely on that.
-    /// </summary>
+    /// <summary>Says what is doubtful about a choice that stands; null if nothing is.</summary>
     public string? Warning(IConfiguration? root)
     {
-        if (!TakesList || ProviderOrder.Of(root, _key) is not { } order) return null;
+        if (ProviderOrder.Of(root, _key) is { } order) return TakesList ? ShorterList(order) : null;
 
+        return !TakesList && TextRank == ListRank
+            ? $"{Facts}, and the text applies. {UnknownOrder} {Cure}"
+            : null;
+    }
+
+    // .NET merges two lists by index, and applications that replace a single item rely on that.
+    private string? ShorterList(ProviderOrder order)
+    {
         var strongest = order.StrongestKeys(_key.Path);
         var items = _key.GetChildren().ToList();
         var kept = items.SkipWhile(item => strongest.Contains(item.Key))
