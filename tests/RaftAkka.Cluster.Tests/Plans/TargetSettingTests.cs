@@ -31,6 +31,8 @@ public sealed class TargetSettingTests : IDisposable
     [InlineData("arn:aws:s3:::bucket"), InlineData("S3://bucket"), InlineData("gs://bucket")]
     [InlineData("https://bucket.example/x"), InlineData("bucket.s3.eu-west-1.amazonaws.com/orders")]
     [InlineData("file:/backups"), InlineData("nas:/export/backups"), InlineData("user@nas:backups")]
+    [InlineData("192.0.2.5:/export"), InlineData("192.0.2.5:9000/bucket"), InlineData("my_nas:/export")]
+    [InlineData("[2001:db8::5]:/export")]
     [InlineData("none"), InlineData("None"), InlineData("disabled"), InlineData("on"), InlineData("0")]
     [InlineData("\"s3://bucket\""), InlineData("'off'"), InlineData("backups\""), InlineData("off # for now")]
     [InlineData("$TARGET"), InlineData("${TARGET}"), InlineData("$(TARGET)"), InlineData("%S3_TARGET%")]
@@ -52,7 +54,8 @@ public sealed class TargetSettingTests : IDisposable
     public void A_folder_that_has_backups_under_such_a_name_stays_the_target(string name)
     {
         var folder = Directory.CreateDirectory(Path.Combine(_folder["etc"], name)).FullName;
-        File.WriteAllText(Path.Combine(folder, "backup"), "");
+        var group = Directory.CreateDirectory(Path.Combine(folder, "raft")).FullName;
+        File.WriteAllText(Path.Combine(group, "backup"), "");
 
         Assert.All(Plans(InSource("file", name)), plan =>
         {

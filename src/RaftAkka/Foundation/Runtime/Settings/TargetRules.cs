@@ -65,9 +65,9 @@ internal static partial class TargetRules
         }
     }
 
-    // A scheme has at least two letters, unlike a drive of Windows.
+    // A scheme or a host has at least two characters, unlike a drive of Windows.
     [GeneratedRegex(
-        @"^[a-z][a-z0-9+.@-]+ *:|^(s3[an]?|gs|https?)([ ;]|[/\\]{2})"
+        @"^([a-z][a-z0-9+.@_-]+|\d+(\.\d+){3}|\[[0-9a-f:]+\]) *:|^(s3[an]?|gs|https?)([ ;]|[/\\]{2})"
         + @"|^[^/\\]+\.(amazonaws|googleapis)\.com(/|$)",
         RegexOptions.IgnoreCase)]
     private static partial Regex Bucket();
