@@ -50,9 +50,12 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool U
         From(Open(arguments, machine ??= NodeMachine.Store), arguments, machine);
 
     /// <summary>Loads a file below its overrides, and over the defaults of a process that only runs a server.</summary>
-    public static RaftConfigFile Open(NodeArguments arguments, NodeMachine machine) =>
-        RaftConfigFile.Load(arguments.File, machine.Defaults.WithFallback("raft.schedule-collections = on"))
-            .Below(NodeOverrides.Read(arguments));
+    public static RaftConfigFile Open(NodeArguments arguments, NodeMachine machine)
+    {
+        var defaults = machine.Defaults.WithFallback("raft.schedule-collections = on");
+        var file = RaftConfigFile.Load(arguments.File, defaults);
+        return file.Below(NodeOverrides.Read(arguments, file.Config));
+    }
 
     public static NodeFile From(RaftConfigFile file, NodeArguments arguments, NodeMachine machine)
     {

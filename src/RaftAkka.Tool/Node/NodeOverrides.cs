@@ -1,5 +1,8 @@
 using System.CommandLine;
+using System.Text.RegularExpressions;
+using Akka.Configuration;
 using Microsoft.Extensions.Configuration;
+using RaftAkka.Hocon;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Settings;
 using RaftAkka.Tool.Cli;
@@ -9,7 +12,7 @@ namespace RaftAkka.Tool.Node;
 /// <summary>
 /// The sources that take precedence over a server's file: the environment, and <c>--set</c>.
 /// </summary>
-internal static class NodeOverrides
+internal static partial class NodeOverrides
 {
     // Not Raft: a server may inherit the variables that are meant for an application with AddRaft.
     public const string Section = "RaftNode";
@@ -22,8 +25,10 @@ internal static class NodeOverrides
         HelpName = "KEY=VALUE",
     };
 
+    /// <param name="arguments">The command line and the environment.</param>
+    /// <param name="file">The settings of the file.</param>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
-    public static SettingValues Read(NodeArguments arguments)
+    public static SettingValues Read(NodeArguments arguments, Config file)
     {
         var given = new Dictionary<string, string?>(StringComparer.OrdinalIgnoreCase);
         foreach (var setting in arguments.Settings ?? [])
@@ -42,15 +47,43 @@ internal static class NodeOverrides
         new SettingsSection(found, root).OfServer().OfEtcd().Read(root.GetSection(Section));
         found.CheckLists(root);
         SettingRules.Require($"The section {Section} of the environment and of --set", found.Mistakes);
-        return found.Below([]);
+        var values = found.Below([]);
+        return values with { Warnings = [.. values.Warnings, .. DroppedMembers(values.Config, file)] };
     }
 
-    // The id of a member may have dots.
+    // members.n1=ADDRESS looks like the change of one member.
+    private static IEnumerable<string> DroppedMembers(Config overrides, Config file)
+    {
+        var (given, inFile) = (CountIn(overrides), CountIn(file));
+        if (given > 0 && given < inFile)
+            yield return $"The members from the environment and --set ({given}) replace all {inFile} of the "
+                + "file. To change one of them, repeat the others.";
+
+        static int CountIn(Config config) =>
+            HoconTree.Find(config.Root, "raft.members") is { } members && members.IsArray()
+                ? members.GetArray().Count
+                : 0;
+    }
+
+    // A flag only replaces a variable if both have the same name, so check-host becomes checkHost.
     private static string NameOf(string written)
     {
         var key = written.StartsWith("raft.", StringComparison.Ordinal) ? written["raft.".Length..] : written;
-        var parts = key.StartsWith("members.", StringComparison.Ordinal) ? key.Split('.', 2) : key.Split('.');
-        return SettingTables.Node.Settings.FirstOrDefault(setting => setting.Key == key)?.Property
-            ?? string.Join(':', parts);
+        var rows = SettingTables.Node.Settings;
+        if (rows.FirstOrDefault(row => row.Key == key) is { } known) return known.Property;
+
+        // The id of a member may have dots and dashes.
+        var parts = key.Split('.', 2);
+        if (parts[0] == "members") return string.Join(':', parts);
+
+        if (rows.Any(row => row.Key.StartsWith($"{parts[0]}.", StringComparison.Ordinal)))
+            throw ToolException.Usage(Spelling.Nearest(key, rows.Select(row => row.Key)) is { } nearest
+                ? $"--set {written} is not a setting. Did you mean {nearest}?"
+                : $"--set {written} is not a setting.");
+
+        return Dash().Replace(key, dash => dash.Value[1..].ToUpperInvariant()).Replace('.', ':');
     }
+
+    [GeneratedRegex("(?<=[a-z])-[a-z]")]
+    private static partial Regex Dash();
 }

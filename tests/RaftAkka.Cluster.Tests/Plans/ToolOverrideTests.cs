@@ -1,0 +1,60 @@
+using RaftAkka.Testing.Disks;
+using RaftAkka.Tool.Cli;
+using RaftAkka.Tool.Node;
+
+namespace RaftAkka.Cluster.Tests.Plans;
+
+/// <summary>The flag <c>--set</c> over the environment and a file.</summary>
+public sealed class ToolOverrideTests : IDisposable
+{
+    private const string ThreeMembers = """
+        file: cluster-id = shop, id = n1, data-directory = "TMP/data", members = [
+          { id = n1, address = "127.0.0.1:4051" }, { id = n2, address = "127.0.0.1:4052" }
+          { id = n3, address = "127.0.0.1:4053" }]
+        """;
+
+    private readonly TempFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("Tls:CheckHost", "tls.check-host"), InlineData("TLS:CHECKHOST", "tls.check-host")]
+    [InlineData("Tls:check-host", "tls.check-host")]
+    public void A_flag_beats_a_variable_however_that_is_spelt(string variable, string key)
+    {
+        var arguments = Arguments($"environment: {variable}=off", $"{key}=on");
+
+        Assert.Equal("on", NodeFile.Open(arguments, NodeMachine.Store).Config.GetString($"raft.{key}"));
+    }
+
+    [Fact]
+    public void A_misspelt_key_gets_the_nearest_key()
+    {
+        var arguments = Arguments("", "healing.replace-emty=on");
+
+        var refused = Assert.Throws<ToolException>(() => NodeFile.Open(arguments, NodeMachine.Store));
+
+        Assert.Contains("Did you mean healing.replace-empty?", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData(1, true), InlineData(3, false)]
+    public void Fewer_members_than_in_the_file_get_a_warning(int count, bool warns)
+    {
+        var members = Enumerable.Range(1, count).Select(n => $"members.n{n}=127.0.0.{n}:4051");
+
+        var node = NodeFile.Load(Arguments("", [.. members]));
+
+        Assert.Equal(count, node.Settings.Members.Count);
+        Assert.Equal(warns, string.Concat(node.Warnings).Contains("replace all 3", StringComparison.Ordinal));
+    }
+
+    private NodeArguments Arguments(string environment, params string[] settings)
+    {
+        var inputs = new PlanInputs($"{ThreeMembers} | {environment}", _folder.Path);
+        return new(inputs.WriteFile()!, null, null, null, StopOnInputEnd: false)
+        {
+            Settings = settings,
+            Environment = inputs.Configuration(NodeOverrides.Section),
+        };
+    }
+}
