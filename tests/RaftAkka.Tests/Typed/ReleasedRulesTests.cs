@@ -44,6 +44,13 @@ public sealed class ReleasedRulesTests
             """{"Read ":1} """, (Dictionary<Rights, int> read) => read.Keys.Single(), Rights.Read);
     }
 
+    // Only 0.4.0 and later write a number behind flags. This one is 5, and Read is 1 now.
+    [Theory]
+    [InlineData("""{"Value":"Read\t \t"} """)]
+    [InlineData("""#2{"Value":"Read\t \t"}""")]
+    public void Flags_that_release_040_stored_with_another_number_stay_refused(string stored) => Assert.All(
+        Decoded.Of<AsRecord<Rights>>(stored), read => Assert.Contains("had the bits 0x5", read.Refusal));
+
     [Theory]
     [InlineData("""{"VALUE" :null} """)]
     [InlineData("""#2{"VALUE?":null}""")]

@@ -257,7 +257,7 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
                 : ((IDictionary)JsonSerializer.Deserialize(
                     $"{{{JsonSerializer.Serialize(text)}:0}}", single, root.Catalog.LenientFor(key))!)
                     .Keys.Cast<object>().Single();
-            if (HasPresentRules) scalar?.EnumText?.Check(text, name);
+            scalar?.EnumText?.Check(text, name, reading.Rules);
             target?.Remove(name);   // A stored key replaces one that the constructor has added.
             pairs.Add(pair.Invoke([name, ReadValue(shape, type)]));
         }
@@ -271,8 +271,8 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
 
         var contract = shape.Converter ?? shape.Catalog.LenientFor(shape.Type).GetTypeInfo(shape.Type);
         var value = JsonSerializer.Deserialize(ref _json, contract);
-        if (HasPresentRules && _json.TokenType == JsonTokenType.String)
-            shape.Scalar?.EnumText?.Check(_json.GetString()!, value!);
+        if (_json.TokenType == JsonTokenType.String)
+            shape.Scalar?.EnumText?.Check(_json.GetString()!, value!, reading.Rules);
         _json.Read();
         return value;
     }

@@ -15,7 +15,7 @@ internal enum ReadRules
     Present,
 
     /// <summary>
-    /// A text may lose its leading zeros or its spaces, flags have no number behind their names, a name in
+    /// A text may lose its leading zeros or its spaces, spaces behind flags are no number, a name in
     /// other capitals is another member, and every absent member of a struct is zero.
     /// </summary>
     Release030,

@@ -61,10 +61,13 @@ internal sealed class EnumText
     public string ForJson(object value, Func<object, string> usual) => Format(value, usual, JsonNameOf);
 
     /// <summary>Refuses flags whose names have another number now than the one in their text.</summary>
-    public void Check(string text, object value)
+    public void Check(string text, object value, ReadRules rules)
     {
         var names = text.AsSpan().TrimEnd();
         if (!_isFlags || names.Length == text.Length) return;
+
+        // Release 0.3.0 may have stored a padded text. A number other than zero begins with a tab.
+        if (rules == ReadRules.Release030 && text[names.Length] != One) return;
 
         var stored = 0UL;
         foreach (var digit in text.AsSpan(names.Length)) stored = (stored << 1) | (digit == One ? 1UL : 0);

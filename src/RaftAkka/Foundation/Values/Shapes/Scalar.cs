@@ -79,7 +79,7 @@ internal sealed record Scalar(
                 || Digits(exact).Equals(Digits(text), StringComparison.OrdinalIgnoreCase));
         if (!isRead) throw new JsonException($"The stored value is no {Type.Display()}.");
 
-        if (rules == ReadRules.Present) EnumText?.Check(text, value!);
+        EnumText?.Check(text, value!, rules);
         return value!;
 
         static string Digits(string number) => number.Split('E', 'e')[0].Replace(".", "").Trim('0', '-');
