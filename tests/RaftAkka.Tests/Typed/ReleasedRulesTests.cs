@@ -61,6 +61,21 @@ public sealed class ReleasedRulesTests
     public void A_new_member_of_a_struct_without_one_sure_value_is_zero() => Assert.Equal(
         Guid.Empty, Replayed<WithId>("""{"Amount":5} """u8.ToArray()).Id);
 
+    [Fact]
+    public void A_default_that_release_030_did_not_give_to_a_struct_is_reported() => Assert.All(
+        Decoded.Of<List<Money>>("""[{"Amount":5},{"Amount":6}] """).Where(IsStored), read =>
+        {
+            Assert.Equal([new(5), new(6)], (List<Money>)read.Value!);
+            Assert.Matches(@"Money\.Currency.*0\.3\.0", Assert.Single(read.Warnings));
+        });
+
+    [Theory]
+    [InlineData("{\"Amount\":5}\t ", 0)]
+    [InlineData("{\"Amount\":5,\"Currency\":\"USD\"} ", 0)]
+    [InlineData("{\"Amount\":5,\"Unit\" :null} ", 1)]
+    public void Other_structs_only_warn_of_a_rename(string stored, int warnings) =>
+        Assert.All(Decoded.Of<Money>(stored), read => Assert.Equal(warnings, read.Warnings.Count));
+
     [Theory]
     [InlineData("{\"Value\":\"007\"}\t ")]
     [InlineData("{\"Value\":\"007\"}\r\r ")]
@@ -136,6 +151,8 @@ public sealed class ReleasedRulesTests
             Assert.Single(read.Warnings, text => text.Contains("0.3.0", StringComparison.Ordinal));
         });
 
+    private static bool IsStored(Decoded read, int role) => (ValueRole)role != ValueRole.Reply;
+
     private static List<string> UnusedIn(byte[] bytes)
     {
         var names = new List<string>();
@@ -150,6 +167,8 @@ public sealed class ReleasedRulesTests
 
     [Flags]
     private enum Rights { None = 0, Read = 1, Write = 2 }
+
+    private readonly record struct Money(decimal Amount, string Currency = "EUR", int Cents = 0);
 
     private readonly record struct WithId(decimal Amount)
     {

@@ -44,6 +44,8 @@ internal sealed class RenameCheck(StoredValue stored, ValueRole role)
         }
     }
 
+    public bool WarnsOf(Shape owner) => _warnings?.Keys.Any(one => one.Owner == owner) == true;
+
     public void Report(WarnOfType warn)
     {
         if (_warnings is null) return;

@@ -38,6 +38,7 @@ internal readonly record struct StoredValue(ReadOnlySequence<byte> Json, bool Is
         {
             var value = reader.Read(type);
             renames.Report(warn);
+            if (reader.StructDefaults is { } defaults) Report(defaults, renames, warn);
             return value;
         }
         catch (JsonException refusal) when (Trailer.MayBeOfRelease030)
@@ -50,6 +51,21 @@ internal readonly record struct StoredValue(ReadOnlySequence<byte> Json, bool Is
                 + $"value. The present rules refuse it: {refusal.Message} Check that you meant this change "
                 + "of the type. If not, undo it before the next snapshot.");
             return value;
+        }
+    }
+
+    // Release 0.3.0 left these members zero, and 0.4.0 gave them their defaults in the same bytes. No
+    // value agrees with both, so a member gets the one that its type declares.
+    private static void Report(
+        HashSet<(Shape Owner, Slot Member)> structDefaults, RenameCheck renames, WarnOfType warn)
+    {
+        foreach (var (owner, member) in structDefaults.Where(one => !renames.WarnsOf(one.Owner)))
+        {
+            warn(
+                $"{owner.Type.FullName} {member.Name}",
+                $"{owner.Type.Display()}.{member.Name} is not in the stored data, and got its default. "
+                + "RaftAkka 0.3.0 left it zero or null, so a server that read this data with 0.3.0 may have "
+                + "another state. To keep zero or null, remove the default before the next snapshot.");
         }
     }
 

@@ -33,6 +33,9 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
     /// <summary>The member that is being read, or at which the read has failed.</summary>
     public readonly string? Path => _at is var (owner, at) ? $"{owner.Type.Display()}.{at.Name}" : null;
 
+    /// <summary>The absent members of structs that got another value than in release 0.3.0.</summary>
+    public HashSet<(Shape Owner, Slot Member)>? StructDefaults { get; private set; }
+
     private readonly bool HasPresentRules => reading.Rules == ReadRules.Present;
 
     private readonly bool HasIds => !_isPlain || root.Catalog.PreservesReferences;
@@ -152,11 +155,23 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
 
         var origin =
             new Origin(_isPlain, made is not null, references != _references, stored.Trailer.HasStructMark);
-        shape.Construction.Complete(target!, values, reading, origin);
+        NoteStructDefaults(shape, target!, shape.Construction.Complete(target!, values, reading, origin));
         if (_isPlain) shape.Contract?.OnDeserialized?.Invoke(target!);
         else if (shape.HasIgnoredFields) (target as IJsonOnDeserialized)?.OnDeserialized();
         if (dropped is not null) renames?.Check(shape, target!, dropped, shape.Construction.Missing(values));
         return target!;
+    }
+
+    // No release marks the structs of a reply, and no server stores one.
+    private void NoteStructDefaults(Shape shape, object target, Slot[] added)
+    {
+        if (added is [] || reading.Role == ValueRole.Reply || !stored.Trailer.MayBeOfRelease030) return;
+
+        // Release 0.3.0 kept what System.Text.Json had made, which runs a constructor without parameters.
+        var made = shape.Contract?.CreateObject?.Invoke() ?? shape.Type.Zero()!;
+        foreach (var member in added)
+            if (!ValueDiff.AreSame(member.Get(target), member.Get(made), member.Shape))
+                (StructDefaults ??= []).Add((shape, member));
     }
 
     private (List<(Slot Member, object? Value)> Values, List<DroppedMember>? Dropped) ReadMembers(

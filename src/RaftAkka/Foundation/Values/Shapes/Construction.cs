@@ -96,7 +96,8 @@ internal sealed class Construction
     public Slot[] Missing(Values values) => Array.FindAll(_shape.Members, member => !Has(values, member));
 
     /// <summary>Finishes an object whose stored fields are set, but not its stored properties.</summary>
-    public void Complete(object target, Values values, ReadGoal reading, Origin origin)
+    /// <returns>The absent members of a struct that its constructor has set.</returns>
+    public Slot[] Complete(object target, Values values, ReadGoal reading, Origin origin)
     {
         // With no code of the application between the values and the fields, there is nothing to check.
         if (values.Count == _shape.Members.Length && !_shape.HasIgnoredFields
@@ -104,7 +105,7 @@ internal sealed class Construction
             && values.TrueForAll(one => !one.Member.IsSurrogate || one.Member.IsAutomatic))
         {
             foreach (var (member, value) in values) member.Holder.Set!(target, value);
-            return;
+            return [];
         }
 
         var missing = Missing(values);
@@ -152,6 +153,8 @@ internal sealed class Construction
                 || wrong.Exists(one => AreTied(member, one.Member.Holder, constructor)))
                 throw Refused(member, "was not stored, and no constructor derives it. Compute it when used");
         }
+
+        return added;
     }
 
     private (List<MemberInfo> All, bool Vary) InputsOf(Slot member, ConstructorInfo? constructor) =>
