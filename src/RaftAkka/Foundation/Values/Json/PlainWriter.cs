@@ -14,8 +14,8 @@ namespace RaftAkka.Typed.Json;
 /// In a request or state, a property that is computed or has its default value is marked with a space before
 /// the colon: <c>"Note" :null</c>. A version of the application without such a property may skip it. Leaving
 /// it out instead would change old entries whenever a later version changes the default. In strict data, a
-/// computed property also has a space behind the colon, so that its removal is not taken for a rename. The
-/// <see cref="Trailer"/> says which of these marks a value has.
+/// computed property and an entry of extension data have a space behind the colon, so that neither is taken
+/// for a renamed member. The <see cref="Trailer"/> says which of these marks a value has.
 /// </remarks>
 internal sealed class PlainWriter(
     Utf8JsonWriter json, ValueRole role, Dictionary<object, int>? ids, TrailerWriter trailer)
@@ -36,7 +36,7 @@ internal sealed class PlainWriter(
     public static bool Omits(Slot member, object owner, ValueRole role, Strictness strictness)
     {
         if (!member.MayBeOmitted(role)) return false;
-        if (member is not { IsSetByJson: true, Json: { IsExtensionData: false } property }) return true;
+        if (member is not { IsSetByJson: true, Json: { } property }) return true;
 
         // Release 0.3.0 also omitted the values that must be stored.
         var value = property.Get!(owner);
@@ -110,19 +110,28 @@ internal sealed class PlainWriter(
 
     private void WriteProperties(object owner, Shape shape, JsonSerializerOptions options)
     {
+        trailer.NoteAbsent(shape.Construction.Hidden);
         foreach (var (property, declared, contract, members) in Properties.GetValue(shape, PropertiesOf))
         {
             // No reader uses them, and a getter such as "NextId => ++_last" would change the state.
             var isGetOnly = property is { Set: null, AssociatedParameter: null };
             var isExcluded = isGetOnly && contract.ElementType is null && (property.AttributeProvider
                 is FieldInfo ? options.IgnoreReadOnlyFields : options.IgnoreReadOnlyProperties);
-            if (isExcluded || (isGetOnly && role == ValueRole.State && !declared.HasIdentity)) continue;
+            if (isExcluded || (isGetOnly && role == ValueRole.State && !declared.HasIdentity))
+            {
+                trailer.NoteAbsent(members);
+                continue;
+            }
 
             var value = property.Get!(owner);
             if (property.IsExtensionData && BytesOf(value, declared, contract) is [(byte)'{', _, _, ..] all)
-                json.WriteRawValue(all.AsSpan(1..^1), skipInputValidation: true);
+                WriteExtensionData(all);
             if (property.IsExtensionData) continue;
-            if (!IsWritten(property, owner, value) && !MustBeStored(members, value, role)) continue;
+            if (!IsWritten(property, owner, value) && !MustBeStored(members, value, role))
+            {
+                trailer.NoteAbsent(members);
+                continue;
+            }
 
             // Only when writing: the log may contain commands from before a type forbade null.
             if (value is null && role == ValueRole.Request && !property.IsGetNullable)
@@ -140,6 +149,20 @@ internal sealed class PlainWriter(
 
             json.WritePropertyName(property.Name);
             Write(value, declared, contract);
+        }
+    }
+
+    private void WriteExtensionData(ReadOnlySpan<byte> all)
+    {
+        var mark = trailer.Strictness == Strictness.Strict ? " "u8 : default;
+        var entries = new Utf8JsonReader(all, new() { MaxDepth = json.Options.MaxDepth });
+        entries.Read();
+        while (entries.Read() && entries.TokenType == JsonTokenType.PropertyName)
+        {
+            var (name, value) = ((int)entries.TokenStartIndex, (int)entries.BytesConsumed);
+            entries.Skip();
+            var end = (int)entries.BytesConsumed;
+            json.WriteRawValue([.. all[name..value], .. mark, .. all[value..end]], skipInputValidation: true);
         }
     }
 

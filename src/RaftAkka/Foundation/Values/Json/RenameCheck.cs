@@ -8,7 +8,9 @@ namespace RaftAkka.Typed.Json;
 /// <param name="Name">Its name in the bytes.</param>
 /// <param name="Json">The bytes from its colon to the end of its value.</param>
 /// <param name="Computed">The reader's computed property of that name; null if there is none.</param>
-internal readonly record struct DroppedMember(string Name, ReadOnlySequence<byte> Json, Slot? Computed);
+/// <param name="MayBeEntry">Whether it may also be an entry of the writer's extension data.</param>
+internal readonly record struct DroppedMember(
+    string Name, ReadOnlySequence<byte> Json, Slot? Computed, bool MayBeEntry);
 
 /// <summary>
 /// Finds the objects in one value that drop a stored member, and have a new member with another value. The
@@ -25,20 +27,22 @@ internal sealed class RenameCheck(StoredValue stored, ValueRole role)
     /// <exception cref="JsonException">A rename may have changed a value of strict data.</exception>
     public void Check(Shape shape, object owner, List<DroppedMember> dropped, Slot[] missing)
     {
-        var added = Array.FindAll(missing, member => IsAdded(member, owner));
-        if (added is []) return;
-
         foreach (var one in dropped)
         {
-            // A state may have millions of such objects, and a comparison may cost an exception.
-            if (!IsStrict && _warnings?.ContainsKey((shape, one.Name)) == true) continue;
-            if (ChangedBy(one, owner, added) is not [_, ..] changed) continue;
+            var added = Array.FindAll(missing, member => IsAdded(member, shape, owner, one));
+            if (added is []) continue;
 
             // After a rollback, this version cannot know that the next one has dropped its member.
-            var undeclared = Array.FindAll(changed, member => !stored.Trailer.Ignores(member.Name));
-            if (IsStrict && undeclared is not []) throw new JsonException(Describe(shape, one, undeclared));
+            var undeclared = IsStrict ? Array.FindAll(added, member => !stored.Trailer.Lists(member)) : [];
+            if (undeclared is not [] && ChangedBy(one, owner, undeclared) is [_, ..] refused)
+                throw new JsonException(Describe(shape, one, refused));
 
-            (_warnings ??= [])[(shape, one.Name)] =
+            // A state may have millions of such objects, and a comparison may cost an exception.
+            var subject = (shape, one.MayBeEntry ? StoredNames.Others : one.Name);
+            if (undeclared.Length == added.Length || _warnings?.ContainsKey(subject) == true) continue;
+            if (ChangedBy(one, owner, added) is not [_, ..] changed) continue;
+
+            (_warnings ??= [])[subject] =
                 $"A {shape.Type.Display()} was read, but a value may have changed. "
                 + Describe(shape, one, changed);
         }
@@ -59,13 +63,17 @@ internal sealed class RenameCheck(StoredValue stored, ValueRole role)
         + $"If you renamed the member, give it [JsonPropertyName(\"{dropped.Name}\")]. If you dropped one "
         + $"and added the other, keep a property {dropped.Name} with [JsonIgnore].";
 
-    // Plain JSON also lacks members that its writer had.
-    private bool IsAdded(Slot member, object owner)
+    // Plain JSON also lacks members that its writer had. Strict data lists them. In other data, they only
+    // count beside a dropped member that an unchanged type would not have written.
+    private bool IsAdded(Slot member, Shape shape, object owner, DroppedMember dropped)
     {
-        if (member.IsCache) return false;
+        if (member.IsCache || member.Json is { IsExtensionData: true }) return false;
+        if (!stored.IsPlain) return true;
+        if (IsStrict ? !stored.Trailer.Lists(member) : dropped is { Computed: null, MayBeEntry: false })
+            return true;
 
-        return !stored.IsPlain
-            || Ask(() => PlainWriter.Omits(member, owner, role, stored.Trailer.Strictness)) == false;
+        return !shape.Construction.Hidden.Contains(member)
+            && Ask(() => PlainWriter.Omits(member, owner, role, stored.Trailer.Strictness)) == false;
     }
 
     private Slot[] ChangedBy(DroppedMember dropped, object owner, Slot[] added)
@@ -79,9 +87,19 @@ internal sealed class RenameCheck(StoredValue stored, ValueRole role)
             if (isKept is not null) return isKept.Value ? [] : added;
         }
 
-        return Array.FindAll(added, member =>
-            Ask(() => ValueDiff.AreSame(ValueOf(dropped, member), member.GetFilled(owner), member.Shape))
-            != true);
+        return Array.FindAll(added, member => Ask(() => HasValueOf(dropped, member, owner)) != true);
+    }
+
+    private bool HasValueOf(DroppedMember dropped, Slot member, object owner)
+    {
+        if (!ValueDiff.AreSame(ValueOf(dropped, member), member.GetFilled(owner), member.Shape)) return false;
+
+        // The two only seem equal if a member within the value was renamed, too. This check comes second,
+        // so that the default limits its depth, and not the data.
+        var part = stored with { Json = dropped.Json };
+        var within = new RenameCheck(part, role);
+        new ValueReader(part, member.Shape, new(role), within).Read(member.Type);
+        return within._warnings is null;
     }
 
     private object? ValueOf(DroppedMember dropped, Slot member) =>

@@ -23,7 +23,7 @@ internal enum Strictness
 /// <code>
 /// trailer [strict] [[tab] space]
 /// strict  CR, names, CR: the value is <see cref="Strictness.Strict"/>; since 0.5.0, in both formats
-/// names   for each member that the value's types ignore, a hash of its name: 16 bits, space or tab
+/// names   for each member that is ignored or left out, a hash of its name: 16 bits, space or tab
 /// tab     the value has a struct whose absent members the writer has checked; since 0.4.0
 /// space   a request or state in plain JSON, whose unused properties have marks; since 0.2.0
 /// </code>
@@ -59,11 +59,13 @@ internal readonly struct Trailer
     public bool MayBeOfRelease030 => Strictness == Strictness.Lenient && !HasStructMark;
 
     /// <summary>The part <c>strict</c>. Equal sets of names give equal bytes.</summary>
-    public static byte[] StrictMark(IEnumerable<string> ignoredNames) =>
-        [Bracket, .. ignoredNames.Select(HashOf).Distinct().Order().SelectMany(DigitsOf), Bracket];
+    public static byte[] StrictMark(IEnumerable<string> names) =>
+        [Bracket, .. names.Select(HashOf).Distinct().Order().SelectMany(DigitsOf), Bracket];
 
-    /// <summary>Whether a type of the writer ignored a member whose name has the same hash.</summary>
-    public bool Ignores(string name)
+    /// <summary>Whether the writer ignored or left out a member whose name has the same hash.</summary>
+    public bool Lists(Slot member) => !_names.IsEmpty && (Lists(member.Name) || Lists(member.StoredName));
+
+    private bool Lists(string name)
     {
         var digits = DigitsOf(HashOf(name));
         for (var rest = _names.Span; !rest.IsEmpty; rest = rest[NameBits..])
@@ -102,6 +104,7 @@ internal sealed class TrailerWriter(Strictness strictness)
     private static readonly byte[] WithoutNames = Trailer.StrictMark([]);
 
     private HashSet<Shape>? _ignoring;
+    private HashSet<Slot>? _absent;
     private bool _hasStruct;
 
     public Strictness Strictness => strictness;
@@ -112,12 +115,22 @@ internal sealed class TrailerWriter(Strictness strictness)
         if (strictness == Strictness.Strict && shape.IgnoredNames.Length > 0) (_ignoring ??= []).Add(shape);
     }
 
+    /// <summary>Notes members that plain JSON leaves out, so that no reader takes them for new.</summary>
+    public void NoteAbsent(Slot[] members)
+    {
+        if (strictness == Strictness.Lenient) return;
+
+        foreach (var member in members) (_absent ??= []).Add(member);
+    }
+
     public void WriteBehindFields(IBufferWriter<byte> bytes)
     {
         if (strictness == Strictness.Lenient) return;
 
-        var names = _ignoring?.SelectMany(shape => shape.IgnoredNames);
-        bytes.Write(names is null ? WithoutNames : Trailer.StrictMark(names));
+        var ignored = _ignoring?.SelectMany(shape => shape.IgnoredNames) ?? [];
+        var absent = _absent?.Select(member => member.StoredName) ?? [];
+        bytes.Write(
+            _ignoring is null && _absent is null ? WithoutNames : Trailer.StrictMark(ignored.Concat(absent)));
     }
 
     public void WriteBehindPlain(IBufferWriter<byte> bytes, ValueRole role)

@@ -213,10 +213,11 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
             else if (isNoData || isUnused || reading.Role == ValueRole.Reply) _json.Skip();
             else throw Unknown(shape, isNew ? "field or setter for the stored" : "member", name);
 
-            // Extension data has any names, but only a member of the writer's type is marked as unused.
-            var isDropped = isKnown ? member is { IsComputed: true } : isUnused || !isExtension;
-            if (isDropped && stored.Json.Slice(colon, _json.Position) is var json && !WasComputed(json))
-                (dropped ??= []).Add(new(name, json, member));
+            // Only a member of the writer's type is marked as unused, and no entry of its extension data.
+            var mayBeEntry = isExtension && !isUnused && stored.Trailer.Strictness == Strictness.Lenient;
+            var isDropped = !isKnown || member is { IsComputed: true };
+            if (isDropped && stored.Json.Slice(colon, _json.Position) is var json && !WasNoMember(json))
+                (dropped ??= []).Add(new(name, json, member, mayBeEntry));
             _json.Read();
         }
 
@@ -225,8 +226,8 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
         return (values, dropped);
     }
 
-    // Strict data marks a computed property with a space behind the colon: see PlainWriter.
-    private readonly bool WasComputed(ReadOnlySequence<byte> json) =>
+    // Strict data marks computed properties and extension data with a space behind the colon.
+    private readonly bool WasNoMember(ReadOnlySequence<byte> json) =>
         stored.Trailer.Strictness == Strictness.Strict && new SequenceReader<byte>(json).IsNext((byte)' ');
 
     // Whether a later member of the object has this name in any spelling. The reader does not move.

@@ -78,6 +78,11 @@ internal sealed class Construction
     /// <summary>The members by their names in plain JSON.</summary>
     public Dictionary<string, Slot?> PlainNames => field ??= StoredNames.Of(_shape, isPlain: true);
 
+    /// <summary>The fields with data that no property of plain JSON leads to, such as private ones.</summary>
+    public Slot[] Hidden => field ??= Array.FindAll(_shape.Members, member =>
+        member is { IsSurrogate: false, IsCache: false, Json: not { IsExtensionData: true } }
+        && (member.Json is null || PlainNames.GetValueOrDefault(member.Json.Name)?.Holder != member));
+
     /// <summary>Runs the application's code, whose checks may be newer than a stored value.</summary>
     public static bool Try(Action run, bool throws = false)
     {
