@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using RaftAkka.Etcd.Http;
@@ -16,12 +17,12 @@ public sealed class ConnectionBuffersTests : IMemoryPoolFeature
     public void An_answer_counts_until_its_last_block_returns()
     {
         using var memory = new ConnectionMemory(MemoryPool, _ => { });
-        var answer = memory.Rent(4 * KiB);
-        memory.Add(8 * KiB);
-        ConnectionMemory.RefundOnReturn(answer.Memory[100..], new RequestCharges(memory.Add), 8 * KiB);
+        var answer = PipeWriter.Create(Stream.Null, new(memory));
+        answer.Write(new byte[100]);
+        memory.AddUntilSent(answer, 8 * KiB);
         Assert.Equal((4 + 8) * KiB, memory.Held);
 
-        answer.Dispose();
+        answer.Complete();
 
         Assert.Equal(0, memory.Held);
     }

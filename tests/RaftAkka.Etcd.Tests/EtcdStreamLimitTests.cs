@@ -26,19 +26,18 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
 
     public void Dispose() => _client.Dispose();
 
-    // Kestrel itself refuses 14 such headers.
-    [Theory, InlineData(7, 0), InlineData(14, EndStream)]
-    public async Task Unfinished_or_refused_requests_cost_their_connection(int largeHeaders, byte end)
+    [Fact]
+    public async Task Requests_that_Kestrel_refuses_cost_their_connection()
     {
         await ConnectAsync(window: 1 << 20);
 
-        // All at once, since Kestrel keeps an unfinished request for only some seconds.
         await Assert.ThrowsAnyAsync<IOException>(async () =>
         {
-            var burst =
-                Enumerable.Range(0, 3 * Requests).SelectMany(_ => Request("/version", largeHeaders, end));
-            await SendAsync([.. burst]);
-            while (true) await ReceiveAsync();
+            for (var sent = 0; sent < Requests; sent++)
+            {
+                await SendAsync(Request("/version", largeHeaders: 14, EndStream));
+                await ReceiveAsync(Headers);
+            }
         });
 
         await _cluster.Connect().PutAsync("other");
@@ -65,28 +64,6 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Resets_cost_a_connection_whose_window_stays_closed()
-    {
-        await _cluster.Connect().PutAsync("a", new string('v', 100_000));
-        await ConnectAsync(window: 1 << 20, opensConnection: false);
-        var range = Request("/v3/kv/range", largeHeaders: 0, end: 0);
-        await SendAsync([.. range, .. Frame(Data, EndStream, """{"key":"YQ=="}"""u8.ToArray())]);
-        await ReceiveAsync(Data);
-
-        await Assert.ThrowsAnyAsync<IOException>(async () =>
-        {
-            for (var sent = 0; sent < Requests; sent++)
-            {
-                await SendAsync(Request("/version", largeHeaders: 7, EndStream));
-                await ReceiveAsync(Headers);
-                await SendAsync(Frame(Reset, 0, [0, 0, 0, 8]));
-            }
-        });
-
-        await _cluster.Connect().PutAsync("other");
-    }
-
-    [Fact]
     public async Task A_few_trailers_in_each_request_cost_nothing()
     {
         await ConnectAsync(window: 1 << 20);
@@ -101,15 +78,14 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
         await PingAsync();
     }
 
-    // A page may be answered before the end of its request has arrived, and then counts for some seconds.
-    [Theory, InlineData("/version", Data, 800), InlineData("/version", Reset, 800)]
-    [InlineData("/v3/kv/range", Data, Requests), InlineData("/v3/kv/range", Reset, Requests)]
-    [InlineData("/v3/watch", Reset, Requests)]
-    public async Task Requests_that_the_client_ends_cost_nothing(string path, byte end, int count)
+    [Theory, InlineData("/version", Data), InlineData("/version", Reset)]
+    [InlineData("/v3/kv/range", Data), InlineData("/v3/kv/range", Reset)]
+    [InlineData("/v3/watch", Reset)]
+    public async Task Requests_that_the_client_ends_cost_nothing(string path, byte end)
     {
         await ConnectAsync(window: 1 << 20);
 
-        for (var sent = 0; sent < count; sent++)
+        for (var sent = 0; sent < Requests; sent++)
         {
             var request = Request(path, largeHeaders: 7, end: 0);
             var last = end == Reset ? Frame(Reset, 0, [0, 0, 0, 8]) : Frame(Data, EndStream, []);
@@ -142,12 +118,12 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
 
     private static byte[] Number(int value) => BitConverter.GetBytes(IPAddress.HostToNetworkOrder(value));
 
-    private async Task ConnectAsync(int window, bool opensConnection = true)
+    private async Task ConnectAsync(int window)
     {
         await _client.ConnectAsync(IPEndPoint.Parse(_cluster.AddressOf(0)));
         await SendAsync(
             [.. "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8, .. Frame(Settings, 0, [0, 4, .. Number(window)])]);
-        if (opensConnection) await SendAsync(Frame(WindowUpdate, 0, Number(1 << 30)));
+        await SendAsync(Frame(WindowUpdate, 0, Number(1 << 30)));
     }
 
     private async Task PingAsync()

@@ -19,7 +19,7 @@ public sealed class RequestPaceTests
     public async Task A_burst_waits_until_the_pool_has_reached_its_first_requests()
     {
         var pool = new BusyPool();
-        var reader = new RequestPace(pool).Apply(PipeReader.Create(new(Burst)), new(_ => { }));
+        var reader = new RequestPace(pool).Apply(PipeReader.Create(new(Burst)), () => { });
 
         var first = await reader.ReadAsync();
         Assert.Equal((PrefaceBytes + (64 * Request.Length), false), (first.Buffer.Length, first.IsCompleted));
@@ -36,60 +36,13 @@ public sealed class RequestPaceTests
     [Fact]
     public async Task Further_requests_wait_until_Kestrel_has_taken_the_earlier_ones()
     {
-        var charges = new RequestCharges(_ => { });
-        var reader = new RequestPace(PipeScheduler.Inline).Apply(PipeReader.Create(new(Burst)), charges);
+        var reader = new RequestPace(PipeScheduler.Inline).Apply(PipeReader.Create(new(Burst)), () => { });
 
         var first = (await reader.ReadAsync()).Buffer;
         Assert.Equal(PrefaceBytes + (64 * Request.Length), first.Length);
         reader.AdvanceTo(first.GetPosition(first.Length - 1));
 
         Assert.Equal(1, (await reader.ReadAsync()).Buffer.Length);
-    }
-
-    [Theory, InlineData(1), InlineData(7), InlineData(100_000)]
-    public async Task Refunds_wait_while_the_window_of_the_connection_is_closed(int partBytes)
-    {
-        var (input, refunded) = (new Pipe(), 0L);
-        var charges = new RequestCharges(bytes => refunded -= bytes);
-        var reader = new RequestPace(PipeScheduler.Inline).Apply(input.Reader, charges);
-        var output = charges.Window.Observe(PipeWriter.Create(Stream.Null));
-
-        // The window begins with 65,535 bytes, and only DATA takes them.
-        Answer(type: 1, length: 500);
-        Answer(type: 0, length: 65_534);
-        charges.Refund(1);
-        Answer(type: 0, length: 1);
-        charges.Refund(10);
-        Assert.Equal(1, refunded);
-
-        await SendAsync([.. new byte[PrefaceBytes], 0, 0, 4, 8, 0, 0, 0, 0, 1, 0, 0, 0, 9]);   // Of a stream.
-        Assert.Equal(1, refunded);
-        await SendAsync([0, 0, 4, 8, 0, 0, 0, 0, 0, 0, 0, 1, 0]);
-        Assert.Equal(11, refunded);
-
-        Answer(type: 0, length: 255);
-        Assert.False(charges.Window.IsClosed);
-        Answer(type: 0, length: 1);
-        Assert.True(charges.Window.IsClosed);
-
-        void Answer(byte type, int length)
-        {
-            byte[] frame = [0, (byte)(length >> 8), (byte)length, type, 0, 0, 0, 0, 1, .. new byte[length]];
-            foreach (var part in frame.Chunk(partBytes)) output.Write(part);
-        }
-
-        async Task SendAsync(byte[] bytes)
-        {
-            var reading = reader.ReadAsync().AsTask();
-            foreach (var part in bytes.Chunk(partBytes)) await input.Writer.WriteAsync(part);
-            for (var left = (long)bytes.Length; ; reading = reader.ReadAsync().AsTask())
-            {
-                var passed = (await reading.WaitAsync(Within.Deadline)).Buffer;
-                left -= passed.Length;
-                reader.AdvanceTo(passed.End);
-                if (left == 0) return;
-            }
-        }
     }
 
     [Theory, InlineData(1, 3), InlineData(2, 40), InlineData(3, 5000), InlineData(4, 100_000)]
@@ -106,8 +59,8 @@ public sealed class RequestPaceTests
         }
 
         sent.Add(0);   // The input ends within a frame.
-        var (pipe, bytes) = (new Pipe(), 0L);
-        var reader = new RequestPace(PipeScheduler.ThreadPool).Apply(pipe.Reader, new(one => bytes += one));
+        var (pipe, counted) = (new Pipe(), 0);
+        var reader = new RequestPace(PipeScheduler.ThreadPool).Apply(pipe.Reader, () => counted++);
         var received = new List<byte>();
         var reading = ReadAsync();
         for (var rest = sent.ToArray().AsMemory(); !rest.IsEmpty;)
@@ -121,7 +74,7 @@ public sealed class RequestPaceTests
         await reading.WaitAsync(Within.Deadline);
 
         Assert.Equal(sent, received);
-        Assert.Equal(requests * 160 * 1024, bytes);
+        Assert.Equal(requests, counted);
 
         // As Kestrel does, it takes only a part of what it gets.
         async Task ReadAsync()

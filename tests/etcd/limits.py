@@ -20,6 +20,7 @@ from http2 import (DATA, END_HEADERS, END_STREAM, HEADERS, LAST_KEPT, Connection
                    varint)
 
 HEAP = 256 << 20
+STREAMS_MAX = 512
 MEGABYTE = b"v" * 1_000_000
 RANGE, TXN, WATCH = "/etcdserverpb.KV/Range", "/etcdserverpb.KV/Txn", "/etcdserverpb.Watch/Watch"
 HEALTH_CHECK, HEALTH_WATCH = "/grpc.health.v1.Health/Check", "/grpc.health.v1.Health/Watch"
@@ -194,7 +195,8 @@ def bursts_of_unfinished_requests() -> None:
             peer.socket.sendall(burst)
             peer.is_refused(last)
 
-    for requests, copies, end in ((2048, 0, 0), (2048, 1, 0), (2048, 7, 0), (2048, 14, 0), (200, 14, END_STREAM)):
+    within_the_limit = [(STREAMS_MAX, copies, 0) for copies in (0, 1, 7, 14)]
+    for requests, copies, end in (*within_the_limit, (4 * STREAMS_MAX, 7, 0), (200, 14, END_STREAM)):
         peers = [Connection(port) for _ in range(100)]
         first, last = head(RANGE) + header("user-agent", "h" * 4000, is_kept=True), 2 * requests - 1
         blocks = {stream: head(RANGE) + LAST_KEPT * copies for stream in range(1, last, 2)} | {1: first}

@@ -101,6 +101,16 @@ def the_same_with_trailers() -> str:
     return repeat(then(request(PAGE, flags=0), trailers), reset, window="connection")
 
 
+def the_same_with_late_trailers() -> str:
+    return repeat(request(PAGE, flags=0), then(request(TOO_LARGE + small_fields(150)), reset), window="connection")
+
+
+def the_same_with_the_largest_streams() -> str:
+    """Calls that have run, with the longest request line, the most fields, and trailers."""
+    block = head(f"/v3/kv/range?{'q' * 1980}", content="") + LAST_KEPT + small_fields(90)
+    return repeat(then(request(block, flags=0), request(small_fields(2))), reset, window="connection")
+
+
 def the_same_with_resets_by_the_server() -> str:
     return repeat(request(PAGE + LARGE), overflow, window="connection")
 
@@ -167,7 +177,8 @@ with Stage() as stage:
     assert put("large", 1_000_000) == put("medium", 50_000) == 200
     assert any(put(f"full/{number}", 200_000) != 200 for number in range(1000))
     for step in (resets_behind_a_closed_window, the_same_with_small_headers, the_same_with_many_fields_and_a_long_path,
-                 the_same_with_trailers, the_same_with_resets_by_the_server, the_same_with_watches,
+                 the_same_with_trailers, the_same_with_late_trailers, the_same_with_the_largest_streams,
+                 the_same_with_resets_by_the_server, the_same_with_watches,
                  the_same_with_large_answers, unread_pages_with_long_queries, unread_answers_to_connect,
                  unfinished_requests, unfinished_requests_that_the_server_resets, refused_streams, late_trailers,
                  resets_before_the_answer_behind_a_full_socket, resets_after_the_answer_behind_a_full_socket,

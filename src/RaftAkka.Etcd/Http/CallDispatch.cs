@@ -33,15 +33,15 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
 
     public async Task DispatchAsync(HttpContext context)
     {
-        var (charges, headBytes) = (context.Features.Get<RequestCharges>(), RequestHeads.BytesOf(context));
-        charges?.OnRequest(context);
+        var (charges, headBytes) = (context.Features.Get<StreamCharges>(), RequestHeads.BytesOf(context));
+        charges?.OnCallBegun(context);
         try
         {
             await RouteAsync(context, headBytes);
         }
         finally
         {
-            charges?.OnAnswer(context, headBytes);
+            charges?.OnCallEnded(context, headBytes);
         }
     }
 

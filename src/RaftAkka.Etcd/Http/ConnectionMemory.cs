@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.IO.Pipelines;
 using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Connections.Features;
 
@@ -6,7 +7,7 @@ namespace RaftAkka.Etcd.Http;
 
 /// <summary>
 /// What Kestrel holds for one connection, beyond what its calls count: the blocks that it rents for unread
-/// requests and answers, and the <see cref="RequestCharges"/>. Thread-safe.
+/// requests and answers, and the <see cref="StreamCharges"/>. Thread-safe.
 /// </summary>
 /// <param name="blocks">Kestrel's pool.</param>
 /// <param name="changed">Gets each change of <see cref="Held"/>.</param>
@@ -26,12 +27,14 @@ internal sealed class ConnectionMemory(MemoryPool<byte> blocks, Action<long> cha
 
     public override int MaxBufferSize => blocks.MaxBufferSize;
 
-    /// <summary>Refunds bytes when Kestrel returns the block that holds the end of an answer.</summary>
-    public static void RefundOnReturn(Memory<byte> answerEnd, RequestCharges charges, long bytes)
+    /// <summary>Adds bytes until Kestrel returns the block that holds the end of a whole answer.</summary>
+    public void AddUntilSent(PipeWriter answer, long bytes)
     {
-        if (MemoryMarshal.TryGetMemoryManager<byte, Block>(answerEnd, out var block))
-            block.Refund = (charges, bytes);
-        else charges.Refund(bytes);
+        // The memory for a further write is in the answer's last block, which an empty answer gets here.
+        if (!MemoryMarshal.TryGetMemoryManager<byte, Block>(answer.GetMemory(), out var block)) return;
+
+        block.ExtraBytes = bytes;
+        Add(bytes);
     }
 
     public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
@@ -63,7 +66,7 @@ internal sealed class ConnectionMemory(MemoryPool<byte> blocks, Action<long> cha
     {
         private readonly Memory<byte> _bytes = block.Memory;
 
-        public (RequestCharges Charges, long Bytes)? Refund { get; set; }
+        public long ExtraBytes { get; set; }
 
         public override Span<byte> GetSpan() => _bytes.Span;
 
@@ -74,9 +77,8 @@ internal sealed class ConnectionMemory(MemoryPool<byte> blocks, Action<long> cha
 
         protected override void Dispose(bool disposing)
         {
-            memory.Add(-_bytes.Length);
+            memory.Add(-_bytes.Length - ExtraBytes);
             block.Dispose();
-            if (Refund is var (charges, bytes)) charges.Refund(bytes);
         }
     }
 }

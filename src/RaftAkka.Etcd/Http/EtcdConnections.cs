@@ -53,11 +53,17 @@ internal sealed class EtcdConnections(
         kestrel.Limits.KeepAliveTimeout = TimeSpan.FromHours(2);
         kestrel.Limits.MinRequestBodyDataRate = RequestRateMin;
         kestrel.Limits.MinResponseDataRate = null;
+
+        // These limits bound one connection. A client that resets its calls can leave about ten streams
+        // behind for each that it may open. Without the headers that RequestHeads drops, such a stream takes
+        // up to 20 KiB: 6 for itself, 8 for the copies of its request line, and the rest for an empty table
+        // of headers. So with one stream for each 512 KiB, a connection holds up to 10 * 20 / 512, or two
+        // fifths, of the heap. Headers that the endpoint never gets count in ConnectionBuffers instead.
         kestrel.Limits.MaxRequestLineSize = 2048;
         kestrel.Limits.MaxRequestHeadersTotalSize = RequestHeads.SentBytesMax;
+        kestrel.Limits.Http2.MaxStreamsPerConnection =
+            (int)Math.Min(10_000, MemoryPlan.ProcessHeap / (512 * 1024));
 
-        // So many small answers, at 11 KiB each, fit into the buffers. A client queues further calls.
-        kestrel.Limits.Http2.MaxStreamsPerConnection = (int)Math.Min(10_000, MemoryPlan.ProcessHeap >> 17);
         kestrel.Limits.Http2.InitialConnectionWindowSize = 512 * 1024;
         kestrel.Limits.Http2.InitialStreamWindowSize = 128 * 1024;
         kestrel.Limits.Http2.KeepAlivePingDelay = TimeSpan.FromMinutes(10);
@@ -97,12 +103,12 @@ internal sealed class EtcdConnections(
             && protocol.Span.SequenceEqual(SslApplicationProtocol.Http2.Protocol.Span))
         {
             var held = connection.Features.GetRequiredFeature<ConnectionMemory>();
-            var charges = new RequestCharges(held.Add);
+            var charges = new StreamCharges(held, endedBytesMax: memory.Max / 8);
             connection.Features.Set(charges);
             connection.Features.GetRequiredFeature<IConnectionHeartbeatFeature>()
-                .OnHeartbeat(_ => charges.OnHeartbeat(), charges);
-            connection.Transport = new HalfClose.Pipes(
-                _pace.Apply(transport.Input, charges), charges.Window.Observe(transport.Output));
+                .OnHeartbeat(_ => charges.Fade(), charges);
+            connection.Transport =
+                new HalfClose.Pipes(_pace.Apply(transport.Input, charges.OnHeaders), transport.Output);
         }
 
         await next(connection);

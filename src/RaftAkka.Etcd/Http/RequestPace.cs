@@ -19,7 +19,7 @@ internal sealed class RequestPace(PipeScheduler pool)
     private SemaphoreSlim Places { get; } = new(QueuedMax);
 
     /// <summary>The input of a connection, from the preface on.</summary>
-    public PipeReader Apply(PipeReader input, RequestCharges charges) => new Reader(input, this, charges);
+    public PipeReader Apply(PipeReader input, Action onHeaders) => new Reader(input, this, onHeaders);
 
     // The pool's queue is in order, so places return when it has begun the requests of the turn before. With
     // those that Kestrel has yet to queue, about twice as many requests as places may wait.
@@ -29,9 +29,11 @@ internal sealed class RequestPace(PipeScheduler pool)
             pool.Schedule(places => ((SemaphoreSlim)places!).Release(ReturnedAtOnce), Places);
     }
 
-    private sealed class Reader(PipeReader input, RequestPace pace, RequestCharges charges) : PipeReader
+    private sealed class Reader(PipeReader input, RequestPace pace, Action onHeaders) : PipeReader
     {
         private const int PrefaceBytes = 24;
+        private const int FrameHeadBytes = 9;
+        private const byte HeadersType = 1;
 
         private ReadOnlySequence<byte> _unread;
 
@@ -48,16 +50,20 @@ internal sealed class RequestPace(PipeScheduler pool)
             {
                 var read = await input.ReadAsync(cancellationToken);
                 _unread = read.Buffer;
-                while (NextFrame() is { } frame)
+                while (NextFrame() is var (length, isHeaders))
                 {
-                    if (frame.IsHeaders
-                        && (_requests == QueuedMax || !pace.Places.Wait(0, CancellationToken.None)))
+                    if (isHeaders && (_requests == QueuedMax || !pace.Places.Wait(0, CancellationToken.None)))
                     {
                         if (_passed > 0) return PassedPartOf(read);
                         await pace.Places.WaitAsync(CancellationToken.None);
                     }
 
-                    Pass(frame);
+                    _passed += FrameHeadBytes + length;
+                    if (!isHeaders) continue;
+
+                    _requests++;
+                    pace.OnTaken();
+                    onHeaders();
                 }
 
                 if (read.IsCompleted) _passed = Math.Max(_passed, _unread.Length);
@@ -89,32 +95,13 @@ internal sealed class RequestPace(PipeScheduler pool)
         private ReadResult PassedPartOf(ReadResult read) =>
             _passed >= _unread.Length ? read : new(_unread.Slice(0, _passed), read.IsCanceled, false);
 
-        private void Pass(FrameHead frame)
+        // RFC 9113, 4.1. Null if the frame's head has not arrived yet.
+        private (int Length, bool IsHeaders)? NextFrame()
         {
-            if (frame.OpensConnectionWindow)
-            {
-                var payload = new SequenceReader<byte>(_unread.Slice(_passed + FrameHead.Bytes));
-                if (payload.TryReadBigEndian(out int bytes)) charges.OnWindowUpdate(bytes & int.MaxValue);
-            }
+            if (_unread.Length - _passed < FrameHeadBytes) return null;
 
-            _passed += FrameHead.Bytes + frame.Length;
-            if (!frame.IsHeaders) return;
-
-            _requests++;
-            pace.OnTaken();
-            charges.OnHeaders();
-        }
-
-        // Null if the part of the frame that Pass reads has not arrived yet.
-        private FrameHead? NextFrame()
-        {
-            var arrived = _unread.Length - _passed;
-            if (arrived < FrameHead.Bytes) return null;
-
-            Span<byte> head = stackalloc byte[FrameHead.Bytes];
-            _unread.Slice(_passed, FrameHead.Bytes).CopyTo(head);
-            var frame = FrameHead.Parse(head);
-            return frame.OpensConnectionWindow && arrived < FrameHead.Bytes + frame.Length ? null : frame;
+            var head = new SequenceReader<byte>(_unread.Slice(_passed));
+            return head.TryReadBigEndian(out int start) ? (start >>> 8, (byte)start == HeadersType) : null;
         }
     }
 }
