@@ -59,9 +59,15 @@ internal sealed class ViewFolder : IDisposable
     /// <summary>Stores another <see cref="CopyId"/>.</summary>
     public void Rename(byte[] copyId)
     {
-        using var file = new FileStream(IdFile, FileMode.Create);
-        file.Write(copyId);
-        file.Flush(flushToDisk: true);
+        // If a crash lost the former id, purges would wait for a copy that never reports again.
+        var draft = $"{IdFile}.new";
+        using (var file = new FileStream(draft, FileMode.Create))
+        {
+            file.Write(copyId);
+            file.Flush(flushToDisk: true);
+        }
+
+        File.Move(draft, IdFile, overwrite: true);
         CopyId = copyId;
     }
 
