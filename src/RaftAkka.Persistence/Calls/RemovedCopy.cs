@@ -6,7 +6,7 @@ using RaftAkka.Settings;
 namespace RaftAkka.Persistence.Calls;
 
 /// <summary>
-/// A view's copy whose server was removed from the journal. Like that server's directory, no purge covers it.
+/// A view's copy whose server was removed from the journal. Once it has stopped, no purge covers it.
 /// </summary>
 internal sealed record RemovedCopy(ListedCopy Copy, ServerId Server)
 {

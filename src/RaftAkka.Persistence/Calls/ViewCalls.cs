@@ -47,11 +47,11 @@ internal static class ViewCalls
     /// <param name="client">The journal.</param>
     /// <param name="timeout">How long the copies may all make no progress.</param>
     /// <param name="token">Ends the wait.</param>
-    /// <param name="removed">The copies of removed servers, which need not confirm it.</param>
+    /// <param name="removed">The copies of removed servers, which confirm it only if they run.</param>
     /// <returns>A line for each copy that has not confirmed it.</returns>
     public static async Task<List<string>> PurgeViewsAsync(
         this JournalClient client, TimeSpan timeout, CancellationToken token,
-        IEnumerable<RemovedCopy>? removed = null)
+        IReadOnlyList<RemovedCopy>? removed = null)
     {
         if ((await client.ListViewsAsync(token).ConfigureAwait(false)).Holds.Count == 0) return [];
 
@@ -59,27 +59,28 @@ internal static class ViewCalls
             return ["The views: an import into the journal is unfinished."];
 
         var through = (await client.ListViewsAsync(token).ConfigureAwait(false)).PurgeThrough;
-        HashSet<string> exempt = [.. removed?.Select(one => one.Copy.Id) ?? []];
-        var missing = await AwaitCopiesAsync(client, through, exempt, timeout, token).ConfigureAwait(false);
+        var watch = new RemovedCopyWatch(removed ?? [], TimeProvider.System);
+        var missing = await AwaitCopiesAsync(client, through, watch, timeout, token).ConfigureAwait(false);
         await client.ExecuteAsync(new DropNotices(through), token).ConfigureAwait(false);
         return missing.ConvertAll(Explain);
     }
 
     private static async Task<List<ListedCopy>> AwaitCopiesAsync(
-        JournalClient client, long through, HashSet<string> exempt, TimeSpan timeout, CancellationToken token)
+        JournalClient client, long through, RemovedCopyWatch watch, TimeSpan timeout, CancellationToken token)
     {
         var (lastProgress, silence) = ((Copies: 0, Offsets: Int128.Zero), Stopwatch.StartNew());
         for (var pause = 5; ; pause = Math.Min(2 * pause, PauseMillisecondsMax))
         {
             var listing = await client.ListViewsAsync(token).ConfigureAwait(false);
             var missing = listing.Copies.FindAll(
-                copy => copy.Report.PurgedThrough < through && !exempt.Contains(copy.Id));
+                copy => copy.Report.PurgedThrough < through && !watch.HasStopped(copy, listing.Copies));
 
             // Beyond that offset, a copy only follows new events.
             var offsets = missing.Select(copy => (Int128)Math.Min(copy.Report.Offset, through));
             var progress = (missing.Count, offsets.Aggregate(Int128.Zero, (sum, offset) => sum + offset));
             if (progress != lastProgress) silence.Restart();
-            if (missing.Count == 0 || silence.Elapsed >= timeout) return missing;
+            if (missing.Count == 0) return missing;
+            if (silence.Elapsed >= timeout && !missing.Exists(watch.MayHaveStopped)) return missing;
 
             lastProgress = progress;
             await Task.Delay(pause, token).ConfigureAwait(false);

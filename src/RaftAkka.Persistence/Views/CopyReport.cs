@@ -15,6 +15,9 @@ internal sealed record CopyReport(string Place, ReadOnlyMemory<byte> Selection)
     /// <summary>A copy that runs reports at least this often.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
+    /// <summary>How long a report shows that its copy runs.</summary>
+    public static readonly TimeSpan Lifetime = 2 * Interval;
+
     /// <summary>A copy that has not reported for this time counts as stopped.</summary>
     public static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(60);
 

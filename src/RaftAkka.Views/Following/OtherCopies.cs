@@ -15,7 +15,7 @@ namespace RaftAkka.Views.Following;
 internal sealed class OtherCopies(string view, TimeSpan maxLag, TimeProvider clock)
 {
     /// <summary>The journal keeps a dead copy's last report, and a restore brings old ones back.</summary>
-    public static readonly TimeSpan ReportLifetime = 2 * CopyReport.Interval;
+    public static readonly TimeSpan ReportLifetime = CopyReport.Lifetime;
 
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromMilliseconds(500);
 

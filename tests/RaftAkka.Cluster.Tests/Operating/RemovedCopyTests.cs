@@ -3,6 +3,7 @@ using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Views;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
+using RaftAkka.Testing;
 
 namespace RaftAkka.Cluster.Tests.Operating;
 
@@ -32,4 +33,23 @@ public sealed class RemovedCopyTests
         Assert.Equal(isRemoved ? 1 : 0, found.Count);
         Assert.InRange(id.Value.Length, 1, 64);
     }
+
+    [Fact]
+    public void A_copy_has_stopped_only_if_it_is_removed_and_has_missed_its_reports()
+    {
+        var clock = new ManualClock();
+        var (gone, member) = (Reported("a.n4", second: 100), Reported("b.n1", second: 100));
+        var watch = new RemovedCopyWatch([new(gone, new("n4"))], clock);
+
+        Assert.False(watch.HasStopped(gone, [gone, Reported("b.n1", second: 110)]));
+        Assert.True(watch.HasStopped(gone, [gone, Reported("b.n1", second: 130)]));
+
+        clock.Advance(CopyReport.Lifetime + TimeSpan.FromSeconds(1));
+        Assert.True(watch.HasStopped(gone, [gone]));
+        Assert.False(watch.HasStopped(member, [member]));
+        Assert.False(watch.HasStopped(Reported("a.n4", second: 101), [member]));
+    }
+
+    private static ListedCopy Reported(string id, int second) =>
+        new("sums", id, new CopyReport("a folder", default) { Time = second * TimeSpan.TicksPerSecond });
 }

@@ -58,7 +58,15 @@ public sealed class RunningApplicationTests : IAsyncLifetime, IDisposable
         // The removed copy reports once more before it stops.
         await _shop.StopAsync(2);
         await ReportAsOldReleaseAsync($"{OldCopy}.{_shop.IdOf(2)}");
+        var journal = new JournalClient(_shop.Copy(0).Client);
+        var removed = await RemovedCopy.FindAsync(_shop.Copy(0).Client, journal, default);
         await _shop.Tool.LinesAsync("views", "forget", "sums", GoneCopy, "--cluster", "shop");
+
+        // A copy that reports during a purge still runs, and has to confirm it.
+        await ReportAsOldReleaseAsync($"{OldCopy}.{_shop.IdOf(2)}");
+        Assert.Contains(
+            await journal.PurgeViewsAsync(TimeSpan.Zero, default, removed),
+            problem => problem.Contains(OldCopy, StringComparison.Ordinal));
         var purge = await _shop.Tool.RunAsync("purge", "--cluster", "shop");
         Assert.True(purge.Status == 0, purge.Error);
         Assert.Contains("Not covered: the view 'sums' of the removed", purge.Error, StringComparison.Ordinal);
