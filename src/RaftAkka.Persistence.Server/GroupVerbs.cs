@@ -131,11 +131,15 @@ internal sealed class GroupVerbs(ToolConsole console)
         ClientTarget target, bool isJson, Func<IMemberCommands, Task<int>> verb, CancellationToken stop)
     {
         await using var finder = new GroupFinder(target, console);
-        var clients = (await RequireGroupsAsync(finder, "Nothing was done.", stop)).Clients;
+        var found = await RequireGroupsAsync(finder, "Nothing was done.", stop);
+        var clients = found.Clients;
         var journal = clients[0].Settings.Group == GroupFinder.Leases
             ? null
             : new JournalClient(clients[0].Client);
-        return await verb(new GroupMembers([.. clients.Select(ServerGroup.Of)], journal, isJson, console));
+        return await verb(new GroupMembers([.. clients.Select(ServerGroup.Of)], journal, isJson, console)
+        {
+            MayLackGroup = found.MayLackGroup,
+        });
     }
 
     // The journal comes before the search, because its call waits for servers that have yet to start.

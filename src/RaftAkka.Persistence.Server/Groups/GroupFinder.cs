@@ -11,7 +11,11 @@ namespace RaftAkka.Persistence.Server.Groups;
 /// <summary>The groups at an address, the journal first.</summary>
 /// <param name="Clients">A client of each.</param>
 /// <param name="Silence">If no server has answered, the reasons. Then the groups are unknown.</param>
-internal sealed record FoundGroups(IReadOnlyList<RaftCommands> Clients, string? Silence = null);
+internal sealed record FoundGroups(IReadOnlyList<RaftCommands> Clients, string? Silence = null)
+{
+    /// <summary>Whether the servers may have a group that has no client here.</summary>
+    public bool MayLackGroup { get; init; }
+}
 
 /// <summary>
 /// Finds out whether the servers at an address have a journal alone, or the two groups of an application. A
@@ -43,11 +47,11 @@ internal sealed class GroupFinder : IAsyncDisposable
         var ask = new Question(_target.Timeout ?? timeout, TakesName: !IsClusterNamed(), stop);
         var journal = await AskAsync(First, ask);
         if (_target.Group is not null || First.Settings.Group == Leases)
-            return new([journal.Client], journal.Silence);
+            return new([journal.Client], journal.Silence) { MayLackGroup = journal.Groups.Count != 1 };
 
         // The journal has passed the check of the name. The leases beside it may have another one.
         if (journal.Groups.Contains(Leases))
-            return new([journal.Client, await BesideAsync(journal, Leases, ask)]);
+            return new([journal.Client, (await BesideAsync(journal, Leases, ask)).Client]);
         if (journal.Groups.Count > 0) return new([journal.Client]);
 
         return journal.Silence is null ? await FindInOldServersAsync(journal, ask)
@@ -68,14 +72,14 @@ internal sealed class GroupFinder : IAsyncDisposable
     private async Task<FoundGroups> FindInOldServersAsync(Answer journal, Question ask)
     {
         var timeout = _target.Timeout ?? RaftCommands.DefaultStatusTimeout;
-        var leases = await AskAsync(Open(journal, Leases), ask with { Timeout = timeout, TakesName = true });
+        var leases = await BesideAsync(journal, Leases, ask with { Timeout = timeout });
         if (leases.Silence is null) return new([journal.Client, leases.Client]);
 
         _console.Warn([
             $"Servers before 0.5.0 do not name their groups, and no group {Leases} has answered, so this "
             + $"command covers only the journal. If they have that group, repeat it with --group {Leases}.",
         ]);
-        return new([journal.Client]);
+        return new([journal.Client]) { MayLackGroup = true };
     }
 
     // The journal may have another name than the default, or its server at the seed may have failed.
@@ -84,27 +88,30 @@ internal sealed class GroupFinder : IAsyncDisposable
         var unknown = new FoundGroups([journal.Client], journal.Silence);
         if (!journal.Status.Servers.Any(server => server.HasAccepted)) return unknown;
 
-        var leases = await AskAsync(Open(journal, Leases), ask);
+        var leases = await AskAsync(Open(journal, Leases, journal.Addresses), ask);
         if (leases.Silence is not null) return unknown;
 
         var name = leases.Groups.Except([Leases]).ToList() is [var only] ? only : First.Settings.Group;
-        return new([await BesideAsync(leases, name, ask), leases.Client]);
+        return new([(await BesideAsync(leases, name, ask)).Client, leases.Client]);
     }
 
-    private async Task<RaftCommands> BesideAsync(Answer known, GroupName group, Question ask) =>
-        (await AskAsync(Open(known, group), ask with { TakesName = true })).Client;
-
-    // The groups share their addresses, and the seed's server of this group may be down.
-    private RaftCommands Open(Answer known, GroupName group)
+    private async Task<Answer> BesideAsync(Answer known, GroupName group, Question ask)
     {
-        string[] addresses =
-        [
-            .. known.Status.Servers.Select(server => server.Address)
-                .Union(known.Status.Outsiders.Select(server => server.Address))
-                .Where(address => address.Length > 0),
-        ];
-        return Open(known.Client.Settings with { Group = group, Seeds = addresses });
+        try
+        {
+            // The groups share their addresses, and the seed's server of this group may be down.
+            return await AskAsync(Open(known, group, known.Addresses), ask with { TakesName = false });
+        }
+        catch (QueryFailedException) when (known.AddressesThatAnswered.Length > 0)
+        {
+            // Another cluster may have taken the address of a member that is gone.
+            var own = Open(known, group, known.AddressesThatAnswered);
+            return await AskAsync(own, ask with { TakesName = true });
+        }
     }
+
+    private RaftCommands Open(Answer known, GroupName group, string[] seeds) =>
+        Open(known.Client.Settings with { Group = group, Seeds = seeds });
 
     private RaftCommands Open(RaftClientSettings settings)
     {
@@ -132,6 +139,11 @@ internal sealed class GroupFinder : IAsyncDisposable
     {
         public List<GroupName> Groups => [.. Reports.SelectMany(report => report.Groups).Distinct()];
 
+        public string[] Addresses => WithOutsiders(Status.Servers);
+
+        public string[] AddressesThatAnswered =>
+            WithOutsiders(Status.Servers.Where(server => server.Status is not null));
+
         // A copy that is starting may have only its journal yet.
         public bool IsEnough => Groups.Contains(Leases) || Status.HasQuorum || Status.Servers.All(
             server => server.IsReachable || !server.IsAsked || server.DialFailure is not null);
@@ -141,5 +153,12 @@ internal sealed class GroupFinder : IAsyncDisposable
 
         private IEnumerable<ServerStatus> Reports =>
             Status.Servers.Select(server => server.Status).OfType<ServerStatus>().Concat(Status.Outsiders);
+
+        private string[] WithOutsiders(IEnumerable<MemberStatus> members) =>
+        [
+            .. members.Select(server => server.Address)
+                .Union(Status.Outsiders.Select(server => server.Address))
+                .Where(address => address.Length > 0),
+        ];
     }
 }

@@ -24,6 +24,9 @@ internal sealed class GroupMembers(
 {
     private readonly GroupOutcomes _outcomes = new(groups, isJson, console);
 
+    /// <inheritdoc cref="FoundGroups.MayLackGroup"/>
+    public bool MayLackGroup { get; init; }
+
     public async Task<int> ListAsync(CancellationToken stop)
     {
         var (rosters, failure) = await AskAllAsync(stop);
@@ -116,7 +119,7 @@ internal sealed class GroupMembers(
         }
         finally
         {
-            _outcomes.Write(remains.ToJson(), remains.Notes());
+            _outcomes.Write(remains.ToJson(), remains.Notes(MayLackGroup ? groups[0].Name : null));
         }
 
         return ExitCode.Done;

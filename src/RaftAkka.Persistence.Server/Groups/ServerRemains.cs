@@ -47,10 +47,14 @@ internal sealed class ServerRemains(ServerId server, string? address, ClusterId 
         }
     }
 
-    public IEnumerable<string> Notes()
+    /// <param name="onlyGroup">The group that it has left, if it may be a member of another.</param>
+    public IEnumerable<string> Notes(GroupName? onlyGroup)
     {
-        yield return $"{server} is removed. Stop it, and delete these folders. They may hold erased data, "
-            + "and no purge covers or waits for them:";
+        var advice = onlyGroup is { } group
+            ? $"{server} is removed from group {group}. Keep it and its data while it is a member of another "
+                + "group. After that, stop it"
+            : $"{server} is removed. Stop it";
+        yield return $"{advice}, and delete these folders. They may hold erased data that no purge covers:";
         yield return $"  the data directory of {server}{(address is null ? "" : $", at {address}")}";
         foreach (var copy in _removed) yield return $"  {copy}";
         if (_withoutServer.Count == 0) yield break;

@@ -48,7 +48,10 @@ internal sealed class StatusCollector(
     private readonly Dictionary<string, DialFailure?> _asked = new(StringComparer.Ordinal);
     private readonly HashSet<string> _answered = new(StringComparer.OrdinalIgnoreCase);
     private readonly StatusAnswers _answers = new(members);
-    private readonly SortedDictionary<ServerId, ClientRefused> _refusals = [];
+    private readonly SortedDictionary<ServerId, string> _refusals = [];
+
+    // Not by server, because two clusters may have the same ids.
+    private readonly HashSet<ClusterId?> _refusingClusters = [];
     private TimeSpan? _otherSeedsDeadline;
 
     private IReadOnlyList<MemberAddress> Members => _answers.Members;
@@ -120,7 +123,8 @@ internal sealed class StatusCollector(
 
     private void OnRefused(ClientRefused refused)
     {
-        _refusals[refused.Server] = refused;
+        _refusals[refused.Server] = refused.Reason;
+        _refusingClusters.Add(refused.Cluster);
         NoteSender();
         EndIfComplete();
     }
@@ -182,9 +186,8 @@ internal sealed class StatusCollector(
 
     private void Refuse()
     {
-        if (_refusals.Values.Select(refusal => refusal.Cluster).Distinct().ToList() is [var other])
-            call.OtherCluster = other;
-        call.Refuse(string.Join(" ", _refusals.Values.Select(refusal => refusal.Reason).Distinct()));
+        if (_refusingClusters.Count == 1) call.OtherCluster = _refusingClusters.Single();
+        call.Refuse(string.Join(" ", _refusals.Values.Distinct()));
     }
 
     private ClusterStatus Combine()
@@ -270,7 +273,7 @@ internal sealed class StatusCollector(
     {
         var failure = FailureAt(address);
         var timeout = $"The server did not answer within {Units.Duration(call.Timeout)}.";
-        var problem = server is { } id && _refusals.TryGetValue(id, out var refusal) ? refusal.Reason
+        var problem = server is { } id && _refusals.TryGetValue(id, out var refusal) ? refusal
             : failure is not null ? $"Cannot connect: {failure.Reason}."
             : server is null && Host.Dials.HasAccepted(address) ? $"{timeout} {LastError.NoServerAt(address, settings)}."
             : timeout + Host.Dials.NoteOn(address);

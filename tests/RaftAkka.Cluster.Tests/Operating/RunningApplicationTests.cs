@@ -84,6 +84,21 @@ public sealed class RunningApplicationTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_removal_from_one_group_does_not_advise_deleting_the_data_of_the_other()
+    {
+        _shop.Servers = 1;
+        await _shop.StartAsync(0);
+        await _shop.AwaitVotersAsync(1);
+        await _shop.Tool.LinesAsync("member", "add", "--replica", "n9", _shop.Addresses[1]);
+
+        var half = await _shop.Tool.RunAsync("member", "remove", "n9", "--group", "leases");
+        var whole = await _shop.Tool.RunAsync("member", "remove", "n9");
+
+        Assert.Contains("n9 is removed from group leases. Keep it", half.Out, StringComparison.Ordinal);
+        Assert.Contains("n9 is removed. Stop it", whole.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_tool_finds_a_renamed_journal_and_checks_a_name_that_it_is_given()
     {
         _shop.Servers = 1;
