@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
@@ -126,6 +127,7 @@ public static class SharedSystemHosting
     /// <param name="configure">Changes the options afterwards; null to leave them.</param>
     /// <returns>The same builder.</returns>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
+    [OverloadResolutionPriority(-1)]   // Otherwise a released call with new() and null would be ambiguous.
     public static AkkaConfigurationBuilder WithRaftClientInSharedSystem(
         this AkkaConfigurationBuilder builder, IConfigurationSection section,
         Action<RaftClientOptions>? configure = null)

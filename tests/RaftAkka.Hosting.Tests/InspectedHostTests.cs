@@ -18,7 +18,6 @@ using RaftAkka.Hosting.Leadership;
 using RaftAkka.Hosts;
 using RaftAkka.KeyValue;
 using RaftAkka.Persistence;
-using RaftAkka.Settings;
 using RaftAkka.Testing;
 using RaftAkka.Views;
 
@@ -43,7 +42,7 @@ public sealed class InspectedHostTests : IDisposable
             .WithActors((system, _) => system.GetRaftClient())),
         ["WithRaftInSharedSystem"] = (services, data) => services.AddAkka("shop", akka => akka
             .WithRaftInSharedSystem(options => Server(options, data))
-            .WithRaftClientInSharedSystem(new RaftClientSettings { Cluster = new("shop"), Seeds = [Address] })
+            .WithRaftClientInSharedSystem(new() { Cluster = new("shop"), Seeds = [Address] }, null)
             .WithActors((system, _) => system.GetRaftClient())),
         ["WithRaftLease"] = (services, _) => services.AddAkka("shop", akka => akka
             .AddHocon($"raft {{ cluster-id = shop, client.seeds = [\"{Address}\"] }}", HoconAddMode.Prepend)
