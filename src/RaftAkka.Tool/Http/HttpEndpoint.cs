@@ -135,7 +135,7 @@ internal sealed class HttpEndpoint : IAsyncDisposable
         var (status, text) = context.Request.Path.Value switch
         {
             "/health/live" => Format(new(health.Outage is { Severity: ProblemSeverity.Failed } failure ? [failure] : [])),
-            "/health/ready" => Format(await health.ReportAsync(context.RequestAborted)),
+            "/health/ready" => Format(await health.ReportForClientsAsync(context.RequestAborted)),
             _ => (HttpStatusCode.NotFound, "Not found. There are /, /metrics, /health/live and /health/ready."),
         };
         context.Response.StatusCode = (int)status;

@@ -5,6 +5,7 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Server.Messages;
 using RaftAkka.Telemetry;
+using RaftAkka.Tls;
 
 namespace RaftAkka.Hosting.Health;
 
@@ -65,6 +66,20 @@ internal sealed class GroupHealth(RaftHost host, GroupName group)
         var warnings = await WarningsAsync(timeout, stop).ConfigureAwait(false);
         return new ProblemReport(obstacle is null ? warnings : [obstacle, .. warnings]);
     }
+
+    /// <summary>
+    /// The report of a process that only runs this server. Its readiness sends new clients to the server, so
+    /// a certificate that fails their connections prevents it. An application serves without those.
+    /// </summary>
+    public async Task<ProblemReport> ReportForClientsAsync(CancellationToken stop) =>
+        ForClients(await ReportAsync(stop).ConfigureAwait(false), host.Certificates);
+
+    /// <inheritdoc cref="ReportForClientsAsync"/>
+    public static ProblemReport ForClients(ProblemReport report, SystemCertificates certificates) =>
+        certificates.Fault is { } fault
+            ? new ProblemReport(report.Problems.Except([ProblemCode.Certificate.Degraded(fault)])
+                .Prepend(ProblemCode.Certificate.NotReady(fault)))
+            : report;
 
     /// <summary>
     /// The problems that do not prevent readiness: those of the host, such as its certificates, and the

@@ -19,8 +19,8 @@ internal sealed class SystemCertificates(ITimeProvider clock)
     public string? Fault => _stores.Select(one => one.Store.Fault).FirstOrDefault(fault => fault is not null);
 
     /// <summary>
-    /// The fault, and each certificate that is not valid, or expires soon. Even a fault only degrades a
-    /// server: its open connections still work, and the certificates of all servers often end together.
+    /// The fault, and each certificate that is not valid, or expires soon. Even a fault only degrades an
+    /// application: open connections still work, and the certificates of all servers often end together.
     /// </summary>
     public IEnumerable<Problem> Problems => _stores
         .SelectMany(one => one.Store.Current.Review.ProblemsAt(clock.Now))
