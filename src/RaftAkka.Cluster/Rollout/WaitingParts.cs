@@ -8,8 +8,8 @@ namespace RaftAkka.Cluster.Rollout;
 
 /// <summary>
 /// Finds the <see cref="ClusterPart"/>s of this copy that do not work yet. A region that all copies have is
-/// about to reach its coordinator, so it delays the start. A part that another copy lacks may need the rest
-/// of a rollout, and that waits for this copy's readiness. So such a part only degrades the copy.
+/// about to reach its coordinator, so it delays the start for a while. A part that another copy lacks may
+/// need the rest of a rollout, and that waits for this copy's readiness. So it only degrades the copy.
 /// </summary>
 /// <remarks>It asks other copies only Akka's <c>Identify</c>, which every release answers.</remarks>
 internal sealed class WaitingParts : IExtension
@@ -23,7 +23,16 @@ internal sealed class WaitingParts : IExtension
     // For each part that has worked, the oldest copy at that time. Nobody is asked again until that changes.
     private readonly ConcurrentDictionary<ClusterPart, UniqueAddress> _workedWith = new();
 
+    // For each region that has never worked, when this copy was first up without its coordinator.
+    private readonly ConcurrentDictionary<ClusterPart, TimeSpan> _waitingSince = new();
+
     private WaitingParts(ExtendedActorSystem system) => _system = system;
+
+    /// <summary>
+    /// How long a region delays the start. A coordinator that cannot start is missing on all copies, and the
+    /// release with the fix must still roll out.
+    /// </summary>
+    public TimeSpan GracePeriod { get; set; } = TimeSpan.FromMinutes(1);
 
     public static WaitingParts Of(ActorSystem system) => system.WithExtension<WaitingParts, Provider>();
 
@@ -95,11 +104,24 @@ internal sealed class WaitingParts : IExtension
 
     // Coordinators move in every deploy, and the regions hold their messages meanwhile. A proxy delays no
     // start, because the copies of two roles could wait for each other.
-    private Problem? NoCoordinator(ClusterPart part) => part.Region is null || _workedWith.ContainsKey(part)
-        ? null
-        : new Problem(
-            Coordinator, part.IsProxy ? ProblemSeverity.Degraded : ProblemSeverity.DelaysStart,
-            $"The {part.Name} has not reached its coordinator yet.");
+    private Problem? NoCoordinator(ClusterPart part)
+    {
+        if (part.Region is null || _workedWith.ContainsKey(part)) return null;
+
+        var text = $"The {part.Name} has not reached its coordinator yet.";
+        return part.IsProxy || IsOverdue(part)
+            ? Coordinator.Degraded(text)
+            : new Problem(Coordinator, ProblemSeverity.DelaysStart, text);
+    }
+
+    // The wait for the other copies at the first start does not count.
+    private bool IsOverdue(ClusterPart part)
+    {
+        if (Akka.Cluster.Cluster.Get(_system).SelfMember.Status != MemberStatus.Up) return false;
+
+        var now = _system.Scheduler.MonotonicClock;
+        return now - _waitingSince.GetOrAdd(part, now) >= GracePeriod;
+    }
 
     // Null if the member does not answer.
     private async Task<bool?> HasPartAsync(Member member, ClusterPart part, CancellationToken stop)

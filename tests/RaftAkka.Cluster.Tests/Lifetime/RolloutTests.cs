@@ -2,9 +2,10 @@ using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Cluster.Projections;
+using RaftAkka.Cluster.Rollout;
 using RaftAkka.Cluster.Tests.Groups;
-using RaftAkka.Cluster.Tests.HandOver;
 using RaftAkka.Testing;
 
 using static Microsoft.Extensions.Diagnostics.HealthChecks.HealthStatus;
@@ -15,6 +16,7 @@ namespace RaftAkka.Cluster.Tests.Lifetime;
 public sealed class RolloutTests
 {
     private const string Ready = "raft-cluster";
+    private const string NoCoordinator = "'broken' has not reached its coordinator";
 
     private static readonly IMessageExtractor Extractor =
         HashCodeMessageExtractor.Create(4, message => message as string);
@@ -77,19 +79,26 @@ public sealed class RolloutTests
     }
 
     [Fact]
-    public async Task A_copy_waits_for_the_coordinator_of_a_region_that_all_copies_have()
+    public async Task A_copy_waits_only_a_while_for_the_coordinator_of_a_region_that_all_copies_have()
     {
         await using var copies = new Copies();
-        var oldest = await copies.StartAsync(0, akka => akka.AddHocon(
-            $"akka.cluster.singleton.use-lease = refused-lease\n{RefusedLease.Section}",
-            HoconAddMode.Prepend));
-        await oldest.AwaitHealthAsync(Ready, Unhealthy, "'tallies' has not reached its coordinator");
+        var oldest = await copies.StartAsync(0, AddBrokenRegion);
+        await oldest.AwaitHealthAsync(Ready, Unhealthy, NoCoordinator);
 
-        var next = await copies.StartAsync(1, akka => AddInvoices(akka, role: null));
+        var next = await copies.StartAsync(1, akka => AddBrokenRegion(AddInvoices(akka, role: null)));
+        await next.AwaitHealthAsync(Ready, Unhealthy, NoCoordinator, "'invoices' waits");
 
-        await next.AwaitHealthAsync(
-            Ready, Unhealthy, "'tallies' has not reached its coordinator", "'invoices' waits");
+        foreach (var copy in new[] { oldest, next })
+        {
+            WaitingParts.Of(copy.Services.GetRequiredService<ActorSystem>()).GracePeriod = TimeSpan.Zero;
+            await copy.AwaitHealthAsync(Ready, Degraded, NoCoordinator);
+        }
     }
+
+    // Its coordinator fails at each start.
+    private static void AddBrokenRegion(AkkaConfigurationBuilder akka) => akka.WithShardRegion<Broken>(
+        "broken", _ => Props.Empty, Extractor,
+        new ShardOptions { StateStoreMode = StateStoreMode.Persistence, JournalPluginId = "missing" });
 
     private static void InRole(AkkaConfigurationBuilder akka) =>
         akka.AddHocon("akka.cluster.roles = [web]", HoconAddMode.Prepend);
@@ -106,6 +115,8 @@ public sealed class RolloutTests
             .WithProjection("sales", (_, _) => Task.CompletedTask, options => options.Role = role);
 
     private struct Invoices;
+
+    private struct Broken;
 
     private struct Billing;
 
