@@ -219,7 +219,7 @@ internal sealed class ClientSessions : UntypedActor
         Refuse(
             $"{_settings.Server} belongs to group '{_settings.Group}' of cluster '{_settings.Cluster}', but the client "
             + $"expects group '{group}' of cluster '{cluster}'. Correct the client's cluster and group, or "
-            + "its seeds; raftakka takes the cluster's name with --cluster.",
+            + "its seeds; the tools take the cluster's name with --cluster.",
             isFinal: true, _settings.Cluster);
         return false;
     }

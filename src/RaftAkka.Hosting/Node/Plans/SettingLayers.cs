@@ -22,7 +22,7 @@ internal sealed class SettingLayers(params IReadOnlyList<SettingValues> sources)
     /// <summary>The name of a setting in its source.</summary>
     public string NameOf(string key) => SourceOf(key)?.Names.GetValueOrDefault(key) ?? InHocon(key);
 
-    /// <summary>Whether somebody has chosen a setting's value.</summary>
+    /// <summary>Whether a source gives the setting a value.</summary>
     public bool IsSet(string key)
     {
         if (SourceOf(key) is not { } source || HoconTree.Find(Config.Root, InHocon(key)) is not { } value)

@@ -56,7 +56,7 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
         return Add(name, child => found.Values.Add(new(key, child.Path, Hocon(child, WithSeconds))));
     }
 
-    /// <summary>Adds a section that somebody else reads.</summary>
+    /// <summary>Adds a section that another reader takes.</summary>
     public SettingsSection Ignore(string name) => Section(name, _ => { });
 
     /// <summary>Adds the settings of a server, and of TLS.</summary>
