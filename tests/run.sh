@@ -147,12 +147,12 @@ run_tests() {
 }
 
 run_everything() {
-  local idle alone waiting first second rest name second_lane lanes
+  local idle alone waiting first second rest name second_lane third_lane
   # These do not depend on real time.
   idle="RaftAkka.Simulation RaftAkka.Protocol.Tests $sweeps"
   # This starts many servers at once, with time limits. So only the idle jobs run beside it.
   alone=RaftAkka.Processes
-  # These mostly wait, and together need less than two cores. So they run at the same time.
+  # These mostly wait. So they run in turn, in a third lane beside the others.
   waiting='RaftAkka.Coordination.Tests RaftAkka.Etcd.Tests RaftAkka.Hosting.Tests'
   # The others often wait, so they run in two lanes. Each lane begins with long projects, then takes what is left.
   # The tests that build applications come early, because the compiler's server ends after ten idle minutes.
@@ -168,8 +168,12 @@ run_everything() {
   $all && stage format $when_idle .ci/format &
   stage publish publish
   export RAFTAKKA=${RAFTAKKA:-$published/raftakka}
-  # These mostly wait for a slow link, or for a server's start.
-  prefix=tests/isolated.sh run_tests $s3 &
+  {
+    # These mostly wait for a slow link, or for a server's start.
+    prefix=tests/isolated.sh run_tests $s3
+    run_tests $waiting
+  } &
+  third_lane=$!
   run_tests $second $rest &
   second_lane=$!
   run_tests $first
@@ -178,13 +182,7 @@ run_everything() {
   $all && stage etcd env -u DOTNET_EnableWriteXorExecute -u DOTNET_TC_CallCountThreshold BUILT=1 \
     tests/etcd/run.sh quick
   run_tests $rest
-  wait $second_lane
-  lanes=()
-  for name in $waiting; do
-    run_tests "$name" &
-    lanes+=($!)
-  done
-  wait "${lanes[@]}"
+  wait $second_lane $third_lane
   run_tests $alone
   wait
 }
