@@ -26,7 +26,9 @@ internal sealed class BackupWithoutQuorum : Breakage
 {
     public override bool Filter(SimulatedServer server, IActorRef receiver, ref Envelope envelope)
     {
-        if (envelope.Message is ConfirmLeadership) envelope = new(new AskCommitState(), envelope.Sender);
-        return true;
+        if (envelope.Message is not ConfirmLeadership) return true;
+
+        envelope.Sender.Tell(LeadershipConfirmed.Instance);
+        return false;
     }
 }

@@ -29,14 +29,11 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
     private const int PieceBytesMax = 4 * 1024 * 1024;
 
     private readonly TargetSuccession _succession = new(context);
+    private Tenure _tenure = new Tenure.Following();
+    private RoundStep _step = new RoundStep.Resting();
+    private NextRound _next;
     private ICancelable? _timer;
-    private Term? _term;
     private Term? _firstTerm;   // Of the first leader that the server has known since its start.
-    private PieceWriter? _writer;
-    private DateTimeOffset? _roundBegan;   // Null between rounds.
-    private bool _isWanted;   // Whether the next round follows at once.
-    private bool _isDoubted;   // Whether the next round chooses the history again.
-    private Action<LogSlice>? _onRead;
 
     public static Props Props(ArchivingContext context, IActorRef log, IActorRef[] listeners) =>
         Akka.Actor.Props.Create(() => new LogShipper(context, log, listeners))
@@ -48,19 +45,28 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
 
     protected override void OnReceive(object message)
     {
-        switch (message)
+        switch (message, _step)
         {
-            case ViewChanged changed: OnView(changed.View); break;
-            case RoundDue: BeginRound(); break;
-            case ShipNow:
-                _writer?.Seal();
+            case (ViewChanged changed, _): OnView(changed.View); break;
+            case (RoundDue, _): BeginRound(); break;
+            case (ShipNow, _):
+                (_tenure as Tenure.Writing)?.Writer.Seal();
                 BeginRound();
                 break;
-            case ChooseAgain: _isDoubted = true; break;
-            case LeadershipConfirmed: context.Server.Tell(new AskCommitState()); break;
-            case LeadershipNotConfirmed or CommitState { Leads: null }: OnNotLeading(); break;
-            case CommitState state: Attempt(() => OnLeading(state)); break;
-            case LogRead read: Attempt(() => _onRead!(read.Entries)); break;
+            case (ChooseAgain, _):
+                if (_tenure is Tenure.Writing(var term, var writer))
+                    _tenure = new Tenure.Doubting(term, writer);
+                break;
+            case (LeadershipConfirmed, RoundStep.Confirming(var began)):
+                _step = new RoundStep.AskingCommit(began);
+                context.Server.Tell(new AskCommitState());
+                break;
+            case (LeadershipNotConfirmed or CommitState { Leads: null }, _): OnNotLeading(); break;
+            case (CommitState state, RoundStep.AskingCommit(var began)):
+                Attempt(() => OnLeading(new Round(state, began)));
+                break;
+            case (LogRead read, RoundStep.Comparing step): Attempt(() => OnRead(step, read.Entries)); break;
+            case (LogRead read, RoundStep.Collecting step): Attempt(() => OnRead(step, read.Entries)); break;
             default: Unhandled(message); break;
         }
     }
@@ -68,28 +74,35 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
     private void OnView(ClusterView view)
     {
         if (view.Leader is not null) _firstTerm ??= view.Term;
-        if (view.Leader == context.Settings.Server ? view.Term != _term : _term is not null) BeginRound();
+        Term? leads = view.Leader == context.Settings.Server ? view.Term : null;
+        if (leads != _tenure.Term) BeginRound();
     }
 
     private void BeginRound()
     {
-        _isWanted = _roundBegan is not null;
-        if (_isWanted) return;
+        if (_step is not RoundStep.Resting)
+        {
+            _next = NextRound.AtOnce;
+            return;
+        }
 
         SetTimer(context.PieceInterval);
-        _roundBegan = BackupName.Truncate(Scheduler.Now);
+        _step = new RoundStep.Confirming(BackupName.Truncate(Scheduler.Now));
         context.Server.Tell(ConfirmLeadership.Instance);
     }
 
     private void EndRound()
     {
-        (_roundBegan, _onRead) = (null, null);
-        if (_isWanted) BeginRound();
+        _step = new RoundStep.Resting();
+        if (_next == NextRound.OnTimer) return;
+
+        _next = NextRound.OnTimer;
+        BeginRound();
     }
 
     private void EndRoundAndPause(TimeSpan pause)
     {
-        _isWanted = false;
+        _next = NextRound.OnTimer;
         SetTimer(pause);
         EndRound();
     }
@@ -107,64 +120,71 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
 
     private void OnNotLeading()
     {
-        Leave();
-        _term = null;
+        LeaveFor(new Tenure.Following());
         context.Health.Forget(BackupJob.Log);
         EndRound();
     }
 
-    private void Leave()
+    private void LeaveFor(Tenure next)
     {
         _succession.EndWatch();
-        if (_writer is null) return;
+        if (_tenure is Tenure.Writing)
+        {
+            context.Health.OnShipped(null);
+            foreach (var listener in listeners) listener.Tell(new ShippingEnded());
+        }
 
-        _writer = null;
-        context.Health.OnShipped(null);
-        foreach (var listener in listeners) listener.Tell(new ShippingEnded());
+        _tenure = next;
     }
 
-    private void OnLeading(CommitState state)
+    private void OnLeading(Round round)
     {
         // Another leader may have written meanwhile.
-        if (state.Leads != _term || _isDoubted || _writer?.HasLostItsEnd() == true) Leave();
-        (_term, _isDoubted) = (state.Leads, false);
-        if (_writer is null) ChooseHistory(state, lost: null);
-        else Collect(state, []);
+        if (round.State.Leads != _tenure.Term || _tenure is Tenure.Doubting
+            || (_tenure is Tenure.Writing present && present.Writer.HasLostItsEnd()))
+            LeaveFor(new Tenure.Choosing(round.State.Leads));
+
+        if (_tenure is Tenure.Writing writing) Collect(new(round, writing.Writer, [], Bytes: 0));
+        else ChooseHistory(round, lost: null);
     }
 
-    /// <param name="state">The server's state.</param>
+    /// <param name="round">The round.</param>
     /// <param name="lost">
     /// The history that this leader has written, and whose next entries it has compacted.
     /// </param>
-    private void ChooseHistory(CommitState state, HistoryId? lost)
+    private void ChooseHistory(Round round, HistoryId? lost)
     {
-        var target = _succession.Read(state);
-        if (target is not { Head: { } head, Piece.End: var end } || head.Id == lost)
-            BeginHistory(state, target, lost);
-        else if (end.Id.Index > state.Commit.Index)
-            OnCompared(isInLog: false);
-        else if (end.Id.Index == state.Base.Index)
-            OnCompared(end.Id == state.Base);
+        var (state, target) = (round.State, _succession.Read(round.State));
+        var comparison = new RoundStep.Comparing(round, target, lost);
+        if (target is not { Head: { } head, Piece.End.Id: var end } || head.Id == lost)
+            BeginHistory(round, target, lost);
+        else if (end.Index > state.Commit.Index)
+            OnCompared(comparison, isInLog: false);
+        else if (end.Index == state.Base.Index)
+            OnCompared(comparison, isInLog: end == state.Base);
         else
-            Read(state, end.Id.Index, end.Id.Index, own =>
-            {
-                if (own is [var entry]) OnCompared(LogPosition.Of(entry).Matches(end));
-                else BeginHistory(state, target, lost);   // The entry is compacted.
-            });
+            Read(comparison, state, end.Index, end.Index);
+    }
 
-        void OnCompared(bool isInLog)
-        {
-            if (!isInLog) _succession.OnForked();
-            if (isInLog && target.IsWhole) Continue(state, target.Head!, target.Piece!.End);
-            else BeginHistory(state, isInLog ? target with { Piece = null } : target, lost);
-        }
+    private void OnRead(RoundStep.Comparing step, LogSlice own)
+    {
+        if (own is [var entry]) OnCompared(step, LogPosition.Of(entry).Matches(step.Target.Piece!.End));
+        else BeginHistory(step.Round, step.Target, step.Lost);   // The entry is compacted.
+    }
+
+    private void OnCompared(RoundStep.Comparing step, bool isInLog)
+    {
+        var (round, target, lost) = step;
+        if (!isInLog) _succession.OnForked();
+        if (isInLog && target.IsWhole) Continue(round, target.Head!, target.Piece!.End);
+        else BeginHistory(round, isInLog ? target with { Piece = null } : target, lost);
     }
 
     // The writer of the last piece is gone if this server has followed it, and leads now. But after a start,
     // this cluster may be a copy of an idle one, whose log is the same.
-    private void Continue(CommitState state, BackupHistory head, LogPosition end)
+    private void Continue(Round round, BackupHistory head, LogPosition end)
     {
-        if (_firstTerm <= end.Id.Term || HasEnded(head, pieces: 1.5)) Write(state, head.Id, end);
+        if (_firstTerm <= end.Id.Term || HasEnded(head, pieces: 1.5)) Write(round, head.Id, end);
     }
 
     private bool HasEnded(BackupHistory head, double pieces)
@@ -175,66 +195,68 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
         return false;
     }
 
-    private void BeginHistory(CommitState state, TargetEnd target, HistoryId? lost)
+    private void BeginHistory(Round round, TargetEnd target, HistoryId? lost)
     {
-        var head = target.Head;
+        var (state, head) = (round.State, target.Head);
         if (head is not null && head.Id != lost)
         {
             if (!HasEnded(head, pieces: 2.5)) return;
             if (target.Piece is { } last) _succession.RefuseFork(state, last);
         }
 
-        var history = new HistoryId((head?.Id.Number ?? 0) + 1, state.Founding, _term!.Value);
+        var history = new HistoryId((head?.Id.Number ?? 0) + 1, state.Founding, state.Leads!.Value);
         context.Log.Info(
             LogId.BackupHistoryBegun, "raft {0}: backups go to the new history {1}/{2} in {3}{4}",
             context.Settings.Server, context.Settings.Group, history, context.Target.Location,
             head is null ? "" : $", because this server's log does not continue {head.Id}");
-        Write(state, history, new LogPosition(state.Commit, Checksum: 0));
+        Write(round, history, new LogPosition(state.Commit, Checksum: 0));
     }
 
-    private void Write(CommitState state, HistoryId history, LogPosition end)
+    private void Write(Round round, HistoryId history, LogPosition end)
     {
-        _succession.EndWatch();
-        _writer = new PieceWriter(context, history, end);
-        foreach (var listener in listeners) listener.Tell(new ShippingBegun(_term!.Value, history));
-        Collect(state, []);
+        var (term, writer) = (round.State.Leads!.Value, new PieceWriter(context, history, end));
+        LeaveFor(new Tenure.Writing(term, writer));
+        foreach (var listener in listeners) listener.Tell(new ShippingBegun(term, history));
+        Collect(new(round, writer, [], Bytes: 0));
     }
 
-    private void Collect(CommitState state, List<LogEntry> entries, int bytes = 0)
+    private void Collect(RoundStep.Collecting step)
     {
-        var reached = entries.Count > 0 ? entries[^1].Index : _writer!.End.Id.Index;
-        if (reached >= state.Commit.Index)
+        var (round, writer, entries, bytes) = step;
+        var reached = entries.Count > 0 ? entries[^1].Index : writer.End.Id.Index;
+        if (reached >= round.State.Commit.Index)
         {
-            Store(state, entries, _roundBegan!.Value);
+            Store(step, round.Time);
         }
         else if (bytes >= PieceBytesMax
             && entries.FindLast(entry => entry.Time is not null)?.Time is { } time)
         {
             // The rest was acknowledged after the last of these entries was created.
-            _isWanted = true;
-            Store(state, entries, time.AddMilliseconds(-1));
+            _next = NextRound.AtOnce;
+            Store(step, time.AddMilliseconds(-1));
         }
         else
         {
-            Read(state, reached.Next, state.Commit.Index, read =>
-            {
-                entries.AddRange(read);
-                if (read.IsEmpty) OnCompacted(state);
-                else Collect(state, entries, bytes + read.RecordBytes);
-            });
+            Read(step, round.State, reached.Next, round.State.Commit.Index);
         }
     }
 
-    private void OnCompacted(CommitState state)
+    private void OnRead(RoundStep.Collecting step, LogSlice read)
     {
-        var lost = _writer!.History;
-        Leave();
-        ChooseHistory(state, lost);
+        if (read.IsEmpty)   // The entries are compacted.
+        {
+            LeaveFor(new Tenure.Choosing(_tenure.Term));
+            ChooseHistory(step.Round, lost: step.Writer.History);
+            return;
+        }
+
+        step.Entries.AddRange(read);
+        Collect(step with { Bytes = step.Bytes + read.RecordBytes });
     }
 
-    private void Store(CommitState state, List<LogEntry> entries, DateTimeOffset time)
+    private void Store(RoundStep.Collecting step, DateTimeOffset time)
     {
-        var piece = _writer!.Append(entries, time, state);
+        var piece = step.Writer.Append(step.Entries, time, step.Round.State);
         context.Succeed(BackupJob.Log);
         context.Health.OnShipped(piece);
         foreach (var listener in listeners) listener.Tell(new Shipped(piece));
@@ -242,9 +264,9 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
         EndRound();
     }
 
-    private void Read(CommitState state, LogIndex from, LogIndex to, Action<LogSlice> then)
+    private void Read(RoundStep step, CommitState state, LogIndex from, LogIndex to)
     {
-        _onRead = then;
+        _step = step;
         log.Tell(new ReadLog(from, to, ReadBytesMax, Token: nameof(LogShipper))
         {
             Replaceable = state.Replaceable,
