@@ -106,6 +106,14 @@ public sealed class StateLabelTests : IDisposable
         Assert.Equal(label, LabelFoundIn(label, "23=63AC020100"));
     }
 
+    // Those releases compute it with a header that they encode again, from the fields that they know.
+    [Theory]
+    [InlineData(null), InlineData(0L), InlineData(300L), InlineData(long.MaxValue - 1)]
+    public void A_label_leaves_a_file_the_checksum_that_earlier_releases_expect(long? lastOffset) =>
+        Assert.Equal(
+            WriteBackup(label: default, "23=03AC020100").Checksum,
+            WriteBackup(new StateLabel(StateKind.Journal, lastOffset), "23=03AC020100").Checksum);
+
     private static void WritePairs(string pairs, Stream state)
     {
         using var writer = new BinaryWriter(state);
@@ -124,18 +132,20 @@ public sealed class StateLabelTests : IDisposable
     /// <returns>The label that a reader finds.</returns>
     private StateLabel LabelFoundIn(StateLabel label, string pairs)
     {
-        var head = new SnapshotHead(new EntryId(new Term(1), new LogIndex(1)), default) { Label = label };
-        using (var file = File.Create(Path.Combine(_root, FixtureWriter.BackupName)))
-        {
-            var header = new SnapshotFileHeader(new ClusterId("old"), new GroupName("raft"), head);
-            var encoder = new SnapshotEncoder(header, file.Write);
-            using (var sessions = new SessionTable().Capture())
-                sessions.WriteTo(encoder.Begin(SnapshotSection.Sessions));
-            WritePairs(pairs, encoder.Begin(SnapshotSection.Machine));
-            encoder.Finish();
-        }
-
+        WriteBackup(label, pairs);
         using var place = ReadOnlyDisk.Unlocked(_root);
         return Backup.Open(place, FixtureWriter.BackupName).ReadLabel();
+    }
+
+    private StoredSnapshot WriteBackup(StateLabel label, string pairs)
+    {
+        var head = new SnapshotHead(new EntryId(new Term(1), new LogIndex(1)), default) { Label = label };
+        using var file = File.Create(Path.Combine(_root, FixtureWriter.BackupName));
+        var header = new SnapshotFileHeader(new ClusterId("old"), new GroupName("raft"), head);
+        var encoder = new SnapshotEncoder(header, file.Write);
+        using (var sessions = new SessionTable().Capture())
+            sessions.WriteTo(encoder.Begin(SnapshotSection.Sessions));
+        WritePairs(pairs, encoder.Begin(SnapshotSection.Machine));
+        return encoder.Finish();
     }
 }

@@ -26,7 +26,8 @@ namespace RaftAkka.Snapshots;
 ///       170  i64  size of the checkpoint
 ///       178  u8   the <see cref="StateKind"/>; releases before 0.5.0 write 0, and ignore it
 ///       179  i64  a journal's last offset plus 1; 0 if there is none
-///       187       zeros
+///       187  u32  cancels the bytes 178..186 out of every CRC-32C that covers them
+///       191       zero
 ///       192       the configuration
 ///
 /// blocks, first those of the sessions, then those of the state machine; each
@@ -50,6 +51,7 @@ internal sealed record SnapshotFileHeader(ClusterId Cluster, GroupName Group, Sn
     private const int NameBytes = 65;
     private const int CheckpointOffset = 170;
     private const int LabelOffset = 178;
+    private const int LabelBytes = 9;
 
     private static ReadOnlySpan<byte> Magic => "RaftSnap"u8;
 
@@ -62,8 +64,7 @@ internal sealed record SnapshotFileHeader(ClusterId Cluster, GroupName Group, Sn
         Magic.CopyTo(bytes);
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(8), Head.CheckpointBytes is null ? Version : CheckpointVersion);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(CheckpointOffset), Head.CheckpointBytes ?? 0);
-        bytes[LabelOffset] = Head.Label.Kind.Number;
-        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(LabelOffset + 1), (Head.Label.LastOffset + 1) ?? 0);
+        WriteLabel(bytes.AsSpan(LabelOffset), Head.Label);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(16), Head.Last.Term.Value);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(24), Head.Last.Index.Value);
         BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(32), Head.Configuration.Length);
@@ -122,6 +123,18 @@ internal sealed record SnapshotFileHeader(ClusterId Cluster, GroupName Group, Sn
         {
             if (stated != actual) throw errors.Damaged(at, $"its {what} has checksum {actual:x8}, expected {stated:x8}");
         }
+    }
+
+    // Earlier releases verify a file by encoding its header again, without the label. So the label must not
+    // change the file's checksum. A CRC is linear: bytes that are followed by their own share of it count
+    // like zeros. Damage to those bytes still changes the CRC.
+    private static void WriteLabel(Span<byte> place, StateLabel label)
+    {
+        var ofZeros = Crc32C.Compute(place[..LabelBytes]);
+        place[0] = label.Kind.Number;
+        BinaryPrimitives.WriteInt64LittleEndian(place[1..], (label.LastOffset + 1) ?? 0);
+        var share = Crc32C.Compute(place[..LabelBytes]) ^ ofZeros;
+        BinaryPrimitives.WriteUInt32LittleEndian(place[LabelBytes..], share);
     }
 
     private static StateLabel ReadLabel(ReadOnlySpan<byte> place) => new(
