@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Cluster;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Hosting;
@@ -84,6 +85,11 @@ public sealed class RolloutTests
         await using var copies = new Copies();
         var oldest = await copies.StartAsync(0, AddBrokenRegion);
         await oldest.AwaitHealthAsync(Ready, Unhealthy, NoCoordinator);
+
+        // A copy's age counts from when it is up, and the check says the same before that.
+        var cluster = Akka.Cluster.Cluster.Get(oldest.Services.GetRequiredService<ActorSystem>());
+        await Within.Eventually(
+            "up", () => Task.FromResult(cluster.SelfMember.Status), status => status == MemberStatus.Up);
 
         var next = await copies.StartAsync(1, akka => AddBrokenRegion(AddInvoices(akka, role: null)));
         await next.AwaitHealthAsync(Ready, Unhealthy, NoCoordinator, "'invoices' waits");
