@@ -99,6 +99,25 @@ public sealed class RunningApplicationTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_change_that_one_group_refuses_says_so_and_can_be_repeated()
+    {
+        _shop.Servers = 1;
+        await _shop.StartAsync(0);
+        await _shop.AwaitVotersAsync(1);
+        await _shop.Tool.LinesAsync(
+            "member", "add", "--replica", "n8", _shop.Addresses[1], "--group", "leases");
+        string[] addition = ["member", "add", "--replica", "n9", _shop.Addresses[1]];
+
+        var half = await _shop.Tool.RunAsync(addition);
+        await _shop.Tool.LinesAsync("member", "remove", "n8", "--group", "leases");
+        var whole = await _shop.Tool.RunAsync(addition);
+
+        Assert.Equal((1, 0), (half.Status, whole.Status));
+        Assert.Matches("only one group.\ngroup raft: done.\ngroup leases: .*n8.*\nRepeat", half.Error);
+        Assert.Equal(3, whole.Out.Split(_shop.Addresses[1]).Length);
+    }
+
+    [Fact]
     public async Task The_tool_finds_a_renamed_journal_and_checks_a_name_that_it_is_given()
     {
         _shop.Servers = 1;
