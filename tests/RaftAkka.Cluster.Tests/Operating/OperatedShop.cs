@@ -57,6 +57,11 @@ internal sealed class OperatedShop : IDisposable
         listed => listed.Out.Split(" voter ").Length == (2 * count) + 1
             && !listed.Out.Contains("in progress", StringComparison.Ordinal));
 
+    /// <summary>Makes a copy lead both groups. On a busy machine, another may win the election.</summary>
+    /// <returns>The output of the transfer that has succeeded.</returns>
+    public async Task<string> MakeLeaderAsync(int number, JournalTool tool) => (await Within.Eventually(
+        "the transfer ends", () => tool.RunAsync("transfer", IdOf(number)), ended => ended.Status == 0)).Out;
+
     public Task StopAllAsync() => StopAsync([.. _running.Keys]);
 
     public void Dispose() => _folder.Dispose();

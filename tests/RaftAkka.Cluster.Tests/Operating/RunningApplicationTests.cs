@@ -31,7 +31,7 @@ public sealed class RunningApplicationTests : IAsyncLifetime, IDisposable
         await _shop.AwaitVotersAsync(3);
         await _shop.Copy(0).WriteAsync(OperatedShop.Account, "opened");
 
-        var raftakka = new JournalTool("--seed", _shop.Addresses[0], "--cluster", "shop")
+        var raftakka = new JournalTool("--seed", _shop.Addresses[0], "--cluster", "shop", "--timeout", "1m")
         {
             Program = (console, _) => new(console, new(RaftCommands.ConnectAsync, null!, null!, null!)),
         };
@@ -148,7 +148,8 @@ public sealed class RunningApplicationTests : IAsyncLifetime, IDisposable
               access = [{ names = ["CN=all"], roles = [peer, read, write, admin] }] }
             """;
         await File.WriteAllTextAsync(_shop["client.conf"], $"raft {{ {tls} }}");
-        var tool = new JournalTool("--config", _shop["client.conf"], "--seed", _shop.Addresses[0]);
+        var tool = new JournalTool(
+            "--config", _shop["client.conf"], "--seed", _shop.Addresses[0], "--timeout", "1m");
         (_shop.Servers, _shop.Hocon) = (1, $"akka.raft-cluster {{ auto-initialize = off\n{tls} }}");
         await _shop.StartAsync(0);
 
@@ -159,10 +160,9 @@ public sealed class RunningApplicationTests : IAsyncLifetime, IDisposable
         _shop.Servers = 2;
         await _shop.StartAsync(1);
         await tool.LinesAsync("member", "add", _shop.IdOf(1), _shop.Addresses[1]);
-        var moved = await Within.Eventually(
-            "the transfer ends", () => tool.RunAsync("transfer", _shop.IdOf(1)), ended => ended.Status == 0);
+        var moved = await _shop.MakeLeaderAsync(1, tool);
 
-        Assert.Equal(3, moved.Out.Split($"{_shop.IdOf(1)} is ").Length);
+        Assert.Equal(3, moved.Split($"{_shop.IdOf(1)} is ").Length);
     }
 
     [Fact]

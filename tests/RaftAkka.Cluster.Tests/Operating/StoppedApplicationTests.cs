@@ -29,7 +29,7 @@ public sealed class StoppedApplicationTests : IAsyncLifetime, IDisposable
         await _shop.StartAsync(0, 1, 2);
         await _shop.AwaitVotersAsync(3);
         await _shop.Copy(0).WriteAsync(OperatedShop.Account, Opened);
-        await _shop.Tool.LinesAsync("transfer", _shop.IdOf(0));
+        await _shop.MakeLeaderAsync(0, _shop.Tool);
         await _shop.StopAsync(0, 1, 2);
         var (journal, leases) = (Path.Combine(First, "journal"), Path.Combine(First, "leases"));
 
