@@ -1,8 +1,12 @@
 using System.Diagnostics.CodeAnalysis;
+using Akka.Actor;
 using Akka.Persistence.Query;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Cluster.Tests.Groups;
+using RaftAkka.Persistence;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Testing;
 using RaftAkka.Views;
 using Shop;
 
@@ -34,6 +38,7 @@ public sealed class ViewReadinessTests : IAsyncLifetime
         var built = await StartAsync(0, _ => Task.CompletedTask);
         await CountingEntity.AddAsync(built, "a");
         await built.AwaitHealthAsync(Ready, Healthy);
+        await AwaitReportOfBuildAsync(built);
 
         var building = await StartAsync(1, _ => _mayBuild.Task);
         await CountingEntity.AddAsync(building, "a");
@@ -78,6 +83,16 @@ public sealed class ViewReadinessTests : IAsyncLifetime
         static Task FailAtBad(EventEnvelope envelope) => envelope.PersistenceId == "bad"
             ? throw new InvalidOperationException("a bad event")
             : Task.CompletedTask;
+    }
+
+    // Other copies learn of a build only from the journal, and a copy that has been ready once stays so.
+    private static async Task AwaitReportOfBuildAsync(IHost copy)
+    {
+        var system = copy.Services.GetRequiredService<ActorSystem>();
+        var journal = new JournalClient(RaftPersistence.Get(system).GetClient());
+        await Within.Eventually(
+            "the journal knows of the build", () => journal.ListViewsAsync(default),
+            listing => listing.Copies.Exists(listed => listed.Report is { IsBuilt: true, Failure: "" }));
     }
 
     private Task<IHost> StartAsync(int copy, Func<EventEnvelope, Task> handle) =>
