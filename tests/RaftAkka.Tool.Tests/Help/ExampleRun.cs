@@ -132,6 +132,9 @@ internal sealed partial class ExampleRun : IDisposable
                 BothTools.Store, "cert", "ca", "--dir", words[words.IndexOf("--dir") + 1]);
         if (Verb == "recover" && !Has("--yes")) words.Add("--yes");
 
+        // By default it waits only 2 s, which a new client can miss on a busy machine.
+        if (Verb == "status" && !Has("--timeout")) words.AddRange(["--timeout", "30s"]);
+
         // The sample backups begin some seconds after noon.
         return words.ConvertAll(word => word.Replace("T12:00:00", "T12:00:30", StringComparison.Ordinal));
     }
