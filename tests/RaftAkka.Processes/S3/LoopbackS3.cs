@@ -18,6 +18,10 @@ internal static class LoopbackS3
     public static readonly string[] Keys =
         [$"AWS_ACCESS_KEY_ID={AccessKey}", $"AWS_SECRET_ACCESS_KEY={Secret}"];
 
+    // A test sets these in this process, which can happen while another one starts the executable.
+    private static readonly string[] SetByTests =
+        ["AWS_ENDPOINT_URL_S3", "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"];
+
     /// <summary>Whether loopback is the only network, so that no mistake can reach a real service.</summary>
     public static bool IsIsolated { get; } = NetworkInterface.GetAllNetworkInterfaces()
         .SelectMany(device => device.GetIPProperties().UnicastAddresses)
@@ -34,7 +38,7 @@ internal static class LoopbackS3
     {
         RequireIsolation();
         var inherited = Environment.GetEnvironmentVariables().Keys.Cast<string>()
-            .Where(name => name.StartsWith("AWS_", StringComparison.Ordinal));
+            .Where(name => name.StartsWith("AWS_", StringComparison.Ordinal)).Union(SetByTests);
         return RunningTool.StartProgram(
             "env",
             [
