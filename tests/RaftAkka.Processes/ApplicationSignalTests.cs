@@ -13,6 +13,8 @@ public sealed class ApplicationSignalTests : IDisposable
         akka.cluster.split-brain-resolver.stable-after = 3600 s
         """;
 
+    private const string EndlessDelay = "akka.raft-cluster.stop-delay = 3600 s";
+
     private readonly TempFolder _folder = new();
     private readonly ConcurrentQueue<string> _log = new();
     private readonly DeploySetup _setup;
@@ -55,12 +57,9 @@ public sealed class ApplicationSignalTests : IDisposable
     [FactOn(Systems.Linux)]
     public async Task The_last_copy_does_not_wait_for_the_load_balancer()
     {
-        using var copy = Start(_setup with { Hocon = "akka.raft-cluster.stop-delay = 3600 s" });
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        using var copy = Start(_setup with { Hocon = EndlessDelay });
         await AwaitLineAsync("Now listening on");
-        await Within.Eventually(
-            "it is ready", () => http.GetAsync($"http://{_setup.Hosts[0].Http}/ready"),
-            answer => answer.IsSuccessStatusCode);
+        await AwaitReadinessAsync();
 
         copy.Signal("TERM");
 
@@ -72,7 +71,7 @@ public sealed class ApplicationSignalTests : IDisposable
     public async Task Sighup_stops_the_copy_in_order_as_it_does_in_Akka()
     {
         using var copy = Start();
-        await AwaitLineAsync("Now listening on");
+        await AwaitLineAsync("Application started");
 
         copy.Signal("HUP");
 
@@ -80,15 +79,37 @@ public sealed class ApplicationSignalTests : IDisposable
         Assert.Equal(0, copy.ExitCode);
     }
 
+    [FactOn(Systems.Linux)]
+    public async Task A_copy_with_its_own_handler_for_sighup_goes_on()
+    {
+        using var copy = Start(_setup, "--Reloads=true");
+        await AwaitLineAsync("Application started");
+
+        copy.Signal("HUP");
+
+        // The application's handler is the last to run.
+        await AwaitLineAsync("has reloaded");
+        await AwaitReadinessAsync();
+    }
+
     private Child Start() => Start(_setup);
 
     // Under nohup, a copy would inherit that SIGHUP is ignored.
-    private Child Start(DeploySetup setup) => new(
-        _folder["copy.log"], ["env", "--default-signal=HUP", .. setup.CommandOf(0, release: 1)], line =>
+    private Child Start(DeploySetup setup, params string[] flags) => new(
+        _folder["copy.log"], ["env", "--default-signal=HUP", .. setup.CommandOf(0, release: 1), .. flags],
+        line =>
         {
             _log.Enqueue(line);
             return false;
         });
+
+    private async Task AwaitReadinessAsync()
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        await Within.Eventually(
+            "it is ready", () => http.GetAsync($"http://{_setup.Hosts[0].Http}/ready"),
+            answer => answer.IsSuccessStatusCode);
+    }
 
     private Task AwaitLineAsync(string text) => Within.Eventually(
         $"the log says '{text}'", () => _log.Any(line => line.Contains(text, StringComparison.Ordinal)));

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Hosting;
@@ -7,7 +8,8 @@ using Akka.Streams.Dsl;
 using Wallets;
 
 // An ordinary service: it keeps all defaults, and never retries. Do not work around a failed request here.
-// Settings: --urls and --Address; optionally --Servers, either --Data or --Postgres, --Hocon, --Jobs, --Adds.
+// Settings: --urls and --Address; optionally --Servers, either --Data or --Postgres, --Hocon, --Jobs, --Adds,
+// and --Reloads.
 var builder = WebApplication.CreateBuilder(args);
 builder.Logging
     .AddSimpleConsole(console => (console.SingleLine, console.TimestampFormat) = (true, "HH:mm:ss.fff "))
@@ -21,6 +23,10 @@ IBackend backend =
     : builder.Configuration["Postgres"] is { } sql ? new StockBackend(sql, servers ?? address, address)
     : new MemoryBackend(servers ?? address, address);
 var additions = new Additions(builder.Configuration["Adds"]?.Split(',') ?? []);
+
+using var reloads = builder.Configuration.GetValue("Reloads", defaultValue: false)
+    ? PosixSignalRegistration.Create(PosixSignal.SIGHUP, Reload)
+    : null;
 
 builder.Services.AddHealthChecks();
 builder.Services.AddAkka("wallets", akka =>
@@ -64,6 +70,12 @@ new Thread(() =>
 { IsBackground = true }.Start();
 
 app.Run();
+
+static void Reload(PosixSignalContext signal)
+{
+    signal.Cancel = true;
+    Console.WriteLine("The service has reloaded.");
+}
 
 static async Task<IResult> AskAsync<T>(IRequiredActor<Wallet> wallets, IWalletCommand command)
 {

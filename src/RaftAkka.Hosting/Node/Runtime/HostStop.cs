@@ -7,6 +7,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting.Systems;
+using RaftAkka.Platform;
 
 namespace RaftAkka.Hosting.Runtime;
 
@@ -25,6 +26,10 @@ internal sealed class HostStop
 
     /// <summary>Akka's own hook would run its whole shutdown before the host learns of the signal.</summary>
     public static readonly Config Settings = $"{HookKey} = off";
+
+    // An earlier handler of the application would run after ours, too late to keep the node running. Only the
+    // first node of a process asks, because the next would find the first one's handler.
+    private static readonly Lazy<bool> WasHangUpTaken = new(() => UnixSignals.IsTaken(UnixSignals.HangUp));
 
     private readonly ActorSystem _system;
     private readonly IHostApplicationLifetime? _host;
@@ -57,7 +62,7 @@ internal sealed class HostStop
         var services = ApplicationSystem.ServicesOf(system);
         var stop = new HostStop(system, services, delay);
         var signal = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => stop.OnSignal());
-        var hangUp = stop._replacesAkkasHook
+        var hangUp = stop._replacesAkkasHook && !WasHangUpTaken.Value
             ? PosixSignalRegistration.Create(PosixSignal.SIGHUP, stop.OnHangUp)
             : null;
         AppDomain.CurrentDomain.ProcessExit += stop.OnProcessExit;
@@ -104,7 +109,7 @@ internal sealed class HostStop
     // Akka's hook also stops the node at SIGHUP, which a host leaves to kill the process.
     private void OnHangUp(PosixSignalContext signal)
     {
-        if (signal.Cancel) return;   // The application has its own use for the signal.
+        if (signal.Cancel) return;   // A later handler of the application has taken it.
 
         signal.Cancel = _host is not null;
         if (_host is null) StopActorSystem();

@@ -20,6 +20,9 @@ internal static class UnixSignals
 
     public static bool IsIgnored(int signal) => Exist && HandlerOf(signal) == Ignore;
 
+    /// <summary>Whether the process handles or ignores a signal.</summary>
+    public static bool IsTaken(int signal) => Exist && HandlerOf(signal) != Default;
+
     /// <summary>
     /// Makes a write beyond the process's file size limit fail with EFBIG, which the log handles. By default
     /// the signal SIGXFSZ would end the process without a message. A handler of the application stays in place.
