@@ -1,9 +1,12 @@
 using Akka.Actor;
 using Akka.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
 using RaftAkka.Cluster.Groups;
 using RaftAkka.Cluster.Lifetime;
 using RaftAkka.Hosting.Runtime;
+using RaftAkka.Hosting.Systems;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster;
@@ -20,6 +23,7 @@ internal static class LifetimeHosting
         return builder
             .AddHocon(HostStop.Settings, HoconAddMode.Append)
             .AddHocon(ConfigSections.Part(RaftCluster.DefaultConfiguration(), phase), HoconAddMode.Append)
+            .WithExtension<SignalProvider>()
             .WithStart((system, _) => OrderStop(system))
             .WithHealthCheck("raft-cluster", (system, _, stop) => CheckHealthAsync(system, stop));
     }
@@ -51,5 +55,13 @@ internal static class LifetimeHosting
     {
         var report = await Readiness.ReportAsync(system, stop).ConfigureAwait(false);
         return report.ToResult("This node is a member of the Akka cluster.");
+    }
+
+    // An extension starts earlier than any action of the builder.
+    private sealed class SignalProvider : ExtensionIdProvider<SignalDuringStart>
+    {
+        public override SignalDuringStart CreateExtension(ExtendedActorSystem system) => new(
+            system, ApplicationSystem.ServicesOf(system).GetService<IHostApplicationLifetime>(),
+            StopDelayOf(system));
     }
 }

@@ -114,8 +114,8 @@ public static class RaftClusterHosting
             .AddHocon(
                 $$"""akka.remote.dot-netty.tcp { hostname = "{{bound}}", port = 0{{published}} }""",
                 HoconAddMode.Append)
-            .WithExtension<RaftClusterProvider>()
             .WithRaftFormation()
+            .WithExtension<RaftClusterProvider>()   // Afterwards, so that the servers' start holds SIGTERM.
             .WithRaftPersistence(journal => journal.Journal = options.Journal)
             .WithReminders()
             .WithStart((system, _) =>

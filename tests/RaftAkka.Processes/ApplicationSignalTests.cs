@@ -44,13 +44,14 @@ public sealed class ApplicationSignalTests : IDisposable
     [FactOn(Systems.Linux)]
     public async Task Sigterm_during_the_start_ends_the_process_cleanly()
     {
-        using var copy = Start();
+        using var copy = Start(_setup with { Hocon = EndlessDelay });
         await AwaitLineAsync("This node hosts Raft servers");
 
         copy.Signal("TERM");
 
         await copy.WaitForExitAsync().WaitAsync(Within.Deadline);
         Assert.DoesNotContain(_log, line => line.Contains("Unhandled exception", StringComparison.Ordinal));
+        Assert.DoesNotContain(_log, line => line.Contains("failed to start", StringComparison.Ordinal));
         Assert.Equal(0, copy.ExitCode);
     }
 
