@@ -20,8 +20,8 @@ internal sealed record NodeArguments(
     /// <summary>The values of <c>--set</c>, each as <c>KEY=VALUE</c>; null if there are none.</summary>
     public IReadOnlyList<string>? Settings { get; init; }
 
-    /// <summary>The environment's variables; null for those of this process.</summary>
-    public IConfiguration? Environment { get; init; }
+    /// <summary>The environment over <c>appsettings.json</c>; null for those of this process.</summary>
+    public IConfiguration? Configuration { get; init; }
 
     /// <summary>Finds the server among <c>raft.servers</c>. By default it waits for no DNS record.</summary>
     public AddressSearch Search { get; init; } = new() { Timeout = TimeSpan.Zero };

@@ -10,12 +10,15 @@ using RaftAkka.Tool.Cli;
 namespace RaftAkka.Tool.Node;
 
 /// <summary>
-/// The sources that take precedence over a server's file: the environment, and <c>--set</c>.
+/// The sources that take precedence over a server's file: <c>appsettings.json</c>, the environment, and
+/// <c>--set</c>.
 /// </summary>
 internal static partial class NodeOverrides
 {
     // Not Raft: a server may inherit the variables that are meant for an application with AddRaft.
     public const string Section = "RaftNode";
+
+    private const string JsonFile = "appsettings.json";
 
     public static Option<string[]> MakeOption() => new("--set")
     {
@@ -39,16 +42,45 @@ internal static partial class NodeOverrides
             given[$"{Section}:{NameOf(key)}"] = value;
         }
 
-        var environment = arguments.Environment
-            ?? new ConfigurationBuilder().AddEnvironmentVariables().Build();
-        var root = new ConfigurationBuilder().AddConfiguration(environment)
+        var configuration = arguments.Configuration ?? ReadConfiguration(Environment.CurrentDirectory);
+        var root = new ConfigurationBuilder().AddConfiguration(configuration)
             .AddInMemoryCollection(given).Build();
         var found = new SectionValues();
         new SettingsSection(found, root).OfServer().OfEtcd().Read(root.GetSection(Section));
         found.CheckLists(root);
-        SettingRules.Require($"The section {Section} of the environment and of --set", found.Mistakes);
+        SettingRules.Require(
+            $"The section {Section} of {JsonFile}, the environment and --set", found.Mistakes);
         var values = found.Below([]);
         return values with { Warnings = [.. values.Warnings, .. DroppedMembers(values.Config, file)] };
+    }
+
+    /// <summary>The environment of this process over a folder's <c>appsettings.json</c>.</summary>
+    /// <exception cref="RaftConfigurationException">The file names the section, but is no JSON.</exception>
+    public static IConfiguration ReadConfiguration(string folder)
+    {
+        var (builder, path) = (new ConfigurationBuilder(), Path.Combine(folder, JsonFile));
+        if (NamesSection(path)) builder.AddJsonFile(path);
+        try
+        {
+            return builder.AddEnvironmentVariables().Build();
+        }
+        catch (InvalidDataException e)
+        {
+            throw new RaftConfigurationException(path, [e.GetBaseException().Message]);
+        }
+    }
+
+    // A server may start in the folder of another program, whose file must not stop it.
+    private static bool NamesSection(string path)
+    {
+        try
+        {
+            return File.ReadAllText(path).Contains($"\"{Section}", StringComparison.OrdinalIgnoreCase);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
     }
 
     // members.n1=ADDRESS looks like the change of one member.
@@ -56,7 +88,7 @@ internal static partial class NodeOverrides
     {
         var (given, inFile) = (CountIn(overrides), CountIn(file));
         if (given > 0 && given < inFile)
-            yield return $"The members from the environment and --set ({given}) replace all {inFile} of the "
+            yield return $"The members from {Section} and --set ({given}) replace all {inFile} of the "
                 + "file. To change one of them, repeat the others.";
 
         static int CountIn(Config config) =>

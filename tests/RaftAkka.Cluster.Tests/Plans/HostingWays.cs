@@ -33,7 +33,7 @@ internal static class HostingWays
     private const string OfAkka = $"prepended code {Configured} hocon appended file root";
     private const string OfCluster = $"journal {OfAkka}";
     private const string OfHocon = "hocon file root";
-    private const string OfTool = "flags set environment config file root";
+    private const string OfTool = "flags set environment json config file root";
 
     private static readonly Config Defaults = RaftCluster.DefaultConfiguration()
         .WithFallback(ConfigurationFactory.Default());
@@ -167,7 +167,7 @@ internal static class HostingWays
             Address = flags.GetValueOrDefault("address"),
             Listen = flags.GetValueOrDefault("listen"),
             Settings = [.. inputs.Pairs("set").Select(pair => $"{pair.Name}={pair.Value}")],
-            Environment = inputs.Configuration(NodeOverrides.Section),
+            Configuration = inputs.Configuration(NodeOverrides.Section),
         };
         var node = NodeFile.Load(arguments, machine);
         facts.Add("server", node.Settings, node.Config, node.Warnings);

@@ -1,3 +1,6 @@
+using System.Text;
+using Microsoft.Extensions.Configuration;
+using RaftAkka.Settings;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Node;
@@ -48,13 +51,37 @@ public sealed class ToolOverrideTests : IDisposable
         Assert.Equal(warns, string.Concat(node.Warnings).Contains("replace all 3", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void A_server_takes_its_section_of_appsettings_json()
+    {
+        var json = """{ /* A comment. */ "RaftNode": { "ReplacesEmpty": true } }""";
+        File.WriteAllText(_folder["appsettings.json"], json, Encoding.UTF8);
+
+        var arguments = Arguments("") with { Configuration = NodeOverrides.ReadConfiguration(_folder.Path) };
+
+        Assert.True(NodeFile.Load(arguments).Settings.ReplacesEmpty);
+    }
+
+    [Fact]
+    public void A_broken_appsettings_json_only_stops_a_server_whose_section_it_has()
+    {
+        File.WriteAllText(_folder["appsettings.json"], """{ "Logging": """);
+        Assert.False(NodeOverrides.ReadConfiguration(_folder.Path).GetSection("RaftNode").Exists());
+
+        File.WriteAllText(_folder["appsettings.json"], """{ "RaftNode": """);
+        var refused = Assert.Throws<RaftConfigurationException>(
+            () => NodeOverrides.ReadConfiguration(_folder.Path));
+
+        Assert.Contains(_folder["appsettings.json"], refused.Message, StringComparison.Ordinal);
+    }
+
     private NodeArguments Arguments(string environment, params string[] settings)
     {
         var inputs = new PlanInputs($"{ThreeMembers} | {environment}", _folder.Path);
         return new(inputs.WriteFile()!, null, null, null, StopOnInputEnd: false)
         {
             Settings = settings,
-            Environment = inputs.Configuration(NodeOverrides.Section),
+            Configuration = inputs.Configuration(NodeOverrides.Section),
         };
     }
 }
