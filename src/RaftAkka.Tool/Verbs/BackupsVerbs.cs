@@ -85,7 +85,7 @@ internal static class BackupsVerbs
             if (result.GetValue(json)) WriteJson(groups, console);
             else WriteTable(groups, console);
 
-            var problems = groups.Select(ProblemOfLatest).OfType<string>().ToList();
+            var problems = groups.Select(group => group.ProblemOfLatest).OfType<string>().ToList();
             if (problems.Count > 0) throw ToolException.Failed(string.Join('\n', problems));
             return ExitCode.Done;
         });
@@ -170,19 +170,6 @@ internal static class BackupsVerbs
         if (!RestoreTimes.TryParse(result.Tokens[0].Value, out var time))
             result.AddError($"invalid time '{result.Tokens[0].Value}': expected {RestoreTimes.Expected}.");
         return new RestoreMoment(time);
-    }
-
-    private static string? ProblemOfLatest(BackupCatalogue group)
-    {
-        try
-        {
-            group.PlansForLatest();
-            return null;
-        }
-        catch (UnusableBackupException problem)
-        {
-            return problem.Message;
-        }
     }
 
     private static void WriteTable(IEnumerable<BackupCatalogue> groups, ToolConsole console)

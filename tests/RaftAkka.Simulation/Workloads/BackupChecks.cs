@@ -71,16 +71,15 @@ internal sealed class BackupChecks
     public void AwaitLatest()
     {
         var committed = _world.Protocol.CommittedIndex;
-        Await(
-            () => Catalogue is { Head: { Runs: [.., { FullBackups: [.., var full] } run] } head }
-                && head.IsVerified(full) && run.Last.Index >= committed
-                && Catalogue.Ranges.Last().Run.Last == run.Last,
-            CatchesUp);
+        var hasCaughtUp = RunUntil(
+            () => Catalogue is { LatestRun: { } run, Head: { } head }
+                && head.IsVerified(run.FullBackups[^1]) && run.Last.Index >= committed);
         foreach (var entry in _pieces.SelectMany(piece => piece.Entries))
             _world.Violations.Require(
                 entry.Index <= _world.Protocol.CommittedIndex
                     && LogPosition.Of(entry) == LogPosition.Of(At(entry.Index)),
                 OnlyCommitted, $"a piece has {entry}");
+        Require(hasCaughtUp, CatchesUp);
         if (_world.Violations.Any) return;
 
         var restored = Restore(moment: null);
@@ -111,7 +110,7 @@ internal sealed class BackupChecks
 
         var present =
             Catalogue.Histories.SelectMany(history => history.Objects).Select(name => name.Path).ToArray();
-        Await(() => !_target.Names.Intersect(present).Any(), Expires);
+        Require(RunUntil(() => !_target.Names.Intersect(present).Any()), Expires);
     }
 
     private static bool HasGoodBackup(BackupCatalogue catalogue) => catalogue.Histories.Any(
@@ -126,15 +125,16 @@ internal sealed class BackupChecks
         new(_committed.FindLastIndex(one => one.At < time) + 1);
 
     // A catalogue after every event would take most of the run's time.
-    private void Await(Func<bool> condition, string promise)
+    private bool RunUntil(Func<bool> condition)
     {
         var end = _world.Loop.Now + Patience;
         while (!condition() && _world.Loop.Now < end && !_world.Violations.Any)
             _world.Run(TimeSpan.FromMilliseconds(200));
-        _world.Violations.Require(
-            _world.Violations.Any || condition(), promise,
-            $"the target has {string.Join(' ', _target.Names)}");
+        return condition();
     }
+
+    private void Require(bool holds, string promise) => _world.Violations.Require(
+        _world.Violations.Any || holds, promise, $"the target has {string.Join(' ', _target.Names)}");
 
     /// <summary>Restores a moment, or the latest, and starts a server that replays the log.</summary>
     /// <returns>The last restored entry; null if a wrong clock or damage is rightly named.</returns>

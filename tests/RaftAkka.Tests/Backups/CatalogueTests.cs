@@ -68,20 +68,16 @@ public sealed class CatalogueTests
         Assert.Equal([3, 4, 5, 6, 7, 8], _sample.Read(Catalogue.PlansFor(At(8))[0]));
     }
 
-    [Theory]
-    [InlineData(2, 0x8_0000_0001, 30, "neither succeeds the other")]
-    [InlineData(1, 0x7_0000_0002, 30, "neither succeeds the other")]
-    [InlineData(2, 0x7_0000_0002, 8, "that has a later time")]
-    public void Two_histories_without_a_clear_order_are_named(
-        int number, long founding, int second, string why)
+    [Theory, InlineData(2, 0x8_0000_0001), InlineData(1, 0x7_0000_0002)]
+    public void Two_histories_without_a_clear_order_are_named(int number, long founding)
     {
         _sample.Full(2);
         _sample.Piece(1, 9);
         _sample.History = new HistoryId(number, new FoundingId(founding), new Term(1));
-        _sample.Full(4, second);
-        _sample.Piece(4, 5, second);
+        _sample.Full(4, second: 30);
+        _sample.Piece(4, 5, second: 30);
 
-        Refuses(why, Catalogue.PlansForLatest);
+        Refuses("neither succeeds the other", Catalogue.PlansForLatest);
         Refuses($"{First}", Catalogue.PlansForLatest);
         Refuses($"{_sample.History}", Catalogue.PlansForLatest);
     }
@@ -110,19 +106,6 @@ public sealed class CatalogueTests
         _sample.Target[piece[..^1] + "2"] = [];
 
         Refuses("has the format of a later release", Catalogue.PlansForLatest);
-    }
-
-    [Fact]
-    public void A_moment_that_the_log_passes_twice_is_refused()
-    {
-        _sample.Full(2);
-        _sample.Piece(1, 4);
-        _sample.Ahead = [5, 6];
-        _sample.Piece(4, 6, second: 3606);
-        _sample.Piece(6, 30);
-
-        Refuses("A leader's clock was wrong: entry 5", () => _sample.Read(Catalogue.PlansFor(At(20))[0]));
-        Assert.Equal([3, 4], _sample.Read(Catalogue.PlansFor(At(4))[0]));
     }
 
     [Fact]

@@ -7,6 +7,8 @@ namespace RaftAkka.Tests.Backups;
 
 public sealed class RetentionTests
 {
+    private const int Month = 30 * 86_400;
+
     private readonly SampleTarget _sample = new();
 
     [Fact]
@@ -15,7 +17,7 @@ public sealed class RetentionTests
         var (old, _, _) = (_sample.Full(2), _sample.Full(5), _sample.Full(9));
         var (early, _, _) = (_sample.Piece(1, 4), _sample.Piece(4, 6), _sample.Piece(6, 10));
 
-        Assert.Equal([old.Verified, old, early], ExpiredBefore(8));
+        Assert.Equal([old.Verified, old, early], Expired(retention: 2));
     }
 
     [Fact]
@@ -27,19 +29,19 @@ public sealed class RetentionTests
         _sample.History = Restored;
         _sample.Piece(4, 5, second: 30);
 
-        Assert.Empty(ExpiredBefore(1000));
+        Assert.Empty(Expired(retention: 0));
     }
 
     [Fact]
-    public void An_earlier_history_expires_with_its_last_moment()
+    public void An_earlier_history_expires_when_its_successor_has_run_for_the_retention()
     {
         var (full, piece) = (_sample.Full(2), _sample.Piece(1, 9));
         _sample.History = Restored;
         _sample.Full(4, second: 30);
-        _sample.Piece(4, 5, second: 30);
+        _sample.Piece(4, 5, second: 40);
 
-        Assert.Empty(ExpiredBefore(9));
-        Assert.Equal([full.Verified, full, piece], ExpiredBefore(10));
+        Assert.Empty(Expired(retention: 11));
+        Assert.Equal([full.Verified, full, piece], Expired(retention: 10));
     }
 
     [Fact]
@@ -48,24 +50,57 @@ public sealed class RetentionTests
         var (old, _) = (_sample.Full(2), _sample.Full(4, second: 50));
         var (entries, _) = (_sample.Piece(1, 4), _sample.Piece(4, 4, second: 70));
 
-        Assert.Equal([old.Verified, old, entries], ExpiredBefore(60));
+        Assert.Equal([old.Verified, old, entries], Expired(retention: 10));
     }
 
-    [Theory, InlineData(45, 15), InlineData(1000, 20)]
-    public void Time_without_full_backups_does_not_count(int now, int start)
+    [Theory, InlineData(-Month), InlineData(Month), InlineData(-600), InlineData(600)]
+    public void A_wrong_clock_makes_nothing_expire_while_it_leads_or_afterwards(int offset)
     {
-        foreach (var second in (int[])[10, 20, 30, 40]) _sample.Full(second);
-        var settings = new RaftNodeSettings
+        _sample.Leads(0, 50);
+        _sample.Full(10);
+        _sample.Leads(50, 60, offset);
+        _sample.Full(52);
+        Assert.Empty(Expired(retention: 30).OfType<FullBackupName>());
+
+        _sample.Leads(60, 70);
+        _sample.Full(62);
+        Assert.Empty(Expired(retention: 30).OfType<FullBackupName>());
+    }
+
+    [Fact]
+    public void The_full_backup_of_a_wrong_clock_never_becomes_the_first()
+    {
+        _sample.Leads(0, 20);
+        var first = _sample.Full(1);
+        _sample.Leads(20, 30, -Month);
+        var misdated = _sample.Full(22);
+        _sample.Leads(30, 70);
+        Assert.DoesNotContain(first, Expired(retention: 10));
+
+        _sample.Full(40);
+        Assert.Equal([first, misdated], Expired(retention: 10).OfType<FullBackupName>());
+    }
+
+    [Fact]
+    public void A_jump_of_the_leaders_clock_does_not_count_and_waiting_for_a_full_target_does()
+    {
+        var clock = new RetentionClock(new RaftNodeSettings
         {
             Cluster = default,
             Server = default,
             Members = [],
             DataDirectory = "",
             BackupInterval = TimeSpan.FromSeconds(10),
-            BackupRetention = TimeSpan.FromSeconds(30),
-        };
+            BackupRetention = TimeSpan.FromSeconds(100),
+        });
+        double RetentionAt(int second, int ahead, int piece) => clock.RetentionAt(
+            _sample.Piece(0, piece), At(second + ahead), TimeSpan.FromSeconds(second)).TotalSeconds;
 
-        Assert.Equal(At(start), Retention.Start(_sample.Catalogue, At(now), settings));
+        Assert.Equal(100, RetentionAt(1, ahead: 0, piece: 1));
+        Assert.Equal(700, RetentionAt(2, ahead: 600, piece: 2));
+        Assert.Equal(100, RetentionAt(103, ahead: 600, piece: 3));
+        Assert.Equal(95, RetentionAt(108, ahead: 600, piece: 3));
+        Assert.Equal(80, RetentionAt(1000, ahead: 600, piece: 3));
     }
 
     [Fact]
@@ -78,5 +113,6 @@ public sealed class RetentionTests
         Assert.Equal(covered, Retention.Covered(_sample.Catalogue));
     }
 
-    private BackupName[] ExpiredBefore(int second) => [.. Retention.Expired(_sample.Catalogue, At(second))];
+    private BackupName[] Expired(int retention) =>
+        [.. Retention.Expired(_sample.Catalogue, TimeSpan.FromSeconds(retention))];
 }

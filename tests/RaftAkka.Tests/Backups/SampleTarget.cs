@@ -10,6 +10,8 @@ internal sealed class SampleTarget
     public static readonly HistoryId First = new(1, new FoundingId(0x7_0000_0001), new Term(1));
     public static readonly HistoryId Restored = new(2, First.Founding.Successor(9), new Term(5));
 
+    private readonly Dictionary<int, LogEntry> _entries = [];
+
     public MemoryTarget Target { get; } = new();
 
     /// <summary>The history to which the next objects belong.</summary>
@@ -21,8 +23,8 @@ internal sealed class SampleTarget
     /// <summary>The payload of the next objects' entries.</summary>
     public byte Payload { get; set; }
 
-    /// <summary>The entries whose time is an hour ahead.</summary>
-    public int[] Ahead { get; set; } = [];
+    /// <summary>By how many seconds the clock is wrong that dates the next objects and entries.</summary>
+    public int Offset { get; set; }
 
     public BackupCatalogue Catalogue => BackupCatalogue.Read(Target, Group, CancellationToken.None);
 
@@ -31,7 +33,8 @@ internal sealed class SampleTarget
 
     public PieceName Piece(int after, int last, int? second = null)
     {
-        var name = new PieceName(Group, History, new LogIndex(after), Entry(last).Id, At(second ?? last));
+        var time = At((second ?? last) + Offset);
+        var name = new PieceName(Group, History, new LogIndex(after), Entry(last).Id, time);
         var entries = LogSlice.Of([.. Enumerable.Range(after + 1, last - after).Select(Entry)]);
         Target[name.Path] = new LogPiece(name, LogPosition.Of(Entry(after)), ["h:1"], entries).Encode();
         return name;
@@ -39,7 +42,7 @@ internal sealed class SampleTarget
 
     public FullBackupName Full(int last, int? second = null, bool isVerified = true)
     {
-        var name = new FullBackupName(Group, History, Entry(last).Id, At(second ?? last));
+        var name = new FullBackupName(Group, History, Entry(last).Id, At((second ?? last) + Offset));
         Target[name.Path] = [];
         if (isVerified) Target[name.Verified.Path] = [];
         return name;
@@ -48,7 +51,27 @@ internal sealed class SampleTarget
     public long[] Read(RestorePlan plan) =>
         [.. BackupLog.Read(Target, plan, CancellationToken.None).Select(entry => entry.Index.Value)];
 
-    private LogEntry Entry(int index) => LogEntry.Create(
-        new EntryId(new(Term), new(index)), EntryKind.Commands, [Payload],
-        At(Ahead.Contains(index) ? index + 3600 : index));
+    /// <summary>Fixes the term and time of entries, so that a later leader's pieces have the same.</summary>
+    public void Commit(int after, int last)
+    {
+        for (var index = after + 1; index <= last; index++) _entries[index] = Entry(index);
+    }
+
+    /// <summary>A new leader writes for some seconds, with a piece of each second.</summary>
+    public void Leads(int after, int last, int offset = 0)
+    {
+        Term++;
+        Continues(after, last, offset);
+    }
+
+    /// <summary>The same for the present leader, whose clock may have been set.</summary>
+    public void Continues(int after, int last, int offset = 0)
+    {
+        Offset = offset;
+        Commit(after, last);
+        for (var index = after; index < last; index++) Piece(index, index + 1);
+    }
+
+    private LogEntry Entry(int index) => _entries.GetValueOrDefault(index) ?? LogEntry.Create(
+        new EntryId(new(Term), new(index)), EntryKind.Commands, [Payload], At(index + Offset));
 }

@@ -99,8 +99,8 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         var group = context.Settings.Group;
         var listing = context.Target.List(BackupName.FolderOf(group), context.Stopping);
         var catalogue = new BackupCatalogue(group, listing);
-        var own = catalogue.Ranges.LastOrDefault(range => range.History.Founding == state.Founding);
-        context.Health.OnListed(own?.Run, listing.Count);
+        var own = catalogue.RestorableRuns.LastOrDefault(run => run.History.Founding == state.Founding);
+        context.Health.OnListed(own, listing.Count);
         _large.OnListed(Scheduler.MonotonicClock);
         if (_shipping is { } shipping && shipping.Term == state.Leads) Maintain(catalogue, shipping);
     }

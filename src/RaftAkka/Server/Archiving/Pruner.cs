@@ -6,6 +6,7 @@ namespace RaftAkka.Server.Archiving;
 /// <summary>Deletes what <see cref="Retention"/> chooses, and the uploads of dead processes.</summary>
 internal sealed class Pruner(ArchivingContext context)
 {
+    private readonly RetentionClock _clock = new(context.Settings);
     private HashSet<PieceName> _covered = [];
     private TimeSpan _sweepsAt;
 
@@ -14,9 +15,9 @@ internal sealed class Pruner(ArchivingContext context)
     {
         var before = _covered;
         _covered = [.. Retention.Covered(catalogue)];
-        var start = Retention.Start(catalogue, clock.Now, context.Settings);
+        var retention = _clock.RetentionAt(catalogue.Head?.LastPiece, clock.Now, clock.MonotonicClock);
         var covered = Retention.Covered(catalogue).Where(before.Contains);
-        foreach (var name in Retention.Expired(catalogue, start).Union(covered))
+        foreach (var name in Retention.Expired(catalogue, retention).Union(covered))
             context.Target.Delete(name.Path, context.Stopping);
 
         if (clock.MonotonicClock >= _sweepsAt || context.Health.Failures.Any())

@@ -1,74 +1,81 @@
 using RaftAkka.Backups;
-using RaftAkka.Settings;
 
 namespace RaftAkka.Server.Archiving;
 
-/// <summary>Chooses the objects that no restorable moment needs any more.</summary>
+/// <summary>
+/// Chooses the objects that no restorable moment needs any more. It knows no calendar: an object's age is
+/// the time for which leaders with sound clocks have written since. So neither a wrong clock nor a stop makes
+/// anything expire.
+/// </summary>
 internal static class Retention
 {
     /// <summary>
-    /// The oldest moment that has to stay restorable. Time counts only as far as full backups were taken in
-    /// it, so that neither a clock that jumps ahead nor a long stop makes all of them expire at once.
+    /// All that precedes, in the log, the verified full backup from which the oldest wanted moment is
+    /// restored. The order leaves no gap in a restorable range if the deletion is interrupted.
     /// </summary>
-    public static DateTimeOffset Start(
-        BackupCatalogue catalogue, DateTimeOffset now, RaftNodeSettings settings)
+    /// <param name="catalogue">What the target has.</param>
+    /// <param name="retention">The age of the oldest wanted moment.</param>
+    public static IEnumerable<BackupName> Expired(BackupCatalogue catalogue, TimeSpan retention)
     {
-        var start = now - settings.BackupRetention;
-        var wanted = (int)(settings.BackupRetention / settings.BackupInterval);
-        var kept = catalogue.Histories.SelectMany(history => history.FullBackups.Where(history.IsVerified))
-            .TakeLast(wanted);
-        return kept.Select(full => full.Time).Append(start).Min();
+        if (FirstKept(catalogue.SoundLogs, retention) is not var (log, full)) return [];
+
+        var start = log.Run.Pieces.Last(piece => piece.After <= full.Last.Index);
+        return catalogue.Histories.TakeWhile(history => history != log.History)
+            .SelectMany(history => InOrder(history.Objects))
+            .Concat(InOrder(log.History.Objects.Where(name => name != start && Precedes(name, full))))
+            .OrderBy(name => name is PieceName);
     }
 
-    /// <summary>
-    /// The objects that only moments before a time need, in an order that leaves no gap if the deletion is
-    /// interrupted. The latest verified full backup and its log stay, however old they are, and so does
-    /// the end of the latest history.
-    /// </summary>
-    public static IEnumerable<BackupName> Expired(BackupCatalogue catalogue, DateTimeOffset before)
-    {
-        var lastGood = catalogue.Ranges.LastOrDefault(
-            range => range.Run.FullBackups.Any(catalogue.Find(range.History)!.IsVerified))?.Run;
-        if (lastGood is null) yield break;
-
-        foreach (var history in catalogue.Histories)
-        {
-            var inRuns =
-                history.Runs.SelectMany(run => ObjectsOf(history, run.FullBackups, run.Pieces)).ToHashSet();
-            foreach (var name in history.Objects.Where(name => name.Time < before && !inRuns.Contains(name)))
-                yield return name;
-
-            foreach (var run in history.Runs)
-            {
-                var isOver = run.Until < before && !ReferenceEquals(run, lastGood)
-                    && run.Pieces[^1] != catalogue.Head!.LastPiece;
-                var expired =
-                    isOver ? ObjectsOf(history, run.FullBackups, run.Pieces) : StartOf(history, run, before);
-                foreach (var name in expired) yield return name;
-            }
-        }
-    }
-
-    /// <summary>The pieces whose entries and time another piece has, too.</summary>
+    /// <summary>The pieces whose entries another piece has, too, and whose times prove nothing.</summary>
     public static IEnumerable<PieceName> Covered(BackupCatalogue catalogue) =>
         from history in catalogue.Histories
         where history.Contradiction is null
         from piece in history.Objects.OfType<PieceName>().Except(history.Runs.SelectMany(run => run.Pieces))
+        where !catalogue.Clocks.IsEvidence(piece)
         select piece;
 
-    // All that precedes the full backup from which the oldest wanted moment is restored.
-    private static BackupName[] StartOf(BackupHistory history, LogRun run, DateTimeOffset before)
+    private static (SoundLog Log, FullBackupName Full)? FirstKept(
+        IReadOnlyList<SoundLog> logs, TimeSpan retention)
     {
-        var first = run.FullBackups.LastOrDefault(full => full.Time <= before && history.IsVerified(full));
-        if (first is null) return [];
+        var hasReachedOldest = false;
+        foreach (var log in logs.Reverse())
+        {
+            var oldest = hasReachedOldest ? DateTimeOffset.MaxValue : GoBack(log.Readings, ref retention);
+            hasReachedOldest = oldest is not null;
+            if (log.Run.FullBackups.LastOrDefault(full => CanBeFirst(log, full, oldest)) is { } first)
+                return (log, first);
+        }
 
-        var start = run.Pieces.Last(piece => piece.After <= first.Last.Index);
-        return ObjectsOf(
-            history, [.. run.FullBackups.TakeWhile(full => full != first)],
-            run.Pieces.TakeWhile(piece => piece != start));
+        return null;
     }
 
-    private static BackupName[] ObjectsOf(
-        BackupHistory history, IReadOnlyList<FullBackupName> fullBackups, IEnumerable<PieceName> pieces) =>
-        [.. fullBackups.Where(history.IsVerified).Select(full => full.Verified), .. fullBackups, .. pieces];
+    /// <returns>The time that lies so far before the last reading; null if there is none.</returns>
+    private static DateTimeOffset? GoBack(IReadOnlyList<BackupName> readings, ref TimeSpan span)
+    {
+        for (var i = readings.Count - 1; i > 0; i--)
+        {
+            var gap = readings[i].Time - readings[i - 1].Time;
+            if (ClockReadings.IsBreak(readings[i - 1], readings[i]) || gap < TimeSpan.Zero) continue;
+            if (gap >= span) return readings[i].Time - span;
+
+            span -= gap;
+        }
+
+        return null;
+    }
+
+    // Once the objects before it are gone, nothing would contradict a wrong time in its name.
+    private static bool CanBeFirst(SoundLog log, FullBackupName full, DateTimeOffset? oldest) =>
+        log.History.IsVerified(full) && full.Last.Index >= log.After && log.FirstMomentOf(full) is { } first
+        && first <= oldest && first <= log.Until && (first - full.Time).Duration() <= ClockReadings.Tolerance;
+
+    // Objects with the same last entry have the same state, so there the times only choose among equals.
+    private static bool Precedes(BackupName name, FullBackupName full) =>
+        name.Last.Index < full.Last.Index
+        || (name.Last.Index == full.Last.Index
+            && (name.Time < full.Time || name is PieceName { HasEntries: true }));
+
+    private static IEnumerable<BackupName> InOrder(IEnumerable<BackupName> names) =>
+        names.OrderBy(name => name.Last.Index).ThenBy(name => name.Time)
+            .ThenBy(name => name is FullBackupName);
 }

@@ -14,13 +14,18 @@ internal sealed record RestorableRange(
 /// <param name="Full">The full backup to begin with.</param>
 /// <param name="Pieces">All pieces that follow it, also those after the moment.</param>
 /// <param name="Moment">Every write that was acknowledged before this time is restored.</param>
-/// <param name="Cut">The log ends before the first entry with a later time; null for all of the log.</param>
+/// <param name="Cut">The part of the log that has the moment; null to restore all of the log.</param>
 internal sealed record RestorePlan(
-    FullBackupName Full, IReadOnlyList<PieceName> Pieces, DateTimeOffset Moment, DateTimeOffset? Cut);
+    FullBackupName Full, IReadOnlyList<PieceName> Pieces, DateTimeOffset Moment, SoundLog? Cut);
 
 /// <summary>What a target has of one group, according to a listing.</summary>
 internal sealed class BackupCatalogue
 {
+    private static readonly TimeSpan Millisecond = TimeSpan.FromMilliseconds(1);
+
+    private ClockTimeline? _clocks;
+    private IReadOnlyList<SoundLog>? _soundLogs;
+
     /// <param name="group">The group.</param>
     /// <param name="listing">The objects; those of other groups are ignored.</param>
     public BackupCatalogue(GroupName group, IEnumerable<TargetObject> listing)
@@ -46,12 +51,33 @@ internal sealed class BackupCatalogue
     /// </summary>
     public BackupHistory? Head => Histories.Count > 0 ? Histories[^1] : null;
 
-    /// <summary>The restorable times, in the order of their histories.</summary>
-    public IEnumerable<RestorableRange> Ranges =>
-        from history in Histories
-        from run in history.Runs
-        where run.From <= run.Until
-        select new RestorableRange(history.Id, run, run.From!.Value, run.Until);
+    /// <summary>What the order of the log proves about the leaders' clocks.</summary>
+    public ClockTimeline Clocks => _clocks ??= new ClockTimeline(Histories);
+
+    /// <summary>The parts of the log with sound times, in its order.</summary>
+    public IReadOnlyList<SoundLog> SoundLogs => _soundLogs ??= [.. SoundLog.Of(Histories, Clocks)];
+
+    /// <summary>The times to which a restore can go, in the order of the log.</summary>
+    public IEnumerable<RestorableRange> Ranges => SoundLogs.SelectMany(RangesOf);
+
+    /// <summary>The runs with a full backup, whatever the clocks say, in the order of the log.</summary>
+    public IEnumerable<LogRun> RestorableRuns =>
+        Histories.SelectMany(history => history.Runs).Where(run => run.FullBackups.Count > 0);
+
+    /// <summary>The run whose end <c>latest</c> restores; null if that is refused.</summary>
+    public LogRun? LatestRun => ProblemOfLatest is null ? Head!.Runs[^1] : null;
+
+    /// <summary>Why <c>latest</c> is refused, in sentences; null if it is not. No clock has a say.</summary>
+    public string? ProblemOfLatest => Ambiguity ?? Head switch
+    {
+        null => DescribeRanges(),
+        { Contradiction: var (one, other) } =>
+            $"Two clusters have written to one history: {one} contradicts {other}. {DescribeRanges()}",
+        { Runs: [.., { FullBackups: [_, ..] } run] } head
+            when head.Objects.All(name => name.Last.Index <= run.Last.Index) => null,
+        var head =>
+            $"The end of {Describe(head)} cannot be restored: {DescribeGap(head)}. {DescribeRanges()}",
+    };
 
     /// <summary>
     /// Why it is unclear which history is the cluster's, in sentences; null if it is clear.
@@ -90,7 +116,7 @@ internal sealed class BackupCatalogue
 
     /// <summary>
     /// The ways to restore a moment, best first. All have the same state, so a later one helps if a full
-    /// backup is damaged. Of two histories that have the moment, the later one counts.
+    /// backup is damaged.
     /// </summary>
     /// <exception cref="UnusableBackupException">
     /// The moment is not restorable, or the target is ambiguous.
@@ -99,44 +125,65 @@ internal sealed class BackupCatalogue
     {
         if (Ambiguity is { } ambiguity) throw new UnusableBackupException(ambiguity);
 
-        var range = Ranges.LastOrDefault(range => range.From <= moment && moment <= range.Until)
-            ?? throw new UnusableBackupException(
-                $"Group {Group} cannot be restored to {Text(moment)}. {DescribeRanges()}");
-        return PlansIn(range.Run, moment, cut: moment);
+        var log = SoundLogs.LastOrDefault(
+            log => RangesOf(log).Any(range => range.From <= moment && moment <= range.Until));
+        if (log is null) throw RefusalOf(moment);
+
+        return
+        [
+            .. from full in log.Run.FullBackups.Reverse()
+               where log.FirstMomentOf(full) <= moment
+               select new RestorePlan(full, log.Run.PiecesAfter(full), moment, log),
+        ];
     }
 
-    /// <summary>The same for the last moment. An earlier moment is never taken for it.</summary>
+    /// <summary>The same for the end of the log. An earlier moment is never taken for it.</summary>
     /// <exception cref="UnusableBackupException">The end of the log is not restorable.</exception>
     public IReadOnlyList<RestorePlan> PlansForLatest()
     {
-        if (Ambiguity is { } ambiguity) throw new UnusableBackupException(ambiguity);
-        if (Head is not { } head) throw new UnusableBackupException(DescribeRanges());
-        if (head.Contradiction is var (one, other))
-            throw new UnusableBackupException(
-                $"Two clusters have written to one history: {one} contradicts {other}. {DescribeRanges()}");
-
-        if (Ranges.LastOrDefault() is not { } range || range.History != head.Id
-            || head.Objects.Any(name => name.Last.Index > range.Run.Last.Index))
-            throw new UnusableBackupException(
-                $"The end of {Describe(head)} cannot be restored: {DescribeGap(head)}. {DescribeRanges()}");
-
-        // Within one cluster, a later time only shows that the clocks of two leaders differ.
-        var later = Histories.FirstOrDefault(
-            history => history.Id.Founding != head.Id.Founding && history.LastWritten > head.LastWritten);
-        if (later is not null)
-            throw new UnusableBackupException(
-                $"{Describe(head)} succeeds {Describe(later)}, but that has a later time. Two clusters have "
-                + $"written to the target, or a clock was wrong. Restore to a time, or move the wrong "
-                + $"history out of the target. {DescribeRanges()}");
-        return PlansIn(range.Run, range.Until, cut: null);
+        var run = LatestRun ?? throw new UnusableBackupException(ProblemOfLatest!);
+        return
+        [
+            .. from full in run.FullBackups.Reverse()
+               select new RestorePlan(full, run.PiecesAfter(full), run.Pieces[^1].Time, Cut: null),
+        ];
     }
 
-    private static RestorePlan[] PlansIn(LogRun run, DateTimeOffset moment, DateTimeOffset? cut) =>
-    [
-        .. from full in run.FullBackups.Reverse()
-           where full.Time <= moment
-           select new RestorePlan(full, run.PiecesAfter(full), moment, cut),
-    ];
+    private IEnumerable<RestorableRange> RangesOf(SoundLog log)
+    {
+        if (log is not { From: { } from, Until: { } until }) yield break;
+
+        foreach (var ambiguous in Clocks.Ambiguous.OrderBy(times => times.From))
+        {
+            if (ambiguous.Until < from || ambiguous.From > until) continue;
+            if (from < ambiguous.From)
+                yield return new(log.History.Id, log.Run, from, ambiguous.From - Millisecond);
+            from = ambiguous.Until + Millisecond;
+        }
+
+        if (from <= until) yield return new(log.History.Id, log.Run, from, until);
+    }
+
+    private UnusableBackupException RefusalOf(DateTimeOffset moment)
+    {
+        var refusal = $"Group {Group} cannot be restored to {Text(moment)}.";
+        var doubt = Clocks.Doubts.LastOrDefault(doubt => (doubt.From <= moment && !(doubt.Until < moment))
+            || (doubt.Later.Time <= moment && moment <= doubt.Earlier.Time));
+        if (doubt is null && Clocks.Ambiguous.Any(times => times.From <= moment && moment <= times.Until))
+            doubt = Clocks.Doubts.MinBy(one => (one.Later.Time - moment).Duration());
+        if (doubt is null) return new UnusableBackupException($"{refusal} {DescribeRanges()}");
+
+        DateTimeOffset?[] nearest =
+        [
+            Ranges.Where(range => range.Until < moment).Max(range => (DateTimeOffset?)range.Until),
+            Ranges.Where(range => range.From > moment).Min(range => (DateTimeOffset?)range.From),
+        ];
+        var choices = nearest.OfType<DateTimeOffset>().Select(Text).ToList();
+        if (LatestRun is not null) choices.Add("latest");
+        return new MomentInDoubtException(choices.Count > 0
+            ? $"{refusal} {doubt} The nearest sound moments are: {string.Join(", ", choices)}."
+            : $"{refusal} {doubt} {DescribeRanges()}");
+    }
 
     private static string DescribeGap(BackupHistory history) => history.Runs switch
     {
@@ -154,5 +201,7 @@ internal sealed class BackupCatalogue
     private string DescribeRanges() => Ranges.Any()
         ? "These times are restorable: "
             + $"{string.Join(", ", Ranges.Select(range => $"{Text(range.From)} to {Text(range.Until)}"))}."
-        : $"The target has no restorable backup of group {Group}.";
+        : RestorableRuns.Any()
+            ? $"No time of group {Group} is restorable."
+            : $"The target has no restorable backup of group {Group}.";
 }

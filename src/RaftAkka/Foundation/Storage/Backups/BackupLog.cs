@@ -7,7 +7,7 @@ namespace RaftAkka.Backups;
 /// <summary>Reads the log in a backup target, and verifies that its pieces fit each other.</summary>
 internal static class BackupLog
 {
-    /// <summary>The clocks of two leaders may differ by this much, and a cut is no more exact.</summary>
+    /// <summary>A name that is later than a server's clock by more than this is of another clock.</summary>
     public static readonly TimeSpan ClockErrorMax = TimeSpan.FromSeconds(10);
 
     /// <summary>
@@ -18,23 +18,14 @@ internal static class BackupLog
     public static IEnumerable<LogEntry> Read(
         IBackupTarget target, RestorePlan plan, CancellationToken cancellation)
     {
-        var reached = new LogPosition(plan.Full.Last, Checksum: 0);
-        var end = plan.Pieces[^1].Last.Index;
-        foreach (var name in plan.Pieces)
+        var cut = plan.Cut is { } log ? new MomentCut(log, plan.Moment) : null;
+        foreach (var (entry, piece) in EntriesOf(target, plan, cancellation))
         {
-            while (reached.Id.Index < name.Last.Index)
-            {
-                var piece = ReadOrSuccessor(target, name, reached.Id.Index, cancellation);
-                foreach (var entry in EntriesAfter(reached, piece))
-                {
-                    if (entry.Time > plan.Cut) RefuseStepBack(plan, piece, entry);
-                    if (entry.Time > plan.Cut || entry.Index > end) yield break;
-                    yield return entry;
-                }
-
-                reached = piece.End;
-            }
+            if (cut?.Includes(entry, piece) == false) break;
+            yield return entry;
         }
+
+        cut?.Confirm();
     }
 
     /// <exception cref="UnusableBackupException">The piece is damaged.</exception>
@@ -42,22 +33,22 @@ internal static class BackupLog
     public static LogPiece ReadPiece(IBackupTarget target, PieceName name, CancellationToken cancellation) =>
         LogPiece.Decode(name, target.Get(name.Path, cancellation));
 
-    // If the log passes the moment twice, one of the two times was wrong, and nothing tells which.
-    private static void RefuseStepBack(RestorePlan plan, LogPiece piece, LogEntry firstLater)
+    private static IEnumerable<(LogEntry, LogPiece)> EntriesOf(
+        IBackupTarget target, RestorePlan plan, CancellationToken cancellation)
     {
-        var earliest = piece.Entries.Where(entry => entry.Index > firstLater.Index).Select(
-            entry => entry.Time)
-            .Concat(plan.Pieces.Where(name => name.Last.Index >= firstLater.Index)
-                .Select(name => (DateTimeOffset?)name.Time))
-            .Min();
+        var reached = new LogPosition(plan.Full.Last, Checksum: 0);
+        var end = plan.Pieces[^1].Last.Index;
+        foreach (var name in plan.Pieces)
+        {
+            while (reached.Id.Index < name.Last.Index)
+            {
+                var piece = ReadOrSuccessor(target, name, reached.Id.Index, cancellation);
+                foreach (var entry in EntriesAfter(reached, piece).TakeWhile(entry => entry.Index <= end))
+                    yield return (entry, piece);
 
-        // A piece from before that entry may prove that the moment had passed.
-        var hasPassed = plan.Pieces.Any(name => name.Last.Index < firstLater.Index && name.Time >= plan.Cut);
-        if ((earliest <= plan.Cut || !hasPassed) && firstLater.Time - earliest > ClockErrorMax)
-            throw new UnusableBackupException(
-                $"A leader's clock was wrong: entry {firstLater.Index} has the time "
-                + $"{BackupCatalogue.Text(firstLater.Time!.Value)}, and the log after it has "
-                + $"{BackupCatalogue.Text(earliest!.Value)}. So the moment has no clear place in the log.");
+                reached = piece.End;
+            }
+        }
     }
 
     // A living cluster replaces small pieces by larger ones, also while its backups are being read.

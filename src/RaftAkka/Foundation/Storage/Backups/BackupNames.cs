@@ -101,6 +101,8 @@ internal sealed record PieceName(
     : BackupName(Group, History, Last, Time)
 {
     public override string Path => PathOf($"log-{Digits(After)}", "v1");
+
+    public bool HasEntries => After < Last.Index;
 }
 
 /// <summary>

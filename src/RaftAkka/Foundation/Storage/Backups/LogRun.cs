@@ -9,15 +9,14 @@ namespace RaftAkka.Backups;
 /// <param name="FullBackups">The full backups that these pieces continue, oldest first.</param>
 internal sealed record LogRun(IReadOnlyList<PieceName> Pieces, IReadOnlyList<FullBackupName> FullBackups)
 {
+    public HistoryId History => Pieces[0].History;
+
     public LogIndex After => Pieces[0].After;
 
     public EntryId Last => Pieces[^1].Last;
 
-    /// <summary>The first restorable moment; null without a full backup.</summary>
-    public DateTimeOffset? From => FullBackups.Count > 0 ? FullBackups.Min(full => full.Time) : null;
-
-    /// <summary>The last moment, which is restorable if there is a full backup.</summary>
-    public DateTimeOffset Until => Pieces.Max(piece => piece.Time);
+    /// <summary>Whether the run leads from or to an entry.</summary>
+    public bool Has(LogIndex index) => After <= index && index <= Last.Index;
 
     /// <summary>
     /// The pieces that a restore needs after a full backup. The first one has or follows its end.

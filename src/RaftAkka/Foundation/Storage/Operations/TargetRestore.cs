@@ -58,7 +58,8 @@ internal sealed class TargetRestore
     public LogSettings Settings { get; init; } = new();
 
     /// <summary>Whether a restored cluster has restorable backups after the one with the moment.</summary>
-    public bool IsSuperseded => _catalogue.Ranges.Last().History.Founding != _plans[0].Full.History.Founding;
+    public bool IsSuperseded =>
+        _catalogue.RestorableRuns.Last().History.Founding != _plans[0].Full.History.Founding;
 
     /// <summary>Writes a server's data to empty disks. After a failure they have a part of it.</summary>
     /// <exception cref="UnusableBackupException">An object is damaged or missing.</exception>
@@ -109,7 +110,7 @@ internal sealed class TargetRestore
         {
             return Restoration.WriteLog(log, identity, plan.Full.Last, entries, Settings);
         }
-        catch (UnusableBackupException damage)
+        catch (UnusableBackupException damage) when (damage is not MomentInDoubtException)
         {
             throw new UnusableBackupException(
                 $"{damage.Message} To do without it and all later writes, restore to "

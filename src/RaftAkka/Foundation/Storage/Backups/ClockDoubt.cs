@@ -1,0 +1,24 @@
+using System.Globalization;
+
+namespace RaftAkka.Backups;
+
+/// <summary>A part of the log whose times cannot be trusted, because a leader's clock was wrong.</summary>
+/// <param name="Earlier">An object that proves it, with the next one.</param>
+/// <param name="Later">An object that follows it in the log, but has an earlier time.</param>
+/// <param name="From">The last sound time before that part.</param>
+/// <param name="Until">The first sound time after it; null while the end of the log is in doubt.</param>
+internal sealed record ClockDoubt(
+    BackupName Earlier, BackupName Later, DateTimeOffset From, DateTimeOffset? Until)
+{
+    /// <summary>How far the time has gone back.</summary>
+    public TimeSpan Step => Earlier.Time - Later.Time;
+
+    /// <summary>The facts, in sentences.</summary>
+    public override string ToString() => string.Create(
+        CultureInfo.InvariantCulture,
+        $"A leader's clock was wrong: the log of group {Later.Group} goes back by {Step.TotalSeconds:F0} s, "
+        + $"from {BackupCatalogue.Text(Earlier.Time)} (term {Earlier.Last.Term.Value}) to "
+        + $"{BackupCatalogue.Text(Later.Time)} (term {Later.Last.Term.Value}). A restore to a time cannot "
+        + $"end among the writes after {BackupCatalogue.Text(From)}"
+        + $"{(Until is { } until ? $" and before {BackupCatalogue.Text(until)}" : "")}.");
+}

@@ -1,0 +1,53 @@
+namespace RaftAkka.Backups;
+
+/// <summary>
+/// The names of a target as readings of the leaders' clocks, in the order of the log. With right clocks,
+/// their times never fall.
+/// </summary>
+internal static class ClockReadings
+{
+    /// <summary>Times that fall by no more than this prove no wrong clock.</summary>
+    public static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(2);
+
+    /// <summary>Pruning keeps a reading of each day, so a running leader leaves no longer gap.</summary>
+    public static readonly TimeSpan GapMax = TimeSpan.FromHours(25);
+
+    private static readonly TimeSpan DoubtMax = TimeSpan.FromHours(1);
+
+    /// <summary>The readings of one history, up to a contradiction.</summary>
+    public static IEnumerable<BackupName> Of(BackupHistory history)
+    {
+        var end = history.LastPiece?.Last.Index;
+        var pieces = InOrder(history.Objects.OfType<PieceName>().Where(piece => piece.Last.Index <= end));
+        var fullBackups =
+            history.FullBackups.Where(full => full.Last.Index <= end && IsInPlace(full, pieces));
+        return InOrder<BackupName>([.. pieces, .. fullBackups]);
+    }
+
+    /// <summary>
+    /// Whether two readings may be of different clocks, or the clock has jumped. The time between two other
+    /// readings has really passed, as far as names can tell: the pieces in between were merged.
+    /// </summary>
+    public static bool IsBreak(BackupName before, BackupName after) =>
+        before.History != after.History || before.Last.Term != after.Last.Term
+        || after.Time - before.Time > GapMax;
+
+    /// <summary>
+    /// How long a clock is doubted after a step back, unless the log shows earlier that it was set right. It
+    /// may as well be the right one, so the doubt must end. By then, <c>status</c> has long shown the step.
+    /// </summary>
+    public static TimeSpan DoubtAfter(TimeSpan step) => step < DoubtMax / 60 ? 60 * step : DoubtMax;
+
+    // The readings of an idle log have one index, and follow the piece that has brought its entry.
+    private static T[] InOrder<T>(IEnumerable<T> names) where T : BackupName =>
+    [
+        .. names.OrderBy(name => name.Last.Index).ThenBy(name => name is not PieceName { HasEntries: true })
+            .ThenBy(name => name.Time),
+    ];
+
+    // A full backup is dated when its snapshot is written. The log may have gone on by then, and the piece
+    // with the snapshot's last entry may be stored later.
+    private static bool IsInPlace(FullBackupName full, PieceName[] pieces) =>
+        !(pieces.FirstOrDefault(piece => piece.Last.Index > full.Last.Index)?.Time < full.Time)
+        && !pieces.Any(piece => piece.HasEntries && piece.Last == full.Last && piece.Time > full.Time);
+}

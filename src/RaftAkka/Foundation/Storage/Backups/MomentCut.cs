@@ -1,0 +1,95 @@
+using RaftAkka.Protocol.Entries;
+using static RaftAkka.Backups.ClockReadings;
+
+namespace RaftAkka.Backups;
+
+/// <summary>
+/// Finds the place of a moment among the entries: before the first one with a later time. Names do not show
+/// a wrong clock whose leader stored no piece, or whose pieces 0.4.0 has merged. So this checks the entries'
+/// own times, too.
+/// </summary>
+/// <param name="log">The log that has the moment, according to the names.</param>
+/// <param name="moment">The moment.</param>
+internal sealed class MomentCut(SoundLog log, DateTimeOffset moment)
+{
+    /// <summary>How far the times of a piece and of the entries around its end may differ.</summary>
+    public static readonly TimeSpan UploadMax = TimeSpan.FromSeconds(10);
+
+    private readonly PieceName[] _pieces = [.. log.Readings.OfType<PieceName>()];
+    private int _passed;
+    private bool _hasPassed;   // Whether a piece proves that all further writes were acknowledged later.
+    private DateTimeOffset _latest = DateTimeOffset.MinValue;
+    private (LogEntry Entry, DateTimeOffset From)? _stepBack;
+
+    /// <summary>Call for each entry in order, until it returns false.</summary>
+    /// <param name="entry">The entry.</param>
+    /// <param name="piece">The piece that has it.</param>
+    /// <exception cref="MomentInDoubtException">The entries' times contradict each other.</exception>
+    public bool Includes(LogEntry entry, LogPiece piece)
+    {
+        if (entry.Index > log.Last) return false;
+        if (entry.Index <= log.After || entry.Time is not { } time) return true;
+
+        PassPiecesBefore(entry);
+        var stepsBack = time + Tolerance < _latest;
+        if (time > moment && !_hasPassed) RefuseFastClock(entry, piece);
+        if (time > moment || (stepsBack && _hasPassed)) return false;
+
+        if (stepsBack) _stepBack ??= (entry, _latest);
+        else if (_stepBack is var (back, from) && HasCaughtUp(time, from, from - back.Time!.Value))
+            _stepBack = null;
+
+        if (stepsBack || time > _latest) _latest = time;
+        return true;
+    }
+
+    /// <summary>Call after the last entry.</summary>
+    /// <exception cref="MomentInDoubtException">The last entries may be those of a slow clock.</exception>
+    public void Confirm()
+    {
+        if (_stepBack is not var (back, from)) return;
+
+        var expiry = back.Time!.Value + DoubtAfter(from - back.Time.Value);
+        var isOver = (_latest >= from && _latest > expiry)
+            || _pieces.Any(piece => piece.Last.Index >= back.Index && from <= piece.Time
+                && piece.Time <= moment && (piece.Last.Term > back.Term || piece.Time > expiry));
+        if (!isOver) throw Doubt(back, $"the log before it has {BackupCatalogue.Text(from)}");
+    }
+
+    private bool HasCaughtUp(DateTimeOffset time, DateTimeOffset from, TimeSpan step) =>
+        time >= from && time - _latest >= step;
+
+    // An idle leader's clock shows only in its pieces.
+    private void PassPiecesBefore(LogEntry entry)
+    {
+        for (; _passed < _pieces.Length && _pieces[_passed].Last.Index < entry.Index; _passed++)
+        {
+            var time = _pieces[_passed].Time;
+            _hasPassed |= time >= moment;
+            if (_stepBack is null && time - UploadMax > _latest) _latest = time - UploadMax;
+        }
+    }
+
+    private void RefuseFastClock(LogEntry firstLater, LogPiece piece)
+    {
+        var ofEntries = piece.Entries
+            .Where(entry => entry.Index > firstLater.Index && entry.Index <= log.Last).Min(entry => entry.Time);
+        var ofPieces = _pieces.Skip(_passed).Min(name => (DateTimeOffset?)name.Time);
+        foreach (var (earliest, limit) in ((DateTimeOffset?, TimeSpan)[])
+            [(ofEntries, Tolerance), (ofPieces, UploadMax)])
+            if (firstLater.Time - earliest > limit)
+                throw Doubt(firstLater, $"the log after it has {BackupCatalogue.Text(earliest!.Value)}");
+    }
+
+    private MomentInDoubtException Doubt(LogEntry entry, string contradiction)
+    {
+        var sound =
+            _pieces.LastOrDefault(piece => piece.Last.Index < entry.Index && piece.Time < moment)?.Time;
+        return new MomentInDoubtException(
+            $"A leader's clock was wrong: entry {entry.Index} has the time "
+            + $"{BackupCatalogue.Text(entry.Time!.Value)}, and {contradiction}. So "
+            + $"{BackupCatalogue.Text(moment)} has no clear place in the log. Restore to "
+            + (sound >= log.From ? $"{BackupCatalogue.Text(sound!.Value)} or earlier, or to " : "")
+            + "latest.");
+    }
+}

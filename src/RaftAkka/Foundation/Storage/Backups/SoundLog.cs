@@ -1,0 +1,51 @@
+using RaftAkka.Protocol;
+
+namespace RaftAkka.Backups;
+
+/// <summary>A part of a run in which the times are sound, so that each moment has one place.</summary>
+/// <param name="History">The run's history.</param>
+/// <param name="Run">The run.</param>
+/// <param name="Readings">At least one of the <see cref="ClockReadings"/>, in order.</param>
+/// <param name="FollowsDoubt">Whether the log before the first reading has doubted times.</param>
+internal sealed record SoundLog(
+    BackupHistory History, LogRun Run, IReadOnlyList<BackupName> Readings, bool FollowsDoubt)
+{
+    /// <summary>The entries up to this one precede all moments here, whatever their own times are.</summary>
+    public LogIndex After => FollowsDoubt ? Readings[0].Last.Index : LogIndex.Zero;
+
+    /// <summary>The entries after this one follow all moments here.</summary>
+    public LogIndex Last => Readings[^1].Last.Index;
+
+    /// <summary>The first restorable moment; null without a full backup.</summary>
+    public DateTimeOffset? From => Run.FullBackups.Min(FirstMomentOf);
+
+    /// <summary>The last moment; only a piece proves that no earlier write is missing.</summary>
+    public DateTimeOffset? Until => Readings.OfType<PieceName>().Max(piece => (DateTimeOffset?)piece.Time);
+
+    /// <summary>Divides the runs of a group's histories where a clock is doubted.</summary>
+    public static IEnumerable<SoundLog> Of(IEnumerable<BackupHistory> histories, ClockTimeline timeline) =>
+        from history in histories
+        from run in history.Runs
+        from stretch in timeline.Stretches
+        let readings = stretch.Where(name => name.History == history.Id && run.Has(name.Last.Index)).ToArray()
+        where readings.Length > 0
+        select new SoundLog(
+            history, run, readings,
+            FollowsDoubt: readings[0] == stretch[0] && !ReferenceEquals(stretch, timeline.Stretches[0]));
+
+    /// <summary>
+    /// The first moment that a full backup of the run can restore; null if it has later writes than all. Its
+    /// place in the log counts before the time in its name.
+    /// </summary>
+    public DateTimeOffset? FirstMomentOf(FullBackupName full)
+    {
+        if (full.Last.Index > Last) return null;
+        if (FollowsDoubt && full.Last.Index <= After) return Readings[0].Time;
+
+        // The piece with its last entry is usually stored a little later.
+        var earlier = Readings.Where(name => name.Last.Index < full.Last.Index
+            || (name is PieceName { HasEntries: true } && name.Last == full.Last
+                && name.Time - full.Time > MomentCut.UploadMax));
+        return earlier.Append(full).Max(name => name.Time);
+    }
+}

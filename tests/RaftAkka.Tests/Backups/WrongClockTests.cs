@@ -1,0 +1,156 @@
+using RaftAkka.Backups;
+using RaftAkka.Server.Archiving;
+using static RaftAkka.Tests.Backups.SampleTarget;
+
+namespace RaftAkka.Tests.Backups;
+
+/// <summary>Entry N is really written at second N, so a right restore to second N ends with it.</summary>
+public sealed class WrongClockTests
+{
+    private const int Month = 30 * 86_400;
+
+    private readonly SampleTarget _sample = new();
+
+    public WrongClockTests()
+    {
+        _sample.Leads(0, 100);
+        _sample.Full(1);
+    }
+
+    [Theory]
+    [InlineData(-Month), InlineData(-3600), InlineData(-60), InlineData(-15), InlineData(-5)]
+    [InlineData(Month), InlineData(3600), InlineData(60), InlineData(15)]
+    public void A_leader_with_a_wrong_clock_costs_only_its_own_times(int offset)
+    {
+        _sample.Leads(100, 130, offset);
+        _sample.Full(102);
+        _sample.Leads(130, 200);
+        MergeAndPrune((0, 100), (100, 130), (130, 200));
+
+        AllListedMomentsAreExact();
+        Assert.Equal((30, 199), (Restore(30), Restore(199)));
+        Assert.Throws<MomentInDoubtException>(() => Restore(115));
+        var doubt = Assert.Single(_sample.Catalogue.Clocks.Doubts);
+        Assert.Equal((At(100), At(131)), (doubt.From, doubt.Until));
+    }
+
+    [Theory, InlineData(-Month), InlineData(-3600), InlineData(-60), InlineData(Month)]
+    public void A_clock_that_is_set_wrong_and_right_again_within_a_term_does_the_same(int offset)
+    {
+        _sample.Continues(100, 130, offset);
+        _sample.Full(102);
+        _sample.Continues(130, 200);
+        MergeAndPrune((0, 200));
+
+        AllListedMomentsAreExact();
+        Assert.Equal((30, 199), (Restore(30), Restore(199)));
+    }
+
+    [Theory, InlineData(-Month), InlineData(-60), InlineData(-15), InlineData(-5)]
+    public void A_slow_clock_that_leads_to_the_end_blocks_neither_earlier_times_nor_the_latest(int offset)
+    {
+        _sample.Leads(100, 200, offset);
+        _sample.Full(102);
+        MergeAndPrune((0, 100), (100, 200));
+
+        AllListedMomentsAreExact();
+        Assert.Equal(30, Restore(30));
+        Assert.Equal(200, _sample.Read(_sample.Catalogue.PlansForLatest()[0])[^1]);
+        Assert.Null(Assert.Single(_sample.Catalogue.Clocks.Doubts).Until);
+    }
+
+    [Fact]
+    public void A_clock_that_nothing_contradicts_again_is_trusted_after_a_while()
+    {
+        _sample.Leads(100, 420, offset: -6);
+
+        Assert.Throws<MomentInDoubtException>(() => Restore(300));
+        Assert.Equal(416, Restore(410));
+    }
+
+    [Fact]
+    public void The_refusal_names_the_nearest_sound_moments()
+    {
+        _sample.Leads(100, 130, offset: -60);
+        _sample.Leads(130, 140);
+
+        Assert.EndsWith(
+            "The nearest sound moments are: 2030-01-01T00:01:40.000Z, 2030-01-01T00:02:11.000Z, latest.",
+            Assert.Throws<MomentInDoubtException>(() => Restore(110)).Message);
+    }
+
+    [Fact]
+    public void The_last_piece_of_an_idle_leader_stays_to_contradict_the_next()
+    {
+        _sample.Piece(100, 100, second: 200);
+        _sample.Term++;
+        _sample.Piece(100, 101, second: 150);
+        MergeAndPrune();
+
+        Assert.Single(_sample.Catalogue.Clocks.Doubts);
+    }
+
+    [Fact]
+    public void The_full_backup_of_an_idle_log_does_not_count_from_a_time_before_its_entries()
+    {
+        _sample.Full(100, second: 20);
+
+        Assert.Equal(30, Restore(30));
+    }
+
+    [Theory, InlineData(-Month), InlineData(-60), InlineData(-5), InlineData(8), InlineData(Month)]
+    public void The_entries_show_a_wrong_clock_that_no_name_shows(int offset)
+    {
+        (_sample.Term, _sample.Offset) = (3, offset);
+        _sample.Commit(100, 103);
+        (_sample.Term, _sample.Offset) = (4, 0);
+        _sample.Commit(103, 110);
+        _sample.Piece(100, 110);
+
+        Assert.EndsWith(
+            "Restore to 2030-01-01T00:01:40.000Z or earlier, or to latest.",
+            Assert.Throws<MomentInDoubtException>(() => Restore(102)).Message);
+        Assert.Equal(100, Restore(100));
+    }
+
+    [Fact]
+    public void A_restored_cluster_is_the_latest_although_its_clock_is_behind()
+    {
+        (_sample.History, _sample.Offset) = (Restored, -Month);
+        _sample.Piece(100, 101);
+        var full = _sample.Full(101, second: 200);
+
+        Assert.Equal(full, _sample.Catalogue.PlansForLatest()[0].Full);
+    }
+
+    private void MergeAndPrune(params (int After, int Last)[] merged)
+    {
+        foreach (var (after, last) in merged)
+        {
+            var end = _sample.Catalogue.Head!.Runs[0].Pieces.Single(piece => piece.Last.Index.Value == last);
+            _sample.Offset = (int)(end.Time - At(last)).TotalSeconds;
+            _sample.Piece(after, last);
+        }
+
+        // The second round must not delete what only the pieces of the first made look important.
+        for (var round = 0; round < 2; round++)
+            foreach (var piece in Retention.Covered(_sample.Catalogue))
+                _sample.Target.Delete(piece.Path, CancellationToken.None);
+    }
+
+    private void AllListedMomentsAreExact()
+    {
+        foreach (var range in _sample.Catalogue.Ranges)
+        {
+            var (from, until) = ((range.From - At(0)).TotalSeconds, (range.Until - At(0)).TotalSeconds);
+            for (var second = (int)Math.Ceiling(from); second <= until; second++)
+                Assert.Equal(second, Restore(second));
+        }
+    }
+
+    private int Restore(int second)
+    {
+        var plan = _sample.Catalogue.PlansFor(At(second))[0];
+        return (int)_sample.Read(plan).DefaultIfEmpty(plan.Full.Last.Index.Value).Last();
+    }
+}
