@@ -1,7 +1,6 @@
 // It moves files between directories and waits for a network, which only real nodes do.
 #pragma warning disable RS0030
 
-using System.Diagnostics;
 using RaftAkka.Backups;
 using RaftAkka.Log;
 using RaftAkka.Operations;
@@ -26,11 +25,6 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
 {
     public const string StagingName = "restoring";
 
-    // A leader writes twice in the longest loss.
-    private const double SilentLosses = 1.25;
-
-    private static readonly TimeSpan ClockErrorMax = TimeSpan.FromMinutes(5);
-
     private readonly Lock _staging = new();
     private volatile CancellationTokenSource? _preparation;
     private volatile bool _isAdopted;
@@ -43,7 +37,7 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
     private string StagedSnapshots => Path.Combine(Snapshots, StagingName);
 
     /// <inheritdoc/>
-    public Task<bool> HasBackupsAsync() => InBackground(() =>
+    public Task<TargetListing> ListAsync() => InBackground(() =>
     {
         using var target = openTarget();
 
@@ -53,11 +47,11 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
             throw new BackupTargetException(
                 $"There is no folder {target.Location}. Mount it, or create it for a cluster's first start.");
 
-        return BackupCatalogue.Read(target, settings.Group, CancellationToken.None).Histories.Count > 0;
+        return new StartBackups(settings, target).List();
     });
 
     /// <inheritdoc/>
-    public Task<string> PrepareAsync(LogIdentity identity)
+    public Task<PreparedRestore> PrepareAsync(BackupCatalogue catalogue, LogIdentity identity)
     {
         var cancellation = (_preparation = new CancellationTokenSource()).Token;
         return InBackground(() =>
@@ -66,7 +60,7 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
             {
                 try
                 {
-                    return Prepare(identity, cancellation);
+                    return Prepare(catalogue, identity, cancellation);
                 }
                 catch
                 {
@@ -116,47 +110,14 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
     private static Task<T> InBackground<T>(Func<T> work) => Task.Factory.StartNew(
         work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    private string Prepare(LogIdentity identity, CancellationToken cancellation)
+    private PreparedRestore Prepare(
+        BackupCatalogue catalogue, LogIdentity identity, CancellationToken cancellation)
     {
-        _ = RestoreTimes.TryParse(settings.BackupRestore!, out var time);
-        using var target = openTarget();
-        var catalogue = BackupCatalogue.Read(target, settings.Group, cancellation);
-        var listed = Stopwatch.StartNew();
-        var restore = new TargetRestore(target, catalogue, time)
-        {
-            Cluster = identity.Cluster,
-            Settings = new LogSettings { SegmentBytes = settings.SegmentBytes },
-        };
-
-        // Otherwise, a time that was left in the settings would undo all that was written since.
-        if (restore.IsSuperseded)
-            throw new UnusableBackupException(
-                $"The backups have been restored since {settings.BackupRestore}, and have later writes. Set "
-                + "backup.restore = latest. To go back to that time anyway, use 'raftakka restore --to'.");
-
         DeleteStaged();
+        using var target = openTarget();
         using var log = FileDisk.At(StagedLog);
         using var snapshots = FileDisk.At(StagedSnapshots);
-        var restored = restore.WriteTo(log, snapshots, identity.Server, cancellation);
-        if (restored.KeepsName) RequireSilence(target, catalogue.Head!, listed, cancellation);
-        return string.Join(
-            ' ', [$"It has restored {restored}, from {target.Location}.", .. restored.Damages]);
-    }
-
-    // The cluster may live where this server's settings or network do not lead. It writes even when idle.
-    private void RequireSilence(
-        IBackupTarget target, BackupHistory head, Stopwatch listed, CancellationToken cancellation)
-    {
-        var rest = (SilentLosses * settings.BackupLossMax) - listed.Elapsed;
-        var isLongAgo = DateTimeOffset.UtcNow - head.LastWritten > settings.BackupLossMax + ClockErrorMax;
-        if (rest > TimeSpan.Zero && !isLongAgo) cancellation.WaitHandle.WaitOne(rest);
-
-        // Names, and not their times, because a clock may have been wrong.
-        var present = BackupCatalogue.Read(target, settings.Group, cancellation).Head;
-        if (present is null || present.Objects.Except(head.Objects).Any())
-            throw new UnusableBackupException(
-                $"A cluster has written to {target.Location} during the restore, so it may still run. Let "
-                + "this server reach that cluster, or stop it. For a rehearsal, set another cluster-id.");
+        return new StartBackups(settings, target).Restore(catalogue, identity, log, snapshots, cancellation);
     }
 
     private void Install(IDisk log)

@@ -46,8 +46,10 @@ public sealed partial class FolderTests
             Inbound             : Hosts Access Settings Wire Telemetry
             Server.Roles        : Server.Healing Server.Leadership Server.StateMachine Server.Reads Server.Membership
                                   Server.State Server.Messages Machine Snapshots Peers Log Dispatch Wire Telemetry
+                                  Server.Startup
             Server.Healing      : Server.Leadership Server.StateMachine Server.Reads Server.Membership Server.State
-                                  Digests Snapshots Peers Settings Log Telemetry
+                                  Digests Snapshots Peers Settings Log Telemetry Server.Startup
+            Server.Startup      : Server.Membership Server.State Backups Log Settings Telemetry
             Server.Leadership   : Server.StateMachine Server.Reads Server.Membership Server.State Server.Messages
                                   Machine Snapshots Log Dispatch Wire
             Server.StateMachine : Server.Reads Server.Membership Server.State Machine Digests Snapshots Log Settings
@@ -55,6 +57,7 @@ public sealed partial class FolderTests
             Server.Reads        : Server.Membership Server.State Machine Settings Dispatch
             Server.Membership   : Server.State Snapshots Peers Log Settings Telemetry
             Server.State        : Server.Messages Machine Memory Snapshots Peers Log Settings Telemetry
+                                  Backups
             Server.Messages     : Machine
             Machine             : Memory Digests Snapshots Log UserCode Dispatch Wire Telemetry
             Digests             : Snapshots UserCode

@@ -25,9 +25,9 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
     /// <summary>Tells the server whether it needs an operator to found its cluster.</summary>
     public GroupPlan FoundedByApplication(bool isSo)
     {
-        if (Server is null) return this;
+        if (Server is null || !isSo) return this;
 
-        var settings = Server.Settings with { IsFoundedByApplication = isSo };
+        var settings = Server.Settings with { Founder = FounderKind.Application };
         return this with { Server = Server with { Settings = settings } };
     }
 
@@ -118,7 +118,7 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
                 .Server("raft", _ => new JournalMachine());
         SettingRules.Require(owner, mistakes);
         if (server is not null && mustNotBegin && server.Settings.BackupRestore is not null)
-            server = server with { Settings = server.Settings with { IsFoundedByRestoreOnly = true } };
+            server = server with { Settings = server.Settings with { Founder = FounderKind.RestoreOnly } };
 
         string[] addresses = raft.Has("client.seeds") ? [] : [.. members.Select(member => member.Address)];
         var seeds = SettingValues.Of(NamedValue.Texts("client.seeds", "Seeds", addresses));

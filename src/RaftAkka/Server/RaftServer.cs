@@ -86,8 +86,8 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
     {
         if (message is IClusterRequest request && !IsForThisGroup(request)) return true;
         if (message is not IPeerMessage peer) return base.AroundReceive(receive, message);
-        if (_context.Applicant.Founding.Restored.Ignores(peer.Header, Sender)) return true;
-        _context.Applicant.Founding.OnMessage(peer.Header, Sender);
+        if (_context.Starter.OldCluster.HasSent(peer.Header, Sender)) return true;
+        _context.Starter.Founding.OnMessage(peer.Header, Sender);
         if (TryHandleJoining(peer)) return true;
         if (!_role.HearsPeers) return base.AroundReceive(receive, message);
         if (!_admission.Admits(peer, Sender, HasOtherLiveLeader(peer.Header.Sender))) return true;
@@ -273,7 +273,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
             case ChangeMembership change: Sender.Tell(new MembersNotChanged(change.Id, null, "", view)); return true;
             case TransferLeadership request: Sender.Tell(new LeadershipNotTransferred(request.Id, "", view)); return true;
             case InitCluster when !_context.Applicant.HasBegun: return true;   // The client repeats it.
-            case InitCluster: Sender.Tell(_context.Applicant.Founding.OnInit()); return true;
+            case InitCluster: Sender.Tell(_context.Starter.OnInit()); return true;
             case ConfirmLeadership: Sender.Tell(LeadershipNotConfirmed.Instance); return true;
             case PrepareToStop: Sender.Tell(ReadyToStop.Instance); return true;
             case TakeSnapshot { PurgesThrough: { } through }: _purges.OnRequest(through, Sender); return true;

@@ -25,7 +25,7 @@ public sealed class RestoreAtStartTests : IDisposable
     {
         var node = Node();
         Start(node);
-        await node.PrepareAsync(Server);
+        await PrepareAsync(node);
 
         node.Adopt();
 
@@ -38,10 +38,10 @@ public sealed class RestoreAtStartTests : IDisposable
     public async Task A_log_that_has_got_an_entry_meanwhile_stays()
     {
         var node = Node();
-        await node.PrepareAsync(Server);
+        await PrepareAsync(node);
         Start(node, append: Entry(1));
 
-        await node.PrepareAsync(Server);
+        await PrepareAsync(node);
         node.Adopt();
 
         Assert.Equal(Id(1), Start(node));
@@ -51,7 +51,7 @@ public sealed class RestoreAtStartTests : IDisposable
     public async Task After_a_crash_before_the_adoption_the_server_is_empty()
     {
         Start(Node());
-        await Node().PrepareAsync(Server);
+        await PrepareAsync(Node());
 
         Assert.Equal(EntryId.Zero, Start(Node()));
         Assert.Empty(Directory.GetDirectories(Data, RestoreAtStart.StagingName, SearchOption.AllDirectories));
@@ -85,30 +85,15 @@ public sealed class RestoreAtStartTests : IDisposable
     }
 
     [Fact]
-    public async Task A_cluster_that_still_writes_is_not_restored_a_second_time()
-    {
-        var later =
-            new PieceName(Server.Group, new SampleBackups(_target).History, Id(40).Index, Id(40), At(45));
-        _target.Fails = (step, _) =>
-        {
-            if (step == TargetStep.Open) _target[later.Path] = [];
-            return false;
-        };
-
-        var refusal = await Assert.ThrowsAsync<UnusableBackupException>(() => Node().PrepareAsync(Server));
-
-        Assert.Contains("may still run", refusal.Message);
-    }
-
-    [Fact]
     public async Task A_missing_folder_is_only_empty_for_a_server_that_would_not_restore_it()
     {
         var folder = new FolderTarget(_folder["backups"]);
         Directory.CreateDirectory(Data);
 
-        Assert.False(await new RestoreAtStart(Settings(restore: null), () => folder).HasBackupsAsync());
+        var listing = await new RestoreAtStart(Settings(restore: null), () => folder).ListAsync();
+        Assert.Empty(listing.Catalogue.Histories);
         await Assert.ThrowsAsync<BackupTargetException>(
-            new RestoreAtStart(Settings("latest"), () => folder).HasBackupsAsync);
+            new RestoreAtStart(Settings("latest"), () => folder).ListAsync);
     }
 
     [Theory]
@@ -127,6 +112,9 @@ public sealed class RestoreAtStartTests : IDisposable
         _folder.Dispose();
         _target.Dispose();
     }
+
+    private async Task PrepareAsync(RestoreAtStart node) =>
+        await node.PrepareAsync(BackupCatalogue.Read(_target, Server.Group, default), Server);
 
     // Opens the log as a node does, and returns its last entry.
     private static EntryId Start(RestoreAtStart node, LogEntry? append = null)

@@ -4,8 +4,11 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Protocol.Rules;
 using RaftAkka.Server.Membership;
+using RaftAkka.Server.Startup;
 using RaftAkka.Server.State;
+using RaftAkka.Settings;
 
 namespace RaftAkka.Server.Healing;
 
@@ -34,11 +37,11 @@ internal sealed class Applicant
     {
         (_server, _members, _identity, _tellAfter) = (server, members, identity, tellAfter);
         _survey = new Survey(server, members, trusted);
-        Founding = new Founding(server, members, _survey);
+        Starter = new Starter(server, members, _survey);
         Reservation = new DiskReservation(server);
     }
 
-    public Founding Founding { get; }
+    public Starter Starter { get; }
 
     public DiskReservation Reservation { get; }
 
@@ -79,7 +82,7 @@ internal sealed class Applicant
     public void Begin(string? oldData)
     {
         (_begunAt, _oldData) = (_server.Now, oldData);
-        if (oldData is not null) Founding.Forbid();
+        if (oldData is not null) Starter.Founding.Forbid();
         OnTick();
     }
 
@@ -95,7 +98,7 @@ internal sealed class Applicant
     public void OnTick()
     {
         _timer = null;
-        Founding.Check();
+        Starter.OnTick();
         if (_oldData is not null && _server.Rules.IsFullMember(_members.Committed, _server.Id))
         {
             _server.Events.Rejoined(_oldData);
@@ -128,14 +131,14 @@ internal sealed class Applicant
     public void Stop()
     {
         _timer?.Cancel();
-        Founding.Backups.Stop();
+        Starter.Stop();
     }
 
     public void OnAnswer(JoinAnswer answer, IActorRef from)
     {
         if (!Searches || !_survey.TryAdd(answer, from) || IsOfOtherCluster(answer)) return;
 
-        Founding.OnAnswer(answer);
+        Starter.Founding.OnAnswer(answer);
 
         // The only server with a new cluster's first entry needs this one's vote.
         _survey.Learn(answer, isMember: Decide(answer) == JoinDecision.IsMember);
@@ -194,6 +197,8 @@ internal sealed class Applicant
     private (HealingStep Step, string Text)? Step()
     {
         if (!Searches) return null;
+
+        var decision = Starter.Decision;
         if (_survey.Leader is var (_, answer))
             return Decide(answer) switch
             {
@@ -209,24 +214,24 @@ internal sealed class Applicant
                 JoinDecision.NeedsReplaceEmpty => (HealingStep.Blocked, HealingTexts.NeedsReplaceEmpty),
                 JoinDecision.HasNoPlace when Damage is not null || Discovers =>
                     (HealingStep.Blocked, HealingTexts.HasNoPlace),
-                JoinDecision.HasNoPlace when Founding.YieldsTo is { } other =>
-                    (HealingStep.Blocked, HealingTexts.FoundsNoTwin(other)),
+                JoinDecision.HasNoPlace when decision.Reason == StartReason.ClusterHasWritten =>
+                    (HealingStep.Blocked, HealingTexts.FoundsNoTwin(Starter.Founding.HeardFrom!)),
                 _ => null,
             };
 
-        if (Founding.YieldsTo is { } sender)
-            return (HealingStep.Searching, HealingTexts.WillRejoin(sender));
+        if (decision.Reason == StartReason.ClusterHasWritten)
+            return (HealingStep.Searching, HealingTexts.WillRejoin(Starter.Founding.HeardFrom!));
 
-        if (Founding.RestoreStep is { } restore)
-            return (Founding.Backups.NeedOperator ? HealingStep.Blocked : HealingStep.Searching,
+        if (Starter.BackupStep is { } restore)
+            return (decision.Action == StartAction.Refuse ? HealingStep.Blocked : HealingStep.Searching,
                 WithUnanswered(restore));
 
         // The bootstrap and the refusals have their own problems.
         if (Damage is null && (!Discovers || _wasRefused)) return null;
 
-        var step = !Founding.IsPossible ? HealingTexts.WaitsForLeader
+        var step = decision.Reason == StartReason.KnowsCluster ? HealingTexts.WaitsForLeader
             : !_members.Current.IsEmpty ? HealingTexts.Founds(_members.Current)
-            : _server.Settings.IsFoundedByApplication ? HealingTexts.WaitsForAllServers
+            : _server.Settings.Founder == FounderKind.Application ? HealingTexts.WaitsForAllServers
             : HealingTexts.WaitsForInit;
         return (Damage is null ? HealingStep.Searching : HealingStep.AwaitingAdmission, WithUnanswered(step));
     }
@@ -241,8 +246,9 @@ internal sealed class Applicant
         if (Step() is not var (step, text)) return;
 
         // Every first start of an application has these steps. If they last, a copy or a volume is missing.
-        if (_server.Settings.IsFoundedByApplication && step == HealingStep.Searching && Founding.IsPossible
-            && Founding.RestoreStep is null && _server.Now - _begunAt < FirstStartTime)
+        if (_server.Settings.Founder == FounderKind.Application && step == HealingStep.Searching
+            && Starter.Founding.News == ClusterNews.None && Starter.BackupStep is null
+            && _server.Now - _begunAt < FirstStartTime)
             _server.Events.AwaitsFirstStart(text);
         else
             _server.Events.AwaitsCluster(text);

@@ -2,6 +2,7 @@ using Akka.Actor;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Protocol.Rules;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.State;
 using RaftAkka.Telemetry;
@@ -29,7 +30,7 @@ internal sealed class JoinAnswers(ServerContext server, Members members, Applica
         if (!ask.IsPrompted) members.OnHeard(ask.Header.Sender, from);
 
         var leads = autopilot?.IsSettled == true;
-        var standing = leads ? Standing.Leads : applicant.Founding.Standing;
+        var standing = leads ? Standing.Leads : applicant.Starter.Founding.Standing;
         if (members.ForOthers is not { } told)
         {
             var withoutMembers = new JoinAnswer(server.Header, standing, LogIndex.Zero, Configuration.Empty)
@@ -46,7 +47,7 @@ internal sealed class JoinAnswers(ServerContext server, Members members, Applica
             Seat = seat?.Id,
             WasRemoved = members.Current.Removed.Contains(ask.Header.Sender),
             IsSpare = server.Settings.IsSpare,
-            IsRestored = applicant.Founding.Restored.IsAwaitingCluster,
+            IsRestored = applicant.Starter.Log == OwnLog.Restored,
         };
         if (leads) answer = answer with { Obstacle = autopilot!.Admit(ask, seat) };
         server.Parts.Peers.Answer(from, answer, server.Self);

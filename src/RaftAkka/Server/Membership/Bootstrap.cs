@@ -11,7 +11,7 @@ namespace RaftAkka.Server.Membership;
 /// Bootstrap of a new cluster: the servers compare their lists of members before they elect the first leader,
 /// whose list becomes the first entry of the log.
 /// </summary>
-internal sealed class Bootstrap(ServerContext server, Members members, EarlierBackups backups)
+internal sealed class Bootstrap(ServerContext server, Members members)
 {
     private readonly BootstrapWait _wait = new();
 
@@ -37,9 +37,6 @@ internal sealed class Bootstrap(ServerContext server, Members members, EarlierBa
 
         return FoundingRule.Agrees(members.Current, members.AwaitsBootstrap, server.Settings.Joins, list);
     }
-
-    /// <summary>Whether a candidate with this last entry may found the cluster, as far as backups go.</summary>
-    public bool AcceptsLog(EntryId last) => last.Index > LogIndex.Zero || !backups.ForbidEmptyCluster;
 
     public void OnAnswer(PreVoteReply reply)
     {

@@ -5,6 +5,7 @@ using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Protocol.Rules;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.Reads;
+using RaftAkka.Server.Startup;
 using RaftAkka.Server.State;
 using RaftAkka.Server.StateMachine;
 
@@ -12,7 +13,8 @@ namespace RaftAkka.Server.Roles;
 
 /// <summary>Sends and answers vote requests, in every role (§5.2, dissertation §9.6).</summary>
 internal sealed class Elections(
-    ServerContext server, Members members, Bootstrap bootstrap, VoteLease lease, DiskMonitor disk, SnapshotKeeper snapshots)
+    ServerContext server, Members members, Bootstrap bootstrap, Starter starter, VoteLease lease,
+    DiskMonitor disk, SnapshotKeeper snapshots)
 {
     public Bootstrap Bootstrap => bootstrap;
 
@@ -111,7 +113,9 @@ internal sealed class Elections(
     }
 
     private bool IsOfSameCluster(ServerId candidate, Configuration? list, uint restoredFrom, EntryId last) =>
-        bootstrap.AgreesOnMembers(candidate, list) && bootstrap.AcceptsLog(last) && IsOfSameBackup(candidate, restoredFrom);
+        bootstrap.AgreesOnMembers(candidate, list)
+        && (last.Index > LogIndex.Zero || starter.Decision.MayElectEmpty)
+        && IsOfSameBackup(candidate, restoredFrom);
 
     // Servers restored from different backups have different states, and must not elect each other.
     private bool IsOfSameBackup(ServerId candidate, uint restoredFrom)

@@ -243,7 +243,7 @@ internal sealed class Follower : Role
     // An outvoted server may be the only one with all entries. If it wins, it passes them and leadership on.
     private bool MayCampaign(TimeSpan now) => !Disk.IsImpaired && Identity.CampaignRight switch
     {
-        _ when Context.Applicant.Founding.HoldsBack => false,
+        _ when !Context.Starter.Decision.MayCampaign => false,
         CampaignRight.Full when !Context.Replica.IsOutvoted => true,
         CampaignRight.Full or CampaignRight.LastResort =>
             now - _watch.LastHeard >= TimeoutsBeforeLastResort * Server.Settings.ElectionTimeoutMax,

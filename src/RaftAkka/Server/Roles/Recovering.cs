@@ -99,7 +99,7 @@ internal sealed class Recovering(RoleContext context) : Role(context)
 
         // A single server needs no votes from others.
         var isAlone = Identity.IsVoter && Members.Others.Length == 0;
-        if (isAlone && State.HasNextTerm && !Context.Applicant.Founding.HoldsBack) BecomeCandidate();
+        if (isAlone && State.HasNextTerm && Context.Starter.Decision.MayCampaign) BecomeCandidate();
         else BecomeFollower(leader: null);
         Server.Parts.Observer.Tell(new ServerReady(State.Log.Last.Index));
     }

@@ -4,6 +4,7 @@ using RaftAkka.Protocol.Membership;
 using RaftAkka.Server.Healing;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.Reads;
+using RaftAkka.Server.Startup;
 using RaftAkka.Server.State;
 using RaftAkka.Server.StateMachine;
 
@@ -44,8 +45,8 @@ internal sealed class RoleContext
         var applier = new Applier(server, Reads);
         Snapshots = new SnapshotKeeper(server, Members, Log, applier, new OwnReplica(server, applier));
         Scrub = new ScrubFindings(server, Members, Applier, Snapshots);
-        var bootstrap = new Bootstrap(server, Members, Applicant.Founding.Backups);
-        Elections = new Elections(server, Members, bootstrap, VoteLease, Disk, Snapshots);
+        var bootstrap = new Bootstrap(server, Members);
+        Elections = new Elections(server, Members, bootstrap, Starter, VoteLease, Disk, Snapshots);
     }
 
     public ServerContext Server { get; }
@@ -57,6 +58,8 @@ internal sealed class RoleContext
     public DiskIdentity Identity { get; }
 
     public Applicant Applicant { get; }
+
+    public Starter Starter => Applicant.Starter;
 
     public Bootstrap Bootstrap => Elections.Bootstrap;
 

@@ -1,3 +1,4 @@
+using RaftAkka.Backups;
 using RaftAkka.Log;
 
 namespace RaftAkka.Server.State;
@@ -8,12 +9,10 @@ namespace RaftAkka.Server.State;
 /// </summary>
 internal interface IRestoreSource
 {
-    /// <summary>Finds out whether the target has anything of this group.</summary>
-    Task<bool> HasBackupsAsync();
+    Task<TargetListing> ListAsync();
 
     /// <summary>Restores the moment that the settings name, beside the server's empty log.</summary>
-    /// <returns>What was restored, in sentences.</returns>
-    Task<string> PrepareAsync(LogIdentity identity);
+    Task<PreparedRestore> PrepareAsync(BackupCatalogue catalogue, LogIdentity identity);
 
     /// <summary>Lets the prepared data replace the log at its next start, if that is still empty.</summary>
     void Adopt();
@@ -21,3 +20,12 @@ internal interface IRestoreSource
     /// <summary>Ends a preparation, and deletes its data, unless that was adopted.</summary>
     void Discard();
 }
+
+/// <summary>What an empty server finds in its backup target.</summary>
+/// <param name="Catalogue">The backups of its own group.</param>
+internal sealed record TargetListing(BackupCatalogue Catalogue);
+
+/// <summary>A restore that waits beside the server's empty log.</summary>
+/// <param name="Summary">What was restored, in sentences.</param>
+/// <param name="KeepsName">Whether the new cluster replaces the one that wrote the backups.</param>
+internal sealed record PreparedRestore(string Summary, bool KeepsName);

@@ -45,6 +45,8 @@ internal record ServerRules
 
     public Func<HardState, EntryId, ServerId, Term, EntryId, bool> Vote { get; init; } = VoteRule.Grants;
 
+    public virtual StartDecision Start(StartFacts facts) => StartRule.Decide(facts);
+
     /// <summary>The damage to the log that a failure shows, the only reason to give the log up.</summary>
     public virtual FoundDamage? DamageOf(Exception cause) => (cause as UnusableLogException)?.Damage;
 

@@ -48,11 +48,8 @@ public sealed record RaftNodeSettings
     /// <summary>Whether <see cref="AddressSearch"/> has found this server among <see cref="Servers"/>.</summary>
     internal bool IsResolved { get; init; }
 
-    /// <summary>Whether the server's application founds the cluster in an operator's place.</summary>
-    internal bool IsFoundedByApplication { get; init; }
-
-    /// <summary>Whether the application forbids an empty cluster, even if the target has no backups.</summary>
-    internal bool IsFoundedByRestoreOnly { get; init; }
+    /// <inheritdoc cref="FounderKind"/>
+    internal FounderKind Founder { get; init; }
 
     /// <summary>
     /// Whether a new cluster tells its machine of a loss, because it may replace one that no backup shows.

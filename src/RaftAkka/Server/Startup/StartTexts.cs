@@ -1,7 +1,7 @@
-namespace RaftAkka.Server.Membership;
+namespace RaftAkka.Server.Startup;
 
 /// <summary>What backups mean for a server without a cluster, as sentences for the operator.</summary>
-internal static class RestoreTexts
+internal static class StartTexts
 {
     public const string AwaitsFounders =
         "It has restored a backup, and bootstraps the cluster once the others answer with empty directories.";
@@ -34,6 +34,10 @@ internal static class RestoreTexts
 
     public static string Failed(string failure) =>
         $"It could not restore the backups, and bootstraps no cluster without them. {failure}";
+
+    public static string IsStillWritten(string target) =>
+        $"A cluster has written to {target} during the restore, so it may still run. Let this server reach "
+        + "that cluster, or stop it. For a rehearsal, set another cluster-id.";
 
     public static string OldClusterRuns(string address) =>
         $"It has a restored backup, but {address} still runs the cluster of those backups, so it takes no "

@@ -4,9 +4,10 @@ using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Protocol.Rules;
+using RaftAkka.Server.Membership;
 using RaftAkka.Server.State;
 
-namespace RaftAkka.Server.Membership;
+namespace RaftAkka.Server.Startup;
 
 /// <summary>
 /// <c>raftakka init</c>: gives servers that find each other the list for their <see cref="Bootstrap"/>. The
@@ -25,48 +26,26 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
     private TimeSpan _toldUntil;
     private TimeSpan _keptUntil;
     private bool _isForbidden;
-    private string? _heardFrom;   // The latest sender that has written on behalf of a cluster.
 
-    public EarlierBackups Backups { get; } = new(server, members, survey);
+    /// <summary>The latest sender that has written on behalf of a cluster; null if there is none.</summary>
+    public string? HeardFrom { get; private set; }
 
-    public RestoredStart Restored { get; } = new(server, members);
-
-    /// <summary>
-    /// What a restore or the backups make this server wait for, in sentences; null if nothing.
-    /// </summary>
-    public string? RestoreStep => Restored.Problem ?? (
-        !IsPossible ? null
-        : Restored.FoundsByItself && members.Current.IsEmpty ? RestoreTexts.AwaitsFounders
-        : Backups.Problem);
+    /// <inheritdoc cref="StartFacts.HasListened"/>
+    public bool HasListened => server.Now >= _listensUntil;
 
     /// <summary>What this server knows of a cluster, unless it leads one.</summary>
     public Standing Standing => FoundingRule.StandingOf(
-        HasData, hasHeard: survey.HasSeenCluster || _heardFrom is not null, isTold: server.Now < _toldUntil);
+        HasData, hasHeard: survey.HasSeenCluster || HeardFrom is not null, isTold: server.Now < _toldUntil);
 
-    /// <summary>Whether this server belongs to no cluster, and has seen none.</summary>
-    public bool IsPossible => Standing != Standing.KnowsCluster;
-
-    /// <summary>Whether this server must not elect itself, although it needs no other vote.</summary>
-    public bool HoldsBack =>
-        Backups.ForbidEmptyCluster
-            || (IsLoneFounder && (server.Now < _listensUntil || _heardFrom is not null));
-
-    /// <summary>The server for whose cluster a lone founder founds none; null if there is none.</summary>
-    public string? YieldsTo => IsLoneFounder ? _heardFrom : null;
+    public ClusterNews News =>
+        HeardFrom is not null ? ClusterNews.HasWritten
+        : Standing == Standing.KnowsCluster ? ClusterNews.Exists
+        : ClusterNews.None;
 
     private bool HasData => members.Index > LogIndex.Zero || server.Parts.Start.Damage is not null
         || server.Id != server.Id.WithoutGeneration() || server.Settings.Joins || _isForbidden;
 
-    private bool HasAllAnswers => survey.Discovered is not null && !survey.Unanswered.Any();
-
     private bool Discovers => server.Settings.Servers.Count > 0;
-
-    // It may be the first server of a cluster that has grown since. One that no other machine can reach
-    // starts without a delay.
-    private bool IsLoneFounder => server.State.Log.Last.Index == LogIndex.Zero && !Discovers
-        && server.Parts.Start is { Discover: not null, Damage: null }
-        && server.Settings is { Joins: false, Members: [{ Address: not Addresses.Placeholder and var own }] }
-        && !Addresses.IsLoopback(own);
 
     /// <summary>
     /// Call if old data shows that a cluster exists, although a crash has left the server empty.
@@ -85,11 +64,12 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
         if (members.Index > LogIndex.Zero || !FoundingRule.TellsOfCluster(header)) return;
         if (header.Cluster != server.Settings.Cluster || header.Group != server.Settings.Group) return;
 
-        _heardFrom = ServerEvents.Printable(from.Path.Address);
+        HeardFrom = ServerEvents.Printable(from.Path.Address);
         survey.OnHeardOfCluster(from.Path.Address);
     }
 
-    public InitAnswer OnInit()
+    /// <param name="obstacle">The answer if the backups allow no new cluster; otherwise null.</param>
+    public InitAnswer OnInit(InitAnswer? obstacle)
     {
         if (members.Index > LogIndex.Zero)
             return Answer(InitOutcome.Exists, $"its members are {members.Current}");
@@ -100,30 +80,26 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
             return Answer(InitOutcome.Exists, $"its members are {known}");
 
         // A heartbeat may come before the answers that say whose it is.
-        if (_heardFrom is not null && (survey.Discovered is null || survey.Unanswered.Any()) && Discovers)
+        if (HeardFrom is not null && (survey.Discovered is null || survey.Unanswered.Any()) && Discovers)
             return Answer(InitOutcome.Waiting, "it has heard from an existing cluster, and asks the others");
-        if (_heardFrom is not null)
+        if (HeardFrom is not null)
             return Answer(
-                InitOutcome.Refused, $"it has heard from {_heardFrom}, a server of an existing cluster. A "
+                InitOutcome.Refused, $"it has heard from {HeardFrom}, a server of an existing cluster. A "
                 + "new cluster would lack all its data. Only if you no longer need that data, stop that "
                 + "cluster's servers, and restart this one");
-        if (!IsPossible)
+        if (Standing == Standing.KnowsCluster)
             return Answer(
                 InitOutcome.Refused, "it has, or has seen, data of an earlier cluster, or has raft.join "
                 + "= on. A new cluster needs servers that have all started with empty directories");
 
-        // A restored server among the others is no reason to refuse, so all must have answered.
-        if ((Restored.Problem ?? Backups.Problem)?.TrimEnd('.') is { } problem)
-            return Answer(
-                Backups.NeedOperator && HasAllAnswers ? InitOutcome.Refused : InitOutcome.Waiting,
-                char.ToLowerInvariant(problem[0]) + problem[1..]);
+        if (obstacle is not null) return obstacle;
         if (!Discovers)
             return Answer(InitOutcome.Founding, "servers with raft.members found their cluster when all run");
         if (survey.Discovered is not { } others)
             return Answer(InitOutcome.Waiting, "it has no addresses yet");
         if (survey.Unanswered.ToArray() is { Length: > 0 } missing)
             return Answer(InitOutcome.Waiting, $"no answer from {string.Join(", ", missing)}");
-        if (server.Now < _listensUntil)
+        if (!HasListened)
             return Answer(InitOutcome.Waiting, "it has just started, and listens for an existing cluster");
 
         var own = server.Settings.IsSpare ? null : new Member(server.Id, server.Settings.OwnAddress!);
@@ -151,13 +127,11 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
     /// <summary>
     /// Call regularly. A server that has seen a cluster also gives up the list in its settings.
     /// </summary>
-    public void Check()
+    public void DropOutdatedList()
     {
         if (members.Index == LogIndex.Zero
             && (survey.LatestMembers is not null || (Discovers && server.Now >= _keptUntil)))
             members.Assume(Configuration.Empty);
-        Backups.Check(knowsCluster: !IsPossible, hasListened: server.Now >= _listensUntil);
-        if (Restored.FoundsByItself) OnInit();
     }
 
     private void Take(Configuration founders)

@@ -1,0 +1,66 @@
+namespace RaftAkka.Protocol.Rules;
+
+/// <summary>What the <see cref="StartRule"/> tells a server to do now.</summary>
+internal readonly record struct StartDecision(StartAction Action, StartReason Reason)
+{
+    /// <summary>Whether the server may campaign, if its members allow that.</summary>
+    public bool MayCampaign { get; init; } = true;
+
+    /// <summary>Whether it may vote for a candidate with an empty log. It may always elect others.</summary>
+    public bool MayElectEmpty { get; init; } = true;
+}
+
+internal enum StartAction
+{
+    /// <summary>Do nothing yet. The obstacle may end by itself.</summary>
+    Wait,
+
+    /// <summary>Get the state from another server.</summary>
+    Join,
+
+    /// <summary>Elect the first leader of a new cluster, with the server's present log.</summary>
+    Bootstrap,
+
+    /// <summary>Restore the backups, and start again with them.</summary>
+    Restore,
+
+    /// <summary>Do nothing until an operator has changed the facts.</summary>
+    Refuse,
+}
+
+internal enum StartReason
+{
+    KnowsCluster,
+
+    /// <summary>A cluster has written to a server whose settings name only itself.</summary>
+    ClusterHasWritten,
+
+    AnotherIsRestored,
+
+    /// <summary>The server needs no other vote, so it first listens for an existing cluster.</summary>
+    Listens,
+
+    /// <summary>It has no list of first members until an operator or the application runs init.</summary>
+    AwaitsInit,
+
+    HasList,
+
+    /// <summary>It does what <c>init</c> does, because the restore was the operator's decision.</summary>
+    IsRestored,
+
+    OldClusterRuns,
+
+    TargetIsUnknown,
+
+    /// <summary>The target has backups, and the server has entries that are not from there.</summary>
+    HasOtherData,
+
+    RestoreIsOff,
+
+    /// <summary>Not all servers have answered as empty, or another one has the first id.</summary>
+    AwaitsFirstServer,
+
+    IsFirstOfEmptyServers,
+
+    RestoreHasFailed,
+}

@@ -1,0 +1,83 @@
+namespace RaftAkka.Protocol.Rules;
+
+/// <summary>
+/// What a server does while its log has no members. The server asks again with new facts until it has them.
+/// Deviation: the paper assumes that a server never loses its disk.
+/// </summary>
+/// <remarks>
+/// The first election needs the votes of all servers. So one server that sees backups prevents an empty
+/// cluster. Only the server with the first id restores, and only while all others answer as empty. It then
+/// has the longest log, wins the first election, and sends its state to the others. So there is one state,
+/// whatever each server sees in the target.
+/// </remarks>
+internal static class StartRule
+{
+    public static StartDecision Decide(StartFacts facts) => facts.Log switch
+    {
+        OwnLog.OfCluster => Join(StartReason.KnowsCluster),
+        OwnLog.Restored => AfterRestore(facts),
+        _ => WithoutState(facts),
+    };
+
+    private static StartDecision AfterRestore(StartFacts facts) => facts switch
+    {
+        { HearsOldCluster: true } => Wait(StartReason.OldClusterRuns),
+        { News: not ClusterNews.None } => Join(StartReason.KnowsCluster),
+
+        // Never from DNS records: two restored servers that each see a part of them would found two clusters.
+        { Peers: PeerSetting.Servers } => new(StartAction.Bootstrap, StartReason.IsRestored),
+        _ => ByList(facts),
+    };
+
+    // A server that joins still takes part in a first election, because that is a released use of raft.join.
+    // The votes of the others then prevent a second cluster. A server that needs no votes has no such guard.
+    private static StartDecision WithoutState(StartFacts facts)
+    {
+        var ofBackups = BesideBackups(facts);
+        var needsNoVotes = facts is { Log: OwnLog.Empty, Peers: PeerSetting.OnlyItself };
+        var yields = needsNoVotes && facts.News == ClusterNews.HasWritten;
+        var listens = needsNoVotes && !facts.HasListened;
+        var decision =
+            yields ? Join(StartReason.ClusterHasWritten)
+            : facts.News != ClusterNews.None ? Join(StartReason.KnowsCluster)
+            : IsAnotherRestored(facts) ? Join(StartReason.AnotherIsRestored)
+            : ofBackups ?? (listens ? Wait(StartReason.Listens) : ByList(facts));
+        return decision with
+        {
+            MayCampaign = ofBackups is null && !yields && !listens,
+            MayElectEmpty = ofBackups is null,
+        };
+    }
+
+    /// <returns>Null if the backups allow an empty cluster.</returns>
+    private static StartDecision? BesideBackups(StartFacts facts) => facts switch
+    {
+        { Target: TargetState.NotSet } => null,
+        { Target: TargetState.Unknown } => Wait(StartReason.TargetIsUnknown),
+        { Target: TargetState.Empty, Restore: not RestoreSetting.Required } => null,
+        { Log: OwnLog.Other } => Refuse(StartReason.HasOtherData),
+        { Restore: RestoreSetting.Off } => Refuse(StartReason.RestoreIsOff),
+        { HasRestoreFailed: true, Peers: PeerSetting.Unreachable } => Refuse(StartReason.RestoreHasFailed),
+        { HasRestoreFailed: true } => Wait(StartReason.RestoreHasFailed),
+        { HasListened: true } when IsFirstOfEmptyServers(facts) =>
+            new(StartAction.Restore, StartReason.IsFirstOfEmptyServers),
+        _ => Wait(StartReason.AwaitsFirstServer),
+    };
+
+    private static StartDecision ByList(StartFacts facts) =>
+        facts.HasList ? new(StartAction.Bootstrap, StartReason.HasList) : Wait(StartReason.AwaitsInit);
+
+    private static bool IsAnotherRestored(StartFacts facts) =>
+        facts.Answers?.Any(answer => answer is { IsRestored: true }) == true;
+
+    // An answer that shows a cluster or a restore has ended the rule before it gets here.
+    private static bool IsFirstOfEmptyServers(StartFacts facts) =>
+        facts is { IsSpare: false, Answers: { } answers } && answers.All(answer =>
+            answer is not null && (answer.IsSpare || answer.Header.Sender.CompareTo(facts.Id) >= 0));
+
+    private static StartDecision Wait(StartReason reason) => new(StartAction.Wait, reason);
+
+    private static StartDecision Join(StartReason reason) => new(StartAction.Join, reason);
+
+    private static StartDecision Refuse(StartReason reason) => new(StartAction.Refuse, reason);
+}

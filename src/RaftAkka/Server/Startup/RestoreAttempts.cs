@@ -1,0 +1,105 @@
+using RaftAkka.Backups;
+using RaftAkka.Log;
+using RaftAkka.Server.State;
+
+namespace RaftAkka.Server.Startup;
+
+/// <summary>
+/// Prepares a restore at the start, and repeats it after a failure. An attempt lists the target, downloads
+/// the backups, and lists again. The cluster of those backups may live where this server's settings or
+/// network do not lead, and only its writes show that.
+/// </summary>
+internal sealed class RestoreAttempts(ServerContext server, IRestoreSource source)
+{
+    // A leader writes twice in the longest loss, even when it is idle.
+    private const double SilentLosses = 1.25;
+
+    private static readonly TimeSpan ClockErrorMax = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan DelayMax = TimeSpan.FromMinutes(10);
+
+    private Step? _step;
+    private (string Facts, TimeSpan Until)? _failure;
+    private TimeSpan _delay = TimeSpan.FromSeconds(5);
+
+    /// <summary>Why the last attempt has failed; null if the next one is due.</summary>
+    public string? Failure => _failure is var (facts, until) && server.Now < until ? facts : null;
+
+    /// <summary>Call regularly while the server is to restore.</summary>
+    /// <returns>The restore, once the server may adopt it; otherwise null.</returns>
+    public PreparedRestore? Advance()
+    {
+        _step ??= new Listing(source.ListAsync());
+        while (_step is { Work.IsCompleted: true } done)
+        {
+            if (done.Work.Exception?.InnerException is { } failure) return Fail(failure.Message);
+
+            switch (done)
+            {
+                case Listing listing:
+                    _step = Download(listing.Result.Result.Catalogue);
+                    break;
+                case Downloading { Result.Result: { KeepsName: false } rehearsal }:
+                    return rehearsal;
+                case Downloading download when server.Now < download.WatchEnds:
+                    return null;
+                case Downloading download:
+                    _step = new Confirming(source.ListAsync(), download);
+                    break;
+                case Confirming confirming:
+                    return confirming.IsUnchanged
+                        ? confirming.Download.Result.Result
+                        : Fail(StartTexts.IsStillWritten(server.Settings.BackupTarget!));
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Lets the prepared restore replace the log at the server's next start.</summary>
+    public void Adopt()
+    {
+        source.Adopt();
+        _step = new Adopted();
+    }
+
+    /// <summary>Ends the present attempt, and deletes its data.</summary>
+    public void Discard()
+    {
+        if (_step is Downloading or Confirming) source.Discard();
+        if (_step is not Adopted) _step = null;
+    }
+
+    private Downloading Download(BackupCatalogue catalogue)
+    {
+        var settings = server.Settings;
+        var isLongAgo =
+            server.CalendarTime - catalogue.Head?.LastWritten > settings.BackupLossMax + ClockErrorMax;
+        return new Downloading(
+            source.PrepareAsync(catalogue, new LogIdentity(settings.Cluster, settings.Group, server.Id)),
+            catalogue, server.Now + (isLongAgo ? TimeSpan.Zero : SilentLosses * settings.BackupLossMax));
+    }
+
+    private PreparedRestore? Fail(string facts)
+    {
+        Discard();
+        _failure = (facts, server.Now + _delay);
+        if (_delay < DelayMax) _delay *= 2;
+        return null;
+    }
+
+    private abstract record Step(Task? Work);
+
+    private sealed record Listing(Task<TargetListing> Result) : Step(Result);
+
+    private sealed record Downloading(Task<PreparedRestore> Result, BackupCatalogue From, TimeSpan WatchEnds)
+        : Step(Result);
+
+    private sealed record Confirming(Task<TargetListing> Result, Downloading Download) : Step(Result)
+    {
+        // Names, and not their times, because a clock may have been wrong.
+        public bool IsUnchanged => Result.Result.Catalogue.Head is { } head
+            && !head.Objects.Except(Download.From.Head!.Objects).Any();
+    }
+
+    private sealed record Adopted() : Step(Work: null);
+}

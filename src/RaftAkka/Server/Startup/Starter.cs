@@ -1,0 +1,156 @@
+using Akka.Actor;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Protocol.Rules;
+using RaftAkka.Server.Membership;
+using RaftAkka.Server.State;
+using RaftAkka.Settings;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Server.Startup;
+
+/// <summary>Collects the facts for the <see cref="StartRule"/>, and does what it decides.</summary>
+internal sealed class Starter
+{
+    private readonly ServerContext _server;
+    private readonly Members _members;
+    private readonly Survey _survey;
+    private readonly PeerSetting _peers;
+    private readonly RestoreSetting _restore;
+    private readonly TargetListings? _listings;
+    private readonly RestoreAttempts? _attempts;
+
+    public Starter(ServerContext server, Members members, Survey survey)
+    {
+        (_server, _members, _survey) = (server, members, survey);
+        _peers = PeersOf(server.Settings, server.Parts.Start);
+        _restore = RestoreOf(server.Settings);
+        Founding = new Founding(server, members, survey);
+        OldCluster = new OldCluster(server);
+        if (server.Parts.Start.Backups is not { } source) return;
+
+        _listings = new TargetListings(server, source);
+        _attempts = new RestoreAttempts(server, source);
+    }
+
+    public Founding Founding { get; }
+
+    public OldCluster OldCluster { get; }
+
+    /// <summary>The rule's decision for the present facts.</summary>
+    public StartDecision Decision => _server.Rules.Start(Facts);
+
+    public OwnLog Log =>
+        _members.Index > LogIndex.Zero ? OwnLog.OfCluster
+        : _server.State.Restored is not null ? OwnLog.Restored
+        : _server.State.Log.Last.Index > LogIndex.Zero ? OwnLog.Other
+        : OwnLog.Empty;
+
+    /// <summary>The decision in sentences, if backups are its reason; otherwise null.</summary>
+    public string? BackupStep => Decision.Reason switch
+    {
+        StartReason.IsRestored when _members.Current.IsEmpty => StartTexts.AwaitsFounders,
+        StartReason.OldClusterRuns => StartTexts.OldClusterRuns(OldCluster.Sender!),
+        StartReason.TargetIsUnknown => StartTexts.AreUnknown(_listings!.Failure),
+        StartReason.HasOtherData => StartTexts.HasOtherData(Target),
+        StartReason.RestoreIsOff => StartTexts.AreNotRestored(Target),
+        StartReason.AwaitsFirstServer => StartTexts.AwaitAllServers(Target),
+        StartReason.IsFirstOfEmptyServers => StartTexts.Restores(Target),
+        StartReason.RestoreHasFailed => StartTexts.Failed(_attempts!.Failure!),
+        _ => null,
+    };
+
+    private string Target => _server.Settings.BackupTarget!;
+
+    private StartFacts Facts => new(_server.Id, Log, _peers)
+    {
+        IsSpare = _server.Settings.IsSpare,
+        News = Founding.News,
+        HasListened = Founding.HasListened,
+        HasList = !_members.Current.IsEmpty,
+        Answers = _survey.Discovered?.Select(_survey.AnswerOf).ToArray(),
+        HearsOldCluster = OldCluster.Sender is not null,
+
+        // A damaged log, or one of the first release, has no members either, but is no new cluster's.
+        Target = _listings is not null && _members.AwaitsBootstrap ? _listings.State : TargetState.NotSet,
+        Restore = _restore,
+        HasRestoreFailed = _attempts?.Failure is not null,
+    };
+
+    /// <summary>Call regularly while the server looks for a cluster.</summary>
+    /// <exception cref="InvalidOperationException">A server that nobody can reach cannot start.</exception>
+    public void OnTick()
+    {
+        Founding.DropOutdatedList();
+        ListTarget();
+
+        var decision = Decision;
+        if (decision.Action is not (StartAction.Restore or StartAction.Wait)) _attempts?.Discard();
+        switch (decision)
+        {
+            case { Action: StartAction.Restore }: Restore(); break;
+            case { Reason: StartReason.IsRestored }: Founding.OnInit(obstacle: null); break;
+            case { Action: StartAction.Refuse } when _peers == PeerSetting.Unreachable:
+                throw new InvalidOperationException(BackupStep);
+        }
+    }
+
+    public InitAnswer OnInit()
+    {
+        var decision = Decision;
+        if (decision.Action == StartAction.Bootstrap || BackupStep?.TrimEnd('.') is not { } step)
+            return Founding.OnInit(obstacle: null);
+
+        // A restored server among the others is no reason to refuse, so all must have answered.
+        var isFinal = decision.Action == StartAction.Refuse
+            && _survey.Discovered is not null && !_survey.Unanswered.Any();
+        return Founding.OnInit(new InitAnswer(
+            _server.Id, isFinal ? InitOutcome.Refused : InitOutcome.Waiting,
+            char.ToLowerInvariant(step[0]) + step[1..]));
+    }
+
+    public void Stop() => _attempts?.Discard();
+
+    private static PeerSetting PeersOf(RaftNodeSettings settings, ServerStart start) => settings switch
+    {
+        { Servers.Count: > 0 } =>
+            new ServerList(settings.Servers).DnsNames.Count > 0 ? PeerSetting.Dns : PeerSetting.Servers,
+        { Members: [{ Address: var own }] } when own == Addresses.Placeholder || Addresses.IsLoopback(own) =>
+            PeerSetting.Unreachable,
+        { Members: [_], Joins: false } when start is { Discover: not null, Damage: null } =>
+            PeerSetting.OnlyItself,
+        _ => PeerSetting.Members,
+    };
+
+    private static RestoreSetting RestoreOf(RaftNodeSettings settings) => settings switch
+    {
+        { BackupRestore: null } => RestoreSetting.Off,
+        { Founder: FounderKind.RestoreOnly } => RestoreSetting.Required,
+        _ when RestoreTimes.TryParse(settings.BackupRestore, out var time) && time is not null =>
+            RestoreSetting.Required,
+        _ => RestoreSetting.IfBackedUp,
+    };
+
+    private void ListTarget()
+    {
+        if (_listings is null || Decision.MayElectEmpty) return;
+
+        // The operator may empty the target to begin anew.
+        var mayChange = _restore == RestoreSetting.Off && Founding.News == ClusterNews.None;
+        if (_listings.State != TargetState.Unknown && !mayChange) return;
+
+        _listings.Advance();
+        if (_listings.State == TargetState.Empty && _restore == RestoreSetting.IfBackedUp)
+            _server.Events.AwaitsCluster(StartTexts.AreMissing(Target));
+    }
+
+    private void Restore()
+    {
+        if (_attempts!.Advance() is not { } prepared) return;
+
+        _server.Events.Warn(LogId.RestoredAtStart, prepared.Summary);
+        _attempts.Adopt();
+        _server.Parts.Observer.Tell(new RestartAs(_server.Id, NewDisk: null));
+    }
+}
