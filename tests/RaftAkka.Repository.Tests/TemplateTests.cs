@@ -74,7 +74,9 @@ public sealed class TemplateTests(PackedFeed feed)
 
         // tests/operations/lost-volumes.sh names a bucket.
         var bucket = Environment.GetEnvironmentVariable("TUTORIAL_TARGET");
-        if (bucket is not null) page = page.Replace("$PWD/backups", bucket, StringComparison.Ordinal);
+        page = bucket is null
+            ? TutorialScript.WithWaitForBackups(page)
+            : page.Replace("$PWD/backups", bucket, StringComparison.Ordinal);
 
         using var reader = TutorialReader.Follow(feed, folder, TutorialScript.Steps(page)[1..]);
 

@@ -36,6 +36,24 @@ internal static partial class TutorialScript
             return $"$(echo {string.Join(' ', ofCopies)} | cut -d' ' -f{port.Groups["copy"].Value})";
         });
 
+    /// <summary>
+    /// The main tutorial with a wait for the backups in place of its pause, which is too short for a
+    /// busy machine. The first new piece of a group's log may have been cut before the last write.
+    /// </summary>
+    public static string WithWaitForBackups(string page) => page.Replace(
+        "\nsleep 10\n",
+        """
+
+        for piece in 1 2; do
+          touch ../before-piece
+          for group in raft leases; do
+            until find backups/$group -name 'log-*.v?' -newer ../before-piece | grep -q .; do sleep 0.5; done
+          done
+        done
+
+        """,
+        StringComparison.Ordinal);
+
     private static string StepOf(string language, string file, string code) => language switch
     {
         "sh" => Prints().Replace(code, "test \"$$(${command})\" = '${output}'"),
