@@ -172,16 +172,16 @@ run_everything() {
     # These mostly wait for a slow link, or for a server's start.
     prefix=tests/isolated.sh run_tests $s3
     run_tests $waiting
+    # etcd's own clients, and random requests beside a real etcd. The script installs them from Debian.
+    # These servers map and recompile their code as those of users do.
+    $all && stage etcd env -u DOTNET_EnableWriteXorExecute -u DOTNET_TC_CallCountThreshold BUILT=1 \
+      tests/etcd/run.sh quick
+    run_tests $rest
   } &
   third_lane=$!
   run_tests $second $rest &
   second_lane=$!
-  run_tests $first
-  # etcd's own clients, and random requests beside a real etcd. The script installs them from Debian.
-  # These servers map and recompile their code as those of users do.
-  $all && stage etcd env -u DOTNET_EnableWriteXorExecute -u DOTNET_TC_CallCountThreshold BUILT=1 \
-    tests/etcd/run.sh quick
-  run_tests $rest
+  run_tests $first $rest
   wait $second_lane $third_lane
   run_tests $alone
   wait
