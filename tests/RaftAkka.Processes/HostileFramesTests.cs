@@ -71,13 +71,13 @@ public sealed class HostileFramesTests
     [FactOn(Systems.Unix)]
     public async Task Thousands_of_short_lived_clients_leak_no_memory()
     {
-        const int Count = 5_000;
+        var count = Sweep.Of(5_000, part: 2_000);
         using var server = new OneServer();
         using var node = await StartAsync(server);
         await using var client = new TestClient(server.ClientFile);
         await client.Keys.PutAsync("k", "before");
 
-        for (var n = 1; n <= Count; n++)
+        for (var n = 1; n <= count; n++)
         {
             using var stranger = await Stranger.WithHandshakeAsync(server.Port, 10_000 + n);
             await stranger.LeaveAsync();

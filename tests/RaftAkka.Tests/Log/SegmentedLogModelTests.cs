@@ -1,5 +1,6 @@
 using RaftAkka.Log;
 using RaftAkka.TestKit.Disks;
+using RaftAkka.Testing;
 
 namespace RaftAkka.Tests.Log;
 
@@ -24,7 +25,7 @@ public sealed class SegmentedLogModelTests
         var rig = new LogRig(segmentBytes);
         rig.Open();
 
-        for (var step = 0; step < 3000; step++)
+        for (var step = 0; step < Sweep.Of(3000, part: 1000); step++)
         {
             switch (random.Next(100))
             {

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using RaftAkka.Testing;
 using RaftAkka.Typed.Json;
 using RaftAkka.Typed.Shapes;
 
@@ -37,7 +38,7 @@ public sealed class RenameSweepTests
     public void A_rename_keeps_the_value_or_is_refused_and_older_data_warns(int seed)
     {
         var random = new Random(seed);
-        foreach (var _ in Enumerable.Range(0, 100))
+        foreach (var _ in Enumerable.Range(0, Sweep.Of(100, part: 30)))
         {
             var oldRow = Pick(Defaults);
             var newRow = random.Next(3) == 0 ? oldRow : Pick(Defaults);

@@ -32,7 +32,8 @@ public sealed class HostileBytesTests
     {
         var random = new Random(1234);
         var manifest = ManifestOf(type);
-        var messages = WireMessages.Random(WireMessages.Types.Single(known => known.Name == type), random, count: 3000);
+        var messages = WireMessages.Random(
+            WireMessages.Types.Single(known => known.Name == type), random, Sweep.Of(3000, part: 600));
 
         Assert.All(messages, message => Read(manifest, Damaged(_serializer.ToBinary(message), random)));
     }
