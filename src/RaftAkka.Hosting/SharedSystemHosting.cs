@@ -167,6 +167,8 @@ public static class SharedSystemHosting
             builder.AddHocon(ClientTransport.Hocon(Addresses.HostOf(clients), Addresses.PortOf(clients)), HoconAddMode.Prepend);
 
         builder.AddHocon(ApplicationSystem.Additions, HoconAddMode.Append);
+        if (early.BackupTarget is not null)
+            StopSteps.FinishBackups.ExtendPhase(builder, NodeShutdown.BackupsLimit);
         return builder.WithStart((system, registry) =>
         {
             var settings = atStart(system);

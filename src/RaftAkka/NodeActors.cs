@@ -34,6 +34,9 @@ internal sealed class NodeActors(IActorContext node, SnapshotStore snapshots)
 
     public IActorRef LogShipper => _backups?.Shipper ?? ActorRefs.Nobody;
 
+    /// <summary>Null without a backup target.</summary>
+    public IActorRef? BackupStop => _backups?.Stop;
+
     public bool HasStateOnDisk => _features is { IsValueCreated: true, Value.Disk: not null };
 
     /// <returns>The number of actors.</returns>
@@ -57,6 +60,7 @@ internal sealed class NodeActors(IActorContext node, SnapshotStore snapshots)
                 settings.Server, store, peers, pace,
                 backup => BackupSender.Props(settings.Server, store, backup, parts.SnapshotChunkBytes)),
             "streams");
+        _backups = parts.BackupTarget is { } target ? new BackupActors(node, settings, target()) : null;
         var ofServer = new ServerParts(
             log, Machine, writer, streams, node.Self, peers, parts.Random, parts.Rules)
         {
@@ -64,8 +68,8 @@ internal sealed class NodeActors(IActorContext node, SnapshotStore snapshots)
             Features = features,
             Meter = parts.Meter,
             Memory = memory,
+            Archive = _backups,
         };
-        _backups = parts.BackupTarget is { } target ? new BackupActors(node, settings, target()) : null;
         _server.Run(
             RaftServer.Props(settings, ofServer, _backups?.Health),
             start: props => Start(

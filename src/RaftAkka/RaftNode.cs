@@ -59,7 +59,10 @@ public sealed class RaftNode : UntypedActor
 
     private LocalGroup Group => RaftHost.Of(Context.System).Groups[Settings.Group.Value];
 
-    /// <summary>The props of a node that uses this machine's disk and Akka.Remote.</summary>
+    /// <summary>
+    /// The props of a node that uses this machine's disk and Akka.Remote. It completes its backups in Akka's
+    /// coordinated shutdown, so run that before you terminate the actor system.
+    /// </summary>
     /// <param name="settings">The settings of the server.</param>
     /// <param name="machine">Creates a new, empty state machine.</param>
     /// <exception cref="RaftConfigurationException">
@@ -74,7 +77,8 @@ public sealed class RaftNode : UntypedActor
         SpareThreads.Start();
 
         // New parts for each node of these props. With the same incarnation, an empty log would get the id of a lost one.
-        return Akka.Actor.Props.CreateBy(new NodeProducer(settings, () => RaftNodeParts.OfProduction(settings, machine)));
+        return Akka.Actor.Props.CreateBy(new NodeProducer(
+            settings, () => RaftNodeParts.OfProduction(settings, machine) with { IsUnhosted = true }));
     }
 
     internal static Props Props(RaftNodeSettings settings, RaftNodeParts parts) =>
@@ -84,6 +88,7 @@ public sealed class RaftNode : UntypedActor
     protected override void PreStart()
     {
         Begin();
+        if (_parts is { IsUnhosted: true, BackupTarget: not null }) NodeShutdown.Add(Context.System, Self);
 
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(AssociationErrorEvent));
@@ -138,7 +143,10 @@ public sealed class RaftNode : UntypedActor
         {
             case ViewChanged view: OnViewChanged(view); break;
             case PrepareToStop when _life.IsRunning: _actors.Server.Forward(message); break;
-            case PrepareToStop: Sender.Tell(ReadyToStop.Instance); break;
+            case FinishBackups when _life.IsRunning && _actors.BackupStop is { } stop:
+                stop.Forward(message);
+                break;
+            case PrepareToStop or FinishBackups: Sender.Tell(ReadyToStop.Instance); break;
             case ServerReady: OnReady(); break;
             case RestartAs restart when _life.IsRunning: Restart(_healer.OnRestartAs(restart, Condition)); break;
             case RestartDue due when _life.IsStartDue(due.Restarts): StartActors(); break;

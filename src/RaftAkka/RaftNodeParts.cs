@@ -99,6 +99,9 @@ internal sealed record RaftNodeParts
     /// <summary>Opens the target of the backups, which the caller disposes; null without backups.</summary>
     public Func<IBackupTarget>? BackupTarget { get; init; }
 
+    /// <summary>Whether the application has started the node's actor itself, without a host.</summary>
+    public bool IsUnhosted { get; init; }
+
     /// <summary>Gets the node's events. On the event stream they are mixed with those of other groups.</summary>
     public IActorRef? Listener { get; init; }
 

@@ -40,7 +40,7 @@ public sealed partial class FolderTests
                                   Server.Messages Machine Snapshots Peers Log Digests Settings Dispatch Telemetry
                                   Server.Archiving
             Server.Archiving    : Server.Messages Backups Targets Machine Snapshots Peers Log Settings Dispatch
-                                  Telemetry
+                                  Telemetry Server.State
             Operations          : Snapshots Log Backups Targets
             Client.Connections  : UserCode Settings Dispatch Telemetry Wire
             Inbound             : Hosts Access Settings Wire Telemetry

@@ -25,7 +25,7 @@ namespace RaftAkka.Tool.Node;
 /// <param name="stop">Stops the server. It may be cancelled before the start.</param>
 internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
 {
-    // Less than the five seconds within which a node has to stop.
+    // Less than the five seconds within which a node has to stop, unless its backups need longer.
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(4);
 
     private readonly TaskCompletionSource _stopping = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -159,6 +159,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
 
         // The endpoints serve until another server leads.
         await Task.WhenAny(server.HandOverAsync(), Task.Delay(StopTimeout / 2));
+        await server.FinishBackupsAsync();
         return ExitCode.Done;
     }
 

@@ -180,6 +180,15 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
 
     private void BecomeFollower() => Enter(new Follower(_context, leader: null));
 
+    // A follower without a leader starts over, because late votes could still elect it.
+    private void OnRetire()
+    {
+        var mayLead = _role.Name != ServerRole.Follower || _role.KnownLeader is null;
+        if (!State.IsRetired && _role.HearsPeers && mayLead) BecomeFollower();
+        State.IsRetired = true;
+        Sender.Tell(new Retired(State.CommittedAsLeader.Index));
+    }
+
     void IRoleFrame.StartTimer(TimeSpan delay, RoleTimer timer)
     {
         _timer.Cancel();
@@ -232,6 +241,9 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
                 _role.OnCompacted();
                 snapshots.Prune(_role.SnapshotsInUse);
                 return true;
+            case BackupTick:
+                if (snapshots.ResumeCompaction()) _role.OnCompacted();
+                return true;
             case StatePurging purging: _purges.OnState(purging); return true;
             case LogPurging purging:
                 if (_purges.OnLog(purging)) _role.OnCompacted();
@@ -276,6 +288,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
             case InitCluster: Sender.Tell(_context.Starter.OnInit()); return true;
             case ConfirmLeadership: Sender.Tell(LeadershipNotConfirmed.Instance); return true;
             case PrepareToStop: Sender.Tell(ReadyToStop.Instance); return true;
+            case Retire: OnRetire(); return true;
             case TakeSnapshot { PurgesThrough: { } through }: _purges.OnRequest(through, Sender); return true;
             case TakeSnapshot: _context.Snapshots.OnRequest(Sender); return true;
             case VerifyReplicas: return true;   // The client repeats it to the next leader.

@@ -69,6 +69,8 @@ internal static class ServerReports
             Tokens = context.Members.Current.Marks.Tokens,
             IsDisplaced = context.Members.IsDisplaced,
             Replaceable = context.Snapshots.Replaceable,
+            CommittedAsLeader = state.CommittedAsLeader,
+            KnowsLeader = server.View.Current.Leader is not null,
         };
     }
 

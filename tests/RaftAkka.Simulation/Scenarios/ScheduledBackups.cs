@@ -66,7 +66,7 @@ public sealed class ScheduledBackups
     }
 
     [Fact]
-    public void A_failing_target_holds_back_no_compaction_and_ends_in_a_new_full_backup()
+    public void A_failing_target_delays_compaction_only_a_while_and_ends_in_a_new_full_backup()
     {
         var cluster = new BackupStory().Started().IsBackedUp();
         var shipped = cluster.Catalogue.Head!.LastPiece!.Last.Index;

@@ -41,6 +41,8 @@ internal sealed class HostedServer(Func<ServerPlan> readPlan, IServiceProvider s
     /// <summary>Why the server has failed; null if it has not.</summary>
     public Exception? Failure => Group?.Failure;
 
+    public override TimeSpan BackupsLimit => Group?.BackupsLimit ?? TimeSpan.Zero;
+
     private HostedGroup Started => Group ?? throw new InvalidOperationException(
         $"Raft server {Settings.Server} starts with the application, which has not started yet.");
 

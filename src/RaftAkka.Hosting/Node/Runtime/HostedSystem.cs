@@ -15,6 +15,9 @@ internal abstract class HostedSystem(IServiceProvider services) : IHostedLifecyc
     /// <summary>What the server and the client of one application have in common. Default: its services.</summary>
     public object Application { get; init; } = services;
 
+    /// <inheritdoc cref="HostedGroup.BackupsLimit"/>
+    public virtual TimeSpan BackupsLimit => TimeSpan.Zero;
+
     protected IServiceProvider Services => services;
 
     protected ILoggerFactory Loggers { get; } = services.GetRequiredService<ILoggerFactory>();
@@ -42,7 +45,7 @@ internal abstract class HostedSystem(IServiceProvider services) : IHostedLifecyc
 
     public abstract ValueTask DisposeAsync();
 
-    public void Dispose() => DisposeAsync().AsTask().Wait(HostedGroup.StopTimeout);
+    public void Dispose() => DisposeAsync().AsTask().Wait(HostedGroup.StopTimeout + BackupsLimit);
 
     protected abstract void StartInHost();
 }

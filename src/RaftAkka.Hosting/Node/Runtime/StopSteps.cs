@@ -52,8 +52,15 @@ internal static class StopSteps
         new(PhaseBeforeActorSystemTerminate, "stop-views", Seconds(4)) { IsRequired = true };
 
     /// <summary>
+    /// For a server in the application's own actor system. It never leads again, so this comes as late as it
+    /// still has remoting. Each other server finishes its backups in the step that stops it.
+    /// </summary>
+    public static readonly InPhase FinishBackups =
+        new(PhaseBeforeActorSystemTerminate, "finish-backups", Seconds(1));
+
+    /// <summary>
     /// Drains the clients of <c>WithRaftClient</c>. Then the servers of <c>WithRaft</c> transfer their
-    /// leadership, and stop. Until this phase, singletons and entities could call them.
+    /// leadership, finish their backups, and stop. Until this phase, singletons and entities could call them.
     /// </summary>
     public static readonly InPhase StopHostedGroups =
         new(PhaseBeforeActorSystemTerminate, "stop-hosted-groups", Seconds(5));
@@ -80,15 +87,17 @@ internal static class StopSteps
     public static readonly AfterAllActors AwaitStoppingNodes = new("await-stopping-nodes", Seconds(7));
 
     /// <summary>
-    /// Drains the clients of <c>WithRaftCluster</c>. Then its servers transfer their leadership, and stop.
+    /// Drains the clients of <c>WithRaftCluster</c>. Then its servers transfer their leadership, finish their
+    /// backups, and stop.
     /// </summary>
     public static readonly AfterAllActors StopClusterGroups = new("stop-cluster-groups", Seconds(29));
 
     public static ImmutableArray<StopStep> InOrder { get; } =
     [
         StopLeaderServices, AnnounceDeparture, TransferLeadership, StopReminders, DrainClients,
-        AwaitYoungerNodes, StoreAcknowledgements, StopViews, StopHostedGroups, CloseHostedGroups,
-        StopJournals, ReleaseLeases, StopLeaseClient, UnlockDirectory, AwaitStoppingNodes, StopClusterGroups,
+        AwaitYoungerNodes, StoreAcknowledgements, StopViews, FinishBackups, StopHostedGroups,
+        CloseHostedGroups, StopJournals, ReleaseLeases, StopLeaseClient, UnlockDirectory, AwaitStoppingNodes,
+        StopClusterGroups,
     ];
 
     private static TimeSpan Seconds(int count) => TimeSpan.FromSeconds(count);

@@ -48,6 +48,8 @@ internal sealed class SystemGroups(ActorSystem application, NodeRuntime runtime)
         _servers[settings.Group.Value] = server;
         runtime.Add(server);
         runtime.OnStop(StopSteps.TransferLeadership, server.HandOverAsync, settings.ElectionTimeoutMax * 2);
+        if (settings.BackupTarget is not null)
+            runtime.OnStop(StopSteps.FinishBackups, server.FinishBackupsAsync, server.BackupsLimit);
         return server;
     }
 
@@ -111,7 +113,8 @@ internal sealed class SystemGroups(ActorSystem application, NodeRuntime runtime)
     {
         hosted.Start();
         _beside.Enqueue(hosted);
-        runtime.OnStop(StopSteps.CloseHostedGroups, () => hosted.DisposeAsync().AsTask());
+        runtime.OnStop(
+            StopSteps.CloseHostedGroups, () => hosted.DisposeAsync().AsTask(), hosted.BackupsLimit);
 
         // A server waits for all clients to drain, also for later ones. They have extended the phase.
         var step = StopSteps.StopHostedGroups;

@@ -63,6 +63,9 @@ internal sealed class HostedGroup : IRaftServer
     /// <summary>How long a synchronous end waits for a server or an actor system.</summary>
     public static TimeSpan StopTimeout { get; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>The time that the backups may add to a stop.</summary>
+    public TimeSpan BackupsLimit => Settings.BackupTarget is null ? TimeSpan.Zero : NodeShutdown.BackupsLimit;
+
     public HostShare? Share { get; }
 
     public ActorSystem System => _host.System;
@@ -93,6 +96,12 @@ internal sealed class HostedGroup : IRaftServer
     /// <summary>Transfers the leadership if the node leads. Meanwhile it serves its clients.</summary>
     /// <remarks>Without an answer, the node has stopped or hangs, and the others elect a leader.</remarks>
     public Task HandOverAsync() => AskAsync(PrepareToStop.Instance, Settings.ElectionTimeoutMax * 2);
+
+    /// <summary>
+    /// Waits until the backup target has the writes that this server has acknowledged. It never leads again.
+    /// </summary>
+    public Task FinishBackupsAsync() =>
+        Settings.BackupTarget is null ? Task.CompletedTask : NodeShutdown.FinishBackupsAsync(Node);
 
     /// <inheritdoc/>
     public Task StopAsync(CancellationToken cancellationToken = default) =>
@@ -132,7 +141,7 @@ internal sealed class HostedGroup : IRaftServer
     // A state machine that hangs must not keep the application from ending.
     private async Task LeaveAfterAsync(Task paused)
     {
-        await paused.WaitAsync(StopTimeout + (Settings.ElectionTimeoutMax * 2))
+        await paused.WaitAsync(StopTimeout + (Settings.ElectionTimeoutMax * 2) + BackupsLimit)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _host.Memory.Release(this);
         _parts.Listener.Tell(PoisonPill.Instance);
@@ -162,6 +171,7 @@ internal sealed class HostedGroup : IRaftServer
         if (IsStopped) return;
 
         if (handsOver && Failure is null) await HandOverAsync().ConfigureAwait(false);
+        if (Failure is null) await FinishBackupsAsync().ConfigureAwait(false);
         _ready.TrySetCanceled();
         if (isForGood && Share!.LeaveIfLast() is not null) return;   // The node ends with the host.
 

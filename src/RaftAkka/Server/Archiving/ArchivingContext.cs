@@ -18,6 +18,9 @@ internal sealed record ArchivingContext(
     RaftNodeSettings Settings, IBackupTarget Target, BackupHealth Health, IActorRef Server,
     ILoggingAdapter Log, CancellationToken Stopping)
 {
+    /// <summary>The <see cref="BackupWatch"/>.</summary>
+    public IActorRef Watch { get; init; } = ActorRefs.Nobody;
+
     /// <summary>The time between two pieces. The other half of the loss is for storing one.</summary>
     public TimeSpan PieceInterval => Settings.BackupLossMax / 2;
 
@@ -25,6 +28,7 @@ internal sealed record ArchivingContext(
     /// <returns>Whether the step succeeded.</returns>
     public bool Attempt(BackupJob job, Action step)
     {
+        Watch.Tell(new StepBegun(job));
         try
         {
             step();
@@ -34,6 +38,10 @@ internal sealed record ArchivingContext(
         {
             if (!Stopping.IsCancellationRequested) Fail(job, e.Message);
             return false;
+        }
+        finally
+        {
+            Watch.Tell(new StepEnded(job));
         }
     }
 

@@ -27,7 +27,30 @@ internal sealed record CommitState(Term? Leads, FoundingId Founding, EntryId Bas
 
     /// <summary>The last entry that a snapshot can replace if the log fails to read it.</summary>
     public LogIndex Replaceable { get; init; }
+
+    /// <inheritdoc cref="State.RaftState.CommittedAsLeader"/>
+    public EntryId CommittedAsLeader { get; init; }
+
+    public bool KnowsLeader { get; init; }
 }
+
+/// <summary>The server gives up leadership for good. Each is answered with <see cref="Retired"/>.</summary>
+internal sealed record Retire : INoSerializationVerificationNeeded;
+
+/// <summary>The server commits nothing as a leader after this entry.</summary>
+internal sealed record Retired(LogIndex CommittedAsLeader) : INoSerializationVerificationNeeded;
+
+/// <summary>The <see cref="BackupWatch"/> sends this regularly.</summary>
+internal sealed record BackupTick : INoSerializationVerificationNeeded;
+
+/// <summary>A job begins calls to the target, and the <see cref="BackupWatch"/> times them.</summary>
+internal sealed record StepBegun(BackupJob Job) : INoSerializationVerificationNeeded;
+
+/// <summary>Those calls have returned or failed.</summary>
+internal sealed record StepEnded(BackupJob Job) : INoSerializationVerificationNeeded;
+
+/// <summary>A purge, a stop or a follower's snapshot needs the log in the target soon.</summary>
+internal sealed record HurryUp : INoSerializationVerificationNeeded;
 
 /// <summary>The <see cref="LogShipper"/> may write a history, as the leader of a term.</summary>
 internal sealed record ShippingBegun(Term Term, HistoryId History) : INoSerializationVerificationNeeded;

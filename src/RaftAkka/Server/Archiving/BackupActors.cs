@@ -1,5 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
+using RaftAkka.Protocol;
+using RaftAkka.Server.State;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
 using RaftAkka.Targets;
@@ -8,14 +10,33 @@ namespace RaftAkka.Server.Archiving;
 
 /// <summary>The children of a node that write its backups, and the target that they share.</summary>
 internal sealed class BackupActors(IActorContext node, RaftNodeSettings settings, IBackupTarget target)
-    : IDisposable
+    : ILogArchive, IDisposable
 {
     private readonly CancellationTokenSource _stopping = new();
+    private readonly ITimeProvider _clock = node.System.Scheduler;
+    private volatile SnapshotLoan? _loan;
+    private volatile IActorRef[] _hurried = [];
 
     public BackupHealth Health { get; } = new(settings, target.Location, node.System.Scheduler);
 
     /// <summary>The actor that needs the server's views.</summary>
     public IActorRef Shipper { get; private set; } = ActorRefs.Nobody;
+
+    /// <summary>The actor that answers <see cref="Messages.FinishBackups"/>.</summary>
+    public IActorRef Stop { get; private set; } = ActorRefs.Nobody;
+
+    public LogIndex StoredThrough => Health.StoredThrough;
+
+    // A new leader may first watch the target for more than one loss-max.
+    public TimeSpan WaitMax => 3 * settings.BackupLossMax;
+
+    public void Hurry()
+    {
+        foreach (var actor in _hurried) actor.Tell(new HurryUp());
+    }
+
+    public bool RecallSnapshotBefore(LogIndex newest) =>
+        _loan?.RecallBefore(newest, _clock.MonotonicClock) == true;
 
     /// <param name="start">Starts a child of the node.</param>
     /// <param name="server">The server's actor.</param>
@@ -24,13 +45,18 @@ internal sealed class BackupActors(IActorContext node, RaftNodeSettings settings
     public void Start(
         Func<Props, string, IActorRef> start, IActorRef server, IActorRef log, SnapshotStore store)
     {
-        var context =
+        var shared =
             new ArchivingContext(settings, target, Health, server, node.GetLogger(), _stopping.Token);
         var stopping = _stopping;
         start(Props.Create(() => new StopSignal(stopping)), "backup-stop");
-        var full = start(FullBackups.Props(context, store), "backup-full");
+        var watch = start(Props.Create(() => new BackupWatch(shared)), "backup-watch");
+        var context = shared with { Watch = watch };
+        Stop = start(Props.Create(() => new BackupStop(context, this)), "backup-finish");
+        _loan = new SnapshotLoan(WaitMax, _stopping.Token);
+        var full = start(FullBackups.Props(context, store, _loan), "backup-full");
         var keeper = start(BackupKeeper.Props(context, full), "backup-keeper");
-        Shipper = start(LogShipper.Props(context, log, [full, keeper]), "backup-log");
+        Shipper = start(LogShipper.Props(context, log, [full, keeper, Stop]), "backup-log");
+        _hurried = [Shipper, keeper];
     }
 
     /// <summary>Call when all actors have stopped.</summary>

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using RaftAkka.Backups;
+using RaftAkka.Protocol;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Server.Archiving;
@@ -22,6 +23,8 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
 {
     private readonly DateTimeOffset _started = clock.Now;
     private readonly ConcurrentDictionary<BackupJob, string> _failures = new();
+    private readonly Lock _storing = new();
+    private LogIndex _storedThrough;
     private volatile PieceName? _listed;
     private volatile PieceName? _shipped;
     private volatile FullBackupName? _full;
@@ -38,6 +41,18 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
 
     /// <summary>The last moment to which the cluster can be restored; null if none is known.</summary>
     public DateTimeOffset? LastRestorable => LastPiece?.Time;
+
+    /// <summary>Whether a restore reaches the end of the log that the target has.</summary>
+    public bool IsLatestRestorable => LastPiece?.Last.Index >= StoredThrough;
+
+    /// <summary>The last entry that the target is known to have, whether it is restorable or not.</summary>
+    public LogIndex StoredThrough
+    {
+        get
+        {
+            lock (_storing) return _storedThrough;
+        }
+    }
 
     public FullBackupName? LastFull => _full;
 
@@ -92,6 +107,12 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
     public void OnFailed(BackupJob job, string facts) =>
         _failures[job] = $"In {location}, {NameOf(job)} fails, and is retried. {facts.TrimEnd('.')}.";
 
+    /// <summary>Call with a piece of this cluster's latest history.</summary>
+    public void OnStored(PieceName piece)
+    {
+        lock (_storing) _storedThrough = LogIndex.Max(_storedThrough, piece.Last.Index);
+    }
+
     public void Forget(BackupJob job) => _failures.TryRemove(job, out _);
 
     /// <param name="run">This cluster's last log that has a full backup; null if there is none.</param>
@@ -107,6 +128,7 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
 
         if (piece.Last.Index >= listed.Last.Index) _listed = piece;
         if (full.Time > _full?.Time) _full = full;
+        OnStored(piece);
         return true;
     }
 
@@ -115,5 +137,6 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
     {
         if (piece is null && _shipped is { } last && _listed?.History == last.History) _listed = last;
         _shipped = piece;
+        if (piece is not null) OnStored(piece);
     }
 }

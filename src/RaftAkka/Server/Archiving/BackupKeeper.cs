@@ -27,6 +27,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
     private bool _awaitsFullBackup;
     private int _failures;
     private TimeSpan _pausesUntil;
+    private TimeSpan _hurriesFrom;
 
     public static Props Props(ArchivingContext context, IActorRef fullBackups) =>
         Akka.Actor.Props.Create(() => new BackupKeeper(context, fullBackups))
@@ -46,6 +47,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
             case CommitState state: OnListingDue(state); break;
             case ShippingBegun begun: (_shipper, _shipping, _hasShipped) = (Sender, begun, false); break;
             case Shipped: OnShipped(); break;
+            case HurryUp: OnHurryUp(); break;
             case ShippingEnded:
                 _shipping = null;
                 context.Health.Forget(BackupJob.Retention);
@@ -59,6 +61,16 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
     {
         if (!_hasShipped) ListNow();
         _hasShipped = true;
+    }
+
+    // A server that writes knows what the target has.
+    private void OnHurryUp()
+    {
+        if (_shipping is not null && context.Health.IsLatestRestorable) return;
+        if (Scheduler.MonotonicClock < _hurriesFrom) return;
+
+        _hurriesFrom = Scheduler.MonotonicClock + (context.PieceInterval / 10);
+        ListAfter(TimeSpan.Zero);
     }
 
     private void OnListingDue(CommitState state)
@@ -101,6 +113,8 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         var catalogue = new BackupCatalogue(group, listing);
         var own = catalogue.RestorableRuns.LastOrDefault(run => run.History.Founding == state.Founding);
         context.Health.OnListed(own, listing.Count);
+        if (catalogue.Head is { LastPiece: { } end } head && head.Id.Founding == state.Founding)
+            context.Health.OnStored(end);
         _large.OnListed(Scheduler.MonotonicClock);
         if (_shipping is { } shipping && shipping.Term == state.Leads) Maintain(catalogue, shipping);
     }

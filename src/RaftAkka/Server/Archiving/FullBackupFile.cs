@@ -18,9 +18,9 @@ internal sealed class FullBackupFile(ArchivingContext context, FullBackupName na
     private const int ChecksumBytes = SnapshotFileBlocks.ChecksumBytes;
 
     /// <exception cref="DiskException">The snapshot cannot be read, or is damaged.</exception>
-    public IEnumerable<long> Upload(IOutgoingSnapshot source)
+    public IEnumerable<long> Upload(IOutgoingSnapshot source, CancellationToken cancellation)
     {
-        using var upload = context.Target.Begin(name.Path, context.Stopping);
+        using var upload = context.Target.Begin(name.Path, cancellation);
         var step = new ArrayBufferWriter<byte>();
         var length = 0L;
         foreach (var _ in source.CopyTo(bytes => step.Write(bytes)))

@@ -14,14 +14,15 @@ namespace RaftAkka.Server.Archiving;
 /// steps: a linearizable read, so that the snapshot is within the history; the snapshot; a piece of the log
 /// that reaches it, so that no full backup is ever ahead of the log; the upload; reading it back.
 /// </summary>
-internal sealed class FullBackups(ArchivingContext context, SnapshotStore store) : UntypedActor
+internal sealed class FullBackups(ArchivingContext context, SnapshotStore store, SnapshotLoan loan)
+    : UntypedActor
 {
     private IActorRef _shipper = ActorRefs.Nobody;
     private HistoryId? _shippedTo;
     private Job? _job;
 
-    public static Props Props(ArchivingContext context, SnapshotStore store) =>
-        Akka.Actor.Props.Create(() => new FullBackups(context, store))
+    public static Props Props(ArchivingContext context, SnapshotStore store, SnapshotLoan loan) =>
+        Akka.Actor.Props.Create(() => new FullBackups(context, store, loan))
             .WithDispatcher(SnapshotWriter.Dispatcher);
 
     private static IScheduler Scheduler => Context.System.Scheduler;
@@ -33,11 +34,11 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store)
         switch (message)
         {
             case TakeFullBackup take:
-                _job = new Job(Sender, take.History);
+                _job = new Job(Sender, take.History, loan);
                 context.Server.Tell(ValidatedQueries.Barrier);
                 break;
             case VerifyFullBackup(var name):
-                _job = new Job(Sender, name.History) { Name = name };
+                _job = new Job(Sender, name.History, loan) { Name = name };
                 Run(_job, new FullBackupFile(context, name).Verify());
                 break;
             case QueriesAnswered: context.Server.Tell(RequestBackupSnapshot.Instance); break;
@@ -67,6 +68,7 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store)
         }
 
         job.Snapshot = snapshot;
+        job.Recalled = loan.Begin(snapshot.Last.Index);
         job.Source = store.Export(snapshot);
         job.Name = new FullBackupName(
             context.Settings.Group, job.History, snapshot.Last, BackupName.Truncate(Scheduler.Now));
@@ -94,7 +96,7 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store)
 
     private static IEnumerable<long> UploadAndVerify(Job job, FullBackupFile file)
     {
-        foreach (var step in file.Upload(job.Source!)) yield return step;
+        foreach (var step in file.Upload(job.Source!, job.Recalled)) yield return step;
         job.ReleaseSnapshot();
         foreach (var step in file.Verify()) yield return step;
     }
@@ -108,6 +110,7 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store)
 
     private void OnStep(Job job)
     {
+        if (job.Source is not null) job.Recalled.ThrowIfCancellationRequested();
         var began = Scheduler.HighResMonotonicClock;
         if (job.Steps!.MoveNext())
         {
@@ -121,12 +124,13 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store)
             LogId.FullBackupVerified, "raft {0}: the full backup {1} in {2} is verified ({3} bytes)",
             context.Settings.Server, job.Name, context.Target.Location, job.Bytes);
         context.Succeed(BackupJob.FullBackup);
+        loan.OnVerified();
         End(hasFailed: false);
     }
 
     private void Pause(Job job, CommitState state)
     {
-        var pause = job.Pace!.PauseAt(state.Commit.Index);
+        var pause = loan.IsUrgent ? TimeSpan.Zero : job.Pace!.PauseAt(state.Commit.Index);
         job.Timer?.Cancel();
         if (pause == TimeSpan.Zero) Self.Tell(new Step(job));
         else job.Timer = Scheduler.TellAfter(pause, Self, new Step(job));
@@ -139,6 +143,16 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store)
             try
             {
                 step();
+            }
+            catch (Exception) when (
+                job.Source is not null && job.Recalled.IsCancellationRequested
+                && !context.Stopping.IsCancellationRequested)
+            {
+                context.Log.Info(
+                    LogId.BackupFailed,
+                    "raft {0}: a purge needs the snapshot of the full backup {1}, so that begins again",
+                    context.Settings.Server, job.Name);
+                End(hasFailed: false);
             }
             catch (DiskException e) when (job.Snapshot is { } snapshot)
             {
@@ -168,7 +182,7 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store)
 
     private sealed record LogOverdue(Job Job) : INoSerializationVerificationNeeded;
 
-    private sealed class Job(IActorRef requester, HistoryId history)
+    private sealed class Job(IActorRef requester, HistoryId history, SnapshotLoan loan)
     {
         public IActorRef Requester => requester;
 
@@ -177,6 +191,9 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store)
         public StoredSnapshot? Snapshot { get; set; }
 
         public IOutgoingSnapshot? Source { get; set; }
+
+        /// <summary>Ends the upload when a purge has waited too long for the snapshot.</summary>
+        public CancellationToken Recalled { get; set; }
 
         public FullBackupName? Name { get; set; }
 
@@ -192,6 +209,7 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store)
         {
             Source?.Dispose();
             Source = null;
+            loan.End();
         }
 
         public void Close()

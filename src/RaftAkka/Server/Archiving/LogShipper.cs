@@ -15,9 +15,13 @@ namespace RaftAkka.Server.Archiving;
 /// <summary>
 /// Copies the committed log to the backup target while its server leads, on its own thread. Each round notes
 /// the time, confirms the leadership, and then stores the log up to the commit index, which therefore has
-/// every write that was acknowledged before that time. The server never waits for this actor, and compacts
-/// its log as usual: if the next entries are gone, a new history begins.
+/// every write that was acknowledged before that time. No write waits for this actor, and a compaction waits
+/// only a while: if the next entries are gone, a new history begins.
 /// </summary>
+/// <remarks>
+/// A server that has lost its leadership still stores the entries that it has committed, because there may be
+/// no next leader. It only continues a history, and never begins one.
+/// </remarks>
 /// <param name="context">The server and the target.</param>
 /// <param name="log">The log's actor.</param>
 /// <param name="listeners">The actors that learn of its history and its pieces.</param>
@@ -33,6 +37,7 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
     private RoundStep _step = new RoundStep.Resting();
     private NextRound _next;
     private ICancelable? _timer;
+    private EntryId _finished = EntryId.Zero;   // The end of the last leadership that needs no more work.
     private Term? _firstTerm;   // Of the first leader that the server has known since its start.
 
     public static Props Props(ArchivingContext context, IActorRef log, IActorRef[] listeners) =>
@@ -48,7 +53,7 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
         switch (message, _step)
         {
             case (ViewChanged changed, _): OnView(changed.View); break;
-            case (RoundDue, _): BeginRound(); break;
+            case (RoundDue or HurryUp, _): BeginRound(); break;
             case (ShipNow, _):
                 (_tenure as Tenure.Writing)?.Writer.Seal();
                 BeginRound();
@@ -61,10 +66,14 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
                 _step = new RoundStep.AskingCommit(began);
                 context.Server.Tell(new AskCommitState());
                 break;
-            case (LeadershipNotConfirmed or CommitState { Leads: null }, _): OnNotLeading(); break;
-            case (CommitState state, RoundStep.AskingCommit(var began)):
+            case (LeadershipNotConfirmed, RoundStep.Confirming):
+                _step = new RoundStep.AskingRest();
+                context.Server.Tell(new AskCommitState());
+                break;
+            case (CommitState { Leads: not null } state, RoundStep.AskingCommit(var began)):
                 Attempt(() => OnLeading(new Round(state, began)));
                 break;
+            case (CommitState state, _): OnNotLeading(new Round(state, Confirmed: null)); break;
             case (LogRead read, RoundStep.Comparing step): Attempt(() => OnRead(step, read.Entries)); break;
             case (LogRead read, RoundStep.Collecting step): Attempt(() => OnRead(step, read.Entries)); break;
             default: Unhandled(message); break;
@@ -93,10 +102,13 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
 
     private void EndRound()
     {
-        _step = new RoundStep.Resting();
-        if (_next == NextRound.OnTimer) return;
+        if (_next == NextRound.AtOnce) BeginNextRound();
+        else _step = new RoundStep.Resting();
+    }
 
-        _next = NextRound.OnTimer;
+    private void BeginNextRound()
+    {
+        (_step, _next) = (new RoundStep.Resting(), NextRound.OnTimer);
         BeginRound();
     }
 
@@ -118,8 +130,31 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
         if (!context.Attempt(BackupJob.Log, step)) EndRoundAndPause(context.PieceInterval);
     }
 
-    private void OnNotLeading()
+    private void OnNotLeading(Round round)
     {
+        // After a failed attempt, a leader that has committed in a later term takes over.
+        var isTakenOver = _tenure is Tenure.Finishing && context.Health.FailureOf(BackupJob.Log) is not null
+            && round.State.Commit.Term > round.Through.Term;
+        if (isTakenOver || round.Through == _finished || round.Through.Index <= context.Health.StoredThrough)
+        {
+            Finish(round);
+            return;
+        }
+
+        // A watch of the target goes on.
+        var writer = _tenure is Tenure.Writing present and not Tenure.Doubting ? present.Writer : null;
+        if (_tenure is Tenure.Writing) LeaveFor(new Tenure.Finishing());
+        else _tenure = new Tenure.Finishing();
+        Attempt(() =>
+        {
+            if (writer?.HasLostItsEnd() == false) Collect(new(round, writer, [], Bytes: 0));
+            else ChooseHistory(round, lost: null);
+        });
+    }
+
+    private void Finish(Round round)
+    {
+        _finished = round.Through;
         LeaveFor(new Tenure.Following());
         context.Health.Forget(BackupJob.Log);
         EndRound();
@@ -128,12 +163,9 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
     private void LeaveFor(Tenure next)
     {
         _succession.EndWatch();
+        context.Health.OnShipped(null);
         if (_tenure is Tenure.Writing)
-        {
-            context.Health.OnShipped(null);
             foreach (var listener in listeners) listener.Tell(new ShippingEnded());
-        }
-
         _tenure = next;
     }
 
@@ -158,6 +190,9 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
         var comparison = new RoundStep.Comparing(round, target, lost);
         if (target is not { Head: { } head, Piece.End.Id: var end } || head.Id == lost)
             BeginHistory(round, target, lost);
+        else if (_tenure is Tenure.Finishing
+            && (end.Index >= round.Through.Index || _succession.HasNewPiece(head)))
+            Finish(round);
         else if (end.Index > state.Commit.Index)
             OnCompared(comparison, isInLog: false);
         else if (end.Index == state.Base.Index)
@@ -176,15 +211,16 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
     {
         var (round, target, lost) = step;
         if (!isInLog) _succession.OnForked();
-        if (isInLog && target.IsWhole) Continue(round, target.Head!, target.Piece!.End);
+        if (isInLog && target.IsWhole) Continue(round, target.Head!, target.Piece!);
         else BeginHistory(round, isInLog ? target with { Piece = null } : target, lost);
     }
 
     // The writer of the last piece is gone if this server has followed it, and leads now. But after a start,
     // this cluster may be a copy of an idle one, whose log is the same.
-    private void Continue(Round round, BackupHistory head, LogPosition end)
+    private void Continue(Round round, BackupHistory head, LogPiece last)
     {
-        if (_firstTerm <= end.Id.Term || HasEnded(head, pieces: 1.5)) Write(round, head.Id, end);
+        if (_firstTerm <= last.End.Id.Term || HasEnded(head, pieces: 1.5))
+            Write(round, new PieceWriter(context, head.Id, last.End, last.Name.Time));
     }
 
     private bool HasEnded(BackupHistory head, double pieces)
@@ -197,6 +233,12 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
 
     private void BeginHistory(Round round, TargetEnd target, HistoryId? lost)
     {
+        if (round.Confirmed is not { } time)
+        {
+            Finish(round);
+            return;
+        }
+
         var (state, head) = (round.State, target.Head);
         if (head is not null && head.Id != lost)
         {
@@ -209,14 +251,17 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
             LogId.BackupHistoryBegun, "raft {0}: backups go to the new history {1}/{2} in {3}{4}",
             context.Settings.Server, context.Settings.Group, history, context.Target.Location,
             head is null ? "" : $", because this server's log does not continue {head.Id}");
-        Write(round, history, new LogPosition(state.Commit, Checksum: 0));
+        Write(round, new PieceWriter(context, history, new LogPosition(state.Commit, Checksum: 0), time));
     }
 
-    private void Write(Round round, HistoryId history, LogPosition end)
+    private void Write(Round round, PieceWriter writer)
     {
-        var (term, writer) = (round.State.Leads!.Value, new PieceWriter(context, history, end));
-        LeaveFor(new Tenure.Writing(term, writer));
-        foreach (var listener in listeners) listener.Tell(new ShippingBegun(term, history));
+        if (_tenure is Tenure.Choosing(var term))
+        {
+            LeaveFor(new Tenure.Writing(term, writer));
+            foreach (var listener in listeners) listener.Tell(new ShippingBegun(term!.Value, writer.History));
+        }
+
         Collect(new(round, writer, [], Bytes: 0));
     }
 
@@ -224,34 +269,36 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
     {
         var (round, writer, entries, bytes) = step;
         var reached = entries.Count > 0 ? entries[^1].Index : writer.End.Id.Index;
-        if (reached >= round.State.Commit.Index)
+        if (reached >= round.Through.Index)
         {
-            Store(step, round.Time);
+            Store(step, round.Confirmed ?? writer.TimeOfPart(entries));
+            if (_tenure is Tenure.Finishing) Finish(round);
+            else EndRound();
         }
-        else if (bytes >= PieceBytesMax
-            && entries.FindLast(entry => entry.Time is not null)?.Time is { } time)
+        else if (bytes >= PieceBytesMax && entries.Exists(entry => entry.Time is not null))
         {
-            // The rest was acknowledged after the last of these entries was created.
-            _next = NextRound.AtOnce;
-            Store(step, time.AddMilliseconds(-1));
+            Store(step, writer.TimeOfPart(entries));
+            if (_tenure is Tenure.Finishing) Collect(new(round, writer, [], Bytes: 0));
+            else BeginNextRound();
         }
         else
         {
-            Read(step, round.State, reached.Next, round.State.Commit.Index);
+            Read(step, round.State, reached.Next, round.Through.Index);
         }
     }
 
     private void OnRead(RoundStep.Collecting step, LogSlice read)
     {
-        if (read.IsEmpty)   // The entries are compacted.
-        {
-            LeaveFor(new Tenure.Choosing(_tenure.Term));
-            ChooseHistory(step.Round, lost: step.Writer.History);
-            return;
-        }
-
         step.Entries.AddRange(read);
-        Collect(step with { Bytes = step.Bytes + read.RecordBytes });
+        if (!read.IsEmpty) Collect(step with { Bytes = step.Bytes + read.RecordBytes });
+        else if (_tenure is Tenure.Finishing) Finish(step.Round);
+        else OnCompacted(step.Round, lost: step.Writer.History);
+    }
+
+    private void OnCompacted(Round round, HistoryId lost)
+    {
+        LeaveFor(new Tenure.Choosing(_tenure.Term));
+        ChooseHistory(round, lost);
     }
 
     private void Store(RoundStep.Collecting step, DateTimeOffset time)
@@ -260,8 +307,7 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
         context.Succeed(BackupJob.Log);
         context.Health.OnShipped(piece);
         foreach (var listener in listeners) listener.Tell(new Shipped(piece));
-        LargeTarget.WriteNote(context);
-        EndRound();
+        if (_tenure is Tenure.Writing) LargeTarget.WriteNote(context);
     }
 
     private void Read(RoundStep step, CommitState state, LogIndex from, LogIndex to)

@@ -12,7 +12,9 @@ namespace RaftAkka.Server.Archiving;
 /// <param name="context">The target.</param>
 /// <param name="history">The history.</param>
 /// <param name="end">The last entry that the history has, or after which it begins.</param>
-internal sealed class PieceWriter(ArchivingContext context, HistoryId history, LogPosition end)
+/// <param name="time">The time of the history's last piece, or of its beginning.</param>
+internal sealed class PieceWriter(
+    ArchivingContext context, HistoryId history, LogPosition end, DateTimeOffset time)
 {
     private const int MergedPieces = 16;
     private const int MergedBytesMax = 4 * 1024 * 1024;
@@ -29,6 +31,20 @@ internal sealed class PieceWriter(ArchivingContext context, HistoryId history, L
     /// mounted late and has another cluster's backups.
     /// </summary>
     public bool HasLostItsEnd() => _last is not null && !context.Target.Has(_last.Path, context.Stopping);
+
+    /// <summary>
+    /// The time for a piece whose leader cannot tell that it has all writes until now. Later writes were
+    /// acknowledged after the last of its entries was created.
+    /// </summary>
+    public DateTimeOffset TimeOfPart(List<LogEntry> entries)
+    {
+        var before = _last?.Time ?? time;
+        if (entries.FindLast(entry => entry.Time is not null) is not { Time: { } created } last)
+            return before;
+
+        // Only the times of one leader can be compared.
+        return last.Id.Term == End.Id.Term && created <= before ? before : created.AddMilliseconds(-1);
+    }
 
     /// <summary>Keeps earlier entries out of later pieces, so that retention can delete them.</summary>
     public void Seal() => _recent.Clear();

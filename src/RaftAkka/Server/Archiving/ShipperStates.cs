@@ -8,8 +8,11 @@ namespace RaftAkka.Server.Archiving;
 /// <param name="Term">The term in which the server led in the last round; null if it did not lead.</param>
 internal abstract record Tenure(Term? Term)
 {
-    /// <summary>The server does not lead.</summary>
+    /// <summary>The server does not lead, and has nothing to store.</summary>
     public sealed record Following() : Tenure(Term: null);
+
+    /// <summary>The server no longer leads, and the target may lack entries that it committed.</summary>
+    public sealed record Finishing() : Tenure(Term: null);
 
     /// <summary>The server leads, and each round reads the target until a history may be written.</summary>
     public sealed record Choosing(Term? Term) : Tenure(Term);
@@ -34,6 +37,9 @@ internal abstract record RoundStep
     /// <summary>The confirmed leader tells its commit index.</summary>
     public sealed record AskingCommit(DateTimeOffset Began) : RoundStep;
 
+    /// <summary>The server, which may no longer lead, tells what it has committed as a leader.</summary>
+    public sealed record AskingRest : RoundStep;
+
     /// <summary>The log reads the entry with which the target ends.</summary>
     public sealed record Comparing(Round Round, TargetEnd Target, HistoryId? Lost) : RoundStep;
 
@@ -49,5 +55,13 @@ internal enum NextRound
     AtOnce,
 }
 
-/// <summary>The work of one round: the log up to the commit index has every write before the time.</summary>
-internal sealed record Round(CommitState State, DateTimeOffset Time);
+/// <summary>The work of one round.</summary>
+/// <param name="State">The server's state.</param>
+/// <param name="Confirmed">
+/// The log up to the commit index has every write before this time. Null if the server no longer leads.
+/// </param>
+internal sealed record Round(CommitState State, DateTimeOffset? Confirmed)
+{
+    /// <summary>The last entry to store.</summary>
+    public EntryId Through => Confirmed is null ? State.CommittedAsLeader : State.Commit;
+}

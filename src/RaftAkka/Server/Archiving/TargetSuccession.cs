@@ -133,6 +133,10 @@ internal sealed class TargetSuccession(ArchivingContext context)
         return false;
     }
 
+    /// <summary>Whether a piece has come since the last call of <see cref="HasEnded"/>.</summary>
+    public bool HasNewPiece(BackupHistory head) =>
+        _watched is var (known, _) && !known.IsSupersetOf(head.Objects.OfType<PieceName>());
+
     /// <summary>Call when the server has chosen its history, or no longer leads.</summary>
     public void EndWatch() => (_watched, _changes, _isForked) = (null, 0, false);
 

@@ -47,6 +47,11 @@ internal sealed class SnapshotInstalls(ServerContext server, SnapshotKeeper snap
         follower.StartInstalling(snapshot, server.Now);
         if (snapshot.IsCheckpoint) follower.Install!.Stage = InstallStage.Measuring;
         server.Metrics.SnapshotSent();
+
+        // The snapshot replaces the follower's log, so as a leader it could not store these entries.
+        if (server.Parts.Archive is { } archive && archive.StoredThrough < snapshot.Last.Index
+            && server.Now - follower.LastHeard < server.Settings.ElectionTimeoutMax)
+            archive.Hurry();
         server.Parts.Streams.Tell(new SendSnapshot(follower.Peer, server.Header, snapshot)
         {
             OffersFiles = !OfferTo(follower).IsDeclined,

@@ -42,7 +42,13 @@ internal sealed class PrepareToStop : INoSerializationVerificationNeeded
     public static readonly PrepareToStop Instance = new();
 }
 
-/// <summary>The server has tried to transfer leadership, and the node may stop.</summary>
+/// <summary>
+/// The node is about to stop, and has no more use for its server. Answered with <see cref="ReadyToStop"/>
+/// when the backup target has the writes that the server has acknowledged, or after a time limit.
+/// </summary>
+internal sealed record FinishBackups : INoSerializationVerificationNeeded;
+
+/// <summary>That step before the stop has ended, whether it has succeeded or not.</summary>
 internal sealed class ReadyToStop : INoSerializationVerificationNeeded
 {
     public static readonly ReadyToStop Instance = new();

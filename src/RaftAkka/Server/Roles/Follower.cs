@@ -196,7 +196,7 @@ internal sealed class Follower : Role
         if (now.Header.Term != State.Term || _watch.Leader != now.Header.Sender || !Identity.IsVoter || !State.HasNextTerm) return;
 
         // This server could not store its own vote, or not answer clients. The leader continues and chooses another target.
-        if (Disk.IsImpaired || Server.MachineHealth.IsImpaired) return;
+        if (Disk.IsImpaired || Server.MachineHealth.IsImpaired || State.IsRetired) return;
 
         Server.Events.CampaignsForTransfer(now.Header.Sender);
         BecomeCandidate(isTransfer: true);
@@ -243,7 +243,7 @@ internal sealed class Follower : Role
     // An outvoted server may be the only one with all entries. If it wins, it passes them and leadership on.
     private bool MayCampaign(TimeSpan now) => !Disk.IsImpaired && Identity.CampaignRight switch
     {
-        _ when !Context.Starter.Decision.MayCampaign => false,
+        _ when State.IsRetired || !Context.Starter.Decision.MayCampaign => false,
         CampaignRight.Full when !Context.Replica.IsOutvoted => true,
         CampaignRight.Full or CampaignRight.LastResort =>
             now - _watch.LastHeard >= TimeoutsBeforeLastResort * Server.Settings.ElectionTimeoutMax,

@@ -294,6 +294,7 @@ internal sealed class Leader : Role
         if (commit == State.CommitIndex) return true;
 
         State.Commit(commit);
+        State.CommittedAsLeader = new EntryId(State.Term, commit);
         Server.Pace.OnCommitted(commit, Server.Now);
         Members.OnCommitted();
         _replicator.AnnounceCommitWhereWanted();

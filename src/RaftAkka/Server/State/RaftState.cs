@@ -36,6 +36,12 @@ internal sealed class RaftState(IActorRef log, ITimeProvider clock)
 
     public LogIndex CommitIndex { get; private set; }
 
+    /// <summary>The last entry that this server has committed as a leader since its start.</summary>
+    public EntryId CommittedAsLeader { get; set; } = EntryId.Zero;
+
+    /// <summary>Whether the server is about to stop, and so never leads again.</summary>
+    public bool IsRetired { get; set; }
+
     /// <summary>What snapshot and log told at the start, before the machine has them.</summary>
     public (UInt128 StateStart, long LastLoss) Stored { get; set; }
 

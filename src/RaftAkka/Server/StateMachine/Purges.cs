@@ -11,13 +11,17 @@ namespace RaftAkka.Server.StateMachine;
 /// Removes deleted data from this server's files. Each request visits the state and then the log, and takes
 /// the step that their files need next. So a client that gives up leaves nothing to undo. The steps are a
 /// full compaction, a new manifest of the engine, a checkpoint, and deleting older snapshots and segments.
+/// The last two wait a limited time for the backups, which may still need those files.
 /// </summary>
 internal sealed class Purges(ServerContext server, Applier applier, SnapshotKeeper snapshots)
 {
+    private bool _wasReadByBackup;   // When the latest request came.
+
     private EntryId Newest => snapshots.Newest?.Last ?? EntryId.Zero;
 
     public void OnRequest(LogIndex through, IActorRef requester)
     {
+        _wasReadByBackup = RecallSnapshot();
         var isBehind = LogIndex.Min(applier.AppliedIndex, server.State.Ledger.Durable) < through;
         if (isBehind || snapshots.Obstacle is not null) Answer(requester, snapshots.Obstacle);
         else server.Parts.Snapshots.Tell(new PurgeState(through, Newest, requester));
@@ -27,7 +31,7 @@ internal sealed class Purges(ServerContext server, Applier applier, SnapshotKeep
     {
         var (through, _, requester) = state.Request;
         if (state.Stage == PurgeStage.NeedsCheckpoint) snapshots.TakeIfNew();
-        if ((state.Problem ?? FailedSnapshot(state)) is { } problem) Answer(requester, problem);
+        if ((state.Problem ?? ProblemOf(state.Stage)) is { } problem) Answer(requester, problem);
         else server.Parts.Log.Tell(new PurgeLog(through, requester, state.Stage == PurgeStage.Clean));
     }
 
@@ -40,13 +44,25 @@ internal sealed class Purges(ServerContext server, Applier applier, SnapshotKeep
         // The log goes last: a follower that needs it would hold on to a snapshot with deleted data.
         if (!isStateClean || log.LastOldEntry is not { } last) return false;
 
-        if (last > Newest.Index) snapshots.TakeIfNew();
-        else snapshots.CompactTo(last);
-        return last <= Newest.Index;
+        if (last > Newest.Index)
+        {
+            snapshots.TakeIfNew();
+            return false;
+        }
+
+        if (server.Parts.Archive is { } archive && archive.StoredThrough <= last) archive.Hurry();
+        return snapshots.CompactOnceStored(last);
     }
 
-    private string? FailedSnapshot(StatePurging state) =>
-        state.Stage == PurgeStage.NeedsCheckpoint ? snapshots.Problem : null;
+    private bool RecallSnapshot() => server.Parts.Archive?.RecallSnapshotBefore(Newest.Index) == true;
+
+    private string? ProblemOf(PurgeStage stage) => stage switch
+    {
+        PurgeStage.NeedsCheckpoint => snapshots.Problem,
+        PurgeStage.OlderIsRead when !_wasReadByBackup && !RecallSnapshot() =>
+            "a backup or a transfer still reads an older snapshot",
+        _ => null,
+    };
 
     private void Answer(IActorRef requester, string? problem, bool isDone = false) => requester.Tell(
         new SnapshotTaken(server.Id, applier.AppliedIndex, problem ?? "") { IsPurged = isDone });

@@ -24,7 +24,9 @@ internal sealed class SnapshotKeeper(
     private readonly SnapshotVerification _verification = new();
     private readonly BackupRequests _backups = new();
     private readonly List<IActorRef> _requesters = [];   // Waiting for the snapshot in progress.
+    private readonly CompactionHold _hold = new(server);
     private int _restoring;
+    private LogIndex _base;
     private LogIndex _baseWithoutFollowers;
 
     /// <summary>The newest snapshot on disk that this server has reached.</summary>
@@ -169,9 +171,27 @@ internal sealed class SnapshotKeeper(
 
         _baseWithoutFollowers = _policy.Base;
         var current = server.State.Log.Base.Index;
-        CompactTo(snapshot.IsCheckpoint
+        _base = snapshot.IsCheckpoint
             ? Retention.BaseFor(_policy, current, [.. needed], onDisk, snapshot.TotalBytes)
-            : _policy.BaseFor(current, needed, snapshot.Bytes));
+            : _policy.BaseFor(current, needed, snapshot.Bytes);
+        CompactOnceStored(_base);
+    }
+
+    /// <summary>Call regularly if there is a backup target, for which a compaction may have waited.</summary>
+    /// <returns>Whether the log was compacted.</returns>
+    public bool ResumeCompaction()
+    {
+        _hold.OnTick();
+        return CompactOnceStored(_base);
+    }
+
+    /// <summary>Compacts as far towards an entry as the <see cref="CompactionHold"/> allows.</summary>
+    /// <returns>Whether the log was compacted.</returns>
+    public bool CompactOnceStored(LogIndex @base)
+    {
+        var before = server.State.Log.Base;
+        if (@base > before.Index) CompactTo(SpaceProblem is null ? _hold.Limit(@base) : @base);
+        return server.State.Log.Base != before;
     }
 
     /// <summary>
@@ -235,7 +255,7 @@ internal sealed class SnapshotKeeper(
         server.Metrics.SnapshotInstalled();
         _policy.Failure = null;
         var (isRepair, hadNone) = (replica.IsOutvoted, Newest is null);
-        Newest = snapshot;
+        (Newest, _base) = (snapshot, LogIndex.Zero);
         var write = Compact(snapshot.Last);
         replica.OnInstalled(snapshot.Last.Index);
         ResumeFrom(snapshot, keepsCommit: isRepair && snapshot.Last.Index <= server.State.CommitIndex);

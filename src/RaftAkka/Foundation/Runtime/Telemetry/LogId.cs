@@ -81,6 +81,7 @@ internal enum LogId
     FullBackupVerified = 611, // The leader has read a full backup back from the target.
     BackupsFailing = 612, // The backup target fails, or belongs to another cluster. The server retries.
     BackupsWorking = 613, // That failure has ended.
+    BackupsUnfinished = 614, // The server stops before the backup target has all that it acknowledged.
     RestoredAtStart = 620, // All servers were empty, and this one has restored the backups.
 
     Busy = 700, // The server refuses requests as busy.

@@ -11,6 +11,9 @@ internal enum PurgeStage
 
     /// <summary>Only older checkpoints can have deleted data.</summary>
     Clean,
+
+    /// <summary>The state is clean, but an older checkpoint stays until its reader has finished.</summary>
+    OlderIsRead,
 }
 
 /// <summary>A working copy that can remove deleted data from its files.</summary>
@@ -33,9 +36,8 @@ internal sealed record PurgeState(LogIndex Through, EntryId Newest, IActorRef Re
         {
             if (copy.Purge(Through, Newest.Index) == PurgeStage.Clean) store.DeleteOlder(Newest);
             var stage = copy.Purge(Through, Newest.Index);
-            return stage == PurgeStage.Clean && store.HasOlder(Newest.Index)
-                ? Failed("a backup or a transfer still reads an older snapshot")
-                : new(this, stage, null);
+            if (stage == PurgeStage.Clean && store.HasOlder(Newest.Index)) stage = PurgeStage.OlderIsRead;
+            return new(this, stage, null);
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {

@@ -1,0 +1,25 @@
+using Akka;
+using Akka.Actor;
+using RaftAkka.Server.Archiving;
+using RaftAkka.Server.Messages;
+
+namespace RaftAkka;
+
+/// <summary>Lets a node complete its backups before it stops.</summary>
+internal static class NodeShutdown
+{
+    /// <summary>The longest time that <see cref="FinishBackupsAsync"/> takes.</summary>
+    public static readonly TimeSpan BackupsLimit = BackupStop.Limit + TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Never fails. Without an answer, the node has stopped or hangs.</summary>
+    public static Task FinishBackupsAsync(IActorRef node) =>
+        Task.WhenAny(node.Ask(new FinishBackups(), BackupsLimit), node.WatchAsync());
+
+    /// <summary>For a node without a host. Akka's timeout of the phase limits it, too.</summary>
+    public static void Add(ActorSystem system, IActorRef node) => CoordinatedShutdown.Get(system).AddTask(
+        CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "raft-finish-backups", async () =>
+        {
+            await FinishBackupsAsync(node).ConfigureAwait(false);
+            return Done.Instance;
+        });
+}
