@@ -143,6 +143,24 @@ public sealed class RestorationTests
     }
 
     [Fact]
+    public void The_marker_of_a_released_restore_is_recognized()
+    {
+        using var folder = new TempFolder();
+        var backup = Opened(BackupOf());
+        var marker = Path.Combine(folder.Path, SegmentedLog.RestoreMarker);
+        using var data = FileDisk.At(folder.Path);
+        Restoration.Run(backup, data, openSnapshots: null, NewName, Server, Small);
+
+        System.IO.File.WriteAllText(
+            marker, $"A restore was begun and not ended. Run it again.\n{backup.Snapshot.Checksum:x8} into again as n1\n");
+        Assert.NotNull(new RestoreDirectory(data).Contents);
+        Restoration.Run(backup, data, openSnapshots: null, NewName, Server, Small);
+
+        System.IO.File.WriteAllText(marker, "A restore from a backup target was begun and not ended. Run it again.\n");
+        Assert.Null(new RestoreDirectory(data).Contents);
+    }
+
+    [Fact]
     public void A_directory_that_is_not_empty_is_refused_and_not_changed()
     {
         using var folder = new TempFolder();

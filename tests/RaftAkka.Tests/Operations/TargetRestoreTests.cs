@@ -29,7 +29,7 @@ public sealed class TargetRestoreTests : IDisposable
         Assert.Equal(
             (Cluster, new HardState(new Term(2), Vote: null)), (report.Identity!.Cluster, report.HardState));
         Assert.Null(report.Members);
-        Assert.DoesNotContain(TargetRestore.DownloadName, snapshots.List());
+        Assert.DoesNotContain(RestoreDirectory.DownloadName, snapshots.List());
 
         using var opened = SegmentedLog.Open(log, restored.Identity, new LogSettings());
         var entries = opened.ReadTail(bytesMax: 1_000_000);

@@ -30,9 +30,6 @@ internal sealed record RestoredGroup(
 /// </summary>
 internal sealed class TargetRestore
 {
-    /// <summary>The name of the full backup's copy beside the snapshots, while the restore runs.</summary>
-    public const string DownloadName = "restore-download";
-
     private const int ChunkBytes = 64 * 1024;
 
     private readonly IBackupTarget _target;
@@ -75,7 +72,7 @@ internal sealed class TargetRestore
 
             var identity = new LogIdentity(Cluster ?? backup.Cluster, _catalogue.Group, server);
             Restoration.WriteState(backup, snapshots, identity);
-            snapshots.Delete(DownloadName);
+            snapshots.Delete(RestoreDirectory.DownloadName);
             var last = WriteLog(log, identity, plan, cancellation);
 
             var keepsName = identity.Cluster == backup.Cluster;
@@ -126,7 +123,7 @@ internal sealed class TargetRestore
         try
         {
             Download(full, snapshots, cancellation);
-            var backup = Backup.Open(snapshots, DownloadName);
+            var backup = Backup.Open(snapshots, RestoreDirectory.DownloadName);
             if (backup.Group == full.Group && backup.Snapshot.Last == full.Last) return backup;
 
             damages.Add(
@@ -148,7 +145,7 @@ internal sealed class TargetRestore
     private void Download(FullBackupName full, IDisk snapshots, CancellationToken cancellation)
     {
         using var content = _target.Open(full.Path, cancellation);
-        using var file = snapshots.Create(DownloadName);
+        using var file = snapshots.Create(RestoreDirectory.DownloadName);
         var (appender, chunk) = (new FileAppender(file), new byte[ChunkBytes]);
         while (content.Read(chunk) is > 0 and var count) appender.Append(chunk.AsSpan(0, count));
     }
