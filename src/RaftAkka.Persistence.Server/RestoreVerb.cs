@@ -90,7 +90,7 @@ internal sealed class RestoreVerb(ToolConsole console)
         }
         else
         {
-            BackupsVerbs.RequireOptionsOfFile(cluster, time);
+            BackupsVerbs.RequireOptionsOfFile(source, cluster, time);
             restore.FromFile(source, cluster!.Value);
         }
 

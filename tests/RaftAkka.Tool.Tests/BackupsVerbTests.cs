@@ -1,3 +1,5 @@
+using System.Formats.Tar;
+using System.IO.Compression;
 using System.Text.Json;
 using RaftAkka.KeyValue;
 using RaftAkka.Log;
@@ -192,6 +194,33 @@ public sealed class BackupsVerbTests : IDisposable
         Assert.Equal(2, _call.With("backups", "list", Data).Status);
         Assert.Contains(
             "no backups in", _call.With("backups", "check", Path.Combine(Target, "raft")).Error);
+    }
+
+    [Theory]
+    [InlineData("--id", "n1"), InlineData("--id", "n1", "--cluster", "new", "--to", "2026-03-01T12:00Z")]
+    public void A_misspelt_folder_is_named(params string[] options)
+    {
+        var called = _call.With(["restore", Target + "x", "--data", Data, .. options]);
+
+        Assert.Equal(2, called.Status);
+        Assert.Contains($"There is no file or folder '{Target}x'", called.Error);
+    }
+
+    [Theory, InlineData("gzip"), InlineData("zip"), InlineData("tar")]
+    public void An_archive_is_not_called_damaged(string format)
+    {
+        var archive = Path.Combine(_folder, "packed");
+        using (var file = File.Create(archive))
+        {
+            using var gzip = format == "gzip" ? new GZipStream(file, CompressionLevel.Fastest) : null;
+            if (format == "zip") ZipFile.CreateFromDirectory(Target, file);
+            else TarFile.CreateFromDirectory(Target, (Stream?)gzip ?? file, includeBaseDirectory: false);
+        }
+
+        var called = _call.With("restore", archive, "--data", Data, "--cluster", "new", "--id", "n1");
+
+        Assert.Equal(1, called.Status);
+        Assert.Contains($"is a {format} file. Unpack it", called.Error);
     }
 
     private SampleBackups Write(string group) =>

@@ -48,7 +48,7 @@ public sealed class UsageTests
     [InlineData("inspect", "'DIR'")]
     [InlineData("backup --seed h:1", "'FILE'")]
     [InlineData("backup f", "with --seed HOST:PORT")]
-    [InlineData("restore f --data d --id n1", "'--cluster'")]
+    [InlineData("restore f --data d --id n1", "no file or folder 'f'")]
     [InlineData("restore f --cluster c --id n1", "'--data'")]
     [InlineData("restore f --data d --cluster c --id a/b", "is not a server id")]
     [InlineData("up --nodes 0", "invalid number of servers '0'")]

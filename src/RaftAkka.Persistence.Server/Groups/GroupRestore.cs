@@ -67,7 +67,7 @@ internal sealed class GroupRestore(ServerDirectory directory, ServerId server, T
     {
         var full = Path.GetFullPath(file);
         using var folder = ReadOnlyDisk.Unlocked(Path.GetDirectoryName(full)!);
-        var backup = Backup.Open(folder, Path.GetFileName(full));
+        var backup = Backup.OpenNamed(folder, Path.GetFileName(full));
         var isJournal = backup.ReadLabel().Kind == StateKind.Journal;
         if (!isJournal && (Group ?? backup.Group) != GroupFinder.Leases)
             throw ToolException.Usage(

@@ -58,8 +58,11 @@ internal static class BackupsVerbs
     }
 
     /// <summary>Checks the options of a restore whose source is no target.</summary>
-    public static void RequireOptionsOfFile(ClusterId? cluster, DateTimeOffset? time)
+    public static void RequireOptionsOfFile(string file, ClusterId? cluster, DateTimeOffset? time)
     {
+        // With the options of a file, opening it names the cause.
+        if ((cluster is null || time is not null) && !File.Exists(file))
+            throw ToolException.Usage($"There is no file or folder {Described(file)}");
         if (time is not null)
             throw ToolException.Usage("--to needs a backup target: a folder, or s3://bucket/prefix.");
         if (cluster is null)
@@ -150,7 +153,9 @@ internal static class BackupsVerbs
     public static IBackupTarget Open(string location)
     {
         if (!IsTarget(location))
-            throw ToolException.Usage($"'{location}' is neither a folder nor s3://bucket/prefix.");
+            throw ToolException.Usage(File.Exists(location)
+                ? $"{location} is a file. Name a backup target: a folder, or s3://bucket/prefix."
+                : $"There is no folder {Described(location)}");
 
         try
         {
@@ -162,13 +167,19 @@ internal static class BackupsVerbs
         }
     }
 
+    private static string Described(string missing) =>
+        $"'{missing}'{(Path.IsPathRooted(missing) ? "" : $" in {Environment.CurrentDirectory}")}. Check the "
+        + "path, and that its volume is mounted. A bucket is written s3://bucket/prefix.";
+
     private static Argument<string> TargetArgument() =>
         new("TARGET") { Description = "The servers' raft.backup.target: a folder, or s3://bucket/prefix." };
 
     private static RestoreMoment ParseTime(ArgumentResult result)
     {
-        if (!RestoreTimes.TryParse(result.Tokens[0].Value, out var time))
-            result.AddError($"invalid time '{result.Tokens[0].Value}': expected {RestoreTimes.Expected}.");
+        var text = result.Tokens[0].Value;
+        if (!RestoreTimes.TryParse(text, out var time))
+            result.AddError(
+                $"invalid time '{text}': expected {RestoreTimes.Expected}.{RestoreTimes.FaultOf(text)}");
         return new RestoreMoment(time);
     }
 

@@ -119,7 +119,7 @@ internal static class DataVerbs
                         FoldersOf = GroupFolders.Of,
                     });
 
-            BackupsVerbs.RequireOptionsOfFile(result.GetValue(cluster), result.GetValue(time)?.Time);
+            BackupsVerbs.RequireOptionsOfFile(result.GetRequiredValue(file), result.GetValue(cluster), result.GetValue(time)?.Time);
             var (name, server) = (result.GetRequiredValue(cluster)!.Value, result.GetRequiredValue(id)!.Value);
             using var ofEtcd = EtcdBackup.From(result.GetRequiredValue(file), console);
             RestoreFile(

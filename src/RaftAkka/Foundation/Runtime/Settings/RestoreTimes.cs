@@ -1,13 +1,21 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 
 namespace RaftAkka.Settings;
 
-/// <summary>The moment to restore, as a setting or an option has it.</summary>
-internal static class RestoreTimes
+/// <summary>
+/// The moment to restore, as a setting or an option has it. People copy it from logs, databases and the names
+/// of backups, so each spelling counts that can mean only one moment.
+/// </summary>
+internal static partial class RestoreTimes
 {
     public const string Expected = "latest, or a time with its zone, such as 2026-03-01T12:00:00Z";
 
-    private static readonly string[] Formats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz", "yyyy-MM-dd'T'HH:mmzzz"];
+    // As HTTP, date(1) and git write a time, after their zone has become an offset.
+    private static readonly string[] WithMonthNames =
+    [
+        "ddd, d MMM yyyy HH:mm:ss zzz", "ddd MMM d HH:mm:ss zzz yyyy", "ddd MMM d HH:mm:ss yyyy zzz",
+    ];
 
     /// <param name="text">
     /// The text. A time without a zone is invalid: servers and operators differ in it.
@@ -15,21 +23,71 @@ internal static class RestoreTimes
     /// <param name="time">The time; null for the latest moment.</param>
     public static bool TryParse(string text, out DateTimeOffset? time)
     {
-        time = null;
-        if (text == "latest") return true;
-
-        var withOffset = text.EndsWith('Z') ? $"{text[..^1]}+00:00" : text;
-        if (!DateTimeOffset.TryParseExact(
-            withOffset, Formats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var parsed))
-            return false;
-
-        time = parsed;
-        return true;
+        var tidy = Tidy(text);
+        time = YearFirst(tidy) ?? WithMonthName(tidy);
+        return time is not null || tidy == "LATEST";
     }
+
+    /// <summary>What is wrong with an invalid text, as a sentence after a space; empty if unknown.</summary>
+    public static string FaultOf(string text) => Spelling().Match(Tidy(text)).Groups switch
+    {
+        [{ Success: false }, ..] => "",
+        var parts when !parts["hour"].Success => " It has no time of day.",
+        var parts when parts["zone"].Length == 0 =>
+            " It has no zone: add Z for UTC, or an offset such as +01:00.",
+        var parts when OffsetOf(parts["zone"].Value) is null =>
+            $" '{parts["zone"]}' is no clear zone: write Z for UTC, or an offset such as +01:00.",
+        _ => " There is no such date or time.",
+    };
 
     public static IEnumerable<string> Mistakes(string? text, string name)
     {
         if (text is not null && !TryParse(text, out _))
-            yield return $"{name} is '{MessageText.Line(text)}'; expected off, {Expected}.";
+            yield return $"{name} is '{MessageText.Line(text)}'; expected off, {Expected}.{FaultOf(text)}";
     }
+
+    private static string Tidy(string text) =>
+        string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))
+            .Replace('\u2212', '-').ToUpperInvariant();
+
+    private static DateTimeOffset? YearFirst(string text)
+    {
+        var parts = Spelling().Match(text).Groups;
+        if (!parts["hour"].Success || OffsetOf(parts["zone"].Value) is not { } offset) return null;
+
+        // Entries have whole milliseconds, so further digits change nothing.
+        var (second, fraction) = (parts["second"].Value.PadLeft(2, '0'), parts["fraction"].Value + "0000000");
+        return Parse(
+            $"{parts["year"]}-{parts["month"]}-{parts["day"]} {parts["hour"]}:{parts["minute"]}:{second}."
+                + $"{fraction[..7]} {offset}",
+            ["yyyy-M-d H:mm:ss.fffffff zzz"]);
+    }
+
+    private static DateTimeOffset? WithMonthName(string text) => Parse(
+        text.Replace("UTC", "+00:00", StringComparison.Ordinal)
+            .Replace("GMT", "+00:00", StringComparison.Ordinal),
+        WithMonthNames);
+
+    private static DateTimeOffset? Parse(string text, string[] formats) => DateTimeOffset.TryParseExact(
+        text, formats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time) ? time : null;
+
+    // Names such as CST and IST mean several zones, and POSIX reads UTC+1 as an hour behind.
+    private static string? OffsetOf(string zone) => zone is "Z" or "UTC" or "GMT" ? "+00:00"
+        : Offset().Match(zone) is { Success: true, Groups: var parts }
+            ? $"{parts["hours"]}:{parts["minutes"].Value.PadLeft(2, '0')}"
+            : null;
+
+    [GeneratedRegex("""
+        ^(?<year>[0-9]{4})
+        ( [-/](?<month>[0-9]{1,2})[-/](?<day>[0-9]{1,2})
+          ([T\ ](?<hour>[0-9]{1,2}):(?<minute>[0-9]{2})(:(?<second>[0-9]{2})([.,](?<fraction>[0-9]*))?)?)?
+        | (?<month>[0-9]{2})(?<day>[0-9]{2})
+          T(?<hour>[0-9]{2})(?<minute>[0-9]{2})((?<second>[0-9]{2})\.?(?<fraction>[0-9]*))? )
+        \ ?(?<zone>([-+A-Z][-+:/_\ A-Z0-9]*)?)$
+        """, RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
+    private static partial Regex Spelling();
+
+    // Go adds the zone's name to its offset.
+    [GeneratedRegex("^(?<hours>[-+][0-9]{2}|[-+][0-9](?![0-9]))(:?(?<minutes>[0-9]{2}))?( [A-Z]{3,5})?$")]
+    private static partial Regex Offset();
 }

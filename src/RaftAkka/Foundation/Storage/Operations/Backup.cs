@@ -29,6 +29,13 @@ internal sealed class Backup
     /// <summary>The Raft group.</summary>
     public GroupName Group => _source.Group;
 
+    /// <summary>The same as <see cref="Open"/>, for a file that an operator has named.</summary>
+    public static Backup OpenNamed(IDisk place, string name)
+    {
+        Archives.Refuse(place, name);
+        return Open(place, name);
+    }
+
     /// <summary>Opens a backup and verifies the whole file.</summary>
     /// <exception cref="DamagedSnapshotException">The file is damaged, or is not a backup.</exception>
     /// <exception cref="UnusableLogException">The file has an unknown format.</exception>

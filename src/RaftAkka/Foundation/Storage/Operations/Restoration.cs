@@ -33,7 +33,7 @@ internal static class Restoration
     {
         var full = Path.GetFullPath(file);
         using var place = ReadOnlyDisk.Unlocked(Path.GetDirectoryName(full)!);
-        var backup = Backup.Open(place, Path.GetFileName(full));
+        var backup = Backup.OpenNamed(place, Path.GetFileName(full));
         RefuseSameName(backup, cluster);
 
         // Before the lock, so that the directory of a running server is refused as one with data.

@@ -1,0 +1,34 @@
+using RaftAkka.Settings;
+
+namespace RaftAkka.Tests.Backups;
+
+public sealed class RestoreTimesTests
+{
+    [Theory]
+    [InlineData("2026-03-01T12:00Z"), InlineData("2026-03-01T13:00:00+01:00"), InlineData("20260301T120000Z")]
+    [InlineData("2026-03-01T13:00:00+0100"), InlineData("2026-03-01T13:00:00+1:00")]
+    [InlineData(" 2026-03-01 12:00:00z\r\n"), InlineData("2026-03-01 12:00:00 UTC")]
+    [InlineData("2026-03-01 13:00:00+01"), InlineData("2026/3/1 7:00:00 \u221205:00")]
+    [InlineData("2026-03-01 17:30:00 +0530 IST"), InlineData("Sun, 01 Mar 2026 12:00:00 GMT")]
+    [InlineData("Sun Mar  1 12:00:00 UTC 2026"), InlineData("Sun Mar 1 13:00:00 2026 +0100")]
+    [InlineData("2026-03-01T12:00:00.123456789Z", 1_234_567)]
+    [InlineData("2026-03-01 12:00:00,123 +0000", 1_230_000), InlineData("20260301T120000123Z", 1_230_000)]
+    public void A_spelling_of_one_moment_is_read(string text, int ticks = 0)
+    {
+        Assert.True(RestoreTimes.TryParse(text, out var time));
+        Assert.Equal(new DateTimeOffset(2026, 3, 1, 12, 0, 0, TimeSpan.Zero).AddTicks(ticks), time);
+    }
+
+    [Theory]
+    [InlineData("2026-03-01 12:00:00", "has no zone"), InlineData("2026-03-01", "no time of day")]
+    [InlineData("2026-03-01 12:00 CST", "'CST' is no clear")]
+    [InlineData("2026-03-01 12:00 UTC+1", "no clear")]
+    [InlineData("2026-03-01 1:00 PM UTC", "no clear"), InlineData("2026-02-30T12:00Z", "no such date")]
+    [InlineData("2026-03-01 1:00 +01:00 PM", "no clear"), InlineData("Mon Mar 1 12:00:00 UTC 2026", "")]
+    [InlineData("01/03/2026 12:00Z", ""), InlineData("10m ago", ""), InlineData("", "")]
+    public void Any_other_is_refused_with_its_fault(string text, string fault)
+    {
+        Assert.False(RestoreTimes.TryParse(text, out _));
+        Assert.Contains(fault, RestoreTimes.FaultOf(text), StringComparison.Ordinal);
+    }
+}
