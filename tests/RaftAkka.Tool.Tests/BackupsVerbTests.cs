@@ -124,10 +124,32 @@ public sealed class BackupsVerbTests : IDisposable
             (_call.With("backups", "list", Target), _call.With("backups", "list", Target, "--json"));
 
         Assert.Equal(0, text.Status);
-        Assert.Matches("raft +2026-03-01T12:00:10.000Z +2026-03-01T12:00:40.000Z", text.Out);
+        Assert.Matches("raft +2026-03-01T12:00:10.000Z +2026-03-01T12:00:40.000Z .* shop", text.Out);
         using var document = JsonDocument.Parse(json.Out);
         var range = document.RootElement.GetProperty("groups")[0].GetProperty("ranges")[0];
         Assert.Equal("2026-03-01T12:00:40.000Z", range.GetProperty("until").GetString());
+        Assert.Equal("shop", range.GetProperty("cluster").GetString());
+    }
+
+    [Fact]
+    public void A_restore_under_another_name_names_its_source() =>
+        Assert.Contains("from the backups of cluster shop", Restore("--cluster", "rehearsal").Error);
+
+    [Fact]
+    public void The_leases_of_an_application_are_refused_without_its_journal()
+    {
+        Directory.Delete(Path.Combine(Target, "raft"), recursive: true);
+        Write("leases");
+        Assert.Equal(0, _call.With("backups", "list", Target).Status);   // Any store may have that name.
+
+        new SampleBackups(new FolderTarget(Target), "leases") { State = [.. "akka/#journal/shop"u8] }
+            .WriteAll();
+        Called[] calls =
+            [_call.With("backups", "list", Target), _call.With("backups", "check", Target), Restore()];
+
+        Assert.All(calls, called => Assert.Equal(1, called.Status));
+        Assert.All(calls, called => Assert.Contains("but no backups of its journal", called.Error));
+        Assert.Equal(0, Restore("--group", "leases").Status);
     }
 
     [Fact]
@@ -158,8 +180,6 @@ public sealed class BackupsVerbTests : IDisposable
     [Fact]
     public void A_check_fails_for_damage_even_if_an_older_backup_helps()
     {
-        Assert.Equal(0, _call.With("backups", "check", Target).Status);
-
         _journal.Damage(_journal.Full(20));
         var called = _call.With("backups", "check", Target);
 
@@ -171,7 +191,9 @@ public sealed class BackupsVerbTests : IDisposable
     [Fact]
     public void A_check_fails_for_a_store_that_no_server_can_start_and_names_a_state_that_it_cannot_run()
     {
-        Assert.Contains("not replayed: group raft", _call.With("backups", "check", Target).Out);
+        var skipped = _call.With("backups", "check", Target);
+        Assert.Equal(3, skipped.Status);
+        Assert.Contains("not replayed: group raft", skipped.Out);
 
         // The sample's bytes are sound, but are no sessions and no commands.
         using var state = new MemoryStream();

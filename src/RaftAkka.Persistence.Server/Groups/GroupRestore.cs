@@ -27,14 +27,23 @@ internal sealed class GroupRestore(ServerDirectory directory, ServerId server, T
     public void FromTarget(string location, ClusterId? cluster, DateTimeOffset? time, CancellationToken stop)
     {
         using var target = BackupsVerbs.Open(location);
-        GroupName[] stored =
-            [.. DirectoryRestore.CataloguesOf(target, only: null, stop).Select(group => group.Group)];
+        var catalogues = DirectoryRestore.CataloguesOf(target, only: null, stop);
+        if (Group is null) new MissingGroups(target, isOfJournal: true).Refuse(catalogues);
+
+        GroupName[] stored = [.. catalogues.Select(group => group.Group)];
         var chosen = Group is { } only ? [only] : stored;
         var hasLeases = stored.Contains(GroupFinder.Leases);
         if (chosen.Length > 1 && (IsPlain || chosen.Length > 2 || !hasLeases))
             throw ToolException.Usage(
                 $"{location} has the groups {string.Join(" and ", stored)}, and the directory takes only a "
                 + "journal, with or without its leases. Nothing was changed. Choose one with --group.");
+
+        var leases = Path.Combine(directory.FullPath, JournalDirectory.StoreFolder);
+        if (Group is null && !hasLeases && !IsPlain && Directory.Exists(leases))
+            throw ToolException.Failed(
+                $"{leases} shows that the application has leases, but {location} has no backups of them. "
+                + "Nothing was changed. If the target is a copy, complete it. To restore only the journal, "
+                + $"add --group {stored[0]}.");
 
         var place = directory.FullPath;
         if (chosen is [var one])

@@ -12,7 +12,7 @@ internal static class GroupFolders
     private const string Store = "leases";
     private const string Journal = "journal";
 
-    private static readonly GroupName Leases = new(Store);
+    public static readonly GroupName Leases = new(Store);
 
     /// <summary>The folder of each of several groups.</summary>
     public static string[] Of(string[] groups) => groups switch

@@ -7,7 +7,7 @@ using RaftAkka.Tool.Verbs;
 
 namespace RaftAkka.Hosting.Tests.ReleasedData;
 
-/// <summary>Runs the two tools in this process, expects exit status 0, and returns all output.</summary>
+/// <summary>Runs the two tools in this process, checks the exit status, and returns all output.</summary>
 internal static class Tools
 {
     /// <summary>Only for the verbs that work on files.</summary>
@@ -24,7 +24,8 @@ internal static class Tools
             .RunAsync(arguments)).WaitAsync(Within.Deadline);
 
         var text = Encoding.UTF8.GetString([.. output.ToArray(), .. error.ToArray()]);
-        Assert.True(status == 0, $"'{string.Join(' ', arguments)}' ended with {status}: {text}");
+        var expected = text.Contains("\nnot replayed:", StringComparison.Ordinal) ? 3 : 0;
+        Assert.True(status == expected, $"'{string.Join(' ', arguments)}' ended with {status}: {text}");
         return text;
     }
 }

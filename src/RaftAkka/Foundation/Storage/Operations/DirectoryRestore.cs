@@ -24,6 +24,9 @@ internal sealed class DirectoryRestore(IBackupTarget target)
     /// <inheritdoc cref="TargetRestore.Cluster"/>
     public ClusterId? Cluster { get; init; }
 
+    /// <summary>Throws if the groups of the whole target are not all that belong together.</summary>
+    public Action<IReadOnlyList<BackupCatalogue>> RequireAllGroups { get; init; } = _ => { };
+
     /// <summary>What a target has of each group, or of one.</summary>
     /// <exception cref="UnusableBackupException">It has nothing.</exception>
     /// <exception cref="BackupTargetException">The target failed.</exception>
@@ -54,6 +57,8 @@ internal sealed class DirectoryRestore(IBackupTarget target)
         string directory, ServerId server, CancellationToken cancellation)
     {
         var catalogues = CataloguesOf(target, Group, cancellation);
+        if (Group is null) RequireAllGroups(catalogues);
+
         var restores = catalogues
             .Select(group => new TargetRestore(target, group, Time) { Cluster = Cluster }).ToList();
         List<IDisk> logs = [];

@@ -16,12 +16,18 @@ namespace RaftAkka.Operations;
 internal sealed record RestoredGroup(
     LogIdentity Identity, RestorePlan Plan, EntryId Last, IReadOnlyList<string> Damages)
 {
+    /// <summary>The cluster that wrote the backups.</summary>
+    public required ClusterId Source { get; init; }
+
+    /// <summary>The wrong clocks that make the time of the latest moment uncertain.</summary>
+    public IReadOnlyList<ClockDoubt> Doubts { get; init; } = [];
+
     /// <summary>Whether the new cluster replaces the one that wrote the backups.</summary>
-    public bool KeepsName { get; init; }
+    public bool KeepsName => Identity.Cluster == Source;
 
     public override string ToString() =>
         $"group {Identity.Group} of cluster {Identity.Cluster} as of {BackupCatalogue.Text(Plan.Moment)}, "
-        + $"up to index {Last.Index}";
+        + $"up to index {Last.Index}" + (KeepsName ? "" : $", from the backups of cluster {Source}");
 }
 
 /// <summary>
@@ -80,7 +86,12 @@ internal sealed class TargetRestore
             var earlier = _catalogue.Histories.Select(history => history.Id.Founding).Distinct();
             new RestoreNote(last, predecessor, [.. earlier]).WriteTo(snapshots);
             snapshots.SyncDirectory();
-            return new RestoredGroup(identity, plan, last, damages) { KeepsName = keepsName };
+            return new RestoredGroup(identity, plan, last, damages)
+            {
+                Source = backup.Cluster,
+                Doubts =
+                    plan.Cut is null ? [.. _catalogue.Clocks.Doubts.Where(one => one.Until is null)] : [],
+            };
         }
 
         throw new UnusableBackupException(

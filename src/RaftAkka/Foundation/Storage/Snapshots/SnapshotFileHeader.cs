@@ -125,6 +125,13 @@ internal sealed record SnapshotFileHeader(ClusterId Cluster, GroupName Group, Sn
         }
     }
 
+    /// <summary>The cluster in the first <see cref="FixedBytes"/> of a file; null if they are damaged.</summary>
+    public static ClusterId? ClusterIn(ReadOnlySpan<byte> start) =>
+        start.StartsWith(Magic) && BinaryPrimitives.ReadUInt32LittleEndian(start[12..]) == Checksum(start)
+        && start[40] < NameBytes && ReadName(start[40..]) is var name && Names.IsValid(name)
+            ? new ClusterId(name)
+            : null;
+
     // Earlier releases verify a file by encoding its header again, without the label. So the label must not
     // change the file's checksum. A CRC is linear: bytes that are followed by their own share of it count
     // like zeros. Damage to those bytes still changes the CRC.

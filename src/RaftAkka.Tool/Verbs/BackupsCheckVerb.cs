@@ -1,0 +1,90 @@
+using RaftAkka.Operations;
+using RaftAkka.Protocol;
+using RaftAkka.Tool.Cli;
+using RaftAkka.Tool.Node;
+using RaftAkka.Tool.Output;
+
+namespace RaftAkka.Tool.Verbs;
+
+/// <summary>The verb <c>backups check</c>.</summary>
+internal static class BackupsCheckVerb
+{
+    public static Verb Make(ToolConsole console, string program, NodeMachine? journal)
+    {
+        var (location, time) = (BackupsVerbs.TargetArgument(), BackupsVerbs.TimeOption());
+        var verb = new Verb(
+            "check",
+            "Restores all groups into a temporary directory, verifies every byte, and replays the stores. "
+            + "raftakka-journal also replays journals. TMPDIR needs room for twice the full backup, and for "
+            + "the log. Exit status 0: all is sound and replayed; 1: an object or a group is damaged or "
+            + "missing, or a replay fails; 3: every byte is sound, but this program lacks a state machine.",
+            $"{program} backups check s3://backups/shop",
+            $"{program} backups check /mnt/backups --to 2026-03-01T12:00:00Z")
+        {
+            location, time,
+        };
+        verb.SetAction(async (result, stop) =>
+        {
+            using var target = BackupsVerbs.Open(result.GetRequiredValue(location));
+            var restore = new DirectoryRestore(target)
+            {
+                Time = result.GetValue(time)?.Time,
+                RequireAllGroups = new MissingGroups(target, isOfJournal: journal is not null).Refuse,
+            };
+            var copy = Directory.CreateTempSubdirectory("raftakka-check-");
+            try
+            {
+                await ReplayAsync(
+                    restore.Run(copy.FullName, new ServerId("check"), stop), journal, console, stop);
+                return ExitCode.Done;
+            }
+            finally
+            {
+                copy.Delete(recursive: true);
+            }
+        });
+        return verb;
+    }
+
+    private static async Task ReplayAsync(
+        IEnumerable<(string Directory, RestoredGroup Group)> restored, NodeMachine? journal,
+        ToolConsole console, CancellationToken stop)
+    {
+        List<string> damages = [];
+        List<GroupName> skipped = [];
+        foreach (var (place, group) in restored)
+        {
+            console.Warn([.. group.Doubts.Select(doubt => $"{doubt}")]);
+            var report = DataDirectory.Inspect(place);
+            damages.AddRange([.. group.Damages, .. report.Damages]);
+            if (report.Verdict != DataVerdict.Valid)
+            {
+                damages.Add($"The restored directory of {group} is not valid.");
+            }
+            else if (TrialServer.MachineOf(report, journal) is not { } machine)
+            {
+                skipped.Add(group.Identity.Group);
+                console.Out.WriteLine(
+                    $"restorable: {group}\nnot replayed: group {group.Identity.Group}, because no state "
+                    + "machine of this program reads its state."
+                    + (journal is null ? " For a journal, use raftakka-journal." : ""));
+            }
+            else if (await TrialServer.ReplayAsync(report, machine, stop) is { } problem)
+            {
+                damages.Add($"A server cannot start from {group}: {problem}");
+            }
+            else
+            {
+                console.Out.WriteLine($"restorable: {group}\nreplayed: group {group.Identity.Group}");
+            }
+        }
+
+        if (damages.Count > 0) throw ToolException.Failed(string.Join('\n', damages));
+        if (skipped.Count > 0)
+            throw ToolException.Unknown(
+                $"Every byte is sound, but group {string.Join(" and ", skipped)} was not replayed, so it is "
+                + "unknown whether a server can start from it. For a state machine of your own, restore into "
+                + "a temporary directory with --cluster NAME: that verifies the same bytes, and exits with "
+                + "0. Then start your program there.");
+    }
+}

@@ -1,0 +1,79 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using RaftAkka.Backups;
+using RaftAkka.Operations;
+using RaftAkka.Protocol;
+using RaftAkka.Tool.Cli;
+using RaftAkka.Tool.Node;
+using RaftAkka.Tool.Output;
+
+namespace RaftAkka.Tool.Verbs;
+
+/// <summary>The verb <c>backups list</c>.</summary>
+internal static class BackupsListVerb
+{
+    public static Verb Make(ToolConsole console, string program, NodeMachine? journal)
+    {
+        var location = BackupsVerbs.TargetArgument();
+        var json = new Option<bool>("--json") { Description = "Write one JSON document to standard output." };
+        var verb = new Verb(
+            "list",
+            "Lists the times to which each group can be restored, in UTC, and the cluster that wrote them. "
+            + "Exit status 0: the latest moment of each group can be restored; 1: it cannot, or a group is "
+            + "missing, and standard error says why.",
+            $"{program} backups list s3://backups/shop")
+        {
+            location, json,
+        };
+        verb.SetAction(result =>
+        {
+            using var target = BackupsVerbs.Open(result.GetRequiredValue(location));
+            var groups = DirectoryRestore.CataloguesOf(target, only: null, CancellationToken.None);
+            var sources = groups.SelectMany(group => group.Histories.Select(history => (
+                    Key: (group.Group, history.Id),
+                    Value: BackupSources.Of(target, history, CancellationToken.None))))
+                .ToDictionary();
+            if (result.GetValue(json)) WriteJson(groups, sources, console);
+            else WriteTable(groups, sources, console);
+
+            console.Warn([.. groups.SelectMany(group => group.Clocks.Doubts).Select(doubt => $"{doubt}")]);
+            new MissingGroups(target, isOfJournal: journal is not null).Refuse(groups);
+            var problems = groups.Select(group => group.ProblemOfLatest).OfType<string>().ToList();
+            if (problems.Count > 0) throw ToolException.Failed(string.Join('\n', problems));
+            return ExitCode.Done;
+        });
+        return verb;
+    }
+
+    private static void WriteTable(
+        IEnumerable<BackupCatalogue> groups, Dictionary<(GroupName, HistoryId), ClusterId?> sources,
+        ToolConsole console)
+    {
+        var table = new Table("group", "from", "until", "history", "cluster");
+        foreach (var group in groups)
+            foreach (var range in group.Ranges)
+                table.Add(
+                    colour: null, $"{group.Group}", BackupCatalogue.Text(range.From),
+                    BackupCatalogue.Text(range.Until), $"{range.History}",
+                    sources[(group.Group, range.History)]?.Value ?? "?");
+        table.Write(console.Out, console.UsesColour);
+    }
+
+    private static void WriteJson(
+        IEnumerable<BackupCatalogue> groups, Dictionary<(GroupName, HistoryId), ClusterId?> sources,
+        ToolConsole console) =>
+        console.WriteBytes(JsonLine.Of(new JsonObject
+        {
+            ["groups"] = groups.ToJson(group => new JsonObject
+            {
+                ["group"] = $"{group.Group}",
+                ["ranges"] = group.Ranges.ToJson(range => new JsonObject
+                {
+                    ["from"] = BackupCatalogue.Text(range.From),
+                    ["until"] = BackupCatalogue.Text(range.Until),
+                    ["history"] = $"{range.History}",
+                    ["cluster"] = sources[(group.Group, range.History)]?.Value,
+                }),
+            }),
+        }));
+}

@@ -1,0 +1,33 @@
+using RaftAkka.Backups;
+using RaftAkka.Protocol;
+using RaftAkka.Snapshots;
+using RaftAkka.Targets;
+
+namespace RaftAkka.Operations;
+
+/// <summary>Tells which cluster wrote a history. Only the header of a full backup has its name.</summary>
+internal static class BackupSources
+{
+    /// <returns>Null if no full backup of the history has a readable header.</returns>
+    /// <exception cref="BackupTargetException">The target failed.</exception>
+    public static ClusterId? Of(
+        IBackupTarget target, BackupHistory history, CancellationToken cancellation) =>
+        history.FullBackups.Reverse().Select(full => ClusterIn(target, full, cancellation))
+            .FirstOrDefault(cluster => cluster is not null);
+
+    private static ClusterId? ClusterIn(
+        IBackupTarget target, FullBackupName full, CancellationToken cancellation)
+    {
+        try
+        {
+            using var content = target.Open(full.Path, cancellation);
+            var start = new byte[SnapshotFileHeader.FixedBytes];
+            content.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
+            return SnapshotFileHeader.ClusterIn(start);
+        }
+        catch (BackupTargetException missing) when (missing.IsNotFound)
+        {
+            return null;   // It has expired since the listing.
+        }
+    }
+}
