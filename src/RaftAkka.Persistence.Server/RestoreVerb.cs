@@ -12,11 +12,12 @@ namespace RaftAkka.Persistence.Server;
 internal sealed class RestoreVerb(ToolConsole console)
 {
     private const string Description =
-        "Creates the data of one server of a new cluster from a backup, and replaces nothing. From a target, "
-        + "run it for one server, and start the others empty. From a file, run it for each server, with the "
-        + "same --cluster and another --id. With WithRaftCluster, give the application's directory: each "
+        "Creates the data of one server of a new cluster from a backup, and replaces nothing. Run it for "
+        + "one server, and start the others empty. But with a file and --cluster, run it for each server, "
+        + "with another --id. With WithRaftCluster, give the application's directory: each "
         + "group goes into its folder there. A target without leases is taken for that of a journal alone, "
-        + "unless the directory has such folders. After an interruption, run it again. Exit status 0: done; "
+        + "and refused if the directory has a folder for them. "
+        + "After an interruption, run it again. Exit status 0: done; "
         + "1: the backup is damaged, or a disk error; 2: wrong usage, nothing was changed.";
 
     private readonly Argument<string> _source = new("FILE")
@@ -33,8 +34,7 @@ internal sealed class RestoreVerb(ToolConsole console)
 
     private readonly Option<ClusterId?> _cluster = new("--cluster")
     {
-        Description = "The new cluster's name. A file needs one that differs from the old name. With a "
-            + "target, give one for a rehearsal.",
+        Description = "Another name for the new cluster, such as for a rehearsal. Default: the old name.",
         HelpName = "NAME",
         CustomParser = Parse.ClusterId,
     };
@@ -91,7 +91,7 @@ internal sealed class RestoreVerb(ToolConsole console)
         else
         {
             BackupsVerbs.RequireOptionsOfFile(source, cluster, time);
-            restore.FromFile(source, cluster!.Value);
+            restore.FromFile(source, cluster);
         }
 
         return ExitCode.Done;

@@ -65,14 +65,12 @@ internal sealed class GroupRestore(ServerDirectory directory, ServerId server, T
                 "The target has no leases, so this is the layout of a journal alone. For WithRaftCluster, "
                 + $"empty the directory, and restore with --data {Path.Combine(place, "journal")}.");
         if (cluster is { } name) console.Error.WriteLine(Renaming(name));
-        console.Error.WriteLine(
-            "Start this server, and the others with empty directories. If raft.servers has dns:, then run "
-            + $"'{JournalAdvice.Tool} init'. Restart the clients.");
+        console.Error.WriteLine(BackupsVerbs.NextSteps(JournalAdvice.Tool));
     }
 
     /// <param name="file">The backup.</param>
-    /// <param name="cluster">The new name.</param>
-    public void FromFile(string file, ClusterId cluster)
+    /// <param name="cluster">The new name; null to keep the old one.</param>
+    public void FromFile(string file, ClusterId? cluster)
     {
         var full = Path.GetFullPath(file);
         using var folder = ReadOnlyDisk.Unlocked(Path.GetDirectoryName(full)!);
@@ -83,15 +81,22 @@ internal sealed class GroupRestore(ServerDirectory directory, ServerId server, T
                 $"{file} is a backup of group {backup.Group}, which is neither a journal nor the leases of "
                 + "an application. Nothing was changed. Restore it with raftakka.");
 
-        Restoration.RefuseSameName(backup, cluster);
+        Restoration.RefuseName(backup, cluster);
         var place = Prepare(isLeases: !isJournal, isOfApplication: true, cluster);
         DataVerbs.RestoreFile(file, place, cluster, server, Group, console);
-        console.Error.WriteLine(Renaming(cluster));
+        var layout = place == directory.FullPath
+            ? null
+            : $"This is the layout of WithRaftCluster. For a journal alone, data-directory is {place}.";
+        if (cluster is not { } name)
+        {
+            console.Error.WriteLine($"{BackupsVerbs.NextSteps(JournalAdvice.Tool)} {layout}".TrimEnd());
+            return;
+        }
+
+        console.Error.WriteLine(Renaming(name));
         console.Error.WriteLine(
             "Restore the file on each server, with another --id, and give them a new backup target. "
-            + (place == directory.FullPath
-                ? $"If they then wait to be bootstrapped, run '{JournalAdvice.Tool} init'."
-                : $"This is the layout of WithRaftCluster. For a journal alone, data-directory is {place}."));
+            + (layout ?? $"If they then wait to be bootstrapped, run '{JournalAdvice.Tool} init'."));
     }
 
     private static string Renaming(ClusterId cluster) =>

@@ -40,11 +40,14 @@ internal static class BackupsVerbs
         if (!BackupTargets.IsAddress(location)) EtcdSetup.RefuseData(location);
         using var target = Open(location);
         Report(restoreFrom(target).Run(directory, server, CancellationToken.None), console);
-        console.Error.WriteLine(
-            "Start this server, and the others with empty directories. If raft.servers has dns:, then run "
-            + "'raftakka init'. Restart the clients.");
+        console.Error.WriteLine(NextSteps("raftakka"));
         return ExitCode.Done;
     }
+
+    /// <summary>What follows the restore of one server.</summary>
+    public static string NextSteps(string program) =>
+        "Start this server, and the others with empty directories. If raft.servers has dns:, then run "
+        + $"'{program} init'. Restart the clients.";
 
     public static void Report(
         IEnumerable<(string Directory, RestoredGroup Group)> restored, ToolConsole console)
@@ -64,8 +67,6 @@ internal static class BackupsVerbs
             throw ToolException.Usage($"There is no file or folder {Described(file)}");
         if (time is not null)
             throw ToolException.Usage("--to needs a backup target: a folder, or s3://bucket/prefix.");
-        if (cluster is null)
-            throw ToolException.Usage("Option '--cluster' is required unless FILE is a folder or s3://.");
     }
 
     /// <summary>Opens a target. A wrong location is a mistake of usage.</summary>

@@ -12,9 +12,9 @@ namespace RaftAkka.Tool.Verbs;
 internal static class DataVerbs
 {
     private const string RestoreDescription =
-        "Creates the data directory of one server of a new cluster from a backup. FILE may be a backup target: a folder "
-        + "or s3://bucket/prefix. Then run it for one server, and start the others empty. Several groups get a folder "
-        + "each. With a file, run it for each server, "
+        "Creates the data directory of one server of a new cluster from a backup. FILE is a backup file, or a backup "
+        + "target: a folder or s3://bucket/prefix. Run it for one server, and start the others empty. Several groups get "
+        + "a folder each. But with a file and --cluster, run it for each server, "
         + "with the same FILE and NAME and with the server's own id and directory. Then start the servers as "
         + "usual, with the new name in their files. They start with the state of the backup and with its client "
         + "sessions, so a command that was applied before is not applied again. The members are those of the servers' "
@@ -79,8 +79,8 @@ internal static class DataVerbs
         };
         var cluster = new Option<ClusterId?>("--cluster")
         {
-            Description = "The new cluster's name. A file needs one that differs from the old name, so that the clusters "
-                + "cannot be confused. With a target, give one for a rehearsal; the default is the old name.",
+            Description = "Another name for the new cluster, such as for a rehearsal. Default: the old name, and the new "
+                + "cluster replaces the old one.",
             HelpName = "NAME",
             CustomParser = Parse.ClusterId,
         };
@@ -120,11 +120,12 @@ internal static class DataVerbs
                     });
 
             BackupsVerbs.RequireOptionsOfFile(result.GetRequiredValue(file), result.GetValue(cluster), result.GetValue(time)?.Time);
-            var (name, server) = (result.GetRequiredValue(cluster)!.Value, result.GetRequiredValue(id)!.Value);
+            var (name, server) = (result.GetValue(cluster), result.GetRequiredValue(id)!.Value);
             using var ofEtcd = EtcdBackup.From(result.GetRequiredValue(file), console);
             RestoreFile(
                 ofEtcd?.File ?? result.GetRequiredValue(file), result.GetRequiredValue(data), name, server,
                 result.GetValue(group), console);
+            if (name is null) console.Error.WriteLine(BackupsVerbs.NextSteps("raftakka"));
             return ExitCode.Done;
         });
         return verb;
@@ -132,14 +133,14 @@ internal static class DataVerbs
 
     /// <summary>Restores a file into the directory of one group, and reports that.</summary>
     public static void RestoreFile(
-        string file, string directory, ClusterId cluster, ServerId server, GroupName? group, ToolConsole console)
+        string file, string directory, ClusterId? cluster, ServerId server, GroupName? group, ToolConsole console)
     {
         var restored = Restoration.Run(file, directory, cluster, server, group);
         using var snapshots = ReadOnlyDisk.Unlocked(Path.Combine(directory, SnapshotFileNames.Directory));
         var end = OffsetMarker.Find(snapshots);
         console.Warn(WarningsOfJournalsAbove(Path.GetFullPath(directory)));
         console.Error.WriteLine(
-            $"ok, {directory} contains the data of server {server} of cluster {cluster}, "
+            $"ok, {directory} contains the data of server {server} of cluster {cluster ?? StoredIdentity.In(directory)!.Cluster}, "
             + $"up to index {restored.Last.Index}" + (end is null ? "" : $"; last offset {end.Offset}"));
     }
 

@@ -57,6 +57,22 @@ public sealed class RestorationTests
     }
 
     [Fact]
+    public void Without_a_new_name_a_file_succeeds_its_cluster_as_a_target_does()
+    {
+        var (log, snapshots, old) = (new MemoryDisk(), new MemoryDisk(), new FoundingId(0x7_0000_0001));
+        var members = Configuration.Of([new Member(Server, "h:1")]);
+        void Run(Configuration configuration) => Restoration.Run(
+            Opened(BackupOf(ConfigurationCodec.Encode(configuration))), log, () => snapshots, cluster: null, Server, Small);
+
+        Assert.Throws<OperationRefusedException>(() => Run(members));
+        Run(members.WithFounding(old));
+
+        var note = RestoreNote.Find(snapshots.AfterPowerLoss())!;
+        Assert.Equal((SnapshotRig.Last(50), old, old), (note.Last, note.Predecessor, note.Earlier.Single()));
+        Assert.Equal(LogRig.Ann.Cluster, DataDirectory.Inspect(log.AfterKill(), snapshots.AfterKill()).Identity!.Cluster);
+    }
+
+    [Fact]
     public void A_flipped_bit_in_the_backup_is_detected()
     {
         var bytes = BackupOf();

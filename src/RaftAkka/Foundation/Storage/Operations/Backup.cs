@@ -1,5 +1,6 @@
 using RaftAkka.Log;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Snapshots;
 
 namespace RaftAkka.Operations;
@@ -25,6 +26,11 @@ internal sealed class Backup
 
     /// <summary>The cluster from which it was taken.</summary>
     public ClusterId Cluster => _source.Cluster;
+
+    /// <summary>That cluster's founding id; none in an imported backup, or one of an early release.</summary>
+    public FoundingId Founding => ConfigurationCodec.TryDecode(Snapshot.Head.Configuration.Span, out var members)
+        ? members.Founding
+        : FoundingId.None;
 
     /// <summary>The Raft group.</summary>
     public GroupName Group => _source.Group;

@@ -22,6 +22,10 @@ internal static class Restoration
     private const int CopyBytes = 64 * 1024;
 
     /// <summary>Restores a backup into a directory, which is created if it is missing.</summary>
+    /// <remarks>
+    /// With a new name for the cluster, each server is restored. Without one, the new cluster replaces the old, as
+    /// from a target: one server is restored, and the others start empty.
+    /// </remarks>
     /// <returns>The snapshot with which the new server starts.</returns>
     /// <exception cref="OperationRefusedException">
     /// The directory is not empty, or the new cluster has the name of the old one.
@@ -29,12 +33,12 @@ internal static class Restoration
     /// <exception cref="DamagedSnapshotException">The file is damaged, or is not a backup.</exception>
     /// <exception cref="UnusableLogException">The file has an unknown format.</exception>
     /// <exception cref="DiskException">A disk failed.</exception>
-    public static StoredSnapshot Run(string file, string directory, ClusterId cluster, ServerId server, GroupName? group = null)
+    public static StoredSnapshot Run(string file, string directory, ClusterId? cluster, ServerId server, GroupName? group = null)
     {
         var full = Path.GetFullPath(file);
         using var place = ReadOnlyDisk.Unlocked(Path.GetDirectoryName(full)!);
         var backup = Backup.OpenNamed(place, Path.GetFileName(full));
-        RefuseSameName(backup, cluster);
+        RefuseName(backup, cluster);
 
         // Before the lock, so that the directory of a running server is refused as one with data.
         var names = ReadOnlyDisk.NamesIn(directory);
@@ -49,21 +53,22 @@ internal static class Restoration
     /// Restores a backup to open disks. The first one must be empty, or contain an unfinished restore.
     /// </summary>
     public static StoredSnapshot Run(
-        Backup backup, IDisk data, Func<IDisk>? openSnapshots, ClusterId cluster, ServerId server, LogSettings settings,
+        Backup backup, IDisk data, Func<IDisk>? openSnapshots, ClusterId? cluster, ServerId server, LogSettings settings,
         GroupName? group = null)
     {
-        RefuseSameName(backup, cluster);
-        var identity = new LogIdentity(cluster, group ?? backup.Group, server);
+        RefuseName(backup, cluster);
+        var identity = new LogIdentity(cluster ?? backup.Cluster, group ?? backup.Group, server);
         var directory = new RestoreDirectory(data)
         {
             Snapshots = openSnapshots,
             Marker = string.Create(CultureInfo.InvariantCulture,
-                $"A restore was begun and not ended. Run it again.\n{backup.Snapshot.Checksum:x8} into {cluster} as {server}\n"),
+                $"A restore was begun and not ended. Run it again.\n{backup.Snapshot.Checksum:x8} into {identity.Cluster} as {server}\n"),
         };
 
         using var snapshots = directory.Begin();
         var restored = WriteState(backup, snapshots, identity);
         WriteLog(data, identity, restored.Last, entries: [], settings);
+        if (cluster is null) WriteNote(snapshots, new RestoreNote(restored.Last, backup.Founding, [backup.Founding]));
         directory.End();
         return restored;
     }
@@ -102,14 +107,25 @@ internal static class Restoration
         return journal.Contents.Last;
     }
 
-    /// <exception cref="OperationRefusedException">The new cluster has the name of the old one.</exception>
-    public static void RefuseSameName(Backup backup, ClusterId cluster)
+    /// <summary>Lets the restored server found the new cluster, and keeps the old one out of it.</summary>
+    public static void WriteNote(IDisk snapshots, RestoreNote note)
     {
+        note.WriteTo(snapshots);
+        snapshots.SyncDirectory();
+    }
+
+    /// <exception cref="OperationRefusedException">The new cluster could be confused with the old one.</exception>
+    public static void RefuseName(Backup backup, ClusterId? cluster)
+    {
+        if (cluster is null && backup.Founding == FoundingId.None)
+            throw new OperationRefusedException(
+                "The backup has no founding id, which would tell the servers of its cluster from the new ones. Give the new "
+                + "cluster a name of its own with --cluster. Nothing was changed.");
         if (backup.Cluster == cluster)
             throw new OperationRefusedException(
                 $"The backup comes from cluster '{cluster}', and the new cluster needs another name: an old server that comes "
                 + "back with the same name would have a different history of the same entries. Choose a new name for the "
-                + "servers and their clients. Nothing was changed.");
+                + "servers and their clients. To keep the name, restore one server without --cluster. Nothing was changed.");
     }
 
     private static StoredSnapshot WriteSnapshot(Backup backup, IDisk snapshots, LogIdentity identity)

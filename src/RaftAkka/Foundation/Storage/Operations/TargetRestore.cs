@@ -84,8 +84,7 @@ internal sealed class TargetRestore
             var keepsName = identity.Cluster == backup.Cluster;
             var predecessor = keepsName ? plan.Full.History.Founding : FoundingId.None;
             var earlier = _catalogue.Histories.Select(history => history.Id.Founding).Distinct();
-            new RestoreNote(last, predecessor, [.. earlier]).WriteTo(snapshots);
-            snapshots.SyncDirectory();
+            Restoration.WriteNote(snapshots, new RestoreNote(last, predecessor, [.. earlier]));
             return new RestoredGroup(identity, plan, last, damages)
             {
                 Source = backup.Cluster,
