@@ -25,7 +25,7 @@ public sealed class WrongClockTests
         _sample.Leads(100, 130, offset);
         _sample.Full(102);
         _sample.Leads(130, 200);
-        MergeAndPrune((0, 100), (100, 130), (130, 200));
+        MergeAndPrune((0, 30), (30, 100), (100, 130), (130, 200));
 
         AllListedMomentsAreExact();
         Assert.Equal((30, 199), (Restore(30), Restore(199)));
@@ -40,7 +40,7 @@ public sealed class WrongClockTests
         _sample.Continues(100, 130, offset);
         _sample.Full(102);
         _sample.Continues(130, 200);
-        MergeAndPrune((0, 200));
+        MergeAndPrune((0, 30), (30, 200));
 
         AllListedMomentsAreExact();
         Assert.Equal((30, 199), (Restore(30), Restore(199)));
@@ -51,12 +51,34 @@ public sealed class WrongClockTests
     {
         _sample.Leads(100, 200, offset);
         _sample.Full(102);
-        MergeAndPrune((0, 100), (100, 200));
+        MergeAndPrune((0, 30), (30, 100), (100, 200));
 
         AllListedMomentsAreExact();
         Assert.Equal(30, Restore(30));
         Assert.Equal(200, _sample.Read(_sample.Catalogue.PlansForLatest()[0])[^1]);
         Assert.Null(Assert.Single(_sample.Catalogue.Clocks.Doubts).Until);
+    }
+
+    [Fact]
+    public void A_jump_that_merged_pieces_may_hide_is_neither_restorable_nor_time_that_has_passed()
+    {
+        _sample.Full(50);
+        _sample.Continues(100, 130, offset: 3600);
+        _sample.Continues(130, 200);
+
+        AllListedMomentsAreExact();
+        Assert.Equal(100, Restore(100));
+        Assert.Empty(Retention.Expired(_sample.Catalogue, TimeSpan.FromSeconds(200)));
+    }
+
+    [Fact]
+    public void A_fast_clock_that_leads_again_does_not_acquit_its_first_jump()
+    {
+        _sample.Continues(100, 110, offset: 3600);
+        _sample.Leads(110, 120);
+        _sample.Leads(120, 130, offset: 3600);
+
+        Assert.All([105, 115, 125], second => Assert.Throws<MomentInDoubtException>(() => Restore(second)));
     }
 
     [Fact]

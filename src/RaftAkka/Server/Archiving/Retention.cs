@@ -17,7 +17,8 @@ internal static class Retention
     /// <param name="retention">The age of the oldest wanted moment.</param>
     public static IEnumerable<BackupName> Expired(BackupCatalogue catalogue, TimeSpan retention)
     {
-        if (FirstKept(catalogue.SoundLogs, retention) is not var (log, full)) return [];
+        var span = retention + catalogue.Clocks.HiddenJumps;
+        if (FirstKept(catalogue.SoundLogs, span) is not var (log, full)) return [];
 
         var start = log.Run.Pieces.Last(piece => piece.After <= full.Last.Index);
         return catalogue.Histories.TakeWhile(history => history != log.History)

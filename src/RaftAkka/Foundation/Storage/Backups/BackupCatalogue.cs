@@ -180,9 +180,11 @@ internal sealed class BackupCatalogue
         ];
         var choices = nearest.OfType<DateTimeOffset>().Select(Text).ToList();
         if (LatestRun is not null) choices.Add("latest");
-        return new MomentInDoubtException(choices.Count > 0
-            ? $"{refusal} {doubt} The nearest sound moments are: {string.Join(", ", choices)}."
-            : $"{refusal} {doubt} {DescribeRanges()}");
+        return new MomentInDoubtException(
+            $"{refusal} {doubt.Facts} So that time has no clear place in the log. "
+            + (choices.Count > 0
+                ? $"The nearest sound moments are: {string.Join(", ", choices)}."
+                : DescribeRanges()));
     }
 
     private static string DescribeGap(BackupHistory history) => history.Runs switch

@@ -13,17 +13,20 @@ internal sealed record ClockDoubt(
     /// <summary>How far the time has gone back.</summary>
     public TimeSpan Step => Earlier.Time - Later.Time;
 
+    /// <summary>The proof, in a sentence.</summary>
+    public string Facts => string.Create(
+        CultureInfo.InvariantCulture,
+        $"A leader's clock was wrong{Alternative}: the log of group {Later.Group} goes back by "
+        + $"{Step.TotalSeconds:F0} s, from {BackupCatalogue.Text(Earlier.Time)} (term "
+        + $"{Earlier.Last.Term.Value}) to {BackupCatalogue.Text(Later.Time)} (term "
+        + $"{Later.Last.Term.Value}).");
+
     private string Alternative => Earlier.History.Founding == Later.History.Founding
         ? ""
         : $", or the cluster of history {Earlier.History} kept writing after its restore";
 
-    /// <summary>The facts, in sentences.</summary>
-    public override string ToString() => string.Create(
-        CultureInfo.InvariantCulture,
-        $"A leader's clock was wrong{Alternative}: "
-        + $"the log of group {Later.Group} goes back by {Step.TotalSeconds:F0} s, "
-        + $"from {BackupCatalogue.Text(Earlier.Time)} (term {Earlier.Last.Term.Value}) to "
-        + $"{BackupCatalogue.Text(Later.Time)} (term {Later.Last.Term.Value}). A restore to a time cannot "
-        + $"end among the writes after {BackupCatalogue.Text(From)}"
-        + $"{(Until is { } until ? $" and before {BackupCatalogue.Text(until)}" : "")}.");
+    /// <summary>The proof and its consequence, in sentences.</summary>
+    public override string ToString() =>
+        $"{Facts} A restore to a time cannot end among the writes after {BackupCatalogue.Text(From)}"
+        + $"{(Until is { } until ? $" and before {BackupCatalogue.Text(until)}" : "")}.";
 }

@@ -41,6 +41,9 @@ internal sealed class ClockTimeline
     /// <summary>The times that the log has in more than one place, with both ends.</summary>
     public IReadOnlyList<(DateTimeOffset From, DateTimeOffset Until)> Ambiguous => _ambiguous;
 
+    /// <summary>How much of the time within the stretches may not have passed.</summary>
+    public TimeSpan HiddenJumps { get; private set; }
+
     /// <summary>
     /// Whether the judgement rests on an object, or will after the next step back. Such a piece must stay
     /// although another one has its entries.
@@ -78,8 +81,7 @@ internal sealed class ClockTimeline
         var doubted = _readings[first..end];
         _ambiguous.Add((doubted.Min(name => name.Time), doubted.Max(name => name.Time)));
 
-        // The earlier clock may have jumped over these times, between two readings of one leader.
-        if (!isUndone && step <= GapMax) _ambiguous.Add((TimeAt(next), TimeAt(highest)));
+        if (jump is null && step <= GapMax) DoubtHiddenJump(start, next, step, isUndone);
 
         _doubts.Add(new ClockDoubt(
             _readings[highest], _readings[next], TimeAt(first - 1),
@@ -88,6 +90,19 @@ internal sealed class ClockTimeline
         KeepAround(first);
         KeepAround(end);
         return end;
+    }
+
+    // The earlier clock may have jumped ahead between two readings of one leader, which names do not show.
+    // Then a jump that seems to undo the step may be the fast clock's return.
+    private void DoubtHiddenJump(int start, int back, TimeSpan step, bool isUndone)
+    {
+        var contradicted = Array.FindIndex(_readings, start, name => name.Time > TimeAt(back));
+        var mayBeJump = contradicted > start && GapBefore(contradicted) >= step - Tolerance;
+        if (isUndone && !mayBeJump) return;
+
+        var from = mayBeJump ? TimeAt(contradicted - 1).AddMilliseconds(1) : TimeAt(back);
+        _ambiguous.Add((from, TimeAt(back) + step));
+        HiddenJumps += step;
     }
 
     private void AddStretch(int start, int end)
