@@ -69,5 +69,19 @@ public sealed class FolderTargetTests : TargetContract, IDisposable
         Assert.Contains(Root, Assert.Throws<BackupTargetException>(() => Target.List("", Never)).Message);
     }
 
+    // Unlike permissions, such links also keep root from reading.
+    [SkippableTheory]
+    [InlineData("backups", "unmounted"), InlineData("backups/raft", "unmounted")]
+    [InlineData("backups/raft/history", "unmounted"), InlineData("backups/raft/history", "history")]
+    public void A_folder_that_cannot_be_read_is_an_error_and_no_shorter_listing(string link, string linked)
+    {
+        Skip.If(OperatingSystem.IsWindows(), "On Windows, links need a privilege.");
+        Directory.CreateDirectory(Path.GetDirectoryName(_folder[link])!);
+        File.CreateSymbolicLink(_folder[link], linked);
+
+        Assert.Contains(link, Assert.Throws<BackupTargetException>(() => Target.List("", Never)).Message);
+        Assert.Throws<BackupTargetException>(() => Target.List("raft/", Never));
+    }
+
     public void Dispose() => _folder.Dispose();
 }

@@ -53,6 +53,15 @@ internal sealed class DirectoryHandle : IDisposable
     public IReadOnlyList<string> Names() =>
         [.. Entries().Select(entry => entry.Name).Order(StringComparer.Ordinal)];
 
+    /// <summary>The names of directories, links to them, and entries whose kind cannot be read.</summary>
+    public IReadOnlyList<string> PossibleDirectories() =>
+    [
+        .. from entry in Entries()
+        where !entry.IsFile
+        where _fileSystem.GetStatus(Child(entry.Name), out var status) is not null || status.IsDirectory
+        select entry.Name,
+    ];
+
     /// <summary>Whether the name is a directory or a link to one.</summary>
     public bool HasDirectory(string name) => _fileSystem.GetStatus(Child(name), out var status) is null && status.IsDirectory;
 

@@ -139,11 +139,11 @@ internal sealed class FolderTarget(string path) : IBackupTarget
             using var directory = TryOpen(Path.Combine(Location, folder));
             if (directory is null) return;
 
-            var files = directory.Files();
-            foreach (var name in files) visit(directory, folder, name);
-            foreach (var name in directory.Names().Except(files))
-                if (ObjectNames.IsValid(name) && directory.HasDirectory(name))
-                    Walk($"{folder}{name}/", visit, cancellation);
+            foreach (var name in directory.Files()) visit(directory, folder, name);
+
+            // A name whose kind cannot be read may hide objects. Opening it fails with the reason.
+            foreach (var name in directory.PossibleDirectories().Where(ObjectNames.IsValid))
+                Walk($"{folder}{name}/", visit, cancellation);
         }, cancellation);
 
     private static DirectoryHandle? TryOpen(string folder)
@@ -154,7 +154,12 @@ internal sealed class FolderTarget(string path) : IBackupTarget
         }
         catch (DiskException failure) when (failure.Failure == DiskFailure.NotFound)
         {
-            return null;
+            var path = Path.TrimEndingDirectorySeparator(folder);
+            if (new FileInfo(path).LinkTarget is not { } missing) return null;
+
+            throw new BackupTargetException(
+                $"{path} is a link to {missing}, which does not exist. Mount or create that, or remove the "
+                + "link.");
         }
     }
 
