@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Amazon.Runtime;
@@ -21,6 +22,7 @@ internal sealed class BufferingHttpClients : HttpClientFactory
         var sockets = new SocketsHttpHandler
         {
             AllowAutoRedirect = clientConfig.AllowAutoRedirect,
+            ConnectCallback = ConnectAsync,
             ConnectTimeout = clientConfig.ConnectTimeout ?? Timeout.InfiniteTimeSpan,
             Proxy = clientConfig.GetWebProxy(),   // Null means the proxy of the environment.
             SslOptions = { CertificateChainPolicy = PolicyOfCaBundle() },
@@ -52,28 +54,36 @@ internal sealed class BufferingHttpClients : HttpClientFactory
         }
     }
 
-    private sealed class BufferingHandler(HttpMessageHandler inner) : DelegatingHandler(inner)
+    private static async ValueTask<Stream> ConnectAsync(
+        SocketsHttpConnectionContext context, CancellationToken cancellation)
     {
-        protected override async Task<HttpResponseMessage> SendAsync(
-            HttpRequestMessage request, CancellationToken cancellationToken)
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
         {
-            var response = await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
-            if (response.IsSuccessStatusCode && AsksForObject(request)) return response;
-
-            try
-            {
-                await response.Content.LoadIntoBufferAsync(cancellationToken).ConfigureAwait(false);
-                return response;
-            }
-            catch
-            {
-                response.Dispose();
-                throw;
-            }
+            await socket.ConnectAsync(context.DnsEndPoint, cancellation).ConfigureAwait(false);
+            if (OperatingSystem.IsLinux()) LimitUnsentBytes(socket);
+            return new NetworkStream(socket, ownsSocket: true);
         }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
 
-        // Every listing has a query.
-        private static bool AsksForObject(HttpRequestMessage request) =>
-            request.Method == HttpMethod.Get && request.RequestUri!.Query.Length == 0;
+    // Linux takes megabytes of an upload at once, and a slow link would look silent while it sends them.
+    // Unlike a small send buffer, this option does not limit the bytes in flight.
+    private static void LimitUnsentBytes(Socket socket)
+    {
+        const int TcpNotSentLowWatermark = 25;
+        try
+        {
+            socket.SetRawSocketOption(
+                (int)SocketOptionLevel.Tcp, TcpNotSentLowWatermark, BitConverter.GetBytes(128 * 1024));
+        }
+        catch (SocketException)
+        {
+            // A sandbox may lack the option. On a slow link, an upload then takes more attempts.
+        }
     }
 }

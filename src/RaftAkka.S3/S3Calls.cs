@@ -1,78 +1,94 @@
+using System.Net;
 using System.Net.Sockets;
-using Amazon;
+using System.Xml;
 using Amazon.Runtime;
 using Amazon.S3;
-using RaftAkka.Platform;
 using RaftAkka.Targets;
 
 namespace RaftAkka.S3;
 
 /// <summary>
-/// Makes the SDK's calls blocking, limits their time, and turns their failures into messages without secrets.
+/// Makes the SDK's calls blocking, repeats those that get no answer, and turns their failures into messages
+/// without secrets. The SDK itself repeats a request that fails.
 /// </summary>
+/// <remarks>
+/// A request without an answer may have arrived, and its attempt may still be running. So a call must be
+/// safe to repeat, and must create its request anew each time.
+/// </remarks>
 /// <param name="address">The target, for messages.</param>
 /// <param name="connect">
 /// Creates the client. That may look for credentials, so the first call does it.
 /// </param>
 internal sealed class S3Calls(S3Address address, Func<IAmazonS3> connect) : IDisposable
 {
+    private const int AttemptsMax = 5;
+    private const double SlowestBytesPerSecond = 16 * 1024;
+
+    private static readonly TimeSpan LengthySilence = TimeSpan.FromMinutes(5);
+
+    // These end an attempt that is never silent: its answer trickles, or it waits for credentials.
+    private static readonly TimeSpan AttemptTimeout = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan LengthyTimeout = TimeSpan.FromMinutes(30);
+
     private readonly Lock _connecting = new();
     private IAmazonS3? _client;
 
-    /// <summary>The limit for one request with the SDK's retries, and for each read of an object.</summary>
-    public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(2);
-
-    /// <summary>A client with the SDK's usual sources of credentials, region and endpoint.</summary>
-    public static IAmazonS3 DefaultClient()
-    {
-        // The SDK makes clients of its own to get credentials, and only this global setting reaches them.
-        if (OwnProcess.IsDeclared) AWSConfigs.HttpClientFactory ??= new BufferingHttpClients();
-
-        // Asked of another object: a configuration that has told its endpoint loses it to the region when a
-        // client takes it, and the backups would go to Amazon.
-        var hasOwnEndpoint = new AmazonS3Config().ServiceURL is not null;
-        return new AmazonS3Client(Configuration(hasOwnEndpoint));
-    }
-
-    /// <summary>The settings with which servers other than Amazon's work, too.</summary>
-    public static AmazonS3Config Configuration(bool hasOwnEndpoint) => new()
-    {
-        // Such a server rarely has a DNS name for each bucket, and many lack the newer checksums.
-        ForcePathStyle = hasOwnEndpoint,
-        RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
-        ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
-        HttpClientFactory = AWSConfigs.HttpClientFactory ?? new BufferingHttpClients(),
-    };
+    public SilenceLimits Limits { get; init; } = new(TimeSpan.FromSeconds(3));
 
     /// <param name="what">The operation and its object, for the message.</param>
     /// <param name="call">Makes the request.</param>
     /// <param name="cancellation">Ends the call.</param>
     /// <exception cref="BackupTargetException">The call failed.</exception>
     public T Run<T>(
-        string what, Func<IAmazonS3, CancellationToken, Task<T>> call, CancellationToken cancellation)
-    {
-        cancellation.ThrowIfCancellationRequested();
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(Timeout);
-        try
-        {
-            // Not every source of credentials heeds the token.
-            return call(Client(), limit.Token).WaitAsync(limit.Token).GetAwaiter().GetResult();
-        }
-        catch (Exception failure) when (failure is not OutOfMemoryException)
-        {
-            cancellation.ThrowIfCancellationRequested();
-            var reason = limit.IsCancellationRequested
-                ? $"no answer within {Timeout.TotalSeconds} s. Check the endpoint and the network."
-                : ReasonOf(failure);
+        string what, Func<IAmazonS3, CancellationToken, Task<T>> call, CancellationToken cancellation) =>
+        Send(what, bytes: 0, call, cancellation);
 
-            // Without the cause: a server's answer or a source of credentials may quote a secret.
-            throw new BackupTargetException($"The backup target {address} failed: {what}: {reason}")
+    /// <summary>Like <see cref="Run"/>, for a request with a body of so many bytes.</summary>
+    public T Send<T>(
+        string what, long bytes, Func<IAmazonS3, CancellationToken, Task<T>> call,
+        CancellationToken cancellation) => Guarded(what, () =>
+    {
+        var timeout = AttemptTimeout + TimeSpan.FromSeconds(bytes / SlowestBytesPerSecond);
+        for (var attempt = 1; ; attempt++)
+        {
+            var watch = new SilenceWatch(Limits.For(attempt, bytes));
+            try
             {
-                IsNotFound = failure is AmazonS3Exception { ErrorCode: "NoSuchKey" or "NoSuchUpload" },
-            };
+                var answer = Attempt(call, watch, timeout, cancellation);
+                Limits.OnSuccess(watch.Longest);
+                return answer;
+            }
+            catch (Exception e) when (e.GetBaseException() is SilenceException && attempt < AttemptsMax)
+            {
+                // The connection is closed, so the next attempt takes another.
+            }
         }
+    }, cancellation);
+
+    /// <summary>Makes one attempt at a request on which a server may work in silence for minutes.</summary>
+    public T RunLengthy<T>(
+        string what, Func<IAmazonS3, CancellationToken, Task<T>> call, CancellationToken cancellation) =>
+        Guarded(
+            what, () => Attempt(call, new SilenceWatch(LengthySilence), LengthyTimeout, cancellation),
+            cancellation);
+
+    /// <summary>Reads once from an object's body. After a failure, the caller asks for the rest.</summary>
+    public int Receive(
+        string what, Stream body, Memory<byte> buffer, int attempt, CancellationToken cancellation)
+    {
+        var watch = new SilenceWatch(Limits.For(attempt, sentBytes: 0));
+        return Guarded(
+            what, () => watch.RunAsync(ReadAsync, cancellation).GetAwaiter().GetResult(), cancellation);
+
+        Task<int> ReadAsync(Action _, CancellationToken token) =>
+            body.ReadAsync(buffer, token).AsTask().WaitAsync(token);
     }
+
+    /// <param name="what">The operation and its object.</param>
+    /// <param name="reason">What happened and what to do, without secrets.</param>
+    /// <param name="isNotFound">Whether the object does not exist.</param>
+    public BackupTargetException Failure(string what, string reason, bool isNotFound = false) =>
+        new($"The backup target {address} failed: {what}: {reason}") { IsNotFound = isNotFound };
 
     public void Dispose()
     {
@@ -82,6 +98,11 @@ internal sealed class S3Calls(S3Address address, Func<IAmazonS3> connect) : IDis
     private static string ReasonOf(Exception failure) => failure switch
     {
         BackupTargetException own => own.Message,
+        _ when failure.GetBaseException() is SilenceException silence =>
+            $"{silence.Message}. Check the endpoint and the network.",
+        XmlException
+            or AmazonServiceException { StatusCode: HttpStatusCode.OK, InnerException: XmlException } =>
+            "the answer is cut, or is not that of S3. Check the endpoint and any proxy.",
         AmazonServiceException { StatusCode: > 0 } answer =>
             $"the server answered {(int)answer.StatusCode} {CodeOf(answer)}. Check the bucket, its region, "
             + "the credentials and their rights.",
@@ -99,6 +120,48 @@ internal sealed class S3Calls(S3Address address, Func<IAmazonS3> connect) : IDis
         answer.ErrorCode is { Length: > 0 } code && code.All(char.IsAsciiLetterOrDigit)
             ? code
             : $"{answer.StatusCode}";
+
+    private T Guarded<T>(string what, Func<T> operation, CancellationToken cancellation)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        try
+        {
+            return operation();
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            cancellation.ThrowIfCancellationRequested();
+
+            // Without the cause: a server's answer or a source of credentials may quote a secret.
+            throw Failure(
+                what, ReasonOf(failure),
+                isNotFound: failure is AmazonS3Exception { ErrorCode: "NoSuchKey" or "NoSuchUpload" });
+        }
+    }
+
+    private T Attempt<T>(
+        Func<IAmazonS3, CancellationToken, Task<T>> call, SilenceWatch watch, TimeSpan timeout,
+        CancellationToken cancellation)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(timeout);
+        SilenceWatch.Current = watch;
+        try
+        {
+            // Not every source of credentials heeds the token.
+            return call(Client(), limit.Token).WaitAsync(limit.Token).GetAwaiter().GetResult();
+        }
+        catch (Exception) when (limit.IsCancellationRequested)
+        {
+            throw new BackupTargetException(
+                $"no whole answer within {timeout.TotalSeconds:0} s. Check the source of the credentials, "
+                + "the endpoint and the network.");
+        }
+        finally
+        {
+            SilenceWatch.Current = null;
+        }
+    }
 
     private IAmazonS3 Client()
     {

@@ -8,7 +8,7 @@ internal sealed class S3Target(S3Address address, S3Calls calls) : IBackupTarget
 {
     /// <summary>The constructor that <see cref="BackupTargets"/> calls.</summary>
     public S3Target(S3Address address)
-        : this(address, new S3Calls(address, S3Calls.DefaultClient))
+        : this(address, new S3Calls(address, () => S3Clients.For(address)))
     {
     }
 
@@ -46,7 +46,7 @@ internal sealed class S3Target(S3Address address, S3Calls calls) : IBackupTarget
 
     /// <inheritdoc/>
     public IUpload Begin(string name, CancellationToken cancellation) =>
-        new S3Upload(calls, address.Bucket, KeyOf(name), cancellation);
+        new S3Upload(calls, address, KeyOf(name), cancellation);
 
     /// <inheritdoc/>
     public void Delete(string name, CancellationToken cancellation)
@@ -60,10 +60,10 @@ internal sealed class S3Target(S3Address address, S3Calls calls) : IBackupTarget
     public void DeleteAbandoned(string folder, CancellationToken cancellation)
     {
         // One page has a thousand uploads, and the next call takes any others.
-        var request =
-            new ListMultipartUploadsRequest { BucketName = address.Bucket, Prefix = PrefixOf(folder) };
+        var prefix = PrefixOf(folder);
         var page = calls.Run(
-            "list uploads", (s3, token) => s3.ListMultipartUploadsAsync(request, token), cancellation);
+            "list uploads", (s3, token) => s3.ListMultipartUploadsAsync(address.Bucket, prefix, token),
+            cancellation);
         var limit = DateTime.UtcNow - AbandonedAfter;
         foreach (var upload in page.MultipartUploads ?? [])
             UnlessGone(() =>

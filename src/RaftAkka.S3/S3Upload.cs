@@ -8,15 +8,18 @@ namespace RaftAkka.S3;
 /// An object that is being written to S3. A small one is one request. A large one is a multipart upload, of
 /// which one part is in memory.
 /// </summary>
-internal sealed class S3Upload(S3Calls calls, string bucket, string key, CancellationToken cancellation)
+internal sealed class S3Upload(S3Calls calls, S3Address address, string key, CancellationToken cancellation)
     : IUpload
 {
     public const int FirstPartBytes = 8 * 1024 * 1024;
+
+    private const string MarkHeader = "x-amz-meta-upload";
 
     private static readonly TimeSpan AbortTimeout = TimeSpan.FromSeconds(2);
 
     private readonly MemoryStream _part = new();
     private readonly List<PartETag> _sent = [];
+    private readonly string _mark = RandomNumberGenerator.GetHexString(32);
     private string? _uploadId;
 
     // S3 takes 10,000 parts. Doubling after each thousand makes that several terabytes.
@@ -46,15 +49,16 @@ internal sealed class S3Upload(S3Calls calls, string bucket, string key, Cancell
         }
 
         SendPart();
-        var request = new CompleteMultipartUploadRequest
+        try
         {
-            BucketName = bucket,
-            Key = key,
-            UploadId = _uploadId,
-            PartETags = _sent,
-        };
-        calls.Run(
-            $"complete {key}", (s3, token) => s3.CompleteMultipartUploadAsync(request, token), cancellation);
+            Complete();
+        }
+        catch (BackupTargetException)
+        {
+            // If only the answer was lost, the upload is gone, and the server refuses the repeated request.
+            if (!IsStored()) throw;
+        }
+
         _uploadId = null;
     }
 
@@ -69,7 +73,7 @@ internal sealed class S3Upload(S3Calls calls, string bucket, string key, Cancell
         try
         {
             calls.Run(
-                $"abort {key}", (s3, token) => s3.AbortMultipartUploadAsync(bucket, key, id, token),
+                $"abort {key}", (s3, token) => s3.AbortMultipartUploadAsync(address.Bucket, key, id, token),
                 limit.Token);
         }
         catch (Exception e) when (e is BackupTargetException or OperationCanceledException)
@@ -78,39 +82,76 @@ internal sealed class S3Upload(S3Calls calls, string bucket, string key, Cancell
         }
     }
 
-    private void SendWhole()
-    {
-        var request = new PutObjectRequest
-        {
-            BucketName = bucket,
-            Key = key,
-            InputStream = Content(),
-            MD5Digest = Digest(),
-            UseChunkEncoding = false,
-        };
-        calls.Run($"write {key}", (s3, token) => s3.PutObjectAsync(request, token), cancellation);
-    }
+    private void SendWhole() => calls.Send(
+        $"write {key}", _part.Length,
+        (s3, token) => s3.PutObjectAsync(
+            new PutObjectRequest
+            {
+                BucketName = address.Bucket,
+                Key = key,
+                InputStream = Content(),
+                MD5Digest = Digest(),
+                UseChunkEncoding = false,
+            },
+            token),
+        cancellation);
+
+    private string Initiate() => calls.Run(
+        $"begin {key}",
+        (s3, token) => s3.InitiateMultipartUploadAsync(
+            new InitiateMultipartUploadRequest
+            {
+                BucketName = address.Bucket,
+                Key = key,
+                Metadata = { [MarkHeader] = _mark },
+            },
+            token),
+        cancellation).UploadId;
 
     private void SendPart()
     {
-        _uploadId ??= calls.Run(
-            $"begin {key}", (s3, token) => s3.InitiateMultipartUploadAsync(bucket, key, token), cancellation)
-            .UploadId;
+        _uploadId ??= Initiate();
         var number = _sent.Count + 1;
-        var request = new UploadPartRequest
-        {
-            BucketName = bucket,
-            Key = key,
-            UploadId = _uploadId,
-            PartNumber = number,
-            InputStream = Content(),
-            MD5Digest = Digest(),
-            UseChunkEncoding = false,
-        };
-        var stored = calls.Run(
-            $"write part {number} of {key}", (s3, token) => s3.UploadPartAsync(request, token), cancellation);
+        var stored = calls.Send(
+            $"write part {number} of {key}", _part.Length,
+            (s3, token) => s3.UploadPartAsync(
+                new UploadPartRequest
+                {
+                    BucketName = address.Bucket,
+                    Key = key,
+                    UploadId = _uploadId,
+                    PartNumber = number,
+                    InputStream = Content(),
+                    MD5Digest = Digest(),
+                    UseChunkEncoding = false,
+                },
+                token),
+            cancellation);
         _sent.Add(new PartETag(number, stored.ETag));
         _part.SetLength(0);
+    }
+
+    // A server may take minutes to join the parts.
+    private void Complete() => calls.RunLengthy(
+        $"complete {key}",
+        (s3, token) => s3.CompleteMultipartUploadAsync(
+            new() { BucketName = address.Bucket, Key = key, UploadId = _uploadId, PartETags = _sent }, token),
+        cancellation);
+
+    // The mark tells this upload's object from an earlier one, and from another writer's.
+    private bool IsStored()
+    {
+        try
+        {
+            var stored = calls.Run(
+                $"look for {key}", (s3, token) => s3.GetObjectMetadataAsync(address.Bucket, key, token),
+                cancellation);
+            return stored.Metadata[MarkHeader] == _mark;
+        }
+        catch (BackupTargetException)
+        {
+            return false;
+        }
     }
 
     private MemoryStream Content() => new(_part.GetBuffer(), 0, (int)_part.Length, writable: false);

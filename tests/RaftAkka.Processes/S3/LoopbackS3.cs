@@ -53,7 +53,7 @@ internal static class LoopbackS3
     {
         RequireIsolation();
         Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
-        var config = S3Calls.Configuration(hasOwnEndpoint: true);
+        var config = S3Clients.Configuration(usesPathStyle: true);
         config.ServiceURL = $"http://127.0.0.1:{port}";
         config.AuthenticationRegion = "us-east-1";
         config.MaxErrorRetry = 0;
@@ -61,9 +61,14 @@ internal static class LoopbackS3
         return new AmazonS3Client(new BasicAWSCredentials(AccessKey, secret), config);
     }
 
-    public static S3Target Target(int port, string location, string secret = Secret)
+    /// <summary>A target that repeats no request only because the machine is busy.</summary>
+    public static S3Target Target(int port, string location, string secret = Secret) =>
+        Target(port, location, Within.Deadline, secret);
+
+    public static S3Target Target(int port, string location, TimeSpan silence, string secret = Secret)
     {
         var address = S3Address.Parse(location)!;
-        return new S3Target(address, new S3Calls(address, () => Client(port, secret)));
+        var calls = new S3Calls(address, () => Client(port, secret)) { Limits = new SilenceLimits(silence) };
+        return new S3Target(address, calls);
     }
 }

@@ -36,8 +36,9 @@ public sealed class S3FailureTests : IDisposable
     }
 
     // It only computes the address, and sends nothing.
-    [SkippableFact]
-    public void The_endpoint_in_the_environment_is_used_in_place_of_the_region()
+    [SkippableTheory]
+    [InlineData("", "http://localhost:{0}/backups/")]
+    public void The_endpoint_in_the_environment_is_used_in_place_of_the_region(string options, string url)
     {
         Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
         Environment.SetEnvironmentVariable("AWS_ENDPOINT_URL_S3", $"http://localhost:{Port}");
@@ -45,11 +46,11 @@ public sealed class S3FailureTests : IDisposable
         Environment.SetEnvironmentVariable("AWS_ACCESS_KEY_ID", LoopbackS3.AccessKey);
         Environment.SetEnvironmentVariable("AWS_SECRET_ACCESS_KEY", LoopbackS3.Secret);
 
-        using var client = S3Calls.DefaultClient();
+        using var client = S3Clients.For(S3Address.Parse(Location + options)!);
 
         var endpoint =
             client.DetermineServiceOperationEndpoint(new ListObjectsV2Request { BucketName = "backups" });
-        Assert.Equal($"http://localhost:{Port}/backups/", endpoint.URL);
+        Assert.Equal(url.Replace("{0}", $"{Port}", StringComparison.Ordinal), endpoint.URL);
     }
 
     [SkippableTheory]
@@ -74,9 +75,7 @@ public sealed class S3FailureTests : IDisposable
     [SkippableFact]
     public void A_server_that_never_answers_fails_the_call()
     {
-        var calls =
-            new S3Calls(Address, () => LoopbackS3.Client(Port)) { Timeout = TimeSpan.FromSeconds(0.1) };
-        using var target = new S3Target(Address, calls);
+        using var target = LoopbackS3.Target(Port, Location, silence: TimeSpan.FromMilliseconds(5));
 
         var failure = Assert.Throws<BackupTargetException>(() => target.List("", Never));
 
@@ -87,9 +86,7 @@ public sealed class S3FailureTests : IDisposable
     public async Task A_body_that_never_ends_fails_the_call(HttpStatusCode status)
     {
         using var server = new StallingServer(status);
-        var calls =
-            new S3Calls(Address, () => LoopbackS3.Client(server.Port)) { Timeout = TimeSpan.FromSeconds(2) };
-        using var target = new S3Target(Address, calls);
+        using var target = LoopbackS3.Target(server.Port, Location, silence: TimeSpan.FromMilliseconds(30));
 
         var listing = Task.Run(() => target.List("", Never)).WaitAsync(Within.Deadline);
 
