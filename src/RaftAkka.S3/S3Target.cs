@@ -19,26 +19,14 @@ internal sealed class S3Target(S3Address address, S3Calls calls) : IBackupTarget
     public string Location => $"{address}";
 
     /// <inheritdoc/>
-    public IReadOnlyList<TargetObject> List(string folder, CancellationToken cancellation)
-    {
-        var request = new ListObjectsV2Request { BucketName = address.Bucket, Prefix = PrefixOf(folder) };
-        List<TargetObject> found = [];
-        do
-        {
-            var page = calls.Run(
-                $"list {folder}*", (s3, token) => s3.ListObjectsV2Async(request, token), cancellation);
-            found.AddRange(
-                from item in page.S3Objects ?? []
-                let name = item.Key[address.Prefix.Length..]
-                where ObjectNames.IsValid(name)
-                select new TargetObject(name));
-            request.ContinuationToken = page.IsTruncated == true ? page.NextContinuationToken : null;
-        }
-        while (request.ContinuationToken is not null);
-
-        // Some servers list folder by folder.
-        return [.. found.OrderBy(item => item.Name, StringComparer.Ordinal)];
-    }
+    public IReadOnlyList<TargetObject> List(string folder, CancellationToken cancellation) =>
+    [
+        .. new S3Listing(calls, address.Bucket, PrefixOf(folder), cancellation).Keys()
+            .Select(key => key[address.Prefix.Length..])
+            .Where(ObjectNames.IsValid)
+            .Order(StringComparer.Ordinal)
+            .Select(name => new TargetObject(name)),
+    ];
 
     /// <inheritdoc/>
     public Stream Open(string name, CancellationToken cancellation) =>
