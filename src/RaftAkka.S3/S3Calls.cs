@@ -105,7 +105,7 @@ internal sealed class S3Calls(S3Address address, Func<IAmazonS3> connect) : IDis
             "the answer is cut, or is not that of S3. Check the endpoint and any proxy.",
         AmazonServiceException { StatusCode: > 0 } answer =>
             $"the server answered {(int)answer.StatusCode} {CodeOf(answer)}. Check the bucket, its region, "
-            + "the credentials and their rights.",
+            + $"the credentials and their rights.{AdviceOnOptions(answer)}",
         _ when failure.GetBaseException() is SocketException socket =>
             $"{socket.Message.TrimEnd('.')}. Check the endpoint and the network.",
         HttpRequestException request =>
@@ -115,6 +115,12 @@ internal sealed class S3Calls(S3Address address, Func<IAmazonS3> connect) : IDis
             + "Check that the SDK finds credentials and a region, such as AWS_ACCESS_KEY_ID, "
             + "AWS_SECRET_ACCESS_KEY and AWS_REGION, and check AWS_ENDPOINT_URL if it is set.",
     };
+
+    private static string AdviceOnOptions(AmazonServiceException answer) =>
+        answer.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.Forbidden
+            ? " If the bucket demands encryption, add ?sse=AES256 or ?sse=aws:kms to the target. If the "
+                + "server demands the bucket in the host name, add ?path-style=off."
+            : "";
 
     private static string CodeOf(AmazonServiceException answer) =>
         answer.ErrorCode is { Length: > 0 } code && code.All(char.IsAsciiLetterOrDigit)

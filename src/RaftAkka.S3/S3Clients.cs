@@ -20,7 +20,7 @@ internal static class S3Clients
         var hasOwnEndpoint = new AmazonS3Config().ServiceURL is not null;
 
         // A server other than Amazon's rarely has a DNS name for each bucket.
-        return new AmazonS3Client(Configuration(hasOwnEndpoint));
+        return new AmazonS3Client(Configuration(address.UsesPathStyle ?? hasOwnEndpoint));
     }
 
     /// <summary>The settings with which servers other than Amazon's work, too.</summary>

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Amazon.S3;
 using Amazon.S3.Model;
 using RaftAkka.Targets;
 
@@ -24,6 +25,9 @@ internal sealed class S3Upload(S3Calls calls, S3Address address, string key, Can
 
     // S3 takes 10,000 parts. Doubling after each thousand makes that several terabytes.
     private int PartBytes => FirstPartBytes << Math.Min(_sent.Count / 1000, 7);
+
+    private ServerSideEncryptionMethod? Encryption =>
+        address.Encryption is { } method ? ServerSideEncryptionMethod.FindValue(method) : null;
 
     /// <inheritdoc/>
     public void Write(ReadOnlySpan<byte> bytes)
@@ -92,10 +96,13 @@ internal sealed class S3Upload(S3Calls calls, S3Address address, string key, Can
                 InputStream = Content(),
                 MD5Digest = Digest(),
                 UseChunkEncoding = false,
+                ServerSideEncryptionMethod = Encryption,
+                ServerSideEncryptionKeyManagementServiceKeyId = address.KmsKey,
             },
             token),
         cancellation);
 
+    // The parts inherit the encryption, and S3 refuses a part that names it.
     private string Initiate() => calls.Run(
         $"begin {key}",
         (s3, token) => s3.InitiateMultipartUploadAsync(
@@ -104,6 +111,8 @@ internal sealed class S3Upload(S3Calls calls, S3Address address, string key, Can
                 BucketName = address.Bucket,
                 Key = key,
                 Metadata = { [MarkHeader] = _mark },
+                ServerSideEncryptionMethod = Encryption,
+                ServerSideEncryptionKeyManagementServiceKeyId = address.KmsKey,
             },
             token),
         cancellation).UploadId;

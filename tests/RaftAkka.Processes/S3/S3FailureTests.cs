@@ -38,6 +38,7 @@ public sealed class S3FailureTests : IDisposable
     // It only computes the address, and sends nothing.
     [SkippableTheory]
     [InlineData("", "http://localhost:{0}/backups/")]
+    [InlineData("?path-style=off", "http://backups.localhost:{0}/")]
     public void The_endpoint_in_the_environment_is_used_in_place_of_the_region(string options, string url)
     {
         Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
@@ -56,6 +57,9 @@ public sealed class S3FailureTests : IDisposable
     [SkippableTheory]
     [InlineData("s3://key:hunter2@backups/shop"), InlineData("s3://backups/shop?secret=hunter2")]
     [InlineData("https://key:hunter2@127.0.0.1/backups")]
+    [InlineData("s3://backups?sse=hunter2"), InlineData("s3://backups?sse=AES256&kms-key=hunter2")]
+    [InlineData("s3://backups?kms-key=hunter2"), InlineData("s3://backups?sse=aws:kms&kms-key=")]
+    [InlineData("s3://backups?path-style"), InlineData("s3://backups?path-style=on&path-style=off")]
     [InlineData("s3://"), InlineData("s3://backups//shop")]
     public void An_invalid_address_is_refused_and_not_repeated(string location) =>
         Assert.DoesNotContain(

@@ -18,8 +18,9 @@ internal static class BackupTargets
         // The message omits the address, because a password in it is a likely mistake.
         var address = S3Address.Parse(location) ?? throw new BackupTargetException(
             "The backup target is not a valid address. Use a folder's path, or s3://bucket/prefix with only "
-            + "letters, digits, '.', '-' and '_' between the slashes. Credentials and the endpoint come from "
-            + "the AWS SDK's sources, such as AWS_ACCESS_KEY_ID and AWS_ENDPOINT_URL.");
+            + "letters, digits, '.', '-' and '_' between the slashes. Options may follow a '?', with '&' "
+            + $"between them: {S3Address.Options}. Credentials and the endpoint come from the AWS SDK's "
+            + "sources, such as AWS_ACCESS_KEY_ID and AWS_ENDPOINT_URL.");
         var type = Type.GetType(S3Type, throwOnError: false) ?? throw new BackupTargetException(
             $"The backup target {address} needs the package RaftAkka.S3, which this program lacks. In an "
             + "application, add a reference to it. The native raftakka has no S3: use its build for .NET.");
