@@ -22,8 +22,8 @@ internal static class BackupTargets
             + $"between them: {S3Address.Options}. Credentials and the endpoint come from the AWS SDK's "
             + "sources, such as AWS_ACCESS_KEY_ID and AWS_ENDPOINT_URL.");
         var type = Type.GetType(S3Type, throwOnError: false) ?? throw new BackupTargetException(
-            $"The backup target {address} needs the package RaftAkka.S3, which this program lacks. In an "
-            + "application, add a reference to it. The native raftakka has no S3: use its build for .NET.");
+            $"The backup target {address} needs the package RaftAkka.S3, which this program lacks. Add a "
+            + "reference to it.");
         return (IBackupTarget)Activator.CreateInstance(type, address)!;
     }
 
