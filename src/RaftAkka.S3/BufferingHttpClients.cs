@@ -61,7 +61,7 @@ internal sealed class BufferingHttpClients : HttpClientFactory
         try
         {
             await socket.ConnectAsync(context.DnsEndPoint, cancellation).ConfigureAwait(false);
-            if (OperatingSystem.IsLinux()) LimitUnsentBytes(socket);
+            Tune(socket);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch
@@ -71,19 +71,26 @@ internal sealed class BufferingHttpClients : HttpClientFactory
         }
     }
 
-    // Linux takes megabytes of an upload at once, and a slow link would look silent while it sends them.
-    // Unlike a small send buffer, this option does not limit the bytes in flight.
-    private static void LimitUnsentBytes(Socket socket)
+    private static void Tune(Socket socket)
     {
         const int TcpNotSentLowWatermark = 25;
         try
         {
-            socket.SetRawSocketOption(
-                (int)SocketOptionLevel.Tcp, TcpNotSentLowWatermark, BitConverter.GetBytes(128 * 1024));
+            // While a server joins parts, only probes tell its silence from a dropped connection.
+            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 10);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 5);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, 4);
+
+            // Linux takes megabytes of an upload at once, and a slow link would look silent while it sends
+            // them. Unlike a small send buffer, this option does not limit the bytes in flight.
+            if (OperatingSystem.IsLinux())
+                socket.SetRawSocketOption(
+                    (int)SocketOptionLevel.Tcp, TcpNotSentLowWatermark, BitConverter.GetBytes(128 * 1024));
         }
         catch (SocketException)
         {
-            // A sandbox may lack the option. On a slow link, an upload then takes more attempts.
+            // A sandbox may lack an option. The limits of silence still hold.
         }
     }
 }
