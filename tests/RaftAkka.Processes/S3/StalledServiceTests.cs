@@ -39,6 +39,19 @@ public sealed class StalledServiceTests : IDisposable
         await AssertServesAsync(node);
     }
 
+    // The SDK asks with a client that no factory reaches, so an update of it could begin to block.
+    [SkippableFact]
+    public async Task A_server_with_inline_completions_serves_while_a_container_s_credentials_are_held_back()
+    {
+        using var agent = new StallingServer(HttpStatusCode.OK);
+        var source = $"AWS_CONTAINER_CREDENTIALS_FULL_URI=http://127.0.0.1:{agent.Port}/credentials";
+        using var node = await StartAsync(agent, [source, $"{InlineCompletions}=1", .. FewestThreads]);
+
+        Assert.StartsWith("GET /credentials", await agent.FirstRequestAsync(), StringComparison.Ordinal);
+
+        await AssertServesAsync(node);
+    }
+
     [SkippableTheory, InlineData(false), InlineData(true)]
     public async Task A_server_stops_while_it_waits_for_a_body(bool hasRole)
     {
