@@ -8,6 +8,9 @@ internal readonly record struct StartDecision(StartAction Action, StartReason Re
 
     /// <summary>Whether it may vote for a candidate with an empty log. It may always elect others.</summary>
     public bool MayElectEmpty { get; init; } = true;
+
+    /// <summary>Whether it keeps listing its backup target, because another answer would matter.</summary>
+    public bool ListsTarget { get; init; }
 }
 
 internal enum StartAction

@@ -46,6 +46,10 @@ internal static class StartRule
         {
             MayCampaign = ofBackups is null && !yields && !listens,
             MayElectEmpty = ofBackups is null,
+
+            // A mount or a copy may fill the target late, and an operator may mend it after a refusal.
+            ListsTarget = facts.Target is TargetState.Unknown or TargetState.Empty
+                || decision.Action == StartAction.Refuse,
         };
     }
 

@@ -134,14 +134,10 @@ internal sealed class Starter
 
     private void ListTarget()
     {
-        if (_listings is null || Decision.MayElectEmpty) return;
+        var isFirst = _listings?.Last is null;
+        if (!Decision.ListsTarget || !_listings!.Advance()) return;
 
-        // The operator may empty the target to begin anew.
-        var mayChange = _restore == RestoreSetting.Off && Founding.News == ClusterNews.None;
-        if (_listings.State != TargetState.Unknown && !mayChange) return;
-
-        _listings.Advance();
-        if (_listings.State == TargetState.Empty && _restore == RestoreSetting.IfBackedUp)
+        if (isFirst && _restore == RestoreSetting.IfBackedUp && Decision.MayElectEmpty)
             _server.Events.AwaitsCluster(StartTexts.AreMissing(Target));
     }
 

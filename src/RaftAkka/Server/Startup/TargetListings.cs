@@ -8,23 +8,33 @@ internal sealed class TargetListings(ServerContext server, IRestoreSource source
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
 
-    private Task<TargetListing>? _running;
-    private TimeSpan _next;
+    // A target that has stopped answering may have got backups since.
+    private static readonly TimeSpan EmptyFor = 3 * Pause;
 
-    public TargetState State { get; private set; } = TargetState.Unknown;
+    private Task<TargetListing>? _running;
+    private TimeSpan _endedAt = TimeSpan.MinValue;
+
+    /// <summary>The last answer; null before the first.</summary>
+    public TargetListing? Last { get; private set; }
 
     /// <summary>Why the last listing has failed; null if it has not.</summary>
     public string? Failure { get; private set; }
 
-    /// <summary>Call regularly while the answer matters.</summary>
-    public void Advance()
-    {
-        if (_running is null && server.Now >= _next) _running = source.ListAsync();
-        if (_running is not { IsCompleted: true } listing) return;
+    public TargetState State =>
+        Last?.Catalogue.Head is not null ? TargetState.HasBackups
+        : Last is not null && Failure is null && server.Now < _endedAt + EmptyFor ? TargetState.Empty
+        : TargetState.Unknown;
 
-        (_running, _next) = (null, server.Now + Pause);
+    /// <summary>Call regularly while the answer matters.</summary>
+    /// <returns>Whether the target has just answered.</returns>
+    public bool Advance()
+    {
+        if (_running is null && server.Now >= _endedAt + Pause) _running = source.ListAsync();
+        if (_running is not { IsCompleted: true } listing) return false;
+
+        (_running, _endedAt) = (null, server.Now);
         Failure = listing.Exception?.InnerException!.Message;
-        if (Failure is null)
-            State = listing.Result.Catalogue.Head is null ? TargetState.Empty : TargetState.HasBackups;
+        if (Failure is null) Last = listing.Result;
+        return Failure is null;
     }
 }
