@@ -33,6 +33,6 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
 
         var restored = restore.WriteTo(log, snapshots, identity.Server, cancellation);
         string[] summary = [$"It has restored {restored}, from {target.Location}.", .. restored.Damages];
-        return new PreparedRestore(string.Join(' ', summary), restored.KeepsName);
+        return new PreparedRestore(string.Join(' ', summary), restored.Source);
     }
 }

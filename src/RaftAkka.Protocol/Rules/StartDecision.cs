@@ -60,6 +60,8 @@ internal enum StartReason
 
     RestoreIsOff,
 
+    SourceIsForeign,
+
     /// <summary>Not all servers have answered as empty, or another one has the first id.</summary>
     AwaitsFirstServer,
 

@@ -30,6 +30,12 @@ internal sealed record StartFacts(ServerId Id, OwnLog Log, PeerSetting Peers)
 
     public RestoreSetting Restore { get; init; }
 
+    /// <summary>
+    /// Whether the backups are known to be of a cluster that the settings name neither as the server's own,
+    /// nor as the source of its restore.
+    /// </summary>
+    public bool IsSourceForeign { get; init; }
+
     /// <summary>Whether a restore has failed, and the next attempt is not due yet.</summary>
     public bool HasRestoreFailed { get; init; }
 }

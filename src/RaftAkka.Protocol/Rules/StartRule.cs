@@ -61,6 +61,7 @@ internal static class StartRule
         { Target: TargetState.Empty, Restore: not RestoreSetting.Required } => null,
         { Log: OwnLog.Other } => Refuse(StartReason.HasOtherData),
         { Restore: RestoreSetting.Off } => Refuse(StartReason.RestoreIsOff),
+        { IsSourceForeign: true } => Refuse(StartReason.SourceIsForeign),
         { HasRestoreFailed: true, Peers: PeerSetting.Unreachable } => Refuse(StartReason.RestoreHasFailed),
         { HasRestoreFailed: true } => Wait(StartReason.RestoreHasFailed),
         { HasListened: true } when IsFirstOfEmptyServers(facts) =>

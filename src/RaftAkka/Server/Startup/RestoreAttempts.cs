@@ -1,5 +1,7 @@
 using RaftAkka.Backups;
 using RaftAkka.Log;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Server.State;
 
 namespace RaftAkka.Server.Startup;
@@ -19,10 +21,20 @@ internal sealed class RestoreAttempts(ServerContext server, IRestoreSource sourc
 
     private Step? _step;
     private (string Facts, TimeSpan Until)? _failure;
+    private (FoundingId Founding, ClusterId Name)? _otherSource;
     private TimeSpan _delay = TimeSpan.FromSeconds(5);
 
     /// <summary>Why the last attempt has failed; null if the next one is due.</summary>
     public string? Failure => _failure is var (facts, until) && server.Now < until ? facts : null;
+
+    /// <summary>The cluster that wrote the backups, if a download has shown that it is another.</summary>
+    public ClusterId? OtherSource => _otherSource?.Name;
+
+    /// <summary>Call with each new listing, because the operator may have mounted other backups.</summary>
+    public void OnListed(BackupCatalogue catalogue)
+    {
+        if (catalogue.Head?.Id.Founding != _otherSource?.Founding) _otherSource = null;
+    }
 
     /// <summary>Call regularly while the server is to restore.</summary>
     /// <returns>The restore, once the server may adopt it; otherwise null.</returns>
@@ -38,8 +50,10 @@ internal sealed class RestoreAttempts(ServerContext server, IRestoreSource sourc
                 case Listing listing:
                     _step = Download(listing.Result.Result.Catalogue);
                     break;
-                case Downloading { Result.Result: { KeepsName: false } rehearsal }:
-                    return rehearsal;
+                case Downloading download when download.Result.Result.Source != server.Settings.Cluster:
+                    // Under another name, it replaces no cluster.
+                    _otherSource = (download.From.Head!.Id.Founding, download.Result.Result.Source);
+                    return download.Result.Result;
                 case Downloading download when server.Now < download.WatchEnds:
                     return null;
                 case Downloading download:

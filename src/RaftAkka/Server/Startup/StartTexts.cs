@@ -1,3 +1,6 @@
+using RaftAkka.Protocol;
+using RaftAkka.Settings;
+
 namespace RaftAkka.Server.Startup;
 
 /// <summary>What backups mean for a server without a cluster, as sentences for the operator.</summary>
@@ -15,6 +18,12 @@ internal static class StartTexts
         + "would lack their data. If a volume is not mounted, mount it. If all servers have lost their data, "
         + $"set backup.restore = latest beside backup.target, or run 'raftakka restore {target}' for one "
         + "server. To begin an empty cluster, give it another target.";
+
+    public static string AreForeign(string target, ClusterId source, RaftNodeSettings settings) =>
+        $"{target} has the backups of cluster {source}, but this server is of cluster {settings.Cluster}, so "
+        + "it restores nothing, and bootstraps no cluster. For a new cluster, set a backup.target of its "
+        + $"own. For a rehearsal or a copy with the data of {source}, set backup.source-cluster = {source}. "
+        + $"To replace that cluster, set cluster-id = {source}.";
 
     public static string HasOtherData(string target) =>
         $"It bootstraps no cluster beside the backups in {target}, because its data was not restored from "
@@ -37,7 +46,8 @@ internal static class StartTexts
 
     public static string IsStillWritten(string target) =>
         $"A cluster has written to {target} during the restore, so it may still run. Let this server reach "
-        + "that cluster, or stop it. For a rehearsal, set another cluster-id.";
+        + "that cluster, or stop it. For a rehearsal, set another cluster-id, and backup.source-cluster to "
+        + "the present one.";
 
     public static string OldClusterRuns(string address) =>
         $"It has a restored backup, but {address} still runs the cluster of those backups, so it takes no "

@@ -55,6 +55,8 @@ internal sealed class Starter
         StartReason.TargetIsUnknown => StartTexts.AreUnknown(_listings!.Failure),
         StartReason.HasOtherData => StartTexts.HasOtherData(Target),
         StartReason.RestoreIsOff => StartTexts.AreNotRestored(Target),
+        StartReason.SourceIsForeign =>
+            StartTexts.AreForeign(Target, _attempts!.OtherSource!.Value, _server.Settings),
         StartReason.AwaitsFirstServer => StartTexts.AwaitAllServers(Target),
         StartReason.IsFirstOfEmptyServers => StartTexts.Restores(Target),
         StartReason.RestoreHasFailed => StartTexts.Failed(_attempts!.Failure!),
@@ -75,6 +77,8 @@ internal sealed class Starter
         // A damaged log, or one of the first release, has no members either, but is no new cluster's.
         Target = _listings is not null && _members.AwaitsBootstrap ? _listings.State : TargetState.NotSet,
         Restore = _restore,
+        IsSourceForeign =
+            _attempts?.OtherSource is { } source && source.Value != _server.Settings.BackupSourceCluster,
         HasRestoreFailed = _attempts?.Failure is not null,
     };
 
@@ -137,13 +141,15 @@ internal sealed class Starter
         var isFirst = _listings?.Last is null;
         if (!Decision.ListsTarget || !_listings!.Advance()) return;
 
+        _attempts!.OnListed(_listings.Last!.Catalogue);
         if (isFirst && _restore == RestoreSetting.IfBackedUp && Decision.MayElectEmpty)
             _server.Events.AwaitsCluster(StartTexts.AreMissing(Target));
     }
 
     private void Restore()
     {
-        if (_attempts!.Advance() is not { } prepared) return;
+        // Only the download tells whose backups they are, so the rule decides again.
+        if (_attempts!.Advance() is not { } prepared || Decision.Action != StartAction.Restore) return;
 
         _server.Events.Warn(LogId.RestoredAtStart, prepared.Summary);
         _attempts.Adopt();

@@ -1,5 +1,6 @@
 using RaftAkka.Backups;
 using RaftAkka.Log;
+using RaftAkka.Protocol;
 
 namespace RaftAkka.Server.State;
 
@@ -27,5 +28,5 @@ internal sealed record TargetListing(BackupCatalogue Catalogue);
 
 /// <summary>A restore that waits beside the server's empty log.</summary>
 /// <param name="Summary">What was restored, in sentences.</param>
-/// <param name="KeepsName">Whether the new cluster replaces the one that wrote the backups.</param>
-internal sealed record PreparedRestore(string Summary, bool KeepsName);
+/// <param name="Source">The name of the cluster that wrote the backups.</param>
+internal sealed record PreparedRestore(string Summary, ClusterId Source);

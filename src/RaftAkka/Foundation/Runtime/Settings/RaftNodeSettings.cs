@@ -234,6 +234,12 @@ public sealed record RaftNodeSettings
     /// </summary>
     public string? BackupRestore { get; init; }
 
+    /// <summary>
+    /// The name of another cluster whose backups <see cref="BackupRestore"/> may take, as in a rehearsal.
+    /// Default: none, and only backups with the name in <see cref="Cluster"/> are restored.
+    /// </summary>
+    public string? BackupSourceCluster { get; init; }
+
     /// <summary>Whether <see cref="Spares"/> names this server.</summary>
     internal bool IsSpare => Spares.Count > 0 && Spares.Any(
         spare => spare == Server.WithoutGeneration().Value || Addresses.Canonical(spare) == OwnAddress);

@@ -21,6 +21,12 @@ internal static class SettingRules
     public static IEnumerable<string> NotEmpty(string value, string name) =>
         If(value.Length == 0, () => $"{name} is missing. It has no default.");
 
+    public static IEnumerable<string> OptionalName(string? text, string name) =>
+        text is null || Names.IsValid(text)
+            ? []
+            : [$"{name} is '{text}'; expected 1 to {Names.LengthMax} letters, digits, dots, dashes or "
+                + "underscores."];
+
     public static IEnumerable<string> Duration(TimeSpan duration, string name) => If(
         duration <= TimeSpan.Zero || duration > DurationMax,
         () => $"{name} is {Units.Duration(duration)}; expected more than 0 and at most {Units.Duration(DurationMax)}.");

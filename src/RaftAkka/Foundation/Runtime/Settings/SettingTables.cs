@@ -91,6 +91,9 @@ internal static class SettingTables
             (reader, key, usual) => reader.Duration(key, usual), SettingRules.BackupDuration)
         .Add("backup.restore", s => s.BackupRestore, (s, x) => s with { BackupRestore = x },
             (reader, key, _) => reader.Text(key) is not "off" and var text ? text : null, RestoreTimes.Mistakes)
+        .Add("backup.source-cluster", s => s.BackupSourceCluster,
+            (s, x) => s with { BackupSourceCluster = x },
+            (reader, key, _) => reader.Text(key), SettingRules.OptionalName)
         .Bytes("batch-bytes-max", s => s.BatchBytesMax, (s, x) => s with { BatchBytesMax = x }, KiB, PayloadMax)
         .Count("batches-in-flight-max", s => s.BatchesInFlightMax, (s, x) => s with { BatchesInFlightMax = x })
         .Count("clients-max", s => s.ClientsMax, (s, x) => s with { ClientsMax = x })
