@@ -50,10 +50,12 @@ public sealed class RaftCluster : IExtension
 
         var runtime = NodeRuntime.Of(system);
         runtime.OnStop(StopSteps.StopClusterGroups, StopGroupsAsync);
-        var journal = StartJournal(system, plan, defaults);
+        var journalPlan = plan.PlanJournal(defaults);
+        system.Settings.InjectTopLevelFallback(plan.JournalSection.WithFallback(defaults));
+        var journal = StartJournal(system, journalPlan.Beside(store));
         if (!plan.IsEmbedded || !LoneNode.IsInDevelopment(system)) MissingBackups.Warn(journal.Server, log);
 
-        _store = new GroupNode(system, store, () => new KeyValueMachine());
+        _store = new GroupNode(system, store.Beside(journalPlan), () => new KeyValueMachine());
         _groups = [_store, journal];
         foreach (var server in Servers) runtime.Health.Require(server.Health);
         var leases = StartLeases(system, plan);
@@ -108,12 +110,10 @@ public sealed class RaftCluster : IExtension
         RaftFormation.CheckedCluster(system);
     }
 
-    private GroupNode StartJournal(ActorSystem system, ClusterPlan plan, Config defaults)
+    private GroupNode StartJournal(ActorSystem system, GroupPlan plan)
     {
-        system.Settings.InjectTopLevelFallback(plan.JournalSection.WithFallback(defaults));
         system.Settings.InjectTopLevelFallback(RaftPersistence.DefaultConfiguration());
-        var journal = JournalConnection.Of(system, RaftPersistence.JournalPluginId)
-            .StartAsPlanned(plan.PlanJournal(defaults));
+        var journal = JournalConnection.Of(system, RaftPersistence.JournalPluginId).StartAsPlanned(plan);
         _groups = [journal];
         RaftPersistence.Get(system).GetClient();
         return journal;

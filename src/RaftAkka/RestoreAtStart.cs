@@ -4,6 +4,9 @@
 using RaftAkka.Backups;
 using RaftAkka.Log;
 using RaftAkka.Operations;
+using RaftAkka.Peers;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Server.State;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
@@ -47,7 +50,7 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
             throw new BackupTargetException(
                 $"There is no folder {target.Location}. Mount it, or create it for a cluster's first start.");
 
-        return new StartBackups(settings, target).List();
+        return new StartBackups(settings, target).List(HasLog);
     });
 
     /// <inheritdoc/>
@@ -109,6 +112,21 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
 
     private static Task<T> InBackground<T>(Func<T> work) => Task.Factory.StartNew(
         work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    // The directory's server may be running. Its log is read only while it is too new for a cheaper proof.
+    private static bool HasLog(string directory)
+    {
+        var names = ReadOnlyDisk.NamesIn(directory);
+        if (names.Count == 0 || names.Contains(SegmentedLog.RestoreMarker)) return false;
+
+        if (new FoundingNote(directory).Read() != FoundingId.None) return true;
+
+        var snapshots = ReadOnlyDisk.NamesIn(Path.Combine(directory, SnapshotFileNames.Directory));
+        if (snapshots.Any(SnapshotFileNames.IsAny)) return true;
+
+        using var log = ReadOnlyDisk.Unlocked(directory);
+        return DataDirectory.Inspect(log, snapshots: null).LogLast.Index > LogIndex.Zero;
+    }
 
     private PreparedRestore Prepare(
         BackupCatalogue catalogue, LogIdentity identity, CancellationToken cancellation)

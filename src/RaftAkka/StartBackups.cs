@@ -1,6 +1,8 @@
 using RaftAkka.Backups;
 using RaftAkka.Log;
 using RaftAkka.Operations;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Rules;
 using RaftAkka.Server.State;
 using RaftAkka.Settings;
 using RaftAkka.Targets;
@@ -10,8 +12,21 @@ namespace RaftAkka;
 /// <summary>Reads a backup target for an empty server, as its settings say. Each call blocks.</summary>
 internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget target)
 {
+    /// <param name="hasLog">Whether a data directory of this node has entries.</param>
     /// <exception cref="BackupTargetException">The target failed.</exception>
-    public TargetListing List() => new(BackupCatalogue.Read(target, settings.Group, CancellationToken.None));
+    public TargetListing List(Func<string, bool> hasLog)
+    {
+        // A group has a log before it has backups, so the target comes first. Otherwise, a group that begins
+        // in between would look lost.
+        var catalogue = Read(settings.Group);
+        SiblingFacts[] siblings =
+        [
+            .. from sibling in settings.Siblings
+               let hasBackups = Read(sibling.Group).Head is not null
+               select new SiblingFacts(sibling.Group, hasBackups, hasLog(sibling.DataDirectory)),
+        ];
+        return new TargetListing(catalogue, siblings);
+    }
 
     /// <summary>Writes the server's data to empty disks. After a failure they have a part of it.</summary>
     public PreparedRestore Restore(
@@ -35,4 +50,7 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
         string[] summary = [$"It has restored {restored}, from {target.Location}.", .. restored.Damages];
         return new PreparedRestore(string.Join(' ', summary), restored.Source);
     }
+
+    private BackupCatalogue Read(GroupName group) =>
+        BackupCatalogue.Read(target, group, CancellationToken.None);
 }

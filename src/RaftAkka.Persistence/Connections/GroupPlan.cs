@@ -36,6 +36,15 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
         ? this
         : this with { Server = Server with { Settings = Server.Settings with { BeginsAsAfterLoss = true } } };
 
+    /// <summary>Names another group of the node, so that a restore takes both or none.</summary>
+    public GroupPlan Beside(GroupPlan other)
+    {
+        if (Server is null || other.Server is null) return this;
+
+        var settings = SiblingGroup.AddTo(Server.Settings, [other.Server.Settings]);
+        return this with { Server = Server with { Settings = settings } };
+    }
+
     /// <summary>Whether a section says where the journal is.</summary>
     public static bool IsSet(Config? section) =>
         ((string[])["data-directory", "config-file", "members", "servers", "client.seeds"])

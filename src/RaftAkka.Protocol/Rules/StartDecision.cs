@@ -58,6 +58,9 @@ internal enum StartReason
     /// <summary>The target has backups, and the server has entries that are not from there.</summary>
     HasOtherData,
 
+    /// <summary>Of the node's empty groups, the target has backups of some, and not of others.</summary>
+    GroupIsMissing,
+
     RestoreIsOff,
 
     SourceIsForeign,
@@ -68,4 +71,7 @@ internal enum StartReason
     IsFirstOfEmptyServers,
 
     RestoreHasFailed,
+
+    /// <summary>The settings require a restore, and the target has nothing of the group.</summary>
+    BackupsAreMissing,
 }

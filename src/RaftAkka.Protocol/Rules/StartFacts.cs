@@ -28,6 +28,9 @@ internal sealed record StartFacts(ServerId Id, OwnLog Log, PeerSetting Peers)
 
     public TargetState Target { get; init; }
 
+    /// <summary>The node's other groups with the same target, as of the same listing.</summary>
+    public IReadOnlyList<SiblingFacts> Siblings { get; init; } = [];
+
     public RestoreSetting Restore { get; init; }
 
     /// <summary>
@@ -39,6 +42,12 @@ internal sealed record StartFacts(ServerId Id, OwnLog Log, PeerSetting Peers)
     /// <summary>Whether a restore has failed, and the next attempt is not due yet.</summary>
     public bool HasRestoreFailed { get; init; }
 }
+
+/// <summary>Another group of a server's node.</summary>
+/// <param name="Group">Its name.</param>
+/// <param name="HasBackups">Whether the target has anything of it.</param>
+/// <param name="HasLog">Whether its server on this node has entries.</param>
+internal readonly record struct SiblingFacts(GroupName Group, bool HasBackups, bool HasLog);
 
 /// <summary>What a server's log holds.</summary>
 internal enum OwnLog

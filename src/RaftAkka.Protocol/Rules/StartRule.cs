@@ -19,6 +19,14 @@ internal static class StartRule
         _ => WithoutState(facts),
     };
 
+    /// <summary>
+    /// The node's other empty groups that have backups while this one has none, or the reverse. Backups of
+    /// any group prove that this is no first start. A group with a log proves nothing: the groups of a first
+    /// start begin one after the other, an application may add a group, and an operator may restore just one.
+    /// </summary>
+    public static IEnumerable<SiblingFacts> UnlikeSiblings(StartFacts facts) => facts.Siblings
+        .Where(other => !other.HasLog && other.HasBackups != (facts.Target == TargetState.HasBackups));
+
     private static StartDecision AfterRestore(StartFacts facts) => facts switch
     {
         { HearsOldCluster: true } => Wait(StartReason.OldClusterRuns),
@@ -58,16 +66,21 @@ internal static class StartRule
     {
         { Target: TargetState.NotSet } => null,
         { Target: TargetState.Unknown } => Wait(StartReason.TargetIsUnknown),
+        _ when UnlikeSiblings(facts).Any() => Refuse(StartReason.GroupIsMissing),
         { Target: TargetState.Empty, Restore: not RestoreSetting.Required } => null,
         { Log: OwnLog.Other } => Refuse(StartReason.HasOtherData),
         { Restore: RestoreSetting.Off } => Refuse(StartReason.RestoreIsOff),
         { IsSourceForeign: true } => Refuse(StartReason.SourceIsForeign),
-        { HasRestoreFailed: true, Peers: PeerSetting.Unreachable } => Refuse(StartReason.RestoreHasFailed),
-        { HasRestoreFailed: true } => Wait(StartReason.RestoreHasFailed),
+        { Target: TargetState.Empty } => TriesAgain(facts, StartReason.BackupsAreMissing),
+        { HasRestoreFailed: true } => TriesAgain(facts, StartReason.RestoreHasFailed),
         { HasListened: true } when IsFirstOfEmptyServers(facts) =>
             new(StartAction.Restore, StartReason.IsFirstOfEmptyServers),
         _ => Wait(StartReason.AwaitsFirstServer),
     };
+
+    // A server that nobody can reach has no status to show, so its start fails instead.
+    private static StartDecision TriesAgain(StartFacts facts, StartReason reason) =>
+        facts.Peers == PeerSetting.Unreachable ? Refuse(reason) : Wait(reason);
 
     private static StartDecision ByList(StartFacts facts) =>
         facts.HasList ? new(StartAction.Bootstrap, StartReason.HasList) : Wait(StartReason.AwaitsInit);

@@ -75,16 +75,32 @@ public sealed class RestoreTests : IDisposable
         Assert.Equal(before, target.List("", default));
     }
 
+    [Theory, InlineData("raft", "leases"), InlineData("leases", "raft")]
+    public async Task A_target_with_only_one_group_is_refused(string missing, string present)
+    {
+        Directory.CreateDirectory(Target);
+        new SampleBackups(new FolderTarget(Target), present).WriteAll();
+
+        var refusal = await Assert.ThrowsAnyAsync<Exception>(() => AddAsync(
+            options => (options.DataDirectory, options.BackupRestore) = (_folder["new"], "latest")));
+
+        Assert.Contains($"has backups of group {present}, but none of group {missing}", refusal.ToString());
+    }
+
     [Fact]
-    public async Task Tokens_grow_although_the_leases_have_no_backups()
+    public async Task Tokens_grow_when_the_leases_begin_empty_beside_a_restored_journal()
     {
         await AddAndBackUpAsync(options => options.DataDirectory = _folder["lost"]);
         var before = _revision;
 
         Directory.Delete(Path.Combine(Target, "leases"), recursive: true);
-        await AddAsync(
+        var journal = Path.Combine(_folder["new"], "journal");
+        using var target = new FolderTarget(Target);
+        new DirectoryRestore(target) { Group = new("raft") }.Run(journal, new("n1"), default);
+        var count = await AddAsync(
             options => (options.DataDirectory, options.BackupRestore) = (_folder["new"], "latest"));
 
+        Assert.Equal(2, count);
         Assert.True(_revision > before + 1000, $"{_revision} follows {before}");
     }
 

@@ -1,6 +1,7 @@
 using RaftAkka.Backups;
 using RaftAkka.Log;
 using RaftAkka.Operations;
+using RaftAkka.Protocol.Rules;
 using RaftAkka.Settings;
 using RaftAkka.Targets;
 using RaftAkka.Testing.Disks;
@@ -94,6 +95,22 @@ public sealed class RestoreAtStartTests : IDisposable
         Assert.Empty(listing.Catalogue.Histories);
         await Assert.ThrowsAsync<BackupTargetException>(
             new RestoreAtStart(Settings("latest"), () => folder).ListAsync);
+    }
+
+    [Fact]
+    public async Task A_sibling_has_a_log_from_its_first_entry_on()
+    {
+        var leases =
+            Settings(restore: null) with { Group = new("leases"), DataDirectory = _folder["leases"] };
+        var node = new RestoreAtStart(SiblingGroup.AddTo(leases, [Settings("latest")]), () => _target);
+        var sibling = new SiblingFacts(Server.Group, HasBackups: true, HasLog: false);
+        Assert.Equal([sibling], (await node.ListAsync()).Siblings);
+
+        Start(Node());
+        Assert.Equal([sibling], (await node.ListAsync()).Siblings);
+
+        Start(Node(), append: Entry(1));
+        Assert.Equal([sibling with { HasLog = true }], (await node.ListAsync()).Siblings);
     }
 
     [Theory]

@@ -48,20 +48,7 @@ internal sealed class Starter
         : OwnLog.Empty;
 
     /// <summary>The decision in sentences, if backups are its reason; otherwise null.</summary>
-    public string? BackupStep => Decision.Reason switch
-    {
-        StartReason.IsRestored when _members.Current.IsEmpty => StartTexts.AwaitsFounders,
-        StartReason.OldClusterRuns => StartTexts.OldClusterRuns(OldCluster.Sender!),
-        StartReason.TargetIsUnknown => StartTexts.AreUnknown(_listings!.Failure),
-        StartReason.HasOtherData => StartTexts.HasOtherData(Target),
-        StartReason.RestoreIsOff => StartTexts.AreNotRestored(Target),
-        StartReason.SourceIsForeign =>
-            StartTexts.AreForeign(Target, _attempts!.OtherSource!.Value, _server.Settings),
-        StartReason.AwaitsFirstServer => StartTexts.AwaitAllServers(Target),
-        StartReason.IsFirstOfEmptyServers => StartTexts.Restores(Target),
-        StartReason.RestoreHasFailed => StartTexts.Failed(_attempts!.Failure!),
-        _ => null,
-    };
+    public string? BackupStep => StepOf(Facts);
 
     private string Target => _server.Settings.BackupTarget!;
 
@@ -76,6 +63,7 @@ internal sealed class Starter
 
         // A damaged log, or one of the first release, has no members either, but is no new cluster's.
         Target = _listings is not null && _members.AwaitsBootstrap ? _listings.State : TargetState.NotSet,
+        Siblings = _listings?.Last?.Siblings ?? [],
         Restore = _restore,
         IsSourceForeign =
             _attempts?.OtherSource is { } source && source.Value != _server.Settings.BackupSourceCluster,
@@ -106,8 +94,9 @@ internal sealed class Starter
         if (decision.Action == StartAction.Bootstrap || BackupStep?.TrimEnd('.') is not { } step)
             return Founding.OnInit(obstacle: null);
 
-        // A restored server among the others is no reason to refuse, so all must have answered.
-        var isFinal = decision.Action == StartAction.Refuse
+        // A restored server among the others is no reason to refuse, so all must have answered. A group stops
+        // being missing by itself when its sibling on this node has caught up.
+        var isFinal = decision is { Action: StartAction.Refuse, Reason: not StartReason.GroupIsMissing }
             && _survey.Discovered is not null && !_survey.Unanswered.Any();
         return Founding.OnInit(new InitAnswer(
             _server.Id, isFinal ? InitOutcome.Refused : InitOutcome.Waiting,
@@ -135,6 +124,31 @@ internal sealed class Starter
             RestoreSetting.Required,
         _ => RestoreSetting.IfBackedUp,
     };
+
+    private string? StepOf(StartFacts facts) => _server.Rules.Start(facts).Reason switch
+    {
+        StartReason.IsRestored when _members.Current.IsEmpty => StartTexts.AwaitsFounders,
+        StartReason.OldClusterRuns => StartTexts.OldClusterRuns(OldCluster.Sender!),
+        StartReason.TargetIsUnknown => StartTexts.AreUnknown(_listings!.Failure),
+        StartReason.HasOtherData => StartTexts.HasOtherData(Target),
+        StartReason.GroupIsMissing => MissingGroup(facts),
+        StartReason.RestoreIsOff => StartTexts.AreNotRestored(Target),
+        StartReason.SourceIsForeign =>
+            StartTexts.AreForeign(Target, _attempts!.OtherSource!.Value, _server.Settings),
+        StartReason.AwaitsFirstServer => StartTexts.AwaitAllServers(Target),
+        StartReason.IsFirstOfEmptyServers => StartTexts.Restores(Target),
+        StartReason.RestoreHasFailed => StartTexts.Failed(_attempts!.Failure!),
+        StartReason.BackupsAreMissing => StartTexts.AreRequired(Target, _server.Settings.Group),
+        _ => null,
+    };
+
+    private string MissingGroup(StartFacts facts)
+    {
+        var (own, other) = (_server.Settings, StartRule.UnlikeSiblings(facts).First());
+        return other.HasBackups
+            ? StartTexts.LackGroup(Target, own.Group, own.Siblings.First(one => one.Group == other.Group))
+            : StartTexts.LackGroup(Target, other.Group, SiblingGroup.Of(own));
+    }
 
     private void ListTarget()
     {

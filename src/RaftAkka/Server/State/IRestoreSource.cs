@@ -1,6 +1,7 @@
 using RaftAkka.Backups;
 using RaftAkka.Log;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Rules;
 
 namespace RaftAkka.Server.State;
 
@@ -24,7 +25,8 @@ internal interface IRestoreSource
 
 /// <summary>What an empty server finds in its backup target.</summary>
 /// <param name="Catalogue">The backups of its own group.</param>
-internal sealed record TargetListing(BackupCatalogue Catalogue);
+/// <param name="Siblings">The node's other groups.</param>
+internal sealed record TargetListing(BackupCatalogue Catalogue, IReadOnlyList<SiblingFacts> Siblings);
 
 /// <summary>A restore that waits beside the server's empty log.</summary>
 /// <param name="Summary">What was restored, in sentences.</param>

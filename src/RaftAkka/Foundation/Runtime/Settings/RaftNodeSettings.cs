@@ -51,6 +51,9 @@ public sealed record RaftNodeSettings
     /// <inheritdoc cref="FounderKind"/>
     internal FounderKind Founder { get; init; }
 
+    /// <summary>The groups that are restored together with this one.</summary>
+    internal IReadOnlyList<SiblingGroup> Siblings { get; init; } = [];
+
     /// <summary>
     /// Whether a new cluster tells its machine of a loss, because it may replace one that no backup shows.
     /// </summary>
