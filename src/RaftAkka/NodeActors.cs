@@ -60,7 +60,9 @@ internal sealed class NodeActors(IActorContext node, SnapshotStore snapshots)
                 settings.Server, store, peers, pace,
                 backup => BackupSender.Props(settings.Server, store, backup, parts.SnapshotChunkBytes)),
             "streams");
-        _backups = parts.BackupTarget is { } target ? new BackupActors(node, settings, target()) : null;
+        _backups = parts.BackupTarget is { } target
+            ? new BackupActors(node, settings, target()) { Silent = start.Backups?.Silent }
+            : null;
         var ofServer = new ServerParts(
             log, Machine, writer, streams, node.Self, peers, parts.Random, parts.Rules)
         {

@@ -32,6 +32,9 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
     private volatile CancellationTokenSource? _preparation;
     private volatile bool _isAdopted;
 
+    /// <inheritdoc/>
+    public BackupHistory? Silent { get; private set; }
+
     private string Snapshots => Path.Combine(settings.DataDirectory, SnapshotFileNames.Directory);
 
     // One in each directory, because the snapshots may be on another volume.
@@ -75,7 +78,16 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
     }
 
     /// <inheritdoc/>
-    public void Adopt() => (_isAdopted, _preparation) = (true, null);
+    public void Adopt(BackupHistory? silent) => (_isAdopted, _preparation, Silent) = (true, null, silent);
+
+    /// <inheritdoc/>
+    public Task MarkRestoredAsync(FoundingId predecessor, IReadOnlyList<string> addresses) =>
+        InBackground(() =>
+        {
+            using var target = openTarget();
+            new StartBackups(settings, target).MarkRestored(predecessor, addresses);
+            return true;
+        });
 
     /// <inheritdoc/>
     public void Discard()

@@ -2,6 +2,7 @@ using RaftAkka.Backups;
 using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Rules;
 using RaftAkka.Server.State;
 using RaftAkka.Settings;
@@ -9,7 +10,7 @@ using RaftAkka.Targets;
 
 namespace RaftAkka;
 
-/// <summary>Reads a backup target for an empty server, as its settings say. Each call blocks.</summary>
+/// <summary>Uses a backup target for a server without a cluster. Each call blocks.</summary>
 internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget target)
 {
     /// <param name="hasLog">Whether a data directory of this node has entries.</param>
@@ -49,6 +50,27 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
         var restored = restore.WriteTo(log, snapshots, identity.Server, cancellation);
         string[] summary = [$"It has restored {restored}, from {target.Location}.", .. restored.Damages];
         return new PreparedRestore(string.Join(' ', summary), restored.Source);
+    }
+
+    /// <summary>Stores the <see cref="PieceName.RestoredMark"/>, unless the target is another's.</summary>
+    public void MarkRestored(FoundingId predecessor, IReadOnlyList<string> addresses)
+    {
+        if (Read(settings.Group) is not { HasSuccessor: false, Head.LastPiece: { } last }) return;
+
+        if (last.History.Founding.IsRelatedTo(predecessor) && AdmitsSuccessor(last, addresses))
+            target.Put(last.RestoredMark, [], CancellationToken.None);
+    }
+
+    private bool AdmitsSuccessor(PieceName last, IReadOnlyList<string> addresses)
+    {
+        try
+        {
+            return BackupLog.ReadPiece(target, last, CancellationToken.None).AdmitsSuccessorAt(addresses);
+        }
+        catch (UnusableBackupException)
+        {
+            return false;   // A damaged end needs no mark, because no restore takes it.
+        }
     }
 
     private BackupCatalogue Read(GroupName group) =>

@@ -51,6 +51,12 @@ internal enum StartReason
     /// <summary>It does what <c>init</c> does, because the restore was the operator's decision.</summary>
     IsRestored,
 
+    /// <summary>It is restored, and not all other servers have answered.</summary>
+    AwaitsAnswers,
+
+    /// <summary>It is restored, and tells the target so as the last step before the election.</summary>
+    TellsTarget,
+
     OldClusterRuns,
 
     TargetIsUnknown,

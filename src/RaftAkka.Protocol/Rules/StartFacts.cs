@@ -26,6 +26,9 @@ internal sealed record StartFacts(ServerId Id, OwnLog Log, PeerSetting Peers)
     /// <summary>Whether a server of the cluster that wrote the restored backups has just written.</summary>
     public bool HearsOldCluster { get; init; }
 
+    /// <summary>Whether its restore replaces a cluster, and the target does not know that yet.</summary>
+    public bool MustTellTarget { get; init; }
+
     public TargetState Target { get; init; }
 
     /// <summary>The node's other groups with the same target, as of the same listing.</summary>

@@ -15,6 +15,7 @@ internal static class StartRule
     public static StartDecision Decide(StartFacts facts) => facts.Log switch
     {
         OwnLog.OfCluster => Join(StartReason.KnowsCluster),
+        OwnLog.Restored when facts.MustTellTarget => BeforeTelling(facts) with { MayCampaign = false },
         OwnLog.Restored => AfterRestore(facts),
         _ => WithoutState(facts),
     };
@@ -26,6 +27,12 @@ internal static class StartRule
     /// </summary>
     public static IEnumerable<SiblingFacts> UnlikeSiblings(StartFacts facts) => facts.Siblings
         .Where(other => !other.HasLog && other.HasBackups != (facts.Target == TargetState.HasBackups));
+
+    // Once the target is told, it refuses "latest". So a restore that is given up earlier leaves no trace.
+    private static StartDecision BeforeTelling(StartFacts facts) =>
+        facts.HearsOldCluster || !facts.HasList ? AfterRestore(facts)
+        : facts.Answers?.All(answer => answer is not null) != true ? Wait(StartReason.AwaitsAnswers)
+        : new(StartAction.Bootstrap, StartReason.TellsTarget);
 
     private static StartDecision AfterRestore(StartFacts facts) => facts switch
     {

@@ -28,7 +28,7 @@ public sealed class RestoreAtStartTests : IDisposable
         Start(node);
         await PrepareAsync(node);
 
-        node.Adopt();
+        node.Adopt(silent: null);
 
         Assert.Equal(Id(40), Start(node));
         Assert.Equal(DataVerdict.Valid, DataDirectory.Inspect(Data).Verdict);
@@ -43,7 +43,7 @@ public sealed class RestoreAtStartTests : IDisposable
         Start(node, append: Entry(1));
 
         await PrepareAsync(node);
-        node.Adopt();
+        node.Adopt(silent: null);
 
         Assert.Equal(Id(1), Start(node));
     }

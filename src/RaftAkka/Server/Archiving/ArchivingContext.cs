@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using RaftAkka.Backups;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
 using RaftAkka.Targets;
@@ -20,6 +21,9 @@ internal sealed record ArchivingContext(
 {
     /// <summary>The <see cref="BackupWatch"/>.</summary>
     public IActorRef Watch { get; init; } = ActorRefs.Nobody;
+
+    /// <summary>A history that a restore at this start has seen stay silent; null if there is none.</summary>
+    public BackupHistory? Silent { get; init; }
 
     /// <summary>The time between two pieces. The other half of the loss is for storing one.</summary>
     public TimeSpan PieceInterval => Settings.BackupLossMax / 2;

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using RaftAkka.Backups;
 using RaftAkka.Protocol;
 using RaftAkka.Server.State;
 using RaftAkka.Settings;
@@ -18,6 +19,9 @@ internal sealed class BackupActors(IActorContext node, RaftNodeSettings settings
     private volatile IActorRef[] _hurried = [];
 
     public BackupHealth Health { get; } = new(settings, target.Location, node.System.Scheduler);
+
+    /// <inheritdoc cref="ArchivingContext.Silent"/>
+    public BackupHistory? Silent { get; init; }
 
     /// <summary>The actor that needs the server's views.</summary>
     public IActorRef Shipper { get; private set; } = ActorRefs.Nobody;
@@ -50,7 +54,7 @@ internal sealed class BackupActors(IActorContext node, RaftNodeSettings settings
         var stopping = _stopping;
         start(Props.Create(() => new StopSignal(stopping)), "backup-stop");
         var watch = start(Props.Create(() => new BackupWatch(shared)), "backup-watch");
-        var context = shared with { Watch = watch };
+        var context = shared with { Watch = watch, Silent = Silent };
         Stop = start(Props.Create(() => new BackupStop(context, this)), "backup-finish");
         _loan = new SnapshotLoan(WaitMax, _stopping.Token);
         var full = start(FullBackups.Props(context, store, _loan), "backup-full");

@@ -53,10 +53,7 @@ internal sealed class TargetSuccession(ArchivingContext context)
                 + $"So this cluster may have outdated data. {OwnTarget}, or move the other's histories out.");
 
         var piece = LastSoundPiece(head);
-
-        // An embedded server has no address, and may become the first server of a cluster.
-        if (piece is { Addresses: not [Addresses.Placeholder] }
-            && !piece.Addresses.Intersect(state.Addresses).Any())
+        if (piece?.AdmitsSuccessorAt(state.Addresses) == false)
             throw new UnusableBackupException(
                 $"It has the backups of the servers at {string.Join(", ", piece.Addresses)}. This cluster "
                 + $"has none of these addresses, so it may be a rehearsal or a copy. {OwnTarget}.");
@@ -123,6 +120,9 @@ internal sealed class TargetSuccession(ArchivingContext context)
     {
         // Names, and not their times, because a clock may have been wrong.
         HashSet<PieceName> pieces = [.. head.Objects.OfType<PieceName>()];
+        if (context.Silent is { } silent && pieces.IsSubsetOf(silent.Objects.OfType<PieceName>()))
+            return true;
+
         if (_watched is var (known, since))
         {
             if (pieces.IsSubsetOf(known)) return now - since >= silence;

@@ -109,6 +109,7 @@ internal sealed class Applicant
         // The servers of a list usually found their cluster at once, and earlier releases do not know the
         // question.
         var awaitsFounders = !Discovers && Damage is null && !_wasRefused && _oldData is null
+            && Starter.Log != OwnLog.Restored
             && _server.Now - _begunAt < 4 * _server.Settings.ElectionTimeoutMax;
         if (Searches && !awaitsFounders)
         {

@@ -72,7 +72,8 @@ internal sealed class RestoreAttempts(ServerContext server, IRestoreSource sourc
     /// <summary>Lets the prepared restore replace the log at the server's next start.</summary>
     public void Adopt()
     {
-        source.Adopt();
+        var watched = _step is Confirming { Download: { WatchEnds: not null } download } ? download : null;
+        source.Adopt(watched?.From.Head);
         _step = new Adopted();
     }
 
@@ -90,7 +91,7 @@ internal sealed class RestoreAttempts(ServerContext server, IRestoreSource sourc
             server.CalendarTime - catalogue.Head?.LastWritten > settings.BackupLossMax + ClockErrorMax;
         return new Downloading(
             source.PrepareAsync(catalogue, new LogIdentity(settings.Cluster, settings.Group, server.Id)),
-            catalogue, server.Now + (isLongAgo ? TimeSpan.Zero : SilentLosses * settings.BackupLossMax));
+            catalogue, isLongAgo ? null : server.Now + (SilentLosses * settings.BackupLossMax));
     }
 
     private PreparedRestore? Fail(string facts)
@@ -105,7 +106,7 @@ internal sealed class RestoreAttempts(ServerContext server, IRestoreSource sourc
 
     private sealed record Listing(Task<TargetListing> Result) : Step(Result);
 
-    private sealed record Downloading(Task<PreparedRestore> Result, BackupCatalogue From, TimeSpan WatchEnds)
+    private sealed record Downloading(Task<PreparedRestore> Result, BackupCatalogue From, TimeSpan? WatchEnds)
         : Step(Result);
 
     private sealed record Confirming(Task<TargetListing> Result, Downloading Download) : Step(Result)

@@ -60,6 +60,14 @@ internal static class StartTexts
         + "that cluster, or stop it. For a rehearsal, set another cluster-id, and backup.source-cluster to "
         + "the present one.";
 
+    public static string Tells(string target) =>
+        $"It has restored a backup, and notes that in {target} before it bootstraps the cluster.";
+
+    public static string IsUntold(string target, string? failure) =>
+        $"It could not note its restore in {target}, and bootstraps the cluster anyway. "
+        + $"{failure ?? "The target has not answered."} Until this cluster has stored a backup there, a "
+        + "restore of latest gives the old cluster's last state, with all that this restore has undone.";
+
     public static string OldClusterRuns(string address) =>
         $"It has a restored backup, but {address} still runs the cluster of those backups, so it takes no "
         + "part. To replace that cluster by the backup, stop all servers, move the data directories of the "

@@ -20,6 +20,7 @@ internal sealed class Starter
     private readonly RestoreSetting _restore;
     private readonly TargetListings? _listings;
     private readonly RestoreAttempts? _attempts;
+    private readonly TargetNotice? _notice;
 
     public Starter(ServerContext server, Members members, Survey survey)
     {
@@ -32,6 +33,7 @@ internal sealed class Starter
 
         _listings = new TargetListings(server, source);
         _attempts = new RestoreAttempts(server, source);
+        _notice = new TargetNotice(server, source);
     }
 
     public Founding Founding { get; }
@@ -60,6 +62,7 @@ internal sealed class Starter
         HasList = !_members.Current.IsEmpty,
         Answers = _survey.Discovered?.Select(_survey.AnswerOf).ToArray(),
         HearsOldCluster = OldCluster.Sender is not null,
+        MustTellTarget = _notice?.IsDue == true,
 
         // A damaged log, or one of the first release, has no members either, but is no new cluster's.
         Target = _listings is not null && _members.AwaitsBootstrap ? _listings.State : TargetState.NotSet,
@@ -83,6 +86,7 @@ internal sealed class Starter
         {
             case { Action: StartAction.Restore }: Restore(); break;
             case { Reason: StartReason.IsRestored }: Founding.OnInit(obstacle: null); break;
+            case { Reason: StartReason.TellsTarget }: _notice!.Advance(_members.Current); break;
             case { Action: StartAction.Refuse } when _peers == PeerSetting.Unreachable:
                 throw new InvalidOperationException(BackupStep);
         }
@@ -128,6 +132,8 @@ internal sealed class Starter
     private string? StepOf(StartFacts facts) => _server.Rules.Start(facts).Reason switch
     {
         StartReason.IsRestored when _members.Current.IsEmpty => StartTexts.AwaitsFounders,
+        StartReason.AwaitsAnswers => StartTexts.AwaitsFounders,
+        StartReason.TellsTarget => StartTexts.Tells(Target),
         StartReason.OldClusterRuns => StartTexts.OldClusterRuns(OldCluster.Sender!),
         StartReason.TargetIsUnknown => StartTexts.AreUnknown(_listings!.Failure),
         StartReason.HasOtherData => StartTexts.HasOtherData(Target),

@@ -1,6 +1,7 @@
 using RaftAkka.Backups;
 using RaftAkka.Log;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Rules;
 
 namespace RaftAkka.Server.State;
@@ -11,16 +12,28 @@ namespace RaftAkka.Server.State;
 /// </summary>
 internal interface IRestoreSource
 {
+    /// <summary>What <see cref="Adopt"/> was told. It outlasts the restart that follows.</summary>
+    BackupHistory? Silent { get; }
+
     Task<TargetListing> ListAsync();
 
     /// <summary>Restores the moment that the settings name, beside the server's empty log.</summary>
     Task<PreparedRestore> PrepareAsync(BackupCatalogue catalogue, LogIdentity identity);
 
     /// <summary>Lets the prepared data replace the log at its next start, if that is still empty.</summary>
-    void Adopt();
+    /// <param name="silent">
+    /// The target's latest history, if the server has watched it stay unchanged for longer than a living
+    /// cluster pauses. The new cluster's leader then need not watch it again.
+    /// </param>
+    void Adopt(BackupHistory? silent);
 
     /// <summary>Ends a preparation, and deletes its data, unless that was adopted.</summary>
     void Discard();
+
+    /// <inheritdoc cref="PieceName.RestoredMark"/>
+    /// <param name="predecessor">The cluster that the new one replaces.</param>
+    /// <param name="addresses">Where the new cluster's members are.</param>
+    Task MarkRestoredAsync(FoundingId predecessor, IReadOnlyList<string> addresses);
 }
 
 /// <summary>What an empty server finds in its backup target.</summary>

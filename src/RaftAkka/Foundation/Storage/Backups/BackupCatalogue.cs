@@ -31,14 +31,16 @@ internal sealed class BackupCatalogue
     public BackupCatalogue(GroupName group, IEnumerable<TargetObject> listing)
     {
         Group = group;
+        string[] paths = [.. listing.Select(item => item.Name)];
         Histories =
         [
-            .. from name in listing.Select(item => BackupName.Parse(item.Name))
+            .. from name in paths.Select(BackupName.Parse)
                where name is not null && name.Group == @group
                group name by name.History into objects
                orderby objects.Key.Number, objects.Key.Term, objects.Key.Founding.Value
                select new BackupHistory(objects.Key, [.. objects]),
         ];
+        HasSuccessor = Head?.LastPiece?.RestoredMark is { } mark && paths.Contains(mark);
     }
 
     public GroupName Group { get; }
@@ -50,6 +52,9 @@ internal sealed class BackupCatalogue
     /// The latest history, which may have no full backup yet; null if the target has nothing.
     /// </summary>
     public BackupHistory? Head => Histories.Count > 0 ? Histories[^1] : null;
+
+    /// <summary>Whether a restored cluster has followed the latest history, and has begun none yet.</summary>
+    public bool HasSuccessor { get; }
 
     /// <summary>What the order of the log proves about the leaders' clocks.</summary>
     public ClockTimeline Clocks => _clocks ??= new ClockTimeline(Histories);
@@ -71,6 +76,11 @@ internal sealed class BackupCatalogue
     public string? ProblemOfLatest => Ambiguity ?? Head switch
     {
         null => DescribeRanges(),
+        { } head when HasSuccessor =>
+            $"A restored cluster has followed {Describe(head)}, and has stored no backup yet. So that "
+            + "history lacks the new cluster's writes, and may have some that the restore has undone. If the "
+            + "new cluster runs, wait for its first backup. If it is lost, restore to a time. "
+            + DescribeRanges(),
         { Contradiction: var (one, other) } =>
             $"Two clusters have written to one history: {one} contradicts {other}. {DescribeRanges()}",
         { Runs: [.., { FullBackups: [_, ..] } run] } head

@@ -103,6 +103,13 @@ internal sealed record PieceName(
     public override string Path => PathOf($"log-{Digits(After)}", "v1");
 
     public bool HasEntries => After < Last.Index;
+
+    /// <summary>
+    /// An empty object, which a restored cluster stores before its first election if this is the target's
+    /// last piece. Any later piece voids it: the new cluster's first one, or one of an original that lives.
+    /// </summary>
+    public string RestoredMark =>
+        $"{Group}/restored-after-{Path[FolderOf(Group).Length..].Replace('/', '-')}";
 }
 
 /// <summary>

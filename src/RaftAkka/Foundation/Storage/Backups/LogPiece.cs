@@ -53,6 +53,13 @@ internal sealed record LogPiece(
 
     public LogPosition End => Entries.IsEmpty ? After : LogPosition.Of(Entries.Last);
 
+    /// <summary>
+    /// Whether servers at these addresses may succeed the piece's cluster. An embedded server has no address,
+    /// and may become the first server of a cluster.
+    /// </summary>
+    public bool AdmitsSuccessorAt(IEnumerable<string> addresses) =>
+        Addresses is [Protocol.Membership.Addresses.Placeholder] || Addresses.Intersect(addresses).Any();
+
     private static ReadOnlySpan<byte> Magic => "RaftPlog"u8;
 
     /// <exception cref="UnusableBackupException">The bytes are not this piece.</exception>
