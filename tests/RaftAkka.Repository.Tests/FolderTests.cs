@@ -235,10 +235,11 @@ public sealed partial class FolderTests
             Exhaustive :
             Judging    :
             Scenarios  : Breaks Workloads
-            Tests      : Cli Breaks Workloads Operating
+            Tests      : Cli Breaks Workloads Operating Restoring
             Cli        : Breaks Workloads
             Breaks     : Workloads Operating
-            Workloads  : Operating
+            Workloads  : Operating Restoring
+            Restoring  : Operating
             Operating  :
             """,
         ["RaftAkka.Processes"] = """

@@ -1,10 +1,11 @@
 using RaftAkka.Settings;
+using RaftAkka.Targets;
 
 namespace RaftAkka.Simulation.Operating;
 
 /// <summary>
 /// An environment, such as production or staging: machines whose settings list only each other, and that are
-/// meant to be one cluster. All sites use the same name for their clusters.
+/// meant to be one cluster. Unless told otherwise, all sites use the same name for their clusters.
 /// </summary>
 internal sealed class ClusterSite(
     DataCenter center, string name, int size, bool discovers, RaftNodeSettings node)
@@ -15,6 +16,11 @@ internal sealed class ClusterSite(
     public DataCenter Center => center;
 
     public string Name => name;
+
+    public ClusterId Cluster { get; init; } = center.World.Cluster;
+
+    /// <summary>The backup target of its servers; null for no backups.</summary>
+    public IBackupTarget? Target { get; init; }
 
     /// <summary>The number of voters that the operator wants.</summary>
     public int Size => size;
@@ -78,6 +84,20 @@ internal sealed class ClusterSite(
 
     public void StartAll() => _machines.ForEach(machine => machine.Start());
 
+    /// <summary>Stops all machines, and gives them empty volumes. Their next cluster is no twin.</summary>
+    public void LoseAllVolumes()
+    {
+        foreach (var machine in _machines)
+        {
+            machine.Stop();
+            machine.Volume = new Volume(center);
+        }
+
+        // An empty server that gets a last message of the old cluster would wait for that cluster.
+        center.Wait(0.5);
+        Founding = FoundingId.None;
+    }
+
     /// <summary>Some machines, in a random order.</summary>
     public SiteMachine[] Pick(int count, SiteMachine? except = null)
     {
@@ -92,7 +112,7 @@ internal sealed class ClusterSite(
         SiteMachine[] members = discovers ? [machine] : listed;
         return Node with
         {
-            Cluster = center.World.Cluster,
+            Cluster = Cluster,
             Group = center.World.Group,
             Server = machine.Id,
             Members = [.. members.Select(one => new MemberAddress(one.Id, one.Address))],

@@ -137,7 +137,7 @@ internal sealed class SiteClient : IServers
     }
 
     private RaftClientSettings SettingsWith(IReadOnlyList<string> seeds) =>
-        new() { Cluster = World.Cluster, Group = World.Group, Seeds = seeds };
+        new() { Cluster = _site.Cluster, Group = World.Group, Seeds = seeds };
 
     private void OnError(Error error)
     {

@@ -141,10 +141,12 @@ internal sealed class SiteMachine(ClusterSite site, string name, ServerId id, Vo
             DrawMarkKey = () => ++_segmentsEver,
             OldData = mounted.OldDataFor(host),
         };
+        var restore =
+            site.Target is { } target ? new VolumeRestore(site.Center, host, settings, target) : null;
         return new RaftNodeParts
         {
             Log = DurableLog.Props(
-                () => mounted.Log.Mount(host), log,
+                () => restore?.OpenLog(mounted) ?? mounted.Log.Mount(host), log,
                 () => mounted.Snapshots.Files.Keys.Any(SnapshotFileNames.IsAny)),
             Snapshots = () => new SnapshotStore(() => mounted.Snapshots.Mount(host)),
             Machine = () => _store = new KeyValueMachine(),
@@ -152,6 +154,8 @@ internal sealed class SiteMachine(ClusterSite site, string name, ServerId id, Vo
             Peers = _ => new SitePeers(this, host),
             Discover = () => Task.FromResult(settings.Seeds),
             ReadFounding = () => mounted.Founding,
+            BackupTarget = site.Target is null ? null : () => site.Target,
+            EarlierBackups = restore,
             Sessions = ClientSessions.Props,
             Incarnation = _dice.Below(int.MaxValue) * ((1L << 20) + 1),
             Random = new Random(_dice.Below(int.MaxValue)),

@@ -1,6 +1,7 @@
 using RaftAkka.Simulation.Breaks;
 using RaftAkka.Simulation.Cli;
 using RaftAkka.Simulation.Operating;
+using RaftAkka.Simulation.Restoring;
 using RaftAkka.Simulation.Workloads;
 using RaftAkka.TestKit.Runs;
 using Xunit.Abstractions;
@@ -32,6 +33,8 @@ public sealed class KnownBugTests(ITestOutputHelper testOutput)
         ["read-without-quorum"] = 35,
         ["removed-server-campaigns"] = 83,
         ["repairs-foreign-data"] = 3,
+        ["restore-untold"] = 8,
+        ["restores-other-cluster"] = 3,
         ["revision-used-twice"] = 9,
         ["session-by-index"] = 13,
         ["skip-prev-check"] = 65,
@@ -62,6 +65,8 @@ public sealed class KnownBugTests(ITestOutputHelper testOutput)
         ["old-majority-continues"] = OperatorPromises.SplitEnds,
         ["read-fells-leader"] = OperatorPromises.RepairIsHarmless,
         ["repairs-foreign-data"] = OperatorPromises.ForeignDataStays,
+        ["restore-untold"] = RestorePromises.StaysUndone,
+        ["restores-other-cluster"] = RestorePromises.OnlyWhatWasMeant,
         ["revision-used-twice"] = ModeledStore.MatchesModel,
         ["status-counts-all-voters"] = OperatorPromises.ToleranceIsTrue,
         ["store-ignores-limit"] = ModeledStore.MatchesModel,

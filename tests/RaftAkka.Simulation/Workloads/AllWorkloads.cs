@@ -1,5 +1,6 @@
 using RaftAkka.KeyValue;
 using RaftAkka.Simulation.Operating;
+using RaftAkka.Simulation.Restoring;
 using RaftAkka.TestKit;
 using RaftAkka.TestKit.Runs;
 using RaftAkka.TestKit.Users;
@@ -19,6 +20,7 @@ internal static class AllWorkloads
         ["healing"] = () => new HealingWorkload(),
         ["operator"] = () => new OperatorWorkload(),
         [Default] = () => new RegisterWorkload(),
+        ["restores"] = () => new RestoreWorkload(),
         ["slow"] = () => new SlowWorkload(),
         ["store"] = () => new UserWorkload(() => new KeyValueMachine(), ModeledStore.SetUp)
         {

@@ -1,0 +1,109 @@
+using RaftAkka.Simulation.Operating;
+using RaftAkka.Testing.Disks;
+
+namespace RaftAkka.Simulation.Restoring;
+
+/// <summary>A site loses all of its volumes, and is restored.</summary>
+internal sealed class TotalLosses(BackedUpSite prod)
+{
+    private ClusterSite Site => prod.Site;
+
+    private DataCenter Center => prod.Center;
+
+    private DateTimeOffset SafelyBackedUp => prod.Now - Site.Node.BackupLossMax;
+
+    public void RestoreLatest()
+    {
+        prod.Write();
+        Center.WaitUpTo(1.5);
+        var required = SafelyBackedUp;
+        Site.LoseAllVolumes();
+        if (Center.Dice.Chance(0.3)) prod.RestoreByCommand(Center.Dice.Pick(Site.Machines), moment: null);
+        StartRoughly();
+        prod.ComesBack(required, allowed: DateTimeOffset.MaxValue);
+    }
+
+    /// <summary>Goes back to the moment before some writes.</summary>
+    /// <returns>That moment.</returns>
+    public DateTimeOffset Undo(bool isByCommand)
+    {
+        var moment = prod.AwaitBackup();
+        prod.Write();
+        prod.AwaitBackup();
+        Site.LoseAllVolumes();
+        RestoreTo(moment, isByCommand);
+        return moment;
+    }
+
+    /// <summary>Loses the volumes again, perhaps before the restored cluster has its first backup.</summary>
+    public void LoseTwice()
+    {
+        var moment = Undo(isByCommand: Center.Dice.Chance(0.6));
+        Center.WaitUpTo(2.5);
+        var (required, isRestorable) = (SafelyBackedUp, prod.IsRestorable);
+        Site.LoseAllVolumes();
+        Site.StartAll();
+        if (isRestorable)
+        {
+            prod.ComesBack(required, allowed: DateTimeOffset.MaxValue);
+            return;
+        }
+
+        Center.Note("is refused the latest moment");
+        prod.AwaitRefusal(Site, "These times are restorable", RestorePromises.StaysUndone);
+        Site.LoseAllVolumes();
+        RestoreTo(moment, isByCommand: false);
+    }
+
+    /// <summary>Some servers start before the backups are in the target.</summary>
+    public void FillTargetLate()
+    {
+        var moment = prod.AwaitBackup();
+        Site.LoseAllVolumes();
+        var objects = prod.Target.Names.ToDictionary(name => name, name => prod.Target[name]);
+        foreach (var name in objects.Keys) prod.Target.Delete(name, default);
+        foreach (var machine in Site.Pick(Site.Size - 1)) machine.Start();
+        Center.WaitUpTo(3);
+
+        foreach (var (name, bytes) in objects) prod.Target[name] = bytes;
+        Site.StartAll();
+        prod.ComesBack(moment, allowed: moment);
+    }
+
+    /// <summary>The target takes no write until the restored cluster serves.</summary>
+    public void RestoreFromReadOnlyTarget()
+    {
+        prod.Target.Fails = (step, _) => step is not (TargetStep.List or TargetStep.Open);
+        var moment = prod.Catalogue.Ranges.Last().Until;
+        Site.LoseAllVolumes();
+        Site.StartAll();
+        prod.ComesBack(moment, allowed: DateTimeOffset.MaxValue);
+        prod.Target.Fails = (_, _) => false;
+    }
+
+    private void RestoreTo(DateTimeOffset moment, bool isByCommand)
+    {
+        if (isByCommand) prod.RestoreByCommand(Center.Dice.Pick(Site.Machines), moment);
+        else prod.Moment = moment;
+        StartRoughly();
+        prod.ComesBack(moment, allowed: moment);
+        prod.Moment = null;
+    }
+
+    // The servers start one by one, and one may lose its power at any step of the restore.
+    private void StartRoughly()
+    {
+        foreach (var machine in Site.Pick(Site.Size))
+        {
+            Center.WaitUpTo(0.5);
+            machine.Start();
+        }
+
+        if (Center.Dice.Chance(0.5)) return;
+
+        Center.WaitUpTo(5);
+        Center.Note("loses the power of a starting server");
+        Center.Dice.Pick(Site.Machines).LosePower();
+        Site.StartAll();
+    }
+}
