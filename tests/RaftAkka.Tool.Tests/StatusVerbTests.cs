@@ -33,6 +33,20 @@ public sealed class StatusVerbTests
     }
 
     [Fact]
+    public void The_last_verified_full_backup_is_shown()
+    {
+        const string Time = "2030-01-01T03:00:00.000Z";
+        var leader = Leader with { State = Leader.State! with { LastFullBackup = Time } };
+        var report = new ClusterReport("n1", 3, true, [Follower, leader]);
+        using var text = new StringWriter();
+
+        StatusTable.Write(report, text, colours: false);
+
+        Assert.Contains($"last verified full backup: {Time}", text.ToString(), StringComparison.Ordinal);
+        Assert.Equal(Time, (string?)StatusJson.Of(report)["lastFullBackup"]);
+    }
+
+    [Fact]
     public void The_last_restorable_moment_is_the_leaders()
     {
         var leader = Leader with { State = Leader.State! with { LastRestorable = "2030-01-01T12:00:05.000Z" } };
@@ -168,6 +182,7 @@ public sealed class StatusVerbTests
         Assert.Equal(
             "{\"leader\":\"n1\",\"term\":3,\"quorum\":true,\"quorumKnown\":true,\"stateLost\":false,"
             + "\"failuresTolerated\":null,\"foundingId\":null,\"lastRestorable\":null,"
+            + "\"lastFullBackup\":null,"
             + "\"servers\":[{\"id\":\"n1\",\"address\":\"127.0.0.1:4051\","
             + "\"role\":\"leader\",\"term\":3,\"lastIndex\":9,\"commitIndex\":9,\"appliedIndex\":9,"
             + "\"snapshotIndex\":0,\"firstIndex\":1,\"reachable\":true,"

@@ -75,6 +75,10 @@ internal sealed record ClusterReport(
     /// <summary>The last restorable moment according to the leader; null if it knows none.</summary>
     public string? LastRestorable => Servers.FirstOrDefault(server => server.Id == Leader)?.State?.LastRestorable;
 
+    /// <summary>The time of the last verified full backup according to the leader; null for none.</summary>
+    public string? LastFullBackup =>
+        Servers.FirstOrDefault(server => server.Id == Leader)?.State?.LastFullBackup;
+
     /// <summary>How many entries of the leader's log a server does not have; null if there is no leader.</summary>
     public long? LagOf(ServerReport server) =>
         server.State is { } state && Servers.FirstOrDefault(other => other.Id == Leader && Leader is not null)?.State is { } leader
@@ -91,6 +95,7 @@ internal sealed record ClusterReport(
         IsSpare = status.IsSpare,
         IsContradicted = status.IsContradicted,
         LastRestorable = status.LastRestorable is { } moment ? BackupCatalogue.Text(moment) : null,
+        LastFullBackup = status.LastFullBackup is { } full ? BackupCatalogue.Text(full) : null,
         IsStateUnusable = status.Replica == ReplicaState.Outvoted,
         Version = status.Version is { Length: > 0 } version ? MessageText.Line(version) : null,
         Problems = [.. status.Problems.Select(MessageText.Line)],
@@ -157,6 +162,9 @@ internal sealed record ServerState(
 
     /// <inheritdoc cref="ServerStatus.LastRestorable"/>
     public string? LastRestorable { get; init; }
+
+    /// <inheritdoc cref="ServerStatus.LastFullBackup"/>
+    public string? LastFullBackup { get; init; }
 
     /// <summary>Whether its state is lost or outvoted.</summary>
     public bool IsStateUnusable { get; init; }

@@ -15,6 +15,7 @@ internal static class StatusJson
         ["failuresTolerated"] = report.FailuresTolerated,
         ["foundingId"] = report.FoundingId,
         ["lastRestorable"] = report.LastRestorable,
+        ["lastFullBackup"] = report.LastFullBackup,
         ["servers"] = report.Servers.ToJson(server => Of(server, report)),
         ["nonMembers"] = report.Outsiders.ToJson(server => Of(server, report)),
     };

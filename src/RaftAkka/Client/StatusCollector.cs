@@ -48,6 +48,7 @@ internal sealed class StatusCollector(
     private readonly Dictionary<string, DialFailure?> _asked = new(StringComparer.Ordinal);
     private readonly HashSet<string> _answered = new(StringComparer.OrdinalIgnoreCase);
     private readonly StatusAnswers _answers = new(members);
+    private readonly ServerClocks _clocks = new(Now);
     private readonly SortedDictionary<ServerId, string> _refusals = [];
 
     // Not by server, because two clusters may have the same ids.
@@ -112,6 +113,7 @@ internal sealed class StatusCollector(
     private void OnStatus(ServerStatus status)
     {
         _answers.Add(status);
+        _clocks.Add(status, Now);
         _answered.Add(status.Address);
         NoteSender();
         foreach (var member in status.View.Members) Ask(member.Address);
@@ -224,7 +226,8 @@ internal sealed class StatusCollector(
             (true, false) => $"It runs, but does not hear the leader {serving.View.Leader}. If this lasts, check the "
                 + "network between them.",
             (false, true) => $"{serving.Server} hears it, so it runs. Check the network between here and it.",
-            (true, true) => NoteOnLinks(member.Server),
+            (true, true) => NoteOnLinks(member.Server)
+                ?? _clocks.NoteOn(member.Server, serving.View.Leader ?? serving.Server),
             _ => null,
         };
         return report with { IsVoter = member.Role == MemberRole.Voter, Note = note };

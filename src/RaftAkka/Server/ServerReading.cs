@@ -37,6 +37,7 @@ internal sealed class ServerReading(RoleContext context, Func<Role> role, Backup
                 : null,
             DataDirectory = server.Settings.DataDirectory,
             BackupAge = (long?)backups?.Age.TotalSeconds,
+            FullBackupAge = (long?)backups?.FullBackupAge.TotalSeconds,
             FailuresTolerated = current.Tolerance?.LastFailures,
             Rejoins = current.Name == ServerRole.Recovering ? null : Generations.Split(server.Id).Generation - 1,
             Healing = TaggedValues.OneOf(TelemetryNames.HealingStep, ServerReports.Healing(context)),

@@ -28,7 +28,9 @@ internal static class ServerReports
             CommitDuration = server.Times.CommitDuration,
             Progress = role.Progress,
             Healing = Healing(context),
-            LastRestorable = backups?.LastRestorable,
+            LastRestorable = backups?.Reach?.Moment,
+            LastFullBackup = backups?.Reach?.Full.Time,
+            Clock = backups is null ? null : server.CalendarTime,
             IsContradicted = context.Identity.Contradiction.Problem is not null,
             FailuresTolerated = state.HasCommittedInTerm ? role.Tolerance?.Failures : null,
             Unheard = [.. server.View.Current.Members
@@ -82,7 +84,7 @@ internal static class ServerReports
         .. context.Doubt.Problems,
         .. role.Problems,
         .. role.FollowerProblems.Select(ProblemCode.Follower.Notice),
-        .. BackupProblems(context, backups).Select(ProblemCode.Backup.Degraded),
+        .. backups?.Problems(knowsLeader: context.Server.View.Current.Leader is not null) ?? [],
         .. FailuresLeft(context, role),
     ];
 
@@ -126,16 +128,6 @@ internal static class ServerReports
         if (context.Identity.CopyProblem is { } copy) yield return membership.Degraded(copy);
         if (context.Bootstrap.Problem is { } bootstrap) yield return ProblemCode.Bootstrap.Degraded(bootstrap);
         if (members.AddressProblem is { } addresses) yield return membership.Degraded(addresses);
-    }
-
-    // Without a leader there are no writes to lose, and the cluster has a more urgent problem.
-    private static IEnumerable<string> BackupProblems(RoleContext context, BackupHealth? backups)
-    {
-        if (backups is null) yield break;
-
-        foreach (var failure in backups.Failures) yield return failure;
-        if (context.Server.View.Current.Leader is not null && (backups.Lag ?? backups.Overdue) is { } late)
-            yield return late;
     }
 
     private static IEnumerable<Problem> FailuresLeft(RoleContext context, Role role)

@@ -83,6 +83,7 @@ internal static class JsonFields
             Healing = "",
             Version = "",
             LastRestorable = "",
+            LastFullBackup = "",
             Problems = [""],
         };
         var server = new ServerReport("n1", "n1:1", state, Problem: "") { SnapshotPercent = 1 };

@@ -100,6 +100,12 @@ public sealed record ServerStatus(
     /// </summary>
     public DateTimeOffset? LastRestorable { get; init; }
 
+    /// <summary>
+    /// The time of the last verified full backup from which a restore can begin. Null without one, or if an
+    /// older release does not send it.
+    /// </summary>
+    public DateTimeOffset? LastFullBackup { get; init; }
+
     /// <summary>Whether the server is a replica that may take over from a silent voter.</summary>
     public bool IsSpare { get; init; }
 
@@ -108,6 +114,9 @@ public sealed record ServerStatus(
 
     /// <summary>The address in the server's settings; empty if an older release does not send it.</summary>
     internal string Address { get; init; } = "";
+
+    /// <summary>The server's calendar time. Null without a backup target, and before 0.5.0.</summary>
+    internal DateTimeOffset? Clock { get; init; }
 
     /// <summary>The members that have long left the server's probes unanswered.</summary>
     internal IReadOnlyList<ServerId> Unheard { get; init; } = [];

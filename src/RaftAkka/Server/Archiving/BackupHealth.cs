@@ -2,7 +2,9 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using RaftAkka.Backups;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Server.Archiving;
 
@@ -21,77 +23,64 @@ internal enum BackupJob
 /// </summary>
 internal sealed class BackupHealth(RaftNodeSettings settings, string location, ITimeProvider clock)
 {
-    private readonly DateTimeOffset _started = clock.Now;
+    private readonly TimeSpan _started = clock.MonotonicClock;
     private readonly ConcurrentDictionary<BackupJob, string> _failures = new();
-    private readonly Lock _storing = new();
-    private LogIndex _storedThrough;
-    private volatile PieceName? _listed;
-    private volatile PieceName? _shipped;
-    private volatile FullBackupName? _full;
-    private volatile int _names;
+    private readonly Lock _changing = new();
+    private volatile Knowledge _known = new() { AdvancedAt = clock.MonotonicClock };
+
+    public string Location => location;
 
     /// <summary>The usual time between two listings.</summary>
     public TimeSpan ListingInterval => 6 * settings.BackupLossMax;
 
-    /// <summary>The piece with the last restorable moment; null if none is known.</summary>
-    public PieceName? LastPiece =>
-        (_listed, _shipped) is ({ } listed, { } shipped) && listed.History == shipped.History
-            ? shipped
-            : _listed;
+    public TimeSpan Uptime => clock.MonotonicClock - _started;
 
-    /// <summary>The last moment to which the cluster can be restored; null if none is known.</summary>
-    public DateTimeOffset? LastRestorable => LastPiece?.Time;
+    /// <summary>What a restore would reach; null if nothing is known to be restorable.</summary>
+    public Reach? Reach => _known.Reach;
 
-    /// <summary>Whether a restore reaches the end of the log that the target has.</summary>
-    public bool IsLatestRestorable => LastPiece?.Last.Index >= StoredThrough;
+    /// <summary>Whether <c>latest</c> restores all of the log that the target is known to have.</summary>
+    public bool IsLatestRestorable =>
+        _known is { Reach: { IsLatest: true } reach } known && reach.Piece.Last.Index >= known.StoredThrough;
 
     /// <summary>The last entry that the target is known to have, whether it is restorable or not.</summary>
-    public LogIndex StoredThrough
+    public LogIndex StoredThrough => _known.StoredThrough;
+
+    /// <summary>Why <c>latest</c> has been refused for some time; null if it works, or never has.</summary>
+    public string? RefusalOfLatest => _known.Refusal is { IsLasting: true } refusal ? refusal.Text : null;
+
+    /// <summary>The last wrong clock that the target proves; null if there is none.</summary>
+    public ClockDoubt? LastDoubt => _known.LastDoubt;
+
+    /// <summary>The number of names in the last listing.</summary>
+    public int ListedNames => _known.Names;
+
+    public bool IsWriter => _known.Shipped is not null || _failures.ContainsKey(BackupJob.Log);
+
+    /// <summary>
+    /// The time since the last write that a restore would reach, or else since the server's start. It is at
+    /// least the time since the reach has advanced, so that no wrong clock hides backups that have stopped.
+    /// </summary>
+    public TimeSpan Age
     {
         get
         {
-            lock (_storing) return _storedThrough;
+            var known = _known;
+            var still = clock.MonotonicClock - known.AdvancedAt;
+            if (known.Reach is not { } reach) return Uptime;
+
+            var byCalendar = clock.Now - reach.Piece.Time;
+            return reach.SoundUntil is not null && byCalendar > still ? byCalendar : still;
         }
     }
 
-    public FullBackupName? LastFull => _full;
-
-    /// <summary>The number of names in the last listing.</summary>
-    public int ListedNames => _names;
-
-    /// <summary>The age of that moment; without one, the time since the server's start.</summary>
-    public TimeSpan Age => TimeSpan.FromTicks(Math.Max(0, (clock.Now - (LastRestorable ?? _started)).Ticks));
+    /// <summary>The age of the last verified full backup, or else the server's uptime.</summary>
+    public TimeSpan FullBackupAge =>
+        Reach is { Full.Time: var time } ? TimeSpan.FromTicks(Math.Max(0, (clock.Now - time).Ticks)) : Uptime;
 
     public IEnumerable<string> Failures => Enum.GetValues<BackupJob>().Select(FailureOf).OfType<string>();
 
-    /// <summary>Says that the last restorable moment is too old; null if it is not.</summary>
-    public string? Lag
-    {
-        get
-        {
-            // A server that does not write learns of new pieces only with its next listing.
-            var isWriter = _shipped is not null || _failures.ContainsKey(BackupJob.Log);
-            var limit = (3 * settings.BackupLossMax) + (isWriter ? TimeSpan.Zero : ListingInterval);
-            if (Age <= limit || clock.Now - _started <= limit) return null;
-
-            var facts = LastRestorable is { } last
-                ? $"The last restorable moment that this server finds in {location} is "
-                    + $"{BackupCatalogue.Text(last)}, {(long)Age.TotalSeconds} s ago. The loss of all "
-                    + "volumes would cost the writes since then."
-                : $"This server finds no restorable backup of its cluster in {location}.";
-            return isWriter || !_failures.IsEmpty
-                ? facts
-                : $"{facts} If the leader reports no problem, check that it runs 0.4.0 or later with "
-                    + "the same raft.backup.target, and that all servers share a folder.";
-        }
-    }
-
-    /// <summary>Says that full backups have stopped, as they do if an upload hangs; null if not.</summary>
-    public string? Overdue =>
-        _full is { } full && clock.Now - full.Time > 2 * (settings.BackupInterval + ListingInterval)
-            ? $"The last full backup in {location} is from {BackupCatalogue.Text(full.Time)}, more than "
-                + "twice raft.backup.interval ago. Until the next, restores are slower and nothing expires."
-            : null;
+    public IEnumerable<Problem> Problems(bool knowsLeader) =>
+        new BackupProblems(this, settings, clock.Now).All(knowsLeader);
 
     public static string NameOf(BackupJob job) => job switch
     {
@@ -107,36 +96,77 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
     public void OnFailed(BackupJob job, string facts) =>
         _failures[job] = $"In {location}, {NameOf(job)} fails, and is retried. {facts.TrimEnd('.')}.";
 
-    /// <summary>Call with a piece of this cluster's latest history.</summary>
-    public void OnStored(PieceName piece)
-    {
-        lock (_storing) _storedThrough = LogIndex.Max(_storedThrough, piece.Last.Index);
-    }
-
     public void Forget(BackupJob job) => _failures.TryRemove(job, out _);
 
-    /// <param name="run">This cluster's last log that has a full backup; null if there is none.</param>
+    /// <param name="catalogue">The listing.</param>
+    /// <param name="founding">This cluster.</param>
     /// <param name="names">The number of names in the listing.</param>
-    public void OnListed(LogRun? run, int names) =>
-        (_listed, _full, _names) = (run?.Pieces[^1], run?.FullBackups.MaxBy(full => full.Time), names);
-
-    /// <summary>Takes the last restorable piece and its full backup from the leader.</summary>
-    /// <returns>Whether they are of the history that this server has listed.</returns>
-    public bool TryAdvanceTo(PieceName piece, FullBackupName full)
+    public void OnListed(BackupCatalogue catalogue, FoundingId founding, int names)
     {
-        if (_listed is not { } listed || listed.History != piece.History) return false;
-
-        if (piece.Last.Index >= listed.Last.Index) _listed = piece;
-        if (full.Time > _full?.Time) _full = full;
-        OnStored(piece);
-        return true;
+        var (reach, now) = (Reach.Of(catalogue, founding), clock.MonotonicClock);
+        var end = catalogue.Head?.Id.Founding == founding ? catalogue.Head.LastPiece : null;
+        var problem = reach is null ? catalogue.Ambiguity : catalogue.ProblemOfLatest;
+        var doubt = catalogue.Clocks.Doubts is [.., var last] ? last : null;
+        Change(end, known =>
+        {
+            // A listing is not atomic, and a new history needs a moment for its first full backup.
+            var since = known.Refusal?.Since ?? now;
+            var isLasting = now - since >= settings.BackupLossMax;
+            var refusal = problem is null ? null : new Refusal(problem, since, isLasting);
+            return known with { Reach = reach, Names = names, Refusal = refusal, LastDoubt = doubt };
+        });
     }
 
-    /// <param name="piece">The piece that this server has just stored; null if it no longer writes.</param>
-    public void OnShipped(PieceName? piece)
+    /// <summary>Takes the last restorable piece and its full backup from the leader.</summary>
+    /// <returns>Whether they are of the history that this server has listed as the latest.</returns>
+    public bool TryAdvanceTo(PieceName piece, FullBackupName full)
     {
-        if (piece is null && _shipped is { } last && _listed?.History == last.History) _listed = last;
-        _shipped = piece;
-        if (piece is not null) OnStored(piece);
+        if (Reach is not { IsLatest: true } listed || listed.Piece.History != piece.History) return false;
+
+        var newest = full.Time > listed.Full.Time ? full : listed.Full;
+        Change(piece, known => known with { Reach = known.Reach!.With(piece) with { Full = newest } });
+        return !Reach.HasSteppedBack;
+    }
+
+    /// <param name="piece">The piece that this server has just stored.</param>
+    /// <param name="after">The entry after which it has stored the log without a gap.</param>
+    public void OnShipped(PieceName piece, LogIndex after) =>
+        Change(piece, known => known with { Shipped = (piece, after) });
+
+    public void OnShippingEnded() => Change(stored: null, known => known with { Shipped = null });
+
+    // A listing may be older than this server's pieces, which extend it only if they follow it without a gap.
+    private void Change(PieceName? stored, Func<Knowledge, Knowledge> change)
+    {
+        lock (_changing)
+        {
+            var next = change(_known);
+            if (next is { Shipped: var (piece, after), Reach: { } reach } && after <= reach.Piece.Last.Index)
+                next = next with { Reach = reach.With(piece) };
+            if (next.Reach?.Piece != _known.Reach?.Piece)
+                next = next with { AdvancedAt = clock.MonotonicClock };
+            if (stored?.Last.Index > next.StoredThrough)
+                next = next with { StoredThrough = stored.Last.Index };
+            _known = next;
+        }
+    }
+
+    private sealed record Refusal(string Text, TimeSpan Since, bool IsLasting);
+
+    private sealed record Knowledge
+    {
+        public Reach? Reach { get; init; }
+
+        public TimeSpan AdvancedAt { get; init; }
+
+        public (PieceName Piece, LogIndex After)? Shipped { get; init; }
+
+        public LogIndex StoredThrough { get; init; }
+
+        public Refusal? Refusal { get; init; }
+
+        public ClockDoubt? LastDoubt { get; init; }
+
+        public int Names { get; init; }
     }
 }

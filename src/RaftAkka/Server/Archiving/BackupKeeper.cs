@@ -51,6 +51,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
             case ShippingEnded:
                 _shipping = null;
                 context.Health.Forget(BackupJob.Retention);
+                ListNow();   // The target may have lost pieces.
                 break;
             case FullBackupEnded ended: OnFullBackupEnded(ended.HasFailed); break;
             default: Unhandled(message); break;
@@ -59,7 +60,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
 
     private void OnShipped()
     {
-        if (!_hasShipped) ListNow();
+        if (!_hasShipped || context.Health.Reach?.HasSteppedBack == true) ListNow();
         _hasShipped = true;
     }
 
@@ -82,7 +83,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         });
 
         var (settings, health) = (context.Settings, context.Health);
-        var isWell = isListed && _failures == 0 && health.LastRestorable is not null
+        var isWell = isListed && _failures == 0 && health.IsLatestRestorable
             && health.Age <= 3 * settings.BackupLossMax;
         var pause = isWell ? health.ListingInterval : settings.BackupLossMax;
         ListAfter(pause < settings.BackupInterval ? pause : settings.BackupInterval);
@@ -99,7 +100,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
             || context.Health.FailureOf(BackupJob.Retention) is not null)
             return true;
 
-        var hasFullBackup = context.Health.LastFull is { } full && full.History == shipping.History
+        var hasFullBackup = context.Health.Reach?.Full is { } full && full.History == shipping.History
             && Scheduler.Now - full.Time < context.Settings.BackupInterval;
         return (_failures > 0 || !hasFullBackup) && !_awaitsFullBackup && now >= _pausesUntil;
     }
@@ -111,10 +112,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         var group = context.Settings.Group;
         var listing = context.Target.List(BackupName.FolderOf(group), context.Stopping);
         var catalogue = new BackupCatalogue(group, listing);
-        var own = catalogue.RestorableRuns.LastOrDefault(run => run.History.Founding == state.Founding);
-        context.Health.OnListed(own, listing.Count);
-        if (catalogue.Head is { LastPiece: { } end } head && head.Id.Founding == state.Founding)
-            context.Health.OnStored(end);
+        context.Health.OnListed(catalogue, state.Founding, listing.Count);
         _large.OnListed(Scheduler.MonotonicClock);
         if (_shipping is { } shipping && shipping.Term == state.Leads) Maintain(catalogue, shipping);
     }

@@ -23,8 +23,7 @@ internal sealed class LargeTarget(ArchivingContext context)
     public static void WriteNote(ArchivingContext context)
     {
         // Earlier than the followers need it, because their listings are of other times.
-        if (context.Health is not
-            { ListedNames: >= NamesPerInterval / 2, LastPiece: { } piece, LastFull: { } full })
+        if (context.Health is not { ListedNames: >= NamesPerInterval / 2, Reach: var (piece, full, _, _, _) })
             return;
 
         try

@@ -163,7 +163,7 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
     private void LeaveFor(Tenure next)
     {
         _succession.EndWatch();
-        context.Health.OnShipped(null);
+        context.Health.OnShippingEnded();
         if (_tenure is Tenure.Writing)
             foreach (var listener in listeners) listener.Tell(new ShippingEnded());
         _tenure = next;
@@ -305,7 +305,7 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
     {
         var piece = step.Writer.Append(step.Entries, time, step.Round.State);
         context.Succeed(BackupJob.Log);
-        context.Health.OnShipped(piece);
+        context.Health.OnShipped(piece, step.Writer.After);
         foreach (var listener in listeners) listener.Tell(new Shipped(piece));
         if (_tenure is Tenure.Writing) LargeTarget.WriteNote(context);
     }

@@ -1,4 +1,5 @@
 using RaftAkka.Backups;
+using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
 using RaftAkka.Targets;
 
@@ -23,6 +24,9 @@ internal sealed class PieceWriter(
     private PieceName? _last;
 
     public HistoryId History => history;
+
+    /// <summary>The entry after which this writer has begun.</summary>
+    public LogIndex After { get; } = end.Id.Index;
 
     public LogPosition End { get; private set; } = end;
 

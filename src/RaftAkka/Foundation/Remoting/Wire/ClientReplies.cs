@@ -135,6 +135,8 @@ internal static class ClientReplies
         IsSpare = message.IsSpare,
         IsContradicted = message.IsContradicted,
         LastRestorable = message.LastRestorable?.ToUnixTimeMilliseconds() ?? 0,
+        LastFullBackup = message.LastFullBackup?.ToUnixTimeMilliseconds() ?? 0,
+        Clock = message.Clock?.ToUnixTimeMilliseconds() ?? 0,
         Address = message.Address,
         Groups = { message.Groups.Take(WireLimits.GroupsMax).Select(group => group.Value) },
         Unheard = { message.Unheard.Select(server => server.Value) },
@@ -168,6 +170,8 @@ internal static class ClientReplies
         IsSpare = proto.IsSpare,
         IsContradicted = proto.IsContradicted,
         LastRestorable = Fields.Time(manifest, "the last restorable moment", proto.LastRestorable),
+        LastFullBackup = Fields.Time(manifest, "the last full backup", proto.LastFullBackup),
+        Clock = Fields.Time(manifest, "the clock", proto.Clock),
         Address = Fields.Text(manifest, "the address", proto.Address),
         Groups = [.. Fields.Texts(manifest, "a group", "groups", proto.Groups, WireLimits.GroupsMax)
             .Select(group => Fields.Group(manifest, "a group", group))],

@@ -81,6 +81,9 @@ internal static class Instruments
             "raft.backup.age", "s", "The age of the last restorable moment that the server knows of.",
             sample => sample.BackupAge);
         Observe(
+            "raft.backup.full.age", "s", "The age of the last verified full backup that the server knows of.",
+            sample => sample.FullBackupAge);
+        Observe(
             "raft.failures.tolerated", "{failure}",
             "On the leader, how many servers may stop, if the followers hear each other.",
             sample => sample.FailuresTolerated);

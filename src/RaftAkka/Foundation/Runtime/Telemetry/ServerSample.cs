@@ -36,6 +36,8 @@ internal sealed record ServerSample
     /// <summary>The age of the last restorable moment, in seconds; null without backups.</summary>
     public long? BackupAge { get; init; }
 
+    public long? FullBackupAge { get; init; }
+
     /// <summary>Null unless the server leads.</summary>
     public int? FailuresTolerated { get; init; }
 

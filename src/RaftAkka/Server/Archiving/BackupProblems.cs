@@ -1,0 +1,65 @@
+using RaftAkka.Backups;
+using RaftAkka.Settings;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Server.Archiving;
+
+/// <summary>Says what is wrong with a cluster's backups, for the status and the health checks.</summary>
+internal sealed class BackupProblems(BackupHealth health, RaftNodeSettings settings, DateTimeOffset now)
+{
+    private readonly Reach? _reach = health.Reach;
+
+    /// <summary>Says that the last restorable write is too old; null if it is not.</summary>
+    private string? Lag
+    {
+        get
+        {
+            // A server that does not write learns of new pieces only with its next listing.
+            var unseen = health.IsWriter ? TimeSpan.Zero : health.ListingInterval;
+            var limit = (3 * settings.BackupLossMax) + unseen;
+            if (health.Age <= limit || health.Uptime <= limit) return null;
+
+            var facts = _reach is { Piece.Time: var last }
+                ? $"The last restorable moment that this server finds in {health.Location} is "
+                    + $"{BackupCatalogue.Text(last)}, {(long)health.Age.TotalSeconds} s ago. The loss of all "
+                    + "volumes would cost the writes since then."
+                : $"This server finds no restorable backup of its cluster in {health.Location}.";
+            return health.IsWriter || health.Failures.Any() || health.RefusalOfLatest is not null
+                ? facts
+                : $"{facts} If the leader reports no problem, check that it runs 0.4.0 or later with "
+                    + "the same raft.backup.target, and that all servers share a folder.";
+        }
+    }
+
+    /// <summary>Says that full backups have stopped, as they do if an upload hangs; null if not.</summary>
+    private string? Overdue =>
+        _reach is not null && health.FullBackupAge > 2 * (settings.BackupInterval + health.ListingInterval)
+            ? $"The last verified full backup in {health.Location} is from "
+                + $"{BackupCatalogue.Text(_reach.Full.Time)}, more than twice raft.backup.interval ago. "
+                + "Until the next, restores are slower and nothing expires."
+            : null;
+
+    private string? FuturePiece => _reach?.Piece.Time - now is { } lead && lead > BackupLog.ClockErrorMax
+        ? $"The last backup in {health.Location} has a time {(long)lead.TotalSeconds} s after this server's "
+            + "clock. Its leader's clock was wrong, or this one is. Synchronize the clocks."
+        : null;
+
+    /// <param name="knowsLeader">
+    /// Without a leader there are no writes to lose, and the cluster has a more urgent problem.
+    /// </param>
+    public IEnumerable<Problem> All(bool knowsLeader)
+    {
+        var code = ProblemCode.Backup;
+        foreach (var failure in health.Failures) yield return code.Degraded(failure);
+        if (health.RefusalOfLatest is { } refusal)
+            yield return code.Degraded($"A restore of latest from {health.Location} is refused. {refusal}");
+        if (knowsLeader && (Lag ?? Overdue) is { } late) yield return code.Degraded(late);
+        if (FuturePiece is { } future) yield return code.Degraded(future);
+
+        // A doubt that has ended stays until its backups expire, and needs no operator.
+        if (health.LastDoubt is { Until: null } open)
+            yield return code.Degraded($"{open} A restore of latest still works. Synchronize the clocks.");
+        else if (health.LastDoubt is { } ended)
+            yield return code.Notice($"{ended}");
+    }
+}

@@ -1,0 +1,80 @@
+using RaftAkka.Backups;
+using RaftAkka.TestKit.Engine;
+using RaftAkka.Testing.Disks;
+
+namespace RaftAkka.Simulation.Scenarios;
+
+/// <summary>The status tells what a restore would reach.</summary>
+public sealed class BackupStatus
+{
+    private readonly BackupStory _cluster = new BackupStory().Started().IsBackedUp();
+
+    private Story Story => _cluster.Story;
+
+    [Fact]
+    public void A_gap_ends_the_restorable_time_although_later_pieces_are_stored()
+    {
+        Story.Puts("ann", "a", times: 4, pause: Story.Second);
+        var lost = _cluster.Catalogue.LatestRun!.Pieces.Where(piece => piece.HasEntries).SkipLast(1).Last();
+        _cluster.Target.Fails = (step, name) =>
+            step == TargetStep.Begin && BackupName.Parse(name) is FullBackupName;
+
+        _cluster.Target.Delete(lost.Path, default);
+        Story.Puts("ann", "a", times: 10, pause: Story.Second);
+
+        var until = _cluster.Catalogue.Ranges.Last().Until;
+        Assert.True(until < lost.Time);
+        Assert.All(_cluster.World.Servers, one => Assert.Equal(until, _cluster.StatusOf(one).LastRestorable));
+        Assert.Contains("latest from memory is refused", _cluster.LeadersProblems, StringComparison.Ordinal);
+        Assert.Contains("would cost the writes", _cluster.LeadersProblems, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_full_backup_counts_only_when_it_is_verified()
+    {
+        var cluster = new BackupStory();
+        cluster.Target.Fails = (step, name) =>
+            step == TargetStep.Open && BackupName.Parse(name) is FullBackupName;
+        cluster.Started().RunFor(seconds: 3);
+        Assert.NotEmpty(cluster.Catalogue.Head!.FullBackups);
+        Assert.Null(cluster.StatusOf(cluster.Story.Leader).LastRestorable);
+        Assert.Null(cluster.StatusOf(cluster.Story.Leader).LastFullBackup);
+
+        cluster.Target.Fails = (_, _) => false;
+
+        var full = cluster.IsBackedUp().Catalogue.Head!.FullBackups[^1];
+        Assert.Equal(full.Time, cluster.StatusOf(cluster.Story.Leader).LastFullBackup);
+    }
+
+    [Fact]
+    public void A_leaders_clock_that_goes_back_shows_with_its_next_piece_and_after_it_is_set_right()
+    {
+        var host = Story.Leader.Host!;
+        var sound = SimulatedClock.Epoch + _cluster.World.Loop.Now;
+
+        host.CalendarOffset = TimeSpan.FromMinutes(-1);
+        Story.Puts("ann", "a", times: 1, pause: Story.Second);
+        Assert.Contains("clock was wrong", _cluster.LeadersProblems, StringComparison.Ordinal);
+        Assert.Equal(
+            _cluster.Catalogue.Ranges.LastOrDefault()?.Until, _cluster.StatusOf(Story.Leader).LastRestorable);
+
+        host.CalendarOffset = TimeSpan.Zero;
+        Story.Puts("ann", "a", times: 8, pause: Story.Second);
+        Assert.Contains("clock was wrong", _cluster.LeadersProblems, StringComparison.Ordinal);
+        Assert.True(_cluster.StatusOf(Story.Leader).LastRestorable > sound + Story.Second);
+    }
+
+    [Fact]
+    public void Backups_from_a_clock_that_is_ahead_are_named_and_do_not_hide_that_they_have_stopped()
+    {
+        Story.Leader.Host!.CalendarOffset = TimeSpan.FromHours(1);
+        Story.Puts("ann", "a", times: 7, pause: Story.Second);
+        _cluster.Target.Fails = (step, _) => step == TargetStep.Begin;
+
+        _cluster.RunFor(seconds: 17);
+
+        var problems = _cluster.ProblemsOf(Story.Followers[0]);
+        Assert.Contains("after this server's clock", problems, StringComparison.Ordinal);
+        Assert.Contains("would cost the writes", problems, StringComparison.Ordinal);
+    }
+}
