@@ -68,6 +68,16 @@ internal sealed class GroupVerbs(ToolConsole console)
         return WithGroupOptions(verb);
     });
 
+    public Verb TakeBackups()
+    {
+        var options = new ClientOptions(ClientVerb.Cluster);
+        var verb =
+            BackupsTakeVerb.Describe($"{JournalProgram.Name} backups take --seed 127.0.0.1:4051", options);
+        verb.Description += BothGroups;
+        verb.SetAction((line, stop) => TakeBackupsAsync(options.Target(line), options.IsJson(line), stop));
+        return WithGroupOptions(verb);
+    }
+
     private static T WithGroupOptions<T>(T verb) where T : Command
     {
         foreach (var inner in verb.Subcommands) WithGroupOptions(inner);
@@ -140,6 +150,23 @@ internal sealed class GroupVerbs(ToolConsole console)
         {
             MayLackGroup = found.MayLackGroup,
         });
+    }
+
+    private async Task<int> TakeBackupsAsync(ClientTarget target, bool isJson, CancellationToken stop)
+    {
+        await using var finder = new GroupFinder(target, console);
+        var clients = (await RequireGroupsAsync(finder, "No backup was ordered.", stop)).Clients;
+        ServerGroup[] groups = [.. clients.Select(ServerGroup.Of)];
+        var outcomes = new GroupOutcomes(groups, isJson, console);
+        foreach (var (group, client) in groups.Zip(clients))
+            await outcomes.ChangeAsync(group, async () =>
+            {
+                var name = await BackupsTakeVerb.RunAsync(client.Client, target.Timeout, stop);
+                return new GroupOutcome(
+                    () => console.Out.WriteLine(BackupsTakeVerb.Text(name)), BackupsTakeVerb.Json(name));
+            });
+        outcomes.Write();
+        return ExitCode.Done;
     }
 
     // The journal comes before the search, because its call waits for servers that have yet to start.

@@ -38,7 +38,7 @@ internal static class JournalProgram
             [
                 node, groups.Init(), groups.Status(), .. groups.Members(useMembers),
                 CheckVerb.Make(console, machine, Name), DirectoryVerbs.Inspect(console),
-                groups.Backup(), BackupsVerbs.Make(console, Name, machine),
+                groups.Backup(), BackupsVerbs.Make(console, Name, machine, groups.TakeBackups()),
                 new RestoreVerb(console).Make(), DirectoryVerbs.Recover(console),
                 read.Ids(), read.Events(), read.Snapshots(), read.LastOffset(), ReminderVerb.Make(console),
                 new ProjectionVerbs(console).Make(), new ViewVerbs(console).Make(),

@@ -53,7 +53,7 @@ internal sealed class CommandLine
         _root.Add(CheckVerb.Make(console, Node.NodeMachine.Store, "raftakka"));
         _root.Add(DataVerbs.Inspect(console));
         _root.Add(DataVerbs.Restore(console));
-        _root.Add(BackupsVerbs.Make(console, "raftakka", journal: null));
+        _root.Add(BackupsVerbs.Make(console, "raftakka", journal: null, BackupsTakeVerb.Make(console)));
         _root.Add(RecoverVerb.Make(console));
         _root.Add(CertificateVerbs.Make(console));
         _root.Add(BenchVerb.Make(services));

@@ -15,7 +15,7 @@ internal static class ClientForgeries
     private static readonly Dictionary<Type, Func<Forger, IClientRequest>> ByType = new Func<Forger, IClientRequest>[]
     {
         Connect, Alive, Goodbye, Register, Commands, Queries, Status, Members, Change, Hand, Snapshot, Backup, More, Denied,
-        Verify, Init,
+        Verify, Init, Order,
     }.ToDictionary(forge => forge.Method.ReturnType);
 
     /// <summary>The types of messages that can be forged.</summary>
@@ -63,6 +63,8 @@ internal static class ClientForgeries
 
     private static VerifyReplicas Verify(Forger forger) =>
         new(Another, forger.World.Group, forger.Server(), Force: true);
+
+    private static OrderFullBackup Order(Forger forger) => new(Another, forger.World.Group, Id: 1);
 
     private static InitCluster Init(Forger forger) => new(forger.World.Cluster, forger.World.Group);
 

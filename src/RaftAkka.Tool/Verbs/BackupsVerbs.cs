@@ -16,11 +16,13 @@ internal static class BackupsVerbs
     /// <param name="console">The console.</param>
     /// <param name="program">The program's name.</param>
     /// <param name="journal">Its journal, if it has one.</param>
-    public static Command Make(ToolConsole console, string program, NodeMachine? journal) =>
-        new("backups", "Shows and checks the backups that a cluster has taken by itself. Changes nothing.")
+    /// <param name="take">Its verb that asks for a full backup.</param>
+    public static Command Make(ToolConsole console, string program, NodeMachine? journal, Verb take) =>
+        new("backups", "Lists, checks and takes the backups in a cluster's target.")
         {
             BackupsListVerb.Make(console, program, journal),
             BackupsCheckVerb.Make(console, program, journal),
+            take,
         };
 
     /// <summary>Whether an argument names a target, and so no backup file.</summary>

@@ -210,6 +210,9 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
             case VerifyCall call:
                 Context.ActorOf(VerifyRequest.Props(call, settings, servers, [.. map.LeaderFirst]));
                 break;
+            case FullBackupCall call:
+                Context.ActorOf(FullBackupRequest.Props(call, settings, servers, [.. map.LeaderFirst]));
+                break;
             case InitCall call: Context.ActorOf(InitRequest.Props(call, settings, servers)); break;
             case BackupCall call: Context.ActorOf(BackupDownload.Props(call, settings, servers)); break;
             case MembersCall call: Context.ActorOf(MembershipRequest.Props(call, settings, servers, [.. map.LeaderFirst])); break;

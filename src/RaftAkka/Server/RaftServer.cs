@@ -180,6 +180,15 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
 
     private void BecomeFollower() => Enter(new Follower(_context, leader: null));
 
+    // The client repeats its order to the next leader.
+    private void OnOrder(OrderFullBackup order)
+    {
+        if (_role.Name != ServerRole.Leader) return;
+
+        Sender.Tell(Server.Parts.Archive?.Order(order.Id) ?? new FullBackupProgress(
+            Server.Id, FullBackupStage.Failed, "It has no raft.backup.target. Set one on all servers."));
+    }
+
     // A follower without a leader starts over, because late votes could still elect it.
     private void OnRetire()
     {
@@ -292,6 +301,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
             case TakeSnapshot { PurgesThrough: { } through }: _purges.OnRequest(through, Sender); return true;
             case TakeSnapshot: _context.Snapshots.OnRequest(Sender); return true;
             case VerifyReplicas: return true;   // The client repeats it to the next leader.
+            case OrderFullBackup order: OnOrder(order); return true;
             case RequestBackupSnapshot: _context.Snapshots.OnBackupRequest(Sender); return true;
             case AskStatus ask:
                 var status = ServerReports.Status(_context, _role, _backups);

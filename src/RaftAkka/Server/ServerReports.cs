@@ -30,6 +30,7 @@ internal static class ServerReports
             Healing = Healing(context),
             LastRestorable = backups?.Reach?.Moment,
             LastFullBackup = backups?.Reach?.Full.Time,
+            TakesBackupOrders = true,
             Clock = backups is null ? null : server.CalendarTime,
             IsContradicted = context.Identity.Contradiction.Problem is not null,
             FailuresTolerated = state.HasCommittedInTerm ? role.Tolerance?.Failures : null,

@@ -1,4 +1,5 @@
 using RaftAkka.Backups;
+using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.TestKit.Engine;
 using RaftAkka.Testing.Disks;
 
@@ -76,5 +77,43 @@ public sealed class BackupStatus
         var problems = _cluster.ProblemsOf(Story.Followers[0]);
         Assert.Contains("after this server's clock", problems, StringComparison.Ordinal);
         Assert.Contains("would cost the writes", problems, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Each_order_gets_one_new_full_backup_although_the_cluster_is_idle()
+    {
+        var (first, second) = (Order(id: 1), Order(id: 2));
+
+        Assert.Equal(first, Order(id: 1));
+        Assert.Equal(FullBackupStage.Verified, second.Stage);
+        Assert.Equal(
+            [first.Facts, second.Facts],
+            _cluster.Catalogue.Head!.FullBackups.Skip(1).Select(full => full.Path));
+    }
+
+    [Theory, InlineData("full-", "the full backup fails"), InlineData("log-", "the backup of the log")]
+    public void An_order_learns_why_it_has_failed(string failing, string why)
+    {
+        _cluster.Target.Fails = (step, name) =>
+            step == TargetStep.Begin && name.Contains(failing, StringComparison.Ordinal);
+        _cluster.RunFor(seconds: 1);
+
+        var progress = Order(id: 1);
+
+        Assert.Equal(FullBackupStage.Failed, progress.Stage);
+        Assert.Contains(why, progress.Facts, StringComparison.Ordinal);
+    }
+
+    private FullBackupProgress Order(long id)
+    {
+        FullBackupProgress? last = null;
+        for (var i = 0; i < 8 && last?.Stage is not (FullBackupStage.Verified or FullBackupStage.Failed); i++)
+        {
+            var order = new OrderFullBackup(_cluster.World.Cluster, _cluster.World.Group, id);
+            Story.Leader.Ask(order, answer => last = (FullBackupProgress)answer);
+            _cluster.RunFor(seconds: 0.25);
+        }
+
+        return last!;
     }
 }

@@ -29,6 +29,7 @@ public sealed class RolesOfRequestsTests
         ["InitCluster"] = "admin",
         ["TransferLeadership"] = "admin",
         ["TakeSnapshot"] = "admin",
+        ["OrderFullBackup"] = "admin",
         ["VerifyReplicas"] = "admin",
         ["OpenBackup"] = "admin",
         ["ContinueBackup"] = "admin",

@@ -103,6 +103,8 @@ internal static class WireMessages
         },
         new InitCluster(new("orders"), new("raft")),
         new InitAnswer(new("node-1"), InitOutcome.Waiting, "no answer"),
+        new OrderFullBackup(new("orders"), new("raft"), 7),
+        new FullBackupProgress(new("node-1"), FullBackupStage.Verified, "raft/full"),
     ];
 
     /// <summary>

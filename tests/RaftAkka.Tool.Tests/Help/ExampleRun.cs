@@ -88,7 +88,7 @@ internal sealed partial class ExampleRun : IDisposable
         Program,
         ValueOf("--cluster") ?? (Program == BothTools.Store || Has("--config") ? "demo" : "journal"),
         ValueOf("--server") ?? "n1",
-        Verb is "import" or "erase" or "purge" ? Verb : null);
+        Verb is "import" or "erase" or "purge" or "backups" ? Verb : null);
 
     private async Task<Called> RunWithFilesAsync()
     {
@@ -122,7 +122,7 @@ internal sealed partial class ExampleRun : IDisposable
         if (ValueOf("--port") is { } port) words[words.IndexOf("--port") + 1] = WithOwnPorts($":{port}")[1..];
 
         var paths = ArgumentRules.Paths(_parsed).Select(given => given.Path).ToList();
-        if (Verb == "backups") paths.Add(_parsed.GetRequiredValue<string>("TARGET"));
+        if (Verb == "backups" && !Has("take")) paths.Add(_parsed.GetRequiredValue<string>("TARGET"));
         if (Has("--")) paths.Add(ValueOf("--")!);
         foreach (var path in paths) words[_words.LastIndexOf(path)] = await PrepareAsync(path);
 
@@ -146,7 +146,7 @@ internal sealed partial class ExampleRun : IDisposable
         if (isBucket) Assert.NotNull(S3Address.Parse(path));
 
         var local = _folder[path.Replace("://", "/", StringComparison.Ordinal).TrimStart('/')];
-        if (isBucket || Verb == "backups")
+        if (isBucket || (Verb == "backups" && !Has("take")))
         {
             using var target = new FolderTarget(Directory.CreateDirectory(local).FullName);
             new SampleBackups(target).WriteAll();

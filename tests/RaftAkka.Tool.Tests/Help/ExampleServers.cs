@@ -35,6 +35,7 @@ public sealed class ExampleServers : IAsyncLifetime, IDisposable
             raft {
               cluster-id = {{server.Cluster}}, id = {{server.Id}}, data-directory = data-{{port}}
               members = [{ id = {{server.Id}}, address = "127.0.0.1:{{port}}" }]
+              backup.target = {{(server.Purpose == "backups" ? $"backups-{port}" : "off")}}
             }
             """);
         var ready = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -44,7 +45,7 @@ public sealed class ExampleServers : IAsyncLifetime, IDisposable
         _running.Add(running);
         if (await Task.WhenAny(ready.Task, running) == running) Assert.Fail((await running).Error);
 
-        if (server is { Program: BothTools.Journal, Purpose: not "import" })
+        if (server is { Program: BothTools.Journal, Purpose: not ("import" or "backups") })
         {
             ExampleData.WriteExport(_folder[$"{port}.jsonl"]);
             await BothTools.PrepareAsync(

@@ -140,8 +140,9 @@ internal static class JsonFields
         foreach (var name in new BackupName[] { full, full.Verified, piece })
             File.WriteAllBytes(Path.Combine(target.FullName, name.Path), []);
 
-        var fields = Printed("backups-list", console => BackupsVerbs.Make(console, "raftakka", journal: null)
-            .Parse(["list", target.FullName, "--json"]).Invoke());
+        var fields = Printed("backups-list", console =>
+            BackupsListVerb.Make(console, "raftakka", journal: null)
+                .Parse([target.FullName, "--json"]).Invoke());
         target.Delete(recursive: true);
         return fields;
     }

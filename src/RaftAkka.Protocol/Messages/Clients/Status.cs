@@ -118,6 +118,9 @@ public sealed record ServerStatus(
     /// <summary>The server's calendar time. Null without a backup target, and before 0.5.0.</summary>
     internal DateTimeOffset? Clock { get; init; }
 
+    /// <summary>Whether the server knows <see cref="OrderFullBackup"/>. False before 0.5.0.</summary>
+    internal bool TakesBackupOrders { get; init; }
+
     /// <summary>The members that have long left the server's probes unanswered.</summary>
     internal IReadOnlyList<ServerId> Unheard { get; init; } = [];
 

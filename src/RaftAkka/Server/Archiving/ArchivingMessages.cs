@@ -73,5 +73,11 @@ internal sealed record TakeFullBackup(HistoryId History) : INoSerializationVerif
 /// <summary>Asks to read a full backup back. Answered with <see cref="FullBackupEnded"/>.</summary>
 internal sealed record VerifyFullBackup(FullBackupName Name) : INoSerializationVerificationNeeded;
 
-/// <summary>The work on a full backup is done, has failed, or was given up before its upload.</summary>
-internal sealed record FullBackupEnded(bool HasFailed) : INoSerializationVerificationNeeded;
+/// <summary>The work on a full backup is done, has failed, or was given up.</summary>
+/// <param name="Verified">The backup if it is done.</param>
+/// <param name="Failure">Why it has failed; null if it has not.</param>
+internal sealed record FullBackupEnded(FullBackupName? Verified, string? Failure)
+    : INoSerializationVerificationNeeded;
+
+/// <summary>One of the <see cref="FullBackupOrders"/> waits.</summary>
+internal sealed record FullBackupOrdered : INoSerializationVerificationNeeded;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Backups;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Server.State;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
@@ -15,8 +16,9 @@ internal sealed class BackupActors(IActorContext node, RaftNodeSettings settings
 {
     private readonly CancellationTokenSource _stopping = new();
     private readonly ITimeProvider _clock = node.System.Scheduler;
+    private readonly FullBackupOrders _orders = new();
     private volatile SnapshotLoan? _loan;
-    private volatile IActorRef[] _hurried = [];
+    private volatile IActorRef _keeper = ActorRefs.Nobody;
 
     public BackupHealth Health { get; } = new(settings, target.Location, node.System.Scheduler);
 
@@ -36,7 +38,24 @@ internal sealed class BackupActors(IActorContext node, RaftNodeSettings settings
 
     public void Hurry()
     {
-        foreach (var actor in _hurried) actor.Tell(new HurryUp());
+        Shipper.Tell(new HurryUp());
+        _keeper.Tell(new HurryUp());
+    }
+
+    public FullBackupProgress Order(long id)
+    {
+        var (stage, facts) = _orders.Place(id);
+        if (stage != FullBackupStage.Waiting) return new(settings.Server, stage, facts);
+
+        // A full backup needs the log, and begins with a listing.
+        if ((Health.FailureOf(BackupJob.Log) ?? Health.FailureOf(BackupJob.Listing)) is { } failure)
+        {
+            _orders.Move(stage, FullBackupStage.Failed, failure);
+            return new(settings.Server, FullBackupStage.Failed, failure);
+        }
+
+        _keeper.Tell(new FullBackupOrdered());
+        return new(settings.Server, stage, facts);
     }
 
     public bool RecallSnapshotBefore(LogIndex newest) =>
@@ -58,9 +77,8 @@ internal sealed class BackupActors(IActorContext node, RaftNodeSettings settings
         Stop = start(Props.Create(() => new BackupStop(context, this)), "backup-finish");
         _loan = new SnapshotLoan(WaitMax, _stopping.Token);
         var full = start(FullBackups.Props(context, store, _loan), "backup-full");
-        var keeper = start(BackupKeeper.Props(context, full), "backup-keeper");
-        Shipper = start(LogShipper.Props(context, log, [full, keeper, Stop]), "backup-log");
-        _hurried = [Shipper, keeper];
+        _keeper = start(BackupKeeper.Props(context, full, _orders), "backup-keeper");
+        Shipper = start(LogShipper.Props(context, log, [full, _keeper, Stop]), "backup-log");
     }
 
     /// <summary>Call when all actors have stopped.</summary>

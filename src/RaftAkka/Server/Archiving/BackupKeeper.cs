@@ -2,6 +2,7 @@ using Akka.Actor;
 using RaftAkka.Backups;
 using RaftAkka.Dispatch;
 using RaftAkka.Log;
+using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Snapshots;
 using RaftAkka.Telemetry;
 
@@ -12,7 +13,8 @@ namespace RaftAkka.Server.Archiving;
 /// server writes there, it also asks for the full backups that are due, and deletes what has expired. It
 /// keeps nothing that a listing does not tell, so the next leader continues the same schedule.
 /// </summary>
-internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBackups) : UntypedActor
+internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBackups, FullBackupOrders orders)
+    : UntypedActor
 {
     // Each attempt may cost a snapshot and a whole upload, so each failure doubles the pause before the next.
     private const int DoublingsMax = 7;
@@ -29,8 +31,8 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
     private TimeSpan _pausesUntil;
     private TimeSpan _hurriesFrom;
 
-    public static Props Props(ArchivingContext context, IActorRef fullBackups) =>
-        Akka.Actor.Props.Create(() => new BackupKeeper(context, fullBackups))
+    public static Props Props(ArchivingContext context, IActorRef fullBackups, FullBackupOrders orders) =>
+        Akka.Actor.Props.Create(() => new BackupKeeper(context, fullBackups, orders))
             .WithDispatcher(SnapshotWriter.Dispatcher);
 
     private static IScheduler Scheduler => Context.System.Scheduler;
@@ -50,10 +52,14 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
             case HurryUp: OnHurryUp(); break;
             case ShippingEnded:
                 _shipping = null;
+                orders.DropWaiting();
                 context.Health.Forget(BackupJob.Retention);
                 ListNow();   // The target may have lost pieces.
                 break;
-            case FullBackupEnded ended: OnFullBackupEnded(ended.HasFailed); break;
+            case FullBackupEnded ended: OnFullBackupEnded(ended); break;
+            case FullBackupOrdered:
+                if (_shipping is not null && !_awaitsFullBackup && orders.HasWaiting) ListNow();
+                break;
             default: Unhandled(message); break;
         }
     }
@@ -139,7 +145,15 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
 
     private void RequestFullBackup(BackupHistory head, LogRun run)
     {
-        if (!_hasShipped || _awaitsFullBackup || Scheduler.MonotonicClock < _pausesUntil) return;
+        if (!_hasShipped || _awaitsFullBackup) return;
+        if (orders.HasWaiting)
+        {
+            orders.Move(FullBackupStage.Waiting, FullBackupStage.Running);
+            Request(new TakeFullBackup(head.Id));
+            return;
+        }
+
+        if (Scheduler.MonotonicClock < _pausesUntil) return;
 
         // A leader may have stopped between an upload and its verification. But the object may be unreadable.
         var check =
@@ -173,8 +187,14 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
             || head.Objects.Any(name => name.Time > latest && name.Last.Index > recent.Last.Index);
     }
 
-    private void OnFullBackupEnded(bool hasFailed)
+    private void OnFullBackupEnded(FullBackupEnded ended)
     {
+        var hasFailed = ended.Failure is not null;
+        var stage = ended.Verified is not null ? FullBackupStage.Verified
+            : hasFailed ? FullBackupStage.Failed
+            : FullBackupStage.Waiting;
+        orders.Move(FullBackupStage.Running, stage, ended.Verified?.Path ?? ended.Failure ?? "");
+        if (_shipping is null) orders.DropWaiting();
         if (!hasFailed && _shipping is not null) context.Attempt(BackupJob.Listing, WarnOfOwnDisk);
         _awaitsFullBackup = false;
         _failures = hasFailed ? _failures + 1 : 0;

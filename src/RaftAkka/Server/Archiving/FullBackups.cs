@@ -125,7 +125,7 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store,
             context.Settings.Server, job.Name, context.Target.Location, job.Bytes);
         context.Succeed(BackupJob.FullBackup);
         loan.OnVerified();
-        End(hasFailed: false);
+        End(hasFailed: false, verified: job.Name);
     }
 
     private void Pause(Job job, CommitState state)
@@ -170,10 +170,11 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store,
         End(hasFailed: true);
     }
 
-    private void End(bool hasFailed)
+    private void End(bool hasFailed, FullBackupName? verified = null)
     {
         _job!.Close();
-        _job.Requester.Tell(new FullBackupEnded(hasFailed));
+        var failure = hasFailed ? context.Health.FailureOf(BackupJob.FullBackup) ?? "It has failed." : null;
+        _job.Requester.Tell(new FullBackupEnded(verified, failure));
         _job = null;
         if (_shippedTo is null) context.Health.Forget(BackupJob.FullBackup);   // The next leader tries again.
     }

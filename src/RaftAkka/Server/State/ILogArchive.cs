@@ -1,4 +1,5 @@
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Messages.Clients;
 
 namespace RaftAkka.Server.State;
 
@@ -13,6 +14,9 @@ internal interface ILogArchive
 
     /// <summary>Makes a leader store its log now, and any other server look at the target.</summary>
     void Hurry();
+
+    /// <summary>Handles an <see cref="OrderFullBackup"/> on the leader.</summary>
+    FullBackupProgress Order(long id);
 
     /// <summary>
     /// Call while a purge has to delete the snapshots before an entry. A full backup that reads one of them

@@ -22,6 +22,7 @@ internal static class RequiredRoles
         [typeof(TransferLeadership)] = Roles.Admin,
         [typeof(TakeSnapshot)] = Roles.Admin,
         [typeof(VerifyReplicas)] = Roles.Admin,
+        [typeof(OrderFullBackup)] = Roles.Admin,
         [typeof(OpenBackup)] = Roles.Admin,
         [typeof(ContinueBackup)] = Roles.Admin,
     }.ToFrozenDictionary();

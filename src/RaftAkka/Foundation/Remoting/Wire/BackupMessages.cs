@@ -46,6 +46,33 @@ internal static class BackupMessages
     public static ContinueBackup FromProto(string manifest, Proto.ContinueBackup proto) => new(
         Fields.Number(manifest, "the offset", proto.Offset));
 
+    public static IMessage ToProto(OrderFullBackup message) => new Proto.OrderFullBackup
+    {
+        Cluster = message.Cluster.Value,
+        Group = message.Group.Value,
+        Id = message.Id,
+    };
+
+    public static OrderFullBackup FromProto(string manifest, Proto.OrderFullBackup proto) => new(
+        Fields.Cluster(manifest, "the cluster", proto.Cluster),
+        Fields.Group(manifest, "the group", proto.Group),
+        Fields.Number(manifest, "the id", proto.Id));
+
+    public static IMessage ToProto(FullBackupProgress message) => new Proto.FullBackupProgress
+    {
+        Server = message.Server.Value,
+        Stage = (int)message.Stage,
+        Facts = Fields.CutText(message.Facts),
+    };
+
+    // A stage of a later release is not the end.
+    public static FullBackupProgress FromProto(string manifest, Proto.FullBackupProgress proto) => new(
+        Fields.Server(manifest, "the server", proto.Server),
+        proto.Stage is >= 0 and <= (int)FullBackupStage.Verified
+            ? (FullBackupStage)proto.Stage
+            : FullBackupStage.Running,
+        Fields.Text(manifest, "the facts", proto.Facts));
+
     // The bytes need no copy, because the sender created them for this message.
     public static IMessage ToProto(BackupChunk message) => new Proto.BackupChunk
     {

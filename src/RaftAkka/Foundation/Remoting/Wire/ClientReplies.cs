@@ -137,6 +137,7 @@ internal static class ClientReplies
         LastRestorable = message.LastRestorable?.ToUnixTimeMilliseconds() ?? 0,
         LastFullBackup = message.LastFullBackup?.ToUnixTimeMilliseconds() ?? 0,
         Clock = message.Clock?.ToUnixTimeMilliseconds() ?? 0,
+        TakesBackupOrders = message.TakesBackupOrders,
         Address = message.Address,
         Groups = { message.Groups.Take(WireLimits.GroupsMax).Select(group => group.Value) },
         Unheard = { message.Unheard.Select(server => server.Value) },
@@ -172,6 +173,7 @@ internal static class ClientReplies
         LastRestorable = Fields.Time(manifest, "the last restorable moment", proto.LastRestorable),
         LastFullBackup = Fields.Time(manifest, "the last full backup", proto.LastFullBackup),
         Clock = Fields.Time(manifest, "the clock", proto.Clock),
+        TakesBackupOrders = proto.TakesBackupOrders,
         Address = Fields.Text(manifest, "the address", proto.Address),
         Groups = [.. Fields.Texts(manifest, "a group", "groups", proto.Groups, WireLimits.GroupsMax)
             .Select(group => Fields.Group(manifest, "a group", group))],

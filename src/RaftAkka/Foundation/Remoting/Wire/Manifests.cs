@@ -65,6 +65,8 @@ internal static class Manifests
     public const string ReplicasVerified = "vd1";
     public const string InitCluster = "ic1";
     public const string InitAnswer = "ia1";
+    public const string OrderFullBackup = "of1";
+    public const string FullBackupProgress = "fp1";
 
     /// <summary>The manifests of removed messages, with the last release that had them.</summary>
     public static readonly IReadOnlyList<string> Reserved = [];
@@ -126,6 +128,8 @@ internal static class Manifests
         [typeof(Messages.Clients.ReplicasVerified)] = ReplicasVerified,
         [typeof(Messages.Clients.InitCluster)] = InitCluster,
         [typeof(Messages.Clients.InitAnswer)] = InitAnswer,
+        [typeof(Messages.Clients.OrderFullBackup)] = OrderFullBackup,
+        [typeof(Messages.Clients.FullBackupProgress)] = FullBackupProgress,
     }.ToFrozenDictionary();
 
     private static readonly FrozenSet<string> Known = ByType.Values.ToFrozenSet();
