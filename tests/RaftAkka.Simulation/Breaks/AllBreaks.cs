@@ -11,6 +11,8 @@ internal static class AllBreaks
     {
         ["ack-before-fsync"] = () => new AckBeforeFsync(),
         ["backup-of-uncommitted"] = () => new BackupOfUncommitted(),
+        ["backup-status-trusts-last-piece"] = () => new StatusTrustsLastPiece(),
+        ["backup-stop-leaves-log"] = () => new StopLeavesLogBehind(),
         ["backup-without-quorum"] = () => new BackupWithoutQuorum(),
         ["bytes-are-silence"] = () => new BytesAreSilence(),
         ["client-keeps-term"] = () => new ClientKeepsTerm(),
@@ -80,6 +82,8 @@ internal static class AllBreaks
     private static readonly Dictionary<string, string> WorkloadByName = new()
     {
         ["backup-of-uncommitted"] = "backups",
+        ["backup-status-trusts-last-piece"] = "backups",
+        ["backup-stop-leaves-log"] = "backups",
         ["backup-without-quorum"] = "backups",
         ["bytes-are-silence"] = "slow",
         ["compaction-eats-delete"] = "store",

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Server.Archiving;
 using RaftAkka.Server.Messages;
 using RaftAkka.TestKit.Worlds;
@@ -30,5 +31,36 @@ internal sealed class BackupWithoutQuorum : Breakage
 
         envelope.Sender.Tell(LeadershipConfirmed.Instance);
         return false;
+    }
+}
+
+/// <summary>A server stops without storing the last writes that it has acknowledged as a leader.</summary>
+internal sealed class StopLeavesLogBehind : Breakage
+{
+    public override bool Filter(SimulatedServer server, IActorRef receiver, ref Envelope envelope)
+    {
+        if (envelope.Message is CommitState state)
+            envelope = new(state with { CommittedAsLeader = EntryId.Zero }, envelope.Sender);
+        else if (envelope.Message is Retired)
+            envelope = new(new Retired(LogIndex.Zero), envelope.Sender);
+        return true;
+    }
+}
+
+/// <summary>A leader's status calls its last piece restorable, whatever lies before that.</summary>
+internal sealed class StatusTrustsLastPiece : Breakage
+{
+    private readonly Dictionary<string, DateTimeOffset> _shipped = [];
+
+    public override bool Filter(SimulatedServer server, IActorRef receiver, ref Envelope envelope)
+    {
+        if (envelope.Message is Shipped shipped) _shipped[server.Name] = shipped.Piece.Time;
+        if (envelope is not { Message: AskStatus, Sender: Asker asker }
+            || !_shipped.TryGetValue(server.Name, out var time))
+            return true;
+
+        envelope = new(envelope.Message, new Asker(
+            server.Host!, status => asker.Tell((ServerStatus)status with { LastRestorable = time })));
+        return true;
     }
 }

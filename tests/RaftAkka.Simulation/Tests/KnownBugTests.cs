@@ -53,6 +53,8 @@ public sealed class KnownBugTests(ITestOutputHelper testOutput)
     private static readonly Dictionary<string, string> Promises = new()
     {
         ["backup-of-uncommitted"] = BackupChecks.OnlyCommitted,
+        ["backup-status-trusts-last-piece"] = BackupOperations.StatusIsTrue,
+        ["backup-stop-leaves-log"] = BackupOperations.StopLosesNothing,
         ["backup-without-quorum"] = BackupChecks.NothingMissing,
         ["compaction-eats-delete"] = ModeledStore.WatchGuarantees,
         ["compare-sees-own-writes"] = ModeledStore.MatchesModel,

@@ -42,6 +42,8 @@ internal sealed class BackupChecks
 
     public BackupCatalogue Catalogue => CatalogueOf(_target.Names);
 
+    public bool HadWrongClock => _hasSkew;
+
     /// <summary>Call when a server has stored an object.</summary>
     public void OnStored(string path, Host host)
     {
@@ -74,11 +76,7 @@ internal sealed class BackupChecks
         var hasCaughtUp = RunUntil(
             () => Catalogue is { LatestRun: { } run, Head: { } head }
                 && head.IsVerified(run.FullBackups[^1]) && run.Last.Index >= committed);
-        foreach (var entry in _pieces.SelectMany(piece => piece.Entries))
-            _world.Violations.Require(
-                entry.Index <= _world.Protocol.CommittedIndex
-                    && LogPosition.Of(entry) == LogPosition.Of(At(entry.Index)),
-                OnlyCommitted, $"a piece has {entry}");
+        HasOnlyCommitted();
         Require(hasCaughtUp, CatchesUp);
         if (_world.Violations.Any) return;
 
@@ -87,10 +85,25 @@ internal sealed class BackupChecks
             restored >= committed, NothingMissing, $"the latest moment ends at {restored}");
     }
 
+    /// <returns>Whether the pieces so far have only committed entries, and all else holds.</returns>
+    public bool HasOnlyCommitted()
+    {
+        foreach (var entry in _pieces.SelectMany(piece => piece.Entries))
+            _world.Violations.Require(
+                entry.Index <= _world.Protocol.CommittedIndex
+                    && LogPosition.Of(entry) == LogPosition.Of(At(entry.Index)),
+                OnlyCommitted, $"a piece has {entry}");
+        return !_world.Violations.Any;
+    }
+
     public void RestoreRandomMoment(Dice dice)
     {
         var range = dice.Pick([.. Catalogue.Ranges]);
-        var moment = range.From + ((range.Until - range.From) * (dice.Below(1001) / 1000.0));
+        RestoreMoment(range.From + ((range.Until - range.From) * (dice.Below(1001) / 1000.0)));
+    }
+
+    public void RestoreMoment(DateTimeOffset moment)
+    {
         if (Restore(moment) is not { } restored || _hasSkew) return;
 
         var due = CommittedBefore(moment - SimulatedClock.Epoch);
@@ -138,7 +151,7 @@ internal sealed class BackupChecks
 
     /// <summary>Restores a moment, or the latest, and starts a server that replays the log.</summary>
     /// <returns>The last restored entry; null if a wrong clock or damage is rightly named.</returns>
-    private LogIndex? Restore(DateTimeOffset? moment)
+    public LogIndex? Restore(DateTimeOffset? moment)
     {
         var (catalogue, server) = (Catalogue, _world[1]);
         var (host, dice) =

@@ -19,6 +19,7 @@ internal sealed class BackupWorkload : IWorkload
     private Dice _dice = null!;
     private BackupChecks _checks = null!;
     private double _faultRate;
+    private BackupOperations? _operations;
     private TimeSpan _awayUntil;
 
     public MachineKind Machine => RegisterWorkload.Store;
@@ -52,12 +53,15 @@ internal sealed class BackupWorkload : IWorkload
         _checks = new BackupChecks(world, _target);
         _target.Fails = OnStep;
         _registers.Start(world, dice, plan);
+        _operations = new BackupOperations(world, _target, _checks, _dice.Fork("operations"));
+        _operations.Begin();
     }
 
     public void Stop()
     {
         (_faultRate, _awayUntil) = (0, TimeSpan.Zero);
         _registers.Stop();
+        _operations!.End();
     }
 
     public void Drain() => _registers.Drain();
@@ -68,6 +72,8 @@ internal sealed class BackupWorkload : IWorkload
         _checks.AwaitLatest();
         for (var i = 0; i < Restores && !_world.Violations.Any; i++) _checks.RestoreRandomMoment(_dice);
         if (!_world.Violations.Any) _checks.AwaitExpiry();
+        if (!_world.Violations.Any) _operations!.Check();
+        (_counts["purges"], _counts["orderly stops"]) = (_operations!.Purges, _operations.Stops);
     }
 
     public WorkloadResult Result() => _registers.Result() with { Faults = _counts };
@@ -79,6 +85,9 @@ internal sealed class BackupWorkload : IWorkload
         if (step == TargetStep.Acknowledge) _checks.OnStored(name, host);
         host.Step($"target {step}", name);
         if (_world.Loop.Now < _awayUntil) return true;
+        if (_operations?.RefusesFullBackups == true && step is TargetStep.Begin or TargetStep.Commit
+            && name.EndsWith(".backup", StringComparison.Ordinal))
+            return true;
         if (_dice.Chance(_faultRate) && Strike(step, name, host)) return true;
 
         if (step == TargetStep.Delete) _checks.OnDeleting(name);

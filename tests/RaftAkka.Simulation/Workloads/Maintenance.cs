@@ -1,5 +1,6 @@
 using Akka.Actor;
 using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Server.Archiving;
 using RaftAkka.Server.Messages;
 using RaftAkka.Snapshots;
 using RaftAkka.TestKit.Worlds;
@@ -10,6 +11,8 @@ namespace RaftAkka.Simulation.Workloads;
 internal static class Maintenance
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan HandOverLimit = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FinishLimit = 2 * BackupStop.Limit;
 
     /// <summary>Transfers the leadership, finishes the backups, and ends the process.</summary>
     public static void StopsInOrder(this SimulatedServer server, Action? stopped = null)
@@ -17,16 +20,27 @@ internal static class Maintenance
         if (server.Receiver(forPeers: true) is not var (host, actor)) return;
 
         var node = ((IInternalActorRef)actor).Parent;
-        Ask(PrepareToStop.Instance, then: () => Ask(new FinishBackups(), then: () =>
+        Ask(PrepareToStop.Instance, HandOverLimit, () => Ask(new FinishBackups(), FinishLimit, () =>
         {
             server.Kill("in order");
             stopped?.Invoke();
         }));
 
-        void Ask(object step, Action then) => host.Run(() => node.Tell(step, new Asker(host, _ =>
+        // Like a host, it goes on without an answer.
+        void Ask(object step, TimeSpan limit, Action then)
         {
-            if (server.Host == host) then();
-        })));
+            var isOver = false;
+            host.Run(() => node.Tell(step, new Asker(host, _ => GoOn())));
+            host.Loop.Agenda.Plan(host.Loop.Now + limit, null, GoOn);
+
+            void GoOn()
+            {
+                if (isOver || server.Host != host) return;
+
+                isOver = true;
+                then();
+            }
+        }
     }
 
     /// <summary>
