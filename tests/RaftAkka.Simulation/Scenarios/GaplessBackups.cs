@@ -82,7 +82,7 @@ public sealed class GaplessBackups
         _cluster.Started().IsBackedUp().Target.Fails = (_, _) => true;
         Story.Puts("ann", "a");
 
-        Assert.True(Purge(Story.Leader, within: 36 * Story.Second).IsPurged);
+        Assert.True(Purge(Story.Leader, within: 40 * Story.Second).IsPurged);
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class GaplessBackups
         {
             if (BackupName.Parse(name) is not FullBackupName) return false;
             if (step == TargetStep.Begin) began++;
-            if (step == TargetStep.Write && isSlow) Host.Running.Stall(4 * Story.Second);
+            if (step == TargetStep.Write && isSlow) Host.Running.Stall(5 * Story.Second);
             return false;
         };
         cluster.Started().Story.RunUntil(() => began == 1, "the upload begins");

@@ -73,7 +73,7 @@ public sealed class ScheduledBackups
 
         cluster.Target.Fails = (_, _) => Host.RunningOrNull is not null;
         cluster.Story.Puts("ann", "a", times: 200);
-        cluster.RunFor(seconds: 4);
+        cluster.RunFor(seconds: 5);
 
         Assert.True(cluster.StatusOf(cluster.Story.Leader).FirstIndex > shipped.Next);
         Assert.Contains("the backup of the log fails", cluster.LeadersProblems, StringComparison.Ordinal);

@@ -33,8 +33,9 @@ internal sealed class BackupActors(IActorContext node, RaftNodeSettings settings
 
     public LogIndex StoredThrough => Health.StoredThrough;
 
-    // A new leader may first watch the target for more than one loss-max.
-    public TimeSpan WaitMax => 3 * settings.BackupLossMax;
+    // A new leader may first watch the target for more than one loss-max. A leader that has lost its majority
+    // stores its last entries only when it has noticed that.
+    public TimeSpan WaitMax => (3 * settings.BackupLossMax) + (2 * settings.ElectionTimeoutMax);
 
     public void Hurry()
     {
