@@ -70,10 +70,9 @@ internal sealed class NodeActors(IActorContext node, SnapshotStore snapshots)
             Features = features,
             Meter = parts.Meter,
             Memory = memory,
-            Archive = _backups,
         };
         _server.Run(
-            RaftServer.Props(settings, ofServer, _backups?.Health),
+            RaftServer.Props(settings, ofServer, _backups),
             start: props => Start(
                 props.WithDispatcher(CallerRunsDispatcher.Name), MemberAddresses.ServerName));
 

@@ -37,24 +37,25 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
     private Role _role;
     private ICancelable _timer = Cancelable.CreateCanceled();
 
-    public RaftServer(RaftNodeSettings settings, ServerParts parts, BackupHealth? backups)
+    public RaftServer(RaftNodeSettings settings, ServerParts parts, BackupActors? backups)
     {
-        _backups = backups;
+        _backups = backups?.Health;
         var scheduler = Context.System.Scheduler;
         var events = new ServerEvents(
             Context.GetLogger(), settings.Server, () => (_role!.Name, State.Term), () => scheduler.MonotonicClock);
         var trusted = new TrustedPeers(settings, parts.Peers);
         var metrics = new ServerMetrics(settings.Cluster.Value, settings.Group.Value, settings.Server.Value);
-        _context = new RoleContext(new ServerContext(settings, parts, events, metrics, Self, scheduler), trusted, this);
+        var server = new ServerContext(settings, parts, events, metrics, Self, scheduler);
+        _context = new RoleContext(server, trusted, this, backups);
         _admission = new PeerAdmission(_context.Server, _context.Members, _context.Identity, trusted);
-        _reading = new ServerReading(_context, () => _role!, backups);
+        _reading = new ServerReading(_context, () => _role!, _backups);
         _purges = new Purges(_context.Server, _context.Applier, _context.Snapshots);
         _joins = new JoinAnswers(_context.Server, _context.Members, _context.Applicant);
         _role = new Recovering(_context);
         Become(_role.Receive);
     }
 
-    public static Props Props(RaftNodeSettings settings, ServerParts parts, BackupHealth? backups = null) =>
+    public static Props Props(RaftNodeSettings settings, ServerParts parts, BackupActors? backups = null) =>
         Akka.Actor.Props.Create(() => new RaftServer(settings, parts, backups));
 
     IActorRef IRoleFrame.Sender => Sender;
@@ -185,7 +186,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
     {
         if (_role.Name != ServerRole.Leader) return;
 
-        Sender.Tell(Server.Parts.Archive?.Order(order.Id) ?? new FullBackupProgress(
+        Sender.Tell(_context.Snapshots.Archive?.Order(order.Id) ?? new FullBackupProgress(
             Server.Id, FullBackupStage.Failed, "It has no raft.backup.target. Set one on all servers."));
     }
 

@@ -16,19 +16,13 @@ namespace RaftAkka.Server.Archiving;
 internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBackups, FullBackupOrders orders)
     : UntypedActor
 {
-    // Each attempt may cost a snapshot and a whole upload, so each failure doubles the pause before the next.
-    private const int DoublingsMax = 7;
-
     private readonly LargeTarget _large = new(context);
     private readonly Pruner _pruner = new(context);
+    private readonly FullBackupAttempts _attempts = new(fullBackups, context.PieceInterval);
     private ICancelable? _timer;
     private IActorRef _shipper = ActorRefs.Nobody;
     private ShippingBegun? _shipping;
     private bool _hasShipped;
-    private object? _lastRequest;
-    private bool _awaitsFullBackup;
-    private int _failures;
-    private TimeSpan _pausesUntil;
     private TimeSpan _hurriesFrom;
 
     public static Props Props(ArchivingContext context, IActorRef fullBackups, FullBackupOrders orders) =>
@@ -58,7 +52,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
                 break;
             case FullBackupEnded ended: OnFullBackupEnded(ended); break;
             case FullBackupOrdered:
-                if (_shipping is not null && !_awaitsFullBackup && orders.HasWaiting) ListNow();
+                if (_shipping is not null && !_attempts.IsRunning && orders.HasWaiting) ListNow();
                 break;
             default: Unhandled(message); break;
         }
@@ -89,7 +83,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         });
 
         var (settings, health) = (context.Settings, context.Health);
-        var isWell = isListed && _failures == 0 && health.IsLatestRestorable
+        var isWell = isListed && !_attempts.HasFailed && health.IsLatestRestorable
             && health.Age <= 3 * settings.BackupLossMax;
         var pause = isWell ? health.ListingInterval : settings.BackupLossMax;
         ListAfter(pause < settings.BackupInterval ? pause : settings.BackupInterval);
@@ -108,7 +102,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
 
         var hasFullBackup = context.Health.Reach?.Full is { } full && full.History == shipping.History
             && Scheduler.Now - full.Time < context.Settings.BackupInterval;
-        return (_failures > 0 || !hasFullBackup) && !_awaitsFullBackup && now >= _pausesUntil;
+        return (_attempts.HasFailed || !hasFullBackup) && _attempts.MayBegin(now);
     }
 
     private void List(CommitState state)
@@ -145,34 +139,28 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
 
     private void RequestFullBackup(BackupHistory head, LogRun run)
     {
-        if (!_hasShipped || _awaitsFullBackup) return;
+        if (!_hasShipped || _attempts.IsRunning) return;
         if (orders.HasWaiting)
         {
             orders.Move(FullBackupStage.Waiting, FullBackupStage.Running);
-            Request(new TakeFullBackup(head.Id));
+            _attempts.Begin(new TakeFullBackup(head.Id));
             return;
         }
 
-        if (Scheduler.MonotonicClock < _pausesUntil) return;
+        if (!_attempts.MayBegin(Scheduler.MonotonicClock)) return;
 
         // A leader may have stopped between an upload and its verification. But the object may be unreadable.
         var check =
             run.FullBackups is [.., var last] && !head.IsVerified(last) ? new VerifyFullBackup(last) : null;
-        if (check is not null && !check.Equals(_lastRequest)) Request(check);
-        else if (IsFullBackupDue(head, run)) Request(new TakeFullBackup(head.Id));
+        if (check is not null && !_attempts.WasLast(check)) _attempts.Begin(check);
+        else if (IsFullBackupDue(head, run)) _attempts.Begin(new TakeFullBackup(head.Id));
         else ForgetFailures();
-    }
-
-    private void Request(object request)
-    {
-        (_lastRequest, _awaitsFullBackup) = (request, true);
-        fullBackups.Tell(request);
     }
 
     // An earlier leader may have finished its backup, or only the target's answer was lost.
     private void ForgetFailures()
     {
-        _failures = 0;
+        _attempts.ForgetFailures();
         context.Succeed(BackupJob.FullBackup);
     }
 
@@ -196,10 +184,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         orders.Move(FullBackupStage.Running, stage, ended.Verified?.Path ?? ended.Failure ?? "");
         if (_shipping is null) orders.DropWaiting();
         if (!hasFailed && _shipping is not null) context.Attempt(BackupJob.Listing, WarnOfOwnDisk);
-        _awaitsFullBackup = false;
-        _failures = hasFailed ? _failures + 1 : 0;
-        _pausesUntil =
-            Scheduler.MonotonicClock + (context.PieceInterval * (1 << Math.Min(_failures, DoublingsMax)));
+        _attempts.OnEnded(hasFailed, Scheduler.MonotonicClock);
         ListNow();
     }
 

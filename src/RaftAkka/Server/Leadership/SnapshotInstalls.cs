@@ -49,7 +49,7 @@ internal sealed class SnapshotInstalls(ServerContext server, SnapshotKeeper snap
         server.Metrics.SnapshotSent();
 
         // The snapshot replaces the follower's log, so as a leader it could not store these entries.
-        if (server.Parts.Archive is { } archive && archive.StoredThrough < snapshot.Last.Index
+        if (snapshots.Archive is { } archive && archive.StoredThrough < snapshot.Last.Index
             && server.Now - follower.LastHeard < server.Settings.ElectionTimeoutMax)
             archive.Hurry();
         server.Parts.Streams.Tell(new SendSnapshot(follower.Peer, server.Header, snapshot)

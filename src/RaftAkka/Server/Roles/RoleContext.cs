@@ -32,7 +32,7 @@ internal interface IRoleFrame
 /// <summary>The parts of a server that all roles share.</summary>
 internal sealed class RoleContext
 {
-    public RoleContext(ServerContext server, TrustedPeers trusted, IRoleFrame frame)
+    public RoleContext(ServerContext server, TrustedPeers trusted, IRoleFrame frame, ILogArchive? archive)
     {
         (Server, Frame) = (server, frame);
         Members = new Members(server, trusted);
@@ -43,7 +43,8 @@ internal sealed class RoleContext
         Disk = new DiskMonitor(server);
         Reads = new WaitingReads(server, Disk);
         var applier = new Applier(server, Reads);
-        Snapshots = new SnapshotKeeper(server, Members, Log, applier, new OwnReplica(server, applier));
+        Snapshots =
+            new SnapshotKeeper(server, Members, Log, applier, new OwnReplica(server, applier), archive);
         Scrub = new ScrubFindings(server, Members, Applier, Snapshots);
         var bootstrap = new Bootstrap(server, Members);
         Elections = new Elections(server, Members, bootstrap, Starter, VoteLease, Disk, Snapshots);

@@ -42,7 +42,4 @@ internal sealed record ServerParts(
     public DiskMeter? Meter { get; init; }
 
     public GroupMemory? Memory { get; init; }
-
-    /// <summary>Null without a backup target.</summary>
-    public ILogArchive? Archive { get; init; }
 }

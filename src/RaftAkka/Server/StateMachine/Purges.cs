@@ -50,11 +50,11 @@ internal sealed class Purges(ServerContext server, Applier applier, SnapshotKeep
             return false;
         }
 
-        if (server.Parts.Archive is { } archive && archive.StoredThrough <= last) archive.Hurry();
+        if (snapshots.Archive is { } archive && archive.StoredThrough <= last) archive.Hurry();
         return snapshots.CompactOnceStored(last);
     }
 
-    private bool RecallSnapshot() => server.Parts.Archive?.RecallSnapshotBefore(Newest.Index) == true;
+    private bool RecallSnapshot() => snapshots.Archive?.RecallSnapshotBefore(Newest.Index) == true;
 
     private string? ProblemOf(PurgeStage stage) => stage switch
     {

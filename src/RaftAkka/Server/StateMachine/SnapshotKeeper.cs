@@ -15,7 +15,8 @@ namespace RaftAkka.Server.StateMachine;
 /// installs the snapshots that the leader sends.
 /// </summary>
 internal sealed class SnapshotKeeper(
-    ServerContext server, Members members, LogWriter log, Applier applier, OwnReplica replica)
+    ServerContext server, Members members, LogWriter log, Applier applier, OwnReplica replica,
+    ILogArchive? archive = null)
 {
     /// <summary>The maximum number of waiting requests for a snapshot. Further ones are refused, and may be repeated.</summary>
     public const int RequestsMax = 1024;
@@ -24,10 +25,8 @@ internal sealed class SnapshotKeeper(
     private readonly SnapshotVerification _verification = new();
     private readonly BackupRequests _backups = new();
     private readonly List<IActorRef> _requesters = [];   // Waiting for the snapshot in progress.
-    private readonly CompactionHold _hold = new(server);
+    private readonly CompactionHold _hold = new(server, archive);
     private int _restoring;
-    private LogIndex _base;
-    private LogIndex _baseWithoutFollowers;
 
     /// <summary>The newest snapshot on disk that this server has reached.</summary>
     public StoredSnapshot? Newest { get; private set; }
@@ -36,6 +35,9 @@ internal sealed class SnapshotKeeper(
     public OwnReplica Replica => replica;
 
     public Applier Applier => applier;
+
+    /// <inheritdoc cref="CompactionHold.Archive"/>
+    public ILogArchive? Archive => _hold.Archive;
 
     public CheckpointRetention Retention => _policy.Retention;
 
@@ -169,12 +171,12 @@ internal sealed class SnapshotKeeper(
         AnswerBackups();
         if (!isNews) return;
 
-        _baseWithoutFollowers = _policy.Base;
+        _hold.WantedIfFull = _policy.Base;
         var current = server.State.Log.Base.Index;
-        _base = snapshot.IsCheckpoint
+        _hold.Wanted = snapshot.IsCheckpoint
             ? Retention.BaseFor(_policy, current, [.. needed], onDisk, snapshot.TotalBytes)
             : _policy.BaseFor(current, needed, snapshot.Bytes);
-        CompactOnceStored(_base);
+        CompactOnceStored(_hold.Wanted);
     }
 
     /// <summary>Call regularly if there is a backup target, for which a compaction may have waited.</summary>
@@ -182,7 +184,7 @@ internal sealed class SnapshotKeeper(
     public bool ResumeCompaction()
     {
         _hold.OnTick();
-        return CompactOnceStored(_base);
+        return CompactOnceStored(_hold.Wanted);
     }
 
     /// <summary>Compacts as far towards an entry as the <see cref="CompactionHold"/> allows.</summary>
@@ -200,7 +202,7 @@ internal sealed class SnapshotKeeper(
     /// </summary>
     public void FreeSpace()
     {
-        CompactTo(_baseWithoutFollowers);
+        CompactTo(_hold.WantedIfFull);
         server.Parts.Streams.Tell(DiscardReceived.Instance);
     }
 
@@ -255,7 +257,7 @@ internal sealed class SnapshotKeeper(
         server.Metrics.SnapshotInstalled();
         _policy.Failure = null;
         var (isRepair, hadNone) = (replica.IsOutvoted, Newest is null);
-        (Newest, _base) = (snapshot, LogIndex.Zero);
+        (Newest, _hold.Wanted) = (snapshot, LogIndex.Zero);
         var write = Compact(snapshot.Last);
         replica.OnInstalled(snapshot.Last.Index);
         ResumeFrom(snapshot, keepsCommit: isRepair && snapshot.Last.Index <= server.State.CommitIndex);
