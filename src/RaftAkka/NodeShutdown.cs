@@ -1,3 +1,6 @@
+// Only hosts call this, and the simulator has none.
+#pragma warning disable RS0030
+
 using Akka;
 using Akka.Actor;
 using RaftAkka.Server.Archiving;
