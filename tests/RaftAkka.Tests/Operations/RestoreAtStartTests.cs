@@ -21,6 +21,8 @@ public sealed class RestoreAtStartTests : IDisposable
 
     private string Data => _folder["n1"];
 
+    private BackupCatalogue Catalogue => BackupCatalogue.Read(_target, Server.Group, default);
+
     [Fact]
     public async Task The_next_start_has_the_adopted_data_and_no_leftovers()
     {
@@ -113,6 +115,29 @@ public sealed class RestoreAtStartTests : IDisposable
         Assert.Equal([sibling with { HasLog = true }], (await node.ListAsync()).Siblings);
     }
 
+    [Fact]
+    public async Task A_successor_blocks_the_latest_moment_until_a_later_piece_comes()
+    {
+        var history = new SampleBackups(_target).History;
+        await Node().MarkRestoredAsync(history.Founding, ["127.0.0.1:1"]);
+        Assert.Contains("A restored cluster has followed", Catalogue.ProblemOfLatest);
+
+        _target[new PieceName(Server.Group, history, Id(40).Index, Id(40), At(45)).Path] = [];
+
+        Assert.Null(Catalogue.ProblemOfLatest);
+    }
+
+    [Fact]
+    public async Task A_copy_at_other_addresses_or_of_another_cluster_leaves_no_mark()
+    {
+        var before = _target.Names;
+
+        await Node().MarkRestoredAsync(new SampleBackups(_target).History.Founding, ["127.0.0.1:2"]);
+        await Node().MarkRestoredAsync(predecessor: new(7), ["127.0.0.1:1"]);
+
+        Assert.Equal(before, _target.Names);
+    }
+
     [Theory]
     [InlineData("yesterday", "127.0.0.1:1", "expected off, latest, or a time")]
     [InlineData("2026-03-01T12:00:00", "127.0.0.1:1", "a time with its zone")]
@@ -131,7 +156,7 @@ public sealed class RestoreAtStartTests : IDisposable
     }
 
     private async Task PrepareAsync(RestoreAtStart node) =>
-        await node.PrepareAsync(BackupCatalogue.Read(_target, Server.Group, default), Server);
+        await node.PrepareAsync(Catalogue, Server);
 
     // Opens the log as a node does, and returns its last entry.
     private static EntryId Start(RestoreAtStart node, LogEntry? append = null)
