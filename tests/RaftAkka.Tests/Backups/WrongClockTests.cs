@@ -136,6 +136,19 @@ public sealed class WrongClockTests
     }
 
     [Fact]
+    public void A_slow_entry_is_noticed_after_an_idle_reading_that_seems_to_end_the_doubt()
+    {
+        _sample.Full(100);
+        _sample.Offset = -Month;
+        _sample.Piece(100, 100, second: 101);
+        _sample.Commit(100, 103);
+        _sample.Offset = 0;
+        _sample.Piece(100, 104);
+
+        Assert.Throws<MomentInDoubtException>(() => Restore(102));
+    }
+
+    [Fact]
     public void A_restored_cluster_is_the_latest_although_its_clock_is_behind()
     {
         (_sample.History, _sample.Offset) = (Restored, -Month);

@@ -18,7 +18,8 @@ internal sealed class MomentCut(SoundLog log, DateTimeOffset moment)
     private readonly PieceName[] _pieces = [.. log.Readings.OfType<PieceName>()];
     private int _passed;
     private bool _hasPassed;   // Whether a piece proves that all further writes were acknowledged later.
-    private DateTimeOffset _latest = DateTimeOffset.MinValue;
+    private DateTimeOffset _latest =
+        log.FollowsDoubt ? log.Readings[0].Time - UploadMax : DateTimeOffset.MinValue;
     private (LogEntry Entry, DateTimeOffset From)? _stepBack;
 
     /// <summary>Call for each entry in order, until it returns false.</summary>
