@@ -73,6 +73,9 @@ internal sealed class SimulatedServer
     /// <summary>How fast its clock runs, from its next start on.</summary>
     public double ClockRate { get; set; } = 1;
 
+    /// <summary>How far its calendar is ahead, from its next start on.</summary>
+    public TimeSpan CalendarOffset { get; set; }
+
     /// <summary>The probability that a clock read is delayed, from the next start on.</summary>
     public double LateLookRate { get; set; }
 
@@ -155,6 +158,7 @@ internal sealed class SimulatedServer
         Host = new Host(_world.Loop, Name)
         {
             ClockRate = ClockRate,
+            CalendarOffset = CalendarOffset,
             Machine = Addresses[^1].Split(':')[0],
             LateLooks = (LateLookRate, LateLookMax),
             LookedLate = () => LateLooks++,

@@ -42,7 +42,10 @@ internal sealed class BackupChecks
 
     public BackupCatalogue Catalogue => CatalogueOf(_target.Names);
 
-    public bool HadWrongClock => _hasSkew;
+    /// <summary>The calendar that the run sets wrong; null if there is none.</summary>
+    public WrongCalendar? Calendar { get; init; }
+
+    public bool HadWrongClock => _hasSkew || Calendar?.TimesWrong > 0;
 
     /// <summary>Call when a server has stored an object.</summary>
     public void OnStored(string path, Host host)
@@ -53,7 +56,9 @@ internal sealed class BackupChecks
         // The checks learn of a commit when the entry goes to a machine, so the entries are compared later.
         var piece = LogPiece.Decode(name, _target[path]);
         _pieces.Add(piece);
-        var due = CommittedBefore((name.Time - SimulatedClock.Epoch - host.CalendarOffset) / host.ClockRate);
+        var time = Calendar?.TrueTimeOf(name.Time, _world.Loop.Now)
+            ?? name.Time - SimulatedClock.Epoch - host.CalendarOffset;
+        var due = CommittedBefore(time / host.ClockRate);
         _world.Violations.Require(name.Last.Index >= due, NothingMissing, $"{name} lacks entry {due}");
     }
 
@@ -98,13 +103,15 @@ internal sealed class BackupChecks
 
     public void RestoreRandomMoment(Dice dice)
     {
+        if (HadWrongClock && !Catalogue.Ranges.Any()) return;
+
         var range = dice.Pick([.. Catalogue.Ranges]);
         RestoreMoment(range.From + ((range.Until - range.From) * (dice.Below(1001) / 1000.0)));
     }
 
     public void RestoreMoment(DateTimeOffset moment)
     {
-        if (Restore(moment) is not { } restored || _hasSkew) return;
+        if (Restore(moment) is not { } restored || HadWrongClock) return;
 
         var due = CommittedBefore(moment - SimulatedClock.Epoch);
         var tooLate =
@@ -119,7 +126,7 @@ internal sealed class BackupChecks
     /// </summary>
     public void AwaitExpiry()
     {
-        if (_world.Settings.Node.BackupRetention > Patience || _hasSkew) return;
+        if (_world.Settings.Node.BackupRetention > Patience || HadWrongClock) return;
 
         var present =
             Catalogue.Histories.SelectMany(history => history.Objects).Select(name => name.Path).ToArray();
@@ -168,8 +175,7 @@ internal sealed class BackupChecks
             using var snapshotDisk = snapshots.Mount(host);
             restored = restore.WriteTo(logDisk, snapshotDisk, server.Id, CancellationToken.None);
         }
-        catch (UnusableBackupException e) when (_hasSkew && moment is not null
-            && e.Message.StartsWith("A leader's clock", StringComparison.Ordinal))
+        catch (MomentInDoubtException) when (HadWrongClock && moment is not null)
         {
             host.Kill();
             return null;

@@ -1,3 +1,4 @@
+using RaftAkka.Backups;
 using RaftAkka.TestKit.Engine;
 using RaftAkka.TestKit.Faults;
 using RaftAkka.TestKit.Runs;
@@ -18,6 +19,8 @@ internal sealed class BackupWorkload : IWorkload
     private World _world = null!;
     private Dice _dice = null!;
     private BackupChecks _checks = null!;
+    private WrongCalendar _calendar = null!;
+    private MomentChecks? _moments;
     private double _faultRate;
     private BackupOperations? _operations;
     private TimeSpan _awayUntil;
@@ -50,7 +53,9 @@ internal sealed class BackupWorkload : IWorkload
     public void Start(World world, Dice dice, FaultPlan plan)
     {
         _world = world;
-        _checks = new BackupChecks(world, _target);
+        _calendar = new WrongCalendar(world, _dice.Fork("calendar"));
+        _checks = new BackupChecks(world, _target) { Calendar = _calendar };
+        if (plan.ClockSkewMax == 0) BeginCalendar(_dice.Fork("moments"));
         _target.Fails = OnStep;
         _registers.Start(world, dice, plan);
         _operations = new BackupOperations(world, _target, _checks, _dice.Fork("operations"));
@@ -60,6 +65,7 @@ internal sealed class BackupWorkload : IWorkload
     public void Stop()
     {
         (_faultRate, _awayUntil) = (0, TimeSpan.Zero);
+        _calendar.End();
         _registers.Stop();
         _operations!.End();
     }
@@ -70,19 +76,35 @@ internal sealed class BackupWorkload : IWorkload
     {
         _registers.Check();
         _checks.AwaitLatest();
+        if (!_world.Violations.Any) _moments?.End();
         for (var i = 0; i < Restores && !_world.Violations.Any; i++) _checks.RestoreRandomMoment(_dice);
         if (!_world.Violations.Any) _checks.AwaitExpiry();
         if (!_world.Violations.Any) _operations!.Check();
         (_counts["purges"], _counts["orderly stops"]) = (_operations!.Purges, _operations.Stops);
     }
 
-    public WorkloadResult Result() => _registers.Result() with { Faults = _counts };
+    public WorkloadResult Result()
+    {
+        _counts["calendar is wrong"] = _calendar?.TimesWrong ?? 0;
+        _counts["moments compared"] = _moments?.Compared ?? 0;
+        _counts["listed moments refused"] = _moments?.Refused ?? 0;
+        return _registers.Result() with { Faults = _counts };
+    }
+
+    private void BeginCalendar(Dice dice)
+    {
+        _moments = new MomentChecks(_world, _target, _calendar, dice);
+        _moments.Begin();
+        if (dice.Chance(0.7))
+            _calendar.Begin(() => _target.Names.Any(name => BackupName.Parse(name) is VerifiedName));
+    }
 
     private bool OnStep(TargetStep step, string name)
     {
         if (Host.RunningOrNull is not { } host) return false;   // A check reads.
 
         if (step == TargetStep.Acknowledge) _checks.OnStored(name, host);
+        if (step == TargetStep.Acknowledge) _moments?.OnStored(name);
         host.Step($"target {step}", name);
         if (_world.Loop.Now < _awayUntil) return true;
         if (_operations?.RefusesFullBackups == true && step is TargetStep.Begin or TargetStep.Commit
@@ -91,6 +113,7 @@ internal sealed class BackupWorkload : IWorkload
         if (_dice.Chance(_faultRate) && Strike(step, name, host)) return true;
 
         if (step == TargetStep.Delete) _checks.OnDeleting(name);
+        if (step == TargetStep.Delete) _moments?.OnDeleting(name);
         return false;
     }
 
