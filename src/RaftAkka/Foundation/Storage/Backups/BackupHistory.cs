@@ -32,8 +32,8 @@ internal sealed class BackupHistory
     /// </summary>
     public (BackupName One, BackupName Other)? Contradiction { get; }
 
-    /// <summary>The time at the end of the log, whether that is restorable or not.</summary>
-    public DateTimeOffset LastWritten => Objects.Max(name => (name.Last.Index, name.Time)).Time;
+    /// <summary>The latest time in a name, so that a slow clock makes no living cluster look old.</summary>
+    public DateTimeOffset LastWritten => Objects.Max(name => name.Time);
 
     /// <summary>The piece with the end of the log; null if there are no pieces.</summary>
     public PieceName? LastPiece => Runs.Count > 0 ? Runs[^1].Pieces[^1] : null;

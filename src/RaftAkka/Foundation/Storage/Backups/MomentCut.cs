@@ -74,7 +74,8 @@ internal sealed class MomentCut(SoundLog log, DateTimeOffset moment)
     private void RefuseFastClock(LogEntry firstLater, LogPiece piece)
     {
         var ofEntries = piece.Entries
-            .Where(entry => entry.Index > firstLater.Index && entry.Index <= log.Last).Min(entry => entry.Time);
+            .Where(entry => entry.Index > firstLater.Index && entry.Index <= log.Last)
+            .Min(entry => entry.Time);
         var ofPieces = _pieces.Skip(_passed).Min(name => (DateTimeOffset?)name.Time);
         foreach (var (earliest, limit) in ((DateTimeOffset?, TimeSpan)[])
             [(ofEntries, Tolerance), (ofPieces, UploadMax)])
