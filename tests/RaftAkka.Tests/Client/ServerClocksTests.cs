@@ -1,7 +1,4 @@
 using RaftAkka.Client;
-using RaftAkka.Protocol;
-using RaftAkka.Protocol.Membership;
-using RaftAkka.Protocol.Messages.Clients;
 
 namespace RaftAkka.Tests.Client;
 
