@@ -82,6 +82,19 @@ public sealed class RetentionTests
     }
 
     [Fact]
+    public void The_last_sound_piece_before_a_slow_clock_stays_to_contradict_it()
+    {
+        _sample.Leads(0, 20);
+        _sample.Full(20);
+        _sample.Leads(20, 30, -Month);
+        _sample.Leads(30, 70);
+
+        foreach (var name in Expired(retention: 10)) _sample.Target.Delete(name.Path, default);
+
+        Assert.Single(_sample.Catalogue.Clocks.Doubts);
+    }
+
+    [Fact]
     public void A_jump_of_the_leaders_clock_does_not_count_and_waiting_for_a_full_target_does()
     {
         var clock = new RetentionClock(new RaftNodeSettings

@@ -65,10 +65,12 @@ internal static class Retention
         return null;
     }
 
-    // Once the objects before it are gone, nothing would contradict a wrong time in its name.
+    // Once the objects before it are gone, nothing would contradict a wrong time in its name. And only a
+    // sound piece that stays can contradict the next clock.
     private static bool CanBeFirst(SoundLog log, FullBackupName full, DateTimeOffset? oldest) =>
         log.History.IsVerified(full) && full.Last.Index >= log.After && log.FirstMomentOf(full) is { } first
-        && first <= oldest && first <= log.Until && (first - full.Time).Duration() <= ClockReadings.Tolerance;
+        && first <= oldest && (first - full.Time).Duration() <= ClockReadings.Tolerance
+        && log.Readings.Any(name => name is PieceName && name.Time >= first && !Precedes(name, full));
 
     // Objects with the same last entry have the same state, so there the times only choose among equals.
     private static bool Precedes(BackupName name, FullBackupName full) =>

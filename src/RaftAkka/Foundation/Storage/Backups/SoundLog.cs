@@ -42,10 +42,13 @@ internal sealed record SoundLog(
         if (full.Last.Index > Last) return null;
         if (FollowsDoubt && full.Last.Index <= After) return Readings[0].Time;
 
-        // The piece with its last entry is usually stored a little later.
-        var earlier = Readings.Where(name => name.Last.Index < full.Last.Index
-            || (name is PieceName { HasEntries: true } && name.Last == full.Last
-                && name.Time - full.Time > MomentCut.UploadMax));
-        return earlier.Append(full).Max(name => name.Time);
+        // The piece with its last entry is usually stored a little later. If it is much later, the backup's
+        // time may be wrong, and that entry may have come while the piece was stored.
+        var afterItsPiece = Readings.OfType<PieceName>()
+            .Where(piece => piece.HasEntries && piece.Last == full.Last)
+            .Where(piece => piece.Time - full.Time > MomentCut.UploadMax)
+            .Select(piece => piece.Time + MomentCut.UploadMax);
+        return Readings.Where(name => name.Last.Index < full.Last.Index).Append(full)
+            .Select(name => name.Time).Concat(afterItsPiece).Max();
     }
 }
