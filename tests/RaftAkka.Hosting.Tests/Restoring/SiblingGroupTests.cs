@@ -1,11 +1,24 @@
+using Akka.Actor;
+using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.KeyValue;
+using RaftAkka.Settings;
+using RaftAkka.Targets;
+using RaftAkka.Testing;
+using RaftAkka.Testing.Disks;
+using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Hosting.Tests.Restoring;
 
 /// <summary>Which groups of an application are restored together.</summary>
-public sealed class SiblingGroupTests
+public sealed class SiblingGroupTests : IDisposable
 {
+    private readonly TempFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
     [Fact]
     public void The_groups_of_one_cluster_with_one_target_are_siblings()
     {
@@ -28,4 +41,26 @@ public sealed class SiblingGroupTests
             options.StateMachine = () => new KeyValueMachine();
         });
     }
+
+    [Fact]
+    public void A_server_that_stays_empty_beside_its_cluster_holds_no_new_group_back()
+    {
+        var orders = Settings("orders");
+
+        var settings = SiblingGroup.AddTo(
+            orders,
+            [Settings("spare") with { Spares = ["n1"] }, Settings("joining") with { Joins = true }]);
+
+        Assert.Empty(settings.Siblings);
+    }
+
+    private RaftNodeSettings Settings(string group) => new()
+    {
+        Cluster = new("shop"),
+        Group = new(group),
+        Server = new("n1"),
+        Members = [new(new("n1"), "127.0.0.1:1")],
+        DataDirectory = _folder[group],
+        BackupTarget = _folder["backups"],
+    };
 }

@@ -12,6 +12,7 @@ internal sealed record SiblingGroup(GroupName Group, ServerId Server, string Dat
         new(server.Group, server.Server, server.DataDirectory);
 
     /// <summary>A server's settings, with its siblings among the servers of its node.</summary>
+    /// <remarks>A spare, or a server that awaits its admission, is empty beside a living cluster.</remarks>
     public static RaftNodeSettings AddTo(RaftNodeSettings own, IEnumerable<RaftNodeSettings> ofNode) =>
         own.BackupTarget is not { } target ? own : own with
         {
@@ -20,6 +21,7 @@ internal sealed record SiblingGroup(GroupName Group, ServerId Server, string Dat
                 .. from other in ofNode
                    where other.Group != own.Group && other.Cluster == own.Cluster
                        && other.BackupTarget?.TrimEnd('/') == target.TrimEnd('/')
+                       && other is { IsSpare: false, Joins: false }
                    select Of(other),
             ],
         };
