@@ -18,12 +18,14 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
     public TargetListing List(Func<string, bool> hasLog)
     {
         // A group has a log before it has backups, so the target comes first. Otherwise, a group that begins
-        // in between would look lost.
+        // in between would look lost. Groups that are alike restore at the same time, and a look at a
+        // directory whose files are moving would fail the listing.
         var catalogue = Read(settings.Group);
         SiblingFacts[] siblings =
         [
             .. from sibling in settings.Siblings
                let hasBackups = Read(sibling.Group).Head is not null
+               where hasBackups != (catalogue.Head is not null)
                select new SiblingFacts(sibling.Group, hasBackups, hasLog(sibling.DataDirectory)),
         ];
         return new TargetListing(catalogue, siblings);

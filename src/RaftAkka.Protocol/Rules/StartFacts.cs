@@ -31,7 +31,10 @@ internal sealed record StartFacts(ServerId Id, OwnLog Log, PeerSetting Peers)
 
     public TargetState Target { get; init; }
 
-    /// <summary>The node's other groups with the same target, as of the same listing.</summary>
+    /// <summary>
+    /// The node's other groups with the same target, as of the same listing. Those that are like this group
+    /// in having backups may be left out.
+    /// </summary>
     public IReadOnlyList<SiblingFacts> Siblings { get; init; } = [];
 
     public RestoreSetting Restore { get; init; }

@@ -54,6 +54,19 @@ public sealed class SiblingGroupTests : IDisposable
         Assert.Empty(settings.Siblings);
     }
 
+    [Fact]
+    public void A_restore_does_not_read_the_directory_of_a_group_that_restores_beside_it()
+    {
+        using var target = new MemoryTarget();
+        new SampleBackups(target, "orders").WriteAll();
+        new SampleBackups(target, "stock").WriteAll();
+        var backups = new StartBackups(SiblingGroup.AddTo(Settings("orders"), [Settings("stock")]), target);
+
+        var listing = backups.List(hasLog: directory => throw new IOException($"{directory} is changing"));
+
+        Assert.NotNull(listing.Catalogue.Head);
+    }
+
     private RaftNodeSettings Settings(string group) => new()
     {
         Cluster = new("shop"),

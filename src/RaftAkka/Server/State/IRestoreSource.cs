@@ -38,7 +38,7 @@ internal interface IRestoreSource
 
 /// <summary>What an empty server finds in its backup target.</summary>
 /// <param name="Catalogue">The backups of its own group.</param>
-/// <param name="Siblings">The node's other groups.</param>
+/// <param name="Siblings">The node's other groups that differ from it in having backups.</param>
 internal sealed record TargetListing(BackupCatalogue Catalogue, IReadOnlyList<SiblingFacts> Siblings);
 
 /// <summary>A restore that waits beside the server's empty log.</summary>
