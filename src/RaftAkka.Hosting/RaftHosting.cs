@@ -46,8 +46,14 @@ public static class RaftHosting
 
         var options = new RaftOptions();
         configure(options);
+        var declared =
+            new DeclaredServer(builder, system => CompanionOptions.Quiet(system).Server(options).Settings);
         return builder.WithStart((system, _) =>
-            NodeRuntime.Of(system).Groups.StartBeside(new CompanionOptions(system).Server(options)));
+        {
+            var plan = new CompanionOptions(system).Server(options);
+            NodeRuntime.Of(system).Groups
+                .StartBeside(plan with { Settings = declared.WithSiblings(plan.Settings, system) });
+        });
     }
 
     /// <summary>

@@ -169,9 +169,10 @@ public static class SharedSystemHosting
         builder.AddHocon(ApplicationSystem.Additions, HoconAddMode.Append);
         if (early.BackupTarget is not null)
             StopSteps.FinishBackups.ExtendPhase(builder, NodeShutdown.BackupsLimit);
+        var declared = new DeclaredServer(builder, atStart);
         return builder.WithStart((system, registry) =>
         {
-            var settings = atStart(system);
+            var settings = declared.WithSiblings(atStart(system), system);
             if ((settings.Listen, settings.ListenClients) != (early.Listen, early.ListenClients))
                 throw new RaftConfigurationException(nameof(RaftOptions),
                     ["raft.listen and raft.listen-clients have no effect in HOCON that is added after the server. Add it before."]);

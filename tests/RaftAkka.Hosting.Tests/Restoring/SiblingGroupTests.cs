@@ -67,6 +67,37 @@ public sealed class SiblingGroupTests : IDisposable
         Assert.NotNull(listing.Catalogue.Head);
     }
 
+    [Fact]
+    public async Task The_first_of_two_calls_of_WithRaft_does_not_begin_empty_beside_backups_of_the_second()
+    {
+        Directory.CreateDirectory(_folder["backups"]);
+        new SampleBackups(new FolderTarget(_folder["backups"]), "stock").WriteAll();
+        var address = $"127.0.0.1:{FreePorts.Find(1)[0]}";
+        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Services.AddAkka("shop", akka => akka.WithRaft(Server("orders")).WithRaft(Server("stock"))
+            .WithRaftClient(options => options.Group = "orders"));
+        using var host = builder.Build();
+
+        await host.StartAsync();
+
+        var groups = NodeRuntime.Of(host.Services.GetRequiredService<ActorSystem>()).Groups;
+        var client = groups.FindClient("orders")!;
+        await Within.Eventually(
+            "orders is refused",
+            async () =>
+                string.Join(' ', (await client.StatusAsync()).Servers.SelectMany(one => one.Problems)),
+            problems => problems.Contains("stock, but none of group orders", StringComparison.Ordinal));
+        await host.StopAsync();
+
+        Action<RaftOptions> Server(string group) => options =>
+        {
+            (options.Cluster, options.Group, options.Address) = ("shop", group, address);
+            (options.DataDirectory, options.BackupTarget) = (_folder[group], _folder["backups"]);
+            options.Servers.Add(address);
+            options.StateMachine = () => new KeyValueMachine();
+        };
+    }
+
     private RaftNodeSettings Settings(string group) => new()
     {
         Cluster = new("shop"),
