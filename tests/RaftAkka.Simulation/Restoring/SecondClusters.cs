@@ -13,8 +13,12 @@ internal sealed class SecondClusters(BackedUpSite prod)
         prod.AwaitRefusal(
             site, $"backup.source-cluster = {prod.Site.Cluster}", RestorePromises.OnlyWhatWasMeant));
 
+    /// <summary>Its calendar is a day ahead, so the backups look like those of a lost cluster.</summary>
     public void StartTwin() => Beside(prod.Site.Cluster, prod.Site.Node, site =>
-        prod.AwaitRefusal(site, "may still run", RestorePromises.OnlyWhatWasMeant));
+    {
+        site.Machines[0].Host!.CalendarOffset = TimeSpan.FromDays(1);
+        prod.AwaitRefusal(site, "may still run", RestorePromises.OnlyWhatWasMeant);
+    });
 
     public void Rehearse() => Beside(
         new ClusterId("rehearsal"), prod.Site.Node with { BackupSourceCluster = prod.Site.Cluster.Value },

@@ -16,6 +16,8 @@ internal sealed class RestoreAttempts(ServerContext server, IRestoreSource sourc
     // A leader writes twice in the longest loss, even when it is idle.
     private const double SilentLosses = 1.25;
 
+    // A wrong clock makes a living cluster look old, so only a longer watch is left out for old backups.
+    private static readonly TimeSpan ShortWatch = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan ClockErrorMax = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan DelayMax = TimeSpan.FromMinutes(10);
 
@@ -87,11 +89,12 @@ internal sealed class RestoreAttempts(ServerContext server, IRestoreSource sourc
     private Downloading Download(BackupCatalogue catalogue)
     {
         var settings = server.Settings;
+        var watch = SilentLosses * settings.BackupLossMax;
         var isLongAgo =
             server.CalendarTime - catalogue.Head?.LastWritten > settings.BackupLossMax + ClockErrorMax;
         return new Downloading(
             source.PrepareAsync(catalogue, new LogIdentity(settings.Cluster, settings.Group, server.Id)),
-            catalogue, isLongAgo ? null : server.Now + (SilentLosses * settings.BackupLossMax));
+            catalogue, isLongAgo && watch > ShortWatch ? null : server.Now + watch);
     }
 
     private PreparedRestore? Fail(string facts)
