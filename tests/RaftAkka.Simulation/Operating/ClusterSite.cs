@@ -22,6 +22,9 @@ internal sealed class ClusterSite(
     /// <summary>The backup target of its servers; null for no backups.</summary>
     public IBackupTarget? Target { get; init; }
 
+    /// <summary>How much longer that target takes for a restore's mark.</summary>
+    public TimeSpan MarkDelay { get; set; }
+
     /// <summary>The number of voters that the operator wants.</summary>
     public int Size => size;
 

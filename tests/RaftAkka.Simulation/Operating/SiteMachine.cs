@@ -141,8 +141,9 @@ internal sealed class SiteMachine(ClusterSite site, string name, ServerId id, Vo
             DrawMarkKey = () => ++_segmentsEver,
             OldData = mounted.OldDataFor(host),
         };
-        var restore =
-            site.Target is { } target ? new VolumeRestore(site.Center, host, settings, target) : null;
+        var restore = site.Target is { } target
+            ? new VolumeRestore(site.Center, host, settings, target) { MarkDelay = site.MarkDelay }
+            : null;
         return new RaftNodeParts
         {
             Log = DurableLog.Props(

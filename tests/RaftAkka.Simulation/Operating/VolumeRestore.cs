@@ -18,6 +18,8 @@ internal sealed class VolumeRestore(
     private Volume? _prepared;
     private Volume? _adopted;
 
+    public TimeSpan MarkDelay { get; init; }
+
     public BackupHistory? Silent { get; private set; }
 
     public Task<TargetListing> ListAsync() => Later(() => _backups.List(hasLog: _ => false));
@@ -37,7 +39,7 @@ internal sealed class VolumeRestore(
     {
         _backups.MarkRestored(predecessor, addresses);
         return true;
-    });
+    }, MarkDelay);
 
     public IDisk OpenLog(Volume volume)
     {
@@ -51,10 +53,10 @@ internal sealed class VolumeRestore(
         return volume.Log.Mount(host);
     }
 
-    private Task<T> Later<T>(Func<T> work)
+    private Task<T> Later<T>(Func<T> work, TimeSpan slowness = default)
     {
         var done = new TaskCompletionSource<T>();
-        var delay = center.Dice.Exponential(TimeSpan.FromMilliseconds(100));
+        var delay = slowness + center.Dice.Exponential(TimeSpan.FromMilliseconds(100));
         center.World.Loop.Agenda.Plan(center.Now + delay, host, () =>
         {
             try

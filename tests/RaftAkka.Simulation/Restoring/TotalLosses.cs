@@ -38,7 +38,10 @@ internal sealed class TotalLosses(BackedUpSite prod)
     /// <summary>Loses the volumes again, perhaps before the restored cluster has its first backup.</summary>
     public void LoseTwice()
     {
+        // A bucket that loses two requests takes that long.
+        Site.MarkDelay = TimeSpan.FromSeconds(Center.Dice.Fork("slow target").Pick([0, 0, 9]));
         var moment = Undo(isByCommand: Center.Dice.Chance(0.6));
+        Site.MarkDelay = TimeSpan.Zero;
         Center.WaitUpTo(2.5);
         var (required, isRestorable) = (SafelyBackedUp, prod.IsRestorable);
         Site.LoseAllVolumes();

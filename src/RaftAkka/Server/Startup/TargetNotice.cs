@@ -10,13 +10,18 @@ namespace RaftAkka.Server.Startup;
 /// </summary>
 /// <remarks>
 /// A target that is down or read-only must not keep the cluster from serving, so the server gives up soon.
+/// It waits longer for one that is only slow, or has lost a request. After that, the leader's first piece
+/// tells the target, and the leader never gives up.
 /// </remarks>
 internal sealed class TargetNotice(ServerContext server, IRestoreSource source)
 {
-    private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FailingMax = TimeSpan.FromSeconds(5);
+
+    // The list of first members must outlast this.
+    private static readonly TimeSpan UnansweredMax = TimeSpan.FromSeconds(20);
 
     private Task? _running;
-    private TimeSpan? _deadline;
+    private TimeSpan? _begunAt;
     private string? _failure;
     private bool _hasEnded;
 
@@ -27,7 +32,7 @@ internal sealed class TargetNotice(ServerContext server, IRestoreSource source)
     /// <summary>Call regularly once the first election could begin.</summary>
     public void Advance(Configuration founders)
     {
-        _deadline ??= server.Now + TimeMax;
+        _begunAt ??= server.Now;
         _running ??= source.MarkRestoredAsync(
             server.State.Restored!.Predecessor, [.. founders.Members.Select(member => member.Address)]);
         if (_running.IsCompletedSuccessfully)
@@ -37,7 +42,7 @@ internal sealed class TargetNotice(ServerContext server, IRestoreSource source)
         }
 
         if (_running.Exception?.InnerException is { } failure) (_failure, _running) = (failure.Message, null);
-        if (server.Now < _deadline) return;
+        if (server.Now - _begunAt < (_running is null ? FailingMax : UnansweredMax)) return;
 
         _hasEnded = true;
         server.Events.Warn(
