@@ -25,14 +25,6 @@ internal static class StartTexts
         + $"own. For a rehearsal or a copy with the data of {source}, set backup.source-cluster = {source}. "
         + $"To replace that cluster, set cluster-id = {source}.";
 
-    public static string LackGroup(string target, GroupName missing, SiblingGroup present) =>
-        $"{target} has backups of group {present.Group}, but none of group {missing}, and both are empty on "
-        + $"this node. So it restores neither, and bootstraps neither: {missing} would lack its data. If the "
-        + "target is a copy, complete it. To begin all groups empty, set another backup.target. If "
-        + $"{missing} is new, or was lost before its first backup, stop this node, run 'raftakka restore "
-        + $"{target} --group {present.Group} --id {present.Server} --data "
-        + $"{Path.GetFullPath(present.DataDirectory)}', and start it again. Then {missing} may begin empty.";
-
     public static string HasOtherData(string target) =>
         $"It bootstraps no cluster beside the backups in {target}, because its data was not restored from "
         + "there. If it is a restored file, give the cluster another target. If it is a part of what a "

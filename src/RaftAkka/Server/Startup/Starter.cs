@@ -151,9 +151,10 @@ internal sealed class Starter
     private string MissingGroup(StartFacts facts)
     {
         var (own, other) = (_server.Settings, StartRule.UnlikeSiblings(facts).First());
+        var text = new MissingGroupText(own, _restore);
         return other.HasBackups
-            ? StartTexts.LackGroup(Target, own.Group, own.Siblings.First(one => one.Group == other.Group))
-            : StartTexts.LackGroup(Target, other.Group, SiblingGroup.Of(own));
+            ? text.Of(missing: own.Group, own.Siblings.First(one => one.Group == other.Group))
+            : text.Of(missing: other.Group, SiblingGroup.Of(own));
     }
 
     private void ListTarget()

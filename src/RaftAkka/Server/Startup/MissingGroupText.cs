@@ -1,0 +1,50 @@
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Rules;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Server.Startup;
+
+/// <summary>The refusal of a target that lacks a group, with all steps that lead out of it.</summary>
+/// <param name="settings">The server's settings.</param>
+/// <param name="restore">What they say about a restore.</param>
+internal sealed class MissingGroupText(RaftNodeSettings settings, RestoreSetting restore)
+{
+    public string Of(GroupName missing, SiblingGroup present) =>
+        $"{settings.BackupTarget} has backups of group {present.Group}, but none of group {missing}, and "
+        + $"both are empty on this node. So it restores neither, and bootstraps neither: {missing} would "
+        + "lack its data. If the target is a copy, complete it. To begin all groups empty, set another "
+        + $"backup.target. If {missing} is new, or was lost before its first backup, stop this node, run "
+        + $"'{string.Join(' ', Command(present).Select(ForShell))}', and start it again. Do that on one node "
+        + $"only. {Beginning(missing)}";
+
+    private static string ForShell(string word) =>
+        word.All(c => char.IsLetterOrDigit(c) || "/:.,_+-".Contains(c)) ? word : $"\"{word}\"";
+
+    // It restores what the settings would: their moment, and under their name.
+    private List<string> Command(SiblingGroup present)
+    {
+        List<string> words =
+        [
+            "raftakka", "restore", settings.BackupTarget!, "--group", present.Group.Value,
+            "--id", $"{present.Server}", "--data", Path.GetFullPath(present.DataDirectory),
+        ];
+        if (settings.BackupRestore is { } text && RestoreTimes.TryParse(text, out var time) && time.HasValue)
+            words.AddRange(["--to", text]);
+        if (!string.IsNullOrEmpty(settings.BackupSourceCluster))
+            words.AddRange(["--cluster", settings.Cluster.Value]);
+        return words;
+    }
+
+    private string Beginning(GroupName missing)
+    {
+        var begins = restore == RestoreSetting.Required
+            ? $"Once the other groups are restored, turn backup.restore off, and {missing} may begin empty."
+            : $"Then {missing} may begin empty.";
+
+        // An application does not bootstrap a journal that its leases remember.
+        return settings.Founder == FounderKind.Application
+            ? $"{begins} If it still waits, run 'raftakka-journal init --cluster {settings.Cluster} --seed "
+                + $"{settings.OwnAddress}'."
+            : begins;
+    }
+}
