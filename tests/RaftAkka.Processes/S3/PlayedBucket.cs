@@ -45,6 +45,9 @@ internal sealed class PlayedBucket : IDisposable
         List<string> head = [];
         while (await reader.ReadLineAsync() is { Length: > 0 } line) head.Add(line);
 
+        // On a busy machine, a client may give up before it has sent anything.
+        if (head is []) return;
+
         var request = new PlayedRequest(head);
         if (request["Expect"] is not null)
             await stream.WriteAsync("HTTP/1.1 100 Continue\r\n\r\n"u8.ToArray());
