@@ -9,6 +9,16 @@ public sealed class RetentionTests
 {
     private const int Month = 30 * 86_400;
 
+    private static readonly RaftNodeSettings Settings = new()
+    {
+        Cluster = default,
+        Server = default,
+        Members = [],
+        DataDirectory = "",
+        BackupInterval = TimeSpan.FromSeconds(10),
+        BackupRetention = TimeSpan.FromSeconds(100),
+    };
+
     private readonly SampleTarget _sample = new();
 
     [Fact]
@@ -97,23 +107,33 @@ public sealed class RetentionTests
     [Fact]
     public void A_jump_of_the_leaders_clock_does_not_count_and_waiting_for_a_full_target_does()
     {
-        var clock = new RetentionClock(new RaftNodeSettings
+        var clock = new RetentionClock(Settings);
+        double RetentionAt(int second, int ahead, int piece)
         {
-            Cluster = default,
-            Server = default,
-            Members = [],
-            DataDirectory = "",
-            BackupInterval = TimeSpan.FromSeconds(10),
-            BackupRetention = TimeSpan.FromSeconds(100),
-        });
-        double RetentionAt(int second, int ahead, int piece) => clock.RetentionAt(
-            _sample.Piece(0, piece), At(second + ahead), TimeSpan.FromSeconds(second)).TotalSeconds;
+            _sample.Piece(0, piece);
+            return clock.RetentionAt(_sample.Catalogue, At(second + ahead), TimeSpan.FromSeconds(second))
+                .TotalSeconds;
+        }
 
         Assert.Equal(100, RetentionAt(1, ahead: 0, piece: 1));
         Assert.Equal(700, RetentionAt(2, ahead: 600, piece: 2));
         Assert.Equal(100, RetentionAt(103, ahead: 600, piece: 3));
         Assert.Equal(95, RetentionAt(108, ahead: 600, piece: 3));
         Assert.Equal(80, RetentionAt(1000, ahead: 600, piece: 3));
+    }
+
+    [Fact]
+    public void An_idle_leader_does_not_seem_to_wait_after_its_clock_was_ahead()
+    {
+        var clock = new RetentionClock(Settings);
+        _sample.Piece(0, 1);
+        _sample.Piece(1, 1, second: Month);
+        clock.RetentionAt(_sample.Catalogue, At(10), TimeSpan.FromSeconds(10));
+
+        _sample.Piece(1, 1, second: 50);
+
+        Assert.Equal(
+            Settings.BackupRetention, clock.RetentionAt(_sample.Catalogue, At(50), TimeSpan.FromSeconds(50)));
     }
 
     [Fact]

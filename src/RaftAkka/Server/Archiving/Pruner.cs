@@ -15,7 +15,7 @@ internal sealed class Pruner(ArchivingContext context)
     {
         var before = _covered;
         _covered = [.. Retention.Covered(catalogue)];
-        var retention = _clock.RetentionAt(catalogue.Head?.LastPiece, clock.Now, clock.MonotonicClock);
+        var retention = _clock.RetentionAt(catalogue, clock.Now, clock.MonotonicClock);
         var covered = Retention.Covered(catalogue).Where(before.Contains);
         foreach (var name in Retention.Expired(catalogue, retention).Union(covered))
             context.Target.Delete(name.Path, context.Stopping);

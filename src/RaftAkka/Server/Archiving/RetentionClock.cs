@@ -11,13 +11,14 @@ internal sealed class RetentionClock(RaftNodeSettings settings)
 {
     private readonly List<(TimeSpan At, TimeSpan Size)> _jumps = [];
     private DateTimeOffset? _calendarAtZero;
-    private (PieceName? Piece, TimeSpan Since) _end;
+    private HashSet<PieceName> _pieces = [];
+    private TimeSpan _pieceCameAt;
 
     /// <summary>The age, by the names, at which a moment expires. Call with each listing.</summary>
-    /// <param name="end">The last piece of the listing.</param>
+    /// <param name="catalogue">The listing.</param>
     /// <param name="calendar">The calendar time.</param>
     /// <param name="now">The monotonic time.</param>
-    public TimeSpan RetentionAt(PieceName? end, DateTimeOffset calendar, TimeSpan now)
+    public TimeSpan RetentionAt(BackupCatalogue catalogue, DateTimeOffset calendar, TimeSpan now)
     {
         if (calendar - now - _calendarAtZero is { } jump
             && jump > ClockReadings.Tolerance && jump <= ClockReadings.GapMax)
@@ -25,9 +26,13 @@ internal sealed class RetentionClock(RaftNodeSettings settings)
         _calendarAtZero = calendar - now;
         _jumps.RemoveAll(one => now - one.At > settings.BackupRetention);
 
+        // Any new piece counts, because that of a fast clock stays the last one of an idle log.
+        HashSet<PieceName> pieces = [.. catalogue.Head?.Objects.OfType<PieceName>() ?? []];
+        if (!pieces.IsSubsetOf(_pieces)) _pieceCameAt = now;
+        _pieces = pieces;
+
         // A full target takes no piece before something has expired. The limit keeps the rest.
-        if (end != _end.Piece) _end = (end, now);
-        var (waited, waitedMax) = (now - _end.Since, 2 * settings.BackupInterval);
+        var (waited, waitedMax) = (now - _pieceCameAt, 2 * settings.BackupInterval);
 
         return _jumps.Aggregate(settings.BackupRetention, (sum, one) => sum + one.Size)
             - (waited < waitedMax ? waited : waitedMax);
