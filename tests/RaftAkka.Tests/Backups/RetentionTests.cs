@@ -105,6 +105,19 @@ public sealed class RetentionTests
     }
 
     [Fact]
+    public void Backups_expire_although_nothing_is_written_after_a_wrong_clock()
+    {
+        _sample.Leads(0, 20);
+        var first = _sample.Full(1);
+        _sample.Leads(20, 30, -Month);
+        _sample.Leads(30, 31);
+        var (second, _) = (_sample.Full(31, second: 50), _sample.Full(31, second: 80));
+        _sample.Piece(31, 31, second: 100);
+
+        Assert.Equal([first, second], Expired(retention: 10).OfType<FullBackupName>());
+    }
+
+    [Fact]
     public void A_jump_of_the_leaders_clock_does_not_count_and_waiting_for_a_full_target_does()
     {
         var clock = new RetentionClock(Settings);

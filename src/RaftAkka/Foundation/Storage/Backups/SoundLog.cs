@@ -40,7 +40,7 @@ internal sealed record SoundLog(
     public DateTimeOffset? FirstMomentOf(FullBackupName full)
     {
         if (full.Last.Index > Last) return null;
-        if (FollowsDoubt && full.Last.Index <= After) return Readings[0].Time;
+        if (FollowsDoubt && full.Last.Index <= After && !Readings.Contains(full)) return Readings[0].Time;
 
         // The piece with its last entry is usually stored a little later. If it is much later, the backup's
         // time may be wrong, and that entry may have come while the piece was stored.
