@@ -39,7 +39,10 @@ internal sealed class BackupProblems(BackupHealth health, RaftNodeSettings setti
                 + "Until the next, restores are slower and nothing expires."
             : null;
 
-    private string? FuturePiece => _reach?.Piece.Time - now is { } lead && lead > BackupLog.ClockErrorMax
+    // In an idle log, no later entry contradicts a clock that has gone back.
+    private DateTimeOffset? LatestTime => _reach?.HasSteppedBack == true ? _reach.Moment : _reach?.Piece.Time;
+
+    private string? FuturePiece => LatestTime - now is { } lead && lead > BackupLog.ClockErrorMax
         ? $"The last backup in {health.Location} has a time {(long)lead.TotalSeconds} s after this server's "
             + "clock. Its leader's clock was wrong, or this one is. Synchronize the clocks."
         : null;

@@ -1,0 +1,44 @@
+using Akka.Actor;
+using RaftAkka.Server.Archiving;
+using RaftAkka.Settings;
+using static RaftAkka.Tests.Backups.SampleTarget;
+
+namespace RaftAkka.Tests.Backups;
+
+/// <summary>A server says when its backups are not what they seem.</summary>
+public sealed class BackupReportTests
+{
+    private static readonly RaftNodeSettings Settings = new()
+    {
+        Cluster = new("shop"),
+        Server = new("n1"),
+        Members = [],
+        DataDirectory = "",
+    };
+
+    private readonly SampleTarget _sample = new();
+    private readonly BackupHealth _health = new(Settings, "the target", new StoppedClock(At(50)));
+
+    [Fact]
+    public void An_idle_leader_whose_clock_was_ahead_names_the_time_in_the_future()
+    {
+        _sample.Piece(0, 1);
+        _sample.Full(1);
+        _sample.Piece(1, 1, second: 3650);
+
+        _health.OnShipped(_sample.Piece(1, 1, second: 50), after: LogIndex.Zero);
+        _health.OnListed(_sample.Catalogue, First.Founding, names: 5);
+
+        Assert.Contains(
+            "3600 s after this server's clock", $"{Assert.Single(_health.Problems(knowsLeader: true))}");
+    }
+
+    private sealed class StoppedClock(DateTimeOffset now) : ITimeProvider
+    {
+        public DateTimeOffset Now => now;
+
+        public TimeSpan MonotonicClock => TimeSpan.Zero;
+
+        public TimeSpan HighResMonotonicClock => TimeSpan.Zero;
+    }
+}
