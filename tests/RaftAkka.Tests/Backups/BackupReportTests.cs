@@ -1,6 +1,9 @@
 using Akka.Actor;
+using Akka.Event;
 using RaftAkka.Server.Archiving;
+using RaftAkka.Server.Messages;
 using RaftAkka.Settings;
+using RaftAkka.Testing;
 using static RaftAkka.Tests.Backups.SampleTarget;
 
 namespace RaftAkka.Tests.Backups;
@@ -31,6 +34,36 @@ public sealed class BackupReportTests
 
         Assert.Contains(
             "3600 s after this server's clock", $"{Assert.Single(_health.Problems(knowsLeader: true))}");
+    }
+
+    [Fact]
+    public async Task A_stop_that_is_cut_short_is_logged()
+    {
+        using var system = ActorSystem.Create("stopping", "akka.loglevel = OFF");
+        var log = new Lines();
+        var context = new ArchivingContext(Settings, _sample.Target, _health, ActorRefs.Nobody, log, default);
+        var stop = system.ActorOf(Props.Create(() => new BackupStop(context, null!)));
+
+        stop.Tell(new FinishBackups());
+        await stop.GracefulStop(Within.Deadline);
+
+        Assert.Contains("may lack acknowledged writes", Assert.Single(log.All));
+    }
+
+    private sealed class Lines() : LoggingAdapterBase(DefaultLogMessageFormatter.Instance)
+    {
+        public List<string> All { get; } = [];
+
+        public override bool IsDebugEnabled => false;
+
+        public override bool IsInfoEnabled => false;
+
+        public override bool IsWarningEnabled => true;
+
+        public override bool IsErrorEnabled => true;
+
+        protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null) =>
+            All.Add($"{message}");
     }
 
     private sealed class StoppedClock(DateTimeOffset now) : ITimeProvider

@@ -43,7 +43,12 @@ internal sealed class BackupStop(ArchivingContext context, ILogArchive archive) 
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
-    protected override void PostStop() => _timer?.Cancel();
+    // The timeout of a phase of Akka's shutdown may be shorter than the limit.
+    protected override void PostStop()
+    {
+        _timer?.Cancel();
+        if (_stage is Stage.AwaitingFullBackup or Stage.AwaitingLog) Warn("all that it has acknowledged");
+    }
 
     protected override void OnReceive(object message)
     {
