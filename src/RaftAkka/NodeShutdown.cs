@@ -3,6 +3,7 @@
 
 using Akka;
 using Akka.Actor;
+using Akka.Remote;
 using RaftAkka.Server.Archiving;
 using RaftAkka.Server.Messages;
 
@@ -22,7 +23,18 @@ internal static class NodeShutdown
     public static void Add(ActorSystem system, IActorRef node) => CoordinatedShutdown.Get(system).AddTask(
         CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "raft-finish-backups", async () =>
         {
-            await FinishBackupsAsync(node).ConfigureAwait(false);
+            await FinishInShutdownAsync(system, node).ConfigureAwait(false);
             return Done.Instance;
         });
+
+    /// <summary>Completes the backups, unless the node outlives the shutdown.</summary>
+    public static Task FinishInShutdownAsync(ActorSystem system, IActorRef node) =>
+        OutlivesShutdown(system) ? Task.CompletedTask : FinishBackupsAsync(node);
+
+    // Akka's own transport runs the coordinated shutdown when a TLS handshake fails. With node.conf, the node
+    // serves on, and so must still be able to lead.
+    private static bool OutlivesShutdown(ActorSystem system) =>
+        !system.Settings.CoordinatedShutdownTerminateActorSystem
+        && CoordinatedShutdown.Get(system).ShutdownReason?.GetType().Assembly
+            == typeof(RemoteActorRefProvider).Assembly;
 }

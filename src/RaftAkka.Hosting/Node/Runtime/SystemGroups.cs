@@ -49,7 +49,9 @@ internal sealed class SystemGroups(ActorSystem application, NodeRuntime runtime)
         runtime.Add(server);
         runtime.OnStop(StopSteps.TransferLeadership, server.HandOverAsync, settings.ElectionTimeoutMax * 2);
         if (settings.BackupTarget is not null)
-            runtime.OnStop(StopSteps.FinishBackups, server.FinishBackupsAsync, server.BackupsLimit);
+            runtime.OnStop(
+                StopSteps.FinishBackups, () => NodeShutdown.FinishInShutdownAsync(application, server.Node),
+                server.BackupsLimit);
         return server;
     }
 
