@@ -30,7 +30,7 @@ public sealed class OrderlyStopTests : HostedApplication
             ?? host.Services.GetRequiredService<RaftClient>();
         await FirstBackupAsync();
         await new KeyValueClient(client).PutAsync("last", "write");
-        var written = (await client.StatusAsync()).Servers[0].Status!.CommitIndex;
+        var written = (await client.StatusAsync(timeout: Within.Deadline)).Servers[0].Status!.CommitIndex;
 
         await host.StopAsync();
 

@@ -3,18 +3,29 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Backups;
+using RaftAkka.Client;
+using RaftAkka.Cluster.Tests.Guarantees;
+using RaftAkka.Cluster.Tests.Operating;
+using RaftAkka.KeyValue;
 using RaftAkka.Log;
 using RaftAkka.Operations;
+using RaftAkka.Persistence;
+using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Protocol;
 using RaftAkka.Targets;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
+using RaftAkka.Tool.Verbs;
 
 namespace RaftAkka.Cluster.Tests.Groups;
 
 public sealed class ClusterBackupTests : IDisposable
 {
     private readonly TempFolder _folder = new();
+
+    // No regular piece comes during a test.
+    private string RareBackups =>
+        $"backup {{ target = {HoconPath.Quoted(_folder["backups"])}, loss-max = 600 s }}";
 
     public void Dispose() => _folder.Dispose();
 
@@ -53,6 +64,53 @@ public sealed class ClusterBackupTests : IDisposable
 
         await AwaitHealthAsync(host, HealthStatus.Healthy);
         await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task Both_groups_take_a_full_backup_on_request_and_store_later_writes_before_they_stop()
+    {
+        Directory.CreateDirectory(_folder["backups"]);
+        using var shop = new OperatedShop { Servers = 1, Hocon = $"akka.raft-cluster.{RareBackups}" };
+        await shop.StartAsync(0);
+        await shop.AwaitVotersAsync(1);
+
+        var taken = string.Join('\n', await shop.Tool.LinesAsync("backups", "take"));
+        var leases = RaftCluster.Get(shop.Copy(0).System).StoreClient;
+        await shop.Copy(0).WriteAsync(OperatedShop.Account, "opened");
+        await new KeyValueClient(leases).PutAsync("last", "write");
+        var written = (Journal: await CommitOfAsync(shop.Copy(0).Client), Store: await CommitOfAsync(leases));
+        await shop.StopAllAsync();
+
+        Assert.Matches("(?s)verified raft/.*verified leases/", taken);
+        Assert.True(Latest("raft") >= written.Journal);
+        Assert.True(Latest("leases") >= written.Store);
+    }
+
+    [Fact]
+    public async Task A_journal_alone_stores_its_log_before_it_stops()
+    {
+        LogIndex written;
+        await using (var node = await HostedNode.StartAsync(akka => akka
+            .AddHocon($"akka.persistence.journal.raft.{RareBackups}", HoconAddMode.Prepend)
+            .WithRaftPersistence(_folder["data"])))
+        {
+            var application = new DiaryApplication(node.System);
+            await application.WriteAsync("diary", "first");
+            await BackupsTakeVerb.RunAsync(application.Client, Within.Deadline, CancellationToken.None);
+            await application.WriteAsync("other", "last");
+            written = await CommitOfAsync(application.Client);
+        }
+
+        Assert.True(Latest("raft") >= written);
+    }
+
+    private static async Task<LogIndex> CommitOfAsync(RaftClient group) =>
+        (await group.StatusAsync(timeout: Within.Deadline)).Servers[0].Status!.CommitIndex;
+
+    private LogIndex Latest(string group)
+    {
+        using var target = new FolderTarget(_folder["backups"]);
+        return Read(target, new(group)).PlansForLatest()[0].Pieces[^1].Last.Index;
     }
 
     private static BackupCatalogue Read(FolderTarget target, GroupName group) =>
