@@ -39,6 +39,32 @@ public sealed class CatalogueTests
         Refuses("cannot be restored to 2030-01-01T00:00:01.000Z", () => Catalogue.PlansFor(At(1)));
     }
 
+    [Theory, InlineData(0), InlineData(1), InlineData(2), InlineData(3)]
+    public void A_piece_is_out_of_reach_without_any_object_that_its_restore_needs(int lost)
+    {
+        var (full, first, second) = (_sample.Full(2), _sample.Piece(1, 4), _sample.Piece(4, 6));
+        var last = _sample.Piece(6, 9);
+        Assert.True(Catalogue.Reaches(last));
+
+        _sample.Target.Delete(new BackupName[] { full, first, second, last }[lost].Path, default);
+
+        Assert.False(Catalogue.Reaches(last));
+    }
+
+    [Fact]
+    public void A_later_history_stands_in_for_a_piece_that_has_expired()
+    {
+        var expired = _sample.Piece(1, 4);
+        _sample.Target.Delete(expired.Path, default);
+        _sample.History = Restored;
+        _sample.Piece(5, 7);
+        Assert.False(Catalogue.Reaches(expired));
+
+        _sample.Full(6);
+
+        Assert.True(Catalogue.Reaches(expired));
+    }
+
     [Fact]
     public void The_moment_before_a_gap_is_not_taken_for_the_latest()
     {

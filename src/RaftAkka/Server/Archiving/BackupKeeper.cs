@@ -109,13 +109,23 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
     {
         // Only a listing that succeeds defers the next.
         _large.EndDeferral();
-        var group = context.Settings.Group;
+        var (group, reached) = (context.Settings.Group, context.Health.Reach?.Piece);
         var listing = context.Target.List(BackupName.FolderOf(group), context.Stopping);
         var catalogue = new BackupCatalogue(group, listing);
+        if (state.Leads is not null && reached is not null && !catalogue.Reaches(reached))
+            WarnOfLoss(reached, catalogue);
         context.Health.OnListed(catalogue, state.Founding, listing.Count);
         _large.OnListed(Scheduler.MonotonicClock);
         if (_shipping is { } shipping && shipping.Term == state.Leads) Maintain(catalogue, shipping);
     }
+
+    // The next full backup ends the problem in the status within seconds, but the earlier times stay lost.
+    private void WarnOfLoss(PieceName reached, BackupCatalogue catalogue) => context.Log.Warning(
+        LogId.BackupsLost,
+        "raft {0}: the backups in {1} were restorable until {2}, but objects are now missing. A new full "
+        + "backup follows. Check what else deletes objects there. {3}",
+        context.Settings.Server, context.Target.Location, BackupCatalogue.Text(reached.Time),
+        catalogue.DescribeRanges());
 
     private void Maintain(BackupCatalogue catalogue, ShippingBegun shipping)
     {

@@ -82,6 +82,7 @@ internal enum LogId
     BackupsFailing = 612, // The backup target fails, or belongs to another cluster. The server retries.
     BackupsWorking = 613, // That failure has ended.
     BackupsUnfinished = 614, // The server stops before the backup target has all that it acknowledged.
+    BackupsLost = 615, // Objects are missing in the backup target, so some times are no longer restorable.
     RestoredAtStart = 620, // All servers were empty, and this one has restored the backups.
 
     Busy = 700, // The server refuses requests as busy.

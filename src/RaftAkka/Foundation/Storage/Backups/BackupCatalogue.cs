@@ -124,6 +124,18 @@ internal sealed class BackupCatalogue
 
     public BackupHistory? Find(HistoryId id) => Histories.FirstOrDefault(history => history.Id == id);
 
+    /// <summary>Whether a restore gets as far as a piece, or to a later history.</summary>
+    public bool Reaches(PieceName piece) => RestorableRuns.Any(run => run.History == piece.History
+        ? run.Last.Index >= piece.Last.Index
+        : run.History.Number > piece.History.Number);
+
+    public string DescribeRanges() => Ranges.Any()
+        ? "These times are restorable: "
+            + $"{string.Join(", ", Ranges.Select(range => $"{Text(range.From)} to {Text(range.Until)}"))}."
+        : RestorableRuns.Any()
+            ? $"No time of group {Group} is restorable."
+            : $"The target has no restorable backup of group {Group}.";
+
     /// <summary>
     /// The ways to restore a moment, best first. All have the same state, so a later one helps if a full
     /// backup is damaged.
@@ -209,11 +221,4 @@ internal sealed class BackupCatalogue
 
     private string Describe(BackupHistory history) =>
         $"{Group}/{history.Id} (last written {Text(history.LastWritten)})";
-
-    private string DescribeRanges() => Ranges.Any()
-        ? "These times are restorable: "
-            + $"{string.Join(", ", Ranges.Select(range => $"{Text(range.From)} to {Text(range.Until)}"))}."
-        : RestorableRuns.Any()
-            ? $"No time of group {Group} is restorable."
-            : $"The target has no restorable backup of group {Group}.";
 }
