@@ -47,7 +47,9 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
         if (restore.IsSuperseded)
             throw new UnusableBackupException(
                 $"The backups have been restored since {settings.BackupRestore}, and have later writes. Set "
-                + "backup.restore = latest. To go back to that time anyway, use 'raftakka restore --to'.");
+                + "backup.restore = latest. To go back to that time anyway, run 'restore "
+                + $"{target.Location} --to TIME --data DIR' for one server: with raftakka-journal for a "
+                + "journal, otherwise with raftakka and --id.");
 
         var restored = restore.WriteTo(log, snapshots, identity.Server, cancellation);
         string[] summary = [$"It has restored {restored}, from {target.Location}.", .. restored.Damages];

@@ -110,6 +110,10 @@ public sealed class TargetRestoreTests : IDisposable
         Assert.Contains($"restore to {BackupCatalogue.Text(At(29))} or earlier", failure.Message);
         Assert.Equal(
             Id(29), Plan(At(29)).WriteTo(new MemoryDisk(), new MemoryDisk(), new("n1"), default).Last);
+
+        Assert.Contains("delete that object and all later ones", failure.Message);
+        _target.Delete(_backups.Piece(after: 30), default);
+        Assert.Equal(Id(30), Restore().Last);
     }
 
     [Fact]

@@ -113,7 +113,7 @@ internal sealed class BackupStop(ArchivingContext context, ILogArchive archive) 
     private void Warn(string missing) => context.Log.Warning(
         LogId.BackupsUnfinished,
         "raft {0}: the server stops before it has found {1} in {2}, so a restore may lack acknowledged "
-        + "writes. The next leader completes the backups. Keep the volumes until its status shows that.",
+        + "writes. Keep the volumes until the status of a later leader shows them as restorable.",
         context.Settings.Server, missing, context.Target.Location);
 
     private sealed record PollDue : INoSerializationVerificationNeeded;

@@ -123,7 +123,9 @@ internal sealed class TargetRestore
                 $"{damage.Message} To do without it and all later writes, restore to "
                 + (sound is { } time
                     ? $"{BackupCatalogue.Text(time)} or earlier."
-                    : $"a time before {BackupCatalogue.Text(plan.Full.Time)}."));
+                    : $"a time before {BackupCatalogue.Text(plan.Full.Time)}.")
+                + " To keep the last writes before it, too, copy the target, delete that object and all "
+                + "later ones in the copy, and restore latest from there.");
         }
     }
 
