@@ -12,7 +12,7 @@ namespace RaftAkka.S3;
 /// </summary>
 internal sealed class S3Download : ReadOnlyStream
 {
-    private const int FailuresInARowMax = 3;
+    private const int FailuresInARowMax = 5;
 
     private readonly S3Calls _calls;
     private readonly string _bucket;
