@@ -48,7 +48,7 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
             throw new UnusableBackupException(
                 $"The backups have been restored since {settings.BackupRestore}, and have later writes. Set "
                 + "backup.restore = latest. To go back to that time anyway, run 'restore "
-                + $"{target.Location} --to TIME --data DIR' for one server: with raftakka-journal for a "
+                + $"\"{target.Location}\" --to TIME --data DIR' for one server: with raftakka-journal for a "
                 + "journal, otherwise with raftakka and --id.");
 
         var restored = restore.WriteTo(log, snapshots, identity.Server, cancellation);

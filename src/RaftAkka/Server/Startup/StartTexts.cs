@@ -16,8 +16,8 @@ internal static class StartTexts
     public static string AreNotRestored(string target) =>
         $"Its data directory is empty, but {target} has backups, so it bootstraps no new cluster, which "
         + "would lack their data. If a volume is not mounted, mount it. If all servers have lost their data, "
-        + $"set backup.restore = latest beside backup.target, or run 'raftakka restore {target}' for one "
-        + "server. To begin an empty cluster, give it another target.";
+        + $"set backup.restore = latest beside backup.target, or run 'raftakka restore \"{target}\"' for "
+        + "one server. To begin an empty cluster, give it another target.";
 
     public static string AreForeign(string target, ClusterId source, RaftNodeSettings settings) =>
         $"{target} has the backups of cluster {source}, but this server is of cluster {settings.Cluster}, so "
