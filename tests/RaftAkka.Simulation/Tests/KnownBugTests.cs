@@ -17,6 +17,7 @@ public sealed class KnownBugTests(ITestOutputHelper testOutput)
     // then names a better one.
     private static readonly Dictionary<string, ulong> LikelySeeds = new()
     {
+        ["backup-status-trusts-last-piece"] = 6,
         ["client-keeps-term"] = 30,
         ["commit-old-term"] = 3,
         ["commit-with-one-majority"] = 11,
@@ -31,7 +32,7 @@ public sealed class KnownBugTests(ITestOutputHelper testOutput)
         ["old-majority-continues"] = 4,
         ["read-fells-leader"] = 24,
         ["read-without-quorum"] = 35,
-        ["removed-server-campaigns"] = 83,
+        ["removed-server-campaigns"] = 116,
         ["repairs-foreign-data"] = 3,
         ["restore-by-clock"] = 15,
         ["restore-untold"] = 8,
@@ -47,7 +48,7 @@ public sealed class KnownBugTests(ITestOutputHelper testOutput)
         ["twin-counts"] = 13,
         ["two-changes-at-once"] = 3,
         ["watch-skips-after-install"] = 12,
-        ["wiped-disk-votes"] = 39,
+        ["wiped-disk-votes"] = 44,
     };
 
     // A bug of the store, or one that the operator meets, has to break the promise that it is meant to test.
