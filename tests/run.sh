@@ -147,18 +147,18 @@ run_tests() {
 }
 
 run_everything() {
-  local idle alone waiting first second rest name second_lane third_lane
+  local idle last waiting first second rest name
   # These do not depend on real time.
   idle="RaftAkka.Simulation RaftAkka.Protocol.Tests $sweeps"
-  # This starts many servers at once, with time limits. So only the idle jobs run beside it.
-  alone=RaftAkka.Processes
+  # This starts many servers at once, with time limits. So it begins when no other project is left to begin.
+  last=RaftAkka.Processes
   # These mostly wait. So they run in turn, in a third lane beside the others.
   waiting='RaftAkka.Coordination.Tests RaftAkka.Etcd.Tests RaftAkka.Hosting.Tests'
   # The others often wait, so they run in two lanes. Each lane begins with long projects, then takes what is left.
   # The tests that build applications come early, because the compiler's server ends after ten idle minutes.
   first='RaftAkka.Repository.Tests RaftAkka.Persistence.Tests'
   second=RaftAkka.Tests
-  rest=$(printf '%s\n' $projects | grep -vxFf <(printf '%s\n' $idle $alone $waiting $first $second $s3))
+  rest=$(printf '%s\n' $projects | grep -vxFf <(printf '%s\n' $idle $last $waiting $first $second $s3))
 
   # These run long enough that recompiling .NET's own code pays, and need no collections in the background.
   for name in $idle; do
@@ -178,12 +178,8 @@ run_everything() {
       tests/etcd/run.sh quick
     run_tests $rest
   } &
-  third_lane=$!
   run_tests $second $rest &
-  second_lane=$!
-  run_tests $first $rest
-  wait $second_lane $third_lane
-  run_tests $alone
+  run_tests $first $rest $last
   wait
 }
 
