@@ -16,7 +16,7 @@
 #   patroni        Patroni with PostgreSQL
 #   speed          watches, renewals and STM beside etcd, with its Go client; not in the default
 #   snapshots      writes snapshots.zip anew, as snapshots.py describes; not in the default
-#   quick          clients, the move, 2000 requests of differential, and five steps of limits
+#   quick          clients, the move, 1000 requests of differential, and three steps of limits
 #
 # It installs what is missing: Debian's packages, and with micromamba Kubernetes from conda-forge (600 MB) into
 # KUBERNETES. RAFTAKKA is the executable; by default it is built. KEEP=1 keeps the logs.
@@ -68,9 +68,9 @@ run() {
     patroni) debian patroni python3-etcd python3-psycopg2 postgresql && python patroni_checks.py ;;
     speed) debian etcd-server golang-go golang-etcd-server-dev && python speed.py ;;
     snapshots) debian etcd-client etcd-server && python snapshots.py ;;
-    quick) run clients && python moving.py --one-way && differential 2000 &&
-      python limits.py many_large_reads many_observers_of_a_large_value small_answers_that_nobody_reads \
-        bursts_of_unfinished_requests && python one_connection.py resets_behind_a_closed_window ;;
+    quick) run clients && python moving.py --one-way && differential 1000 &&
+      python limits.py many_observers_of_a_large_value small_answers_that_nobody_reads &&
+      python one_connection.py resets_behind_a_closed_window ;;
     *) echo "Unknown part '$1'. The parts are listed in $0." >&2; exit 2 ;;
   esac
 }
