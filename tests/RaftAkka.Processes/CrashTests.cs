@@ -30,7 +30,7 @@ public sealed class CrashTests
         AssertHistory.IsLinearizable(history);
     }
 
-    [Fact]
+    [LongRunFact]
     public async Task Writes_survive_a_rolling_restart()
     {
         using var cluster = await Cluster.StartThreeAsync();

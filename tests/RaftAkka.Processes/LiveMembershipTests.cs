@@ -33,7 +33,7 @@ public sealed class LiveMembershipTests : IDisposable
         await EndedAsync(up);
     }
 
-    [Fact]
+    [LongRunFact]
     public async Task All_servers_are_replaced_under_load_and_removed_ones_do_no_harm()
     {
         using var up = await UpAsync(nodes: 3);

@@ -41,7 +41,7 @@ public abstract class PausedLeaderTests(string settings)
         }
     }
 
-    [FactOn(Systems.Unix)]
+    [LongRunFact(Systems.Unix)]
     public async Task Histories_with_pausing_leaders_are_linearizable()
     {
         using var cluster = await Cluster.StartThreeAsync(settings);

@@ -59,7 +59,7 @@ public sealed class SnapshotTests
         Assert.Equal("1", (await client.Keys.GetAsync("before"))?.ValueText);
     }
 
-    [Fact]
+    [LongRunFact]
     public async Task Writes_survive_kills_while_snapshots_are_taken()
     {
         using var cluster = await Cluster.StartThreeAsync(Often);
@@ -78,7 +78,7 @@ public sealed class SnapshotTests
         await AllHaveTheSame(client);
     }
 
-    [Fact]
+    [LongRunFact]
     public async Task Writes_survive_kills_of_the_sender_and_receiver_of_a_snapshot()
     {
         using var cluster = await Cluster.StartThreeAsync(Often);

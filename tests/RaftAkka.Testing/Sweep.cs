@@ -6,7 +6,8 @@ namespace RaftAkka.Testing;
 /// </summary>
 internal static class Sweep
 {
+    public static bool IsWhole => Environment.GetEnvironmentVariable("WHOLE_SWEEPS") is not null;
+
     /// <summary>The number of repetitions in this run.</summary>
-    public static int Of(int whole, int part) =>
-        Environment.GetEnvironmentVariable("WHOLE_SWEEPS") is null ? part : whole;
+    public static int Of(int whole, int part) => IsWhole ? whole : part;
 }
