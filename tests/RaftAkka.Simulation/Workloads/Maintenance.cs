@@ -26,7 +26,7 @@ internal static class Maintenance
             stopped?.Invoke();
         }));
 
-        // Like a host, it goes on without an answer.
+        // Like a host, it continues without an answer.
         void Ask(object step, TimeSpan limit, Action then)
         {
             var isOver = false;

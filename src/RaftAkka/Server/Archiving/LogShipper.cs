@@ -141,7 +141,7 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
             return;
         }
 
-        // A watch of the target goes on.
+        // A watch of the target that has begun continues.
         var writer = _tenure is Tenure.Writing present and not Tenure.Doubting ? present.Writer : null;
         if (_tenure is Tenure.Writing) LeaveFor(new Tenure.Finishing());
         else _tenure = new Tenure.Finishing();
