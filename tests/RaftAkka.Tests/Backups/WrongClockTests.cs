@@ -149,6 +149,21 @@ public sealed class WrongClockTests
     }
 
     [Fact]
+    public void A_piece_that_was_dated_before_the_clock_went_back_proves_nothing_of_its_last_entry()
+    {
+        _sample.Commit(100, 101);
+        _sample.Offset = -Month;
+        _sample.Commit(101, 102);
+        _sample.Offset = 0;
+        _sample.Piece(100, 102, second: 101);
+
+        Assert.Throws<MomentInDoubtException>(() => Restore(101));
+
+        _sample.Piece(102, 102, second: 103);
+        Assert.Equal(102, Restore(103));
+    }
+
+    [Fact]
     public void A_restored_cluster_is_the_latest_although_its_clock_is_behind()
     {
         (_sample.History, _sample.Offset) = (Restored, -Month);

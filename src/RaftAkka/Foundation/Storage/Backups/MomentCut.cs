@@ -1,3 +1,4 @@
+using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
 using static RaftAkka.Backups.ClockReadings;
 
@@ -21,6 +22,7 @@ internal sealed class MomentCut(SoundLog log, DateTimeOffset moment)
     private DateTimeOffset _latest =
         log.FollowsDoubt ? log.Readings[0].Time - UploadMax : DateTimeOffset.MinValue;
     private (LogEntry Entry, DateTimeOffset From)? _stepBack;
+    private LogIndex _lastBehind;   // The last entry whose time is still before that of the step's start.
 
     /// <summary>Call for each entry in order, until it returns false.</summary>
     /// <param name="entry">The entry.</param>
@@ -40,6 +42,7 @@ internal sealed class MomentCut(SoundLog log, DateTimeOffset moment)
         else if (_stepBack is var (back, from) && HasCaughtUp(time, from, from - back.Time!.Value))
             _stepBack = null;
 
+        if (time < _stepBack?.From) _lastBehind = entry.Index;
         if (stepsBack || time > _latest) _latest = time;
         return true;
     }
@@ -52,9 +55,12 @@ internal sealed class MomentCut(SoundLog log, DateTimeOffset moment)
 
         var expiry = back.Time!.Value + DoubtAfter(from - back.Time.Value);
         var isOver = (_latest >= from && _latest > expiry)
-            || _pieces.Any(piece => piece.Last.Index >= back.Index && from <= piece.Time
-                && piece.Time <= moment && (piece.Last.Term > back.Term || piece.Time > expiry));
+            || _pieces.Any(piece => from <= piece.Time && piece.Time <= moment && ShowsEnd(piece));
         if (!isOver) throw Doubt(back, $"the log before it has {BackupCatalogue.Text(from)}");
+
+        // A piece is dated before its last entries, and the clock may have gone back in between.
+        bool ShowsEnd(PieceName piece) =>
+            piece.Last.Term > back.Term || (piece.After >= _lastBehind && piece.Time > expiry);
     }
 
     private bool HasCaughtUp(DateTimeOffset time, DateTimeOffset from, TimeSpan step) =>
