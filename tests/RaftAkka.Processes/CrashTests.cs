@@ -30,9 +30,10 @@ public sealed class CrashTests
         AssertHistory.IsLinearizable(history);
     }
 
-    [LongRunFact]
+    [SkippableFact]
     public async Task Writes_survive_a_rolling_restart()
     {
+        LongRun.SkipUnlessAskedFor();
         using var cluster = await Cluster.StartThreeAsync();
         await using var client = new TestClient(cluster.ClientFile);
         var recorder = new Recorder(client.Keys);

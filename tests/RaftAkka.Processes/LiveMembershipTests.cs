@@ -33,9 +33,10 @@ public sealed class LiveMembershipTests : IDisposable
         await EndedAsync(up);
     }
 
-    [LongRunFact]
+    [SkippableFact]
     public async Task All_servers_are_replaced_under_load_and_removed_ones_do_no_harm()
     {
+        LongRun.SkipUnlessAskedFor();
         using var up = await UpAsync(nodes: 3);
         await using var client = new TestClient(_folder["client.conf"]);
         var recorder = new Recorder(client.Keys);

@@ -41,9 +41,11 @@ public abstract class PausedLeaderTests(string settings)
         }
     }
 
-    [LongRunFact(Systems.Unix)]
+    [SkippableFact]
     public async Task Histories_with_pausing_leaders_are_linearizable()
     {
+        LongRun.SkipUnlessAskedFor();
+        Skip.If(OperatingSystem.IsWindows(), FactOnAttribute.ReasonToSkip(Systems.Unix));
         using var cluster = await Cluster.StartThreeAsync(settings);
         await using var client = new TestClient(cluster.ClientFile, given => given with { ReadFrom = ReadFrom.Any });
         var recorder = new Recorder(client.Keys);

@@ -59,9 +59,10 @@ public sealed class SnapshotTests
         Assert.Equal("1", (await client.Keys.GetAsync("before"))?.ValueText);
     }
 
-    [LongRunFact]
+    [SkippableFact]
     public async Task Writes_survive_kills_while_snapshots_are_taken()
     {
+        LongRun.SkipUnlessAskedFor();
         using var cluster = await Cluster.StartThreeAsync(Often);
         await using var client = new TestClient(cluster.ClientFile);
         await client.Keys.ConfigureAsync(NoHistory);
@@ -78,9 +79,10 @@ public sealed class SnapshotTests
         await AllHaveTheSame(client);
     }
 
-    [LongRunFact]
+    [SkippableFact]
     public async Task Writes_survive_kills_of_the_sender_and_receiver_of_a_snapshot()
     {
+        LongRun.SkipUnlessAskedFor();
         using var cluster = await Cluster.StartThreeAsync(Often);
         await using var client = new TestClient(cluster.ClientFile);
         await client.Keys.ConfigureAsync(NoHistory);
