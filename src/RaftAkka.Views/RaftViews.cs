@@ -61,6 +61,7 @@ public sealed class RaftViews : IExtension
         var contexts = new ViewContexts<TContext>(services);
         List<string> mistakes = [.. Mistakes(name, directory, options), .. contexts.Mistakes()];
         SettingRules.Require($"The view '{MessageText.Line(name)}'", mistakes);
+        contexts.CompleteModel();
 
         var plugin = options.JournalPluginId;
         var connection = JournalConnection.Of(_system, plugin);
@@ -82,7 +83,7 @@ public sealed class RaftViews : IExtension
             Fingerprint = contexts.FingerprintOf(options),
             Journal = () => connection.Client,
             CopyIdNow = stored => CopyOwner.IdFor(stored, connection.Server),
-            NewWriter = contexts.NewWriter,
+            Contexts = contexts.NewWriter,
             NewHandler = () => NewHandler<TContext>(services, typeof(THandler)),
             CanErase = typeof(THandler).IsAssignableTo(typeof(IErasingViewHandler<TContext>)),
         });

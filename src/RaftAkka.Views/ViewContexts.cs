@@ -3,6 +3,7 @@ using System.Text;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
+using RaftAkka.Views.Files;
 using RaftAkka.Views.Reading;
 
 namespace RaftAkka.Views;
@@ -28,7 +29,7 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
             return [$"{name} needs one public constructor, which takes only DbContextOptions<{name}>."];
 
         using var connection = new SqliteConnection();
-        using var context = NewWriter(connection);
+        using var context = NewWithoutFile(connection);
         if (context.Database.GetDbConnection() != connection || connection.ConnectionString.Length > 0)
             return [$"{name} chooses its database in OnConfiguring. Remove that: the view chooses its file."];
 
@@ -38,7 +39,7 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
     public string FingerprintOf(ViewOptions options)
     {
         using var connection = new SqliteConnection();
-        using var context = NewWriter(connection);
+        using var context = NewWithoutFile(connection);
         string[] parts =
         [
             $"{FileFormat} {options.Version} {options.AcceptsGaps}",
@@ -53,15 +54,22 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
         return Convert.ToHexStringLower(hash, 0, 8);
     }
 
-    // It has no logger, which would get each statement of a build.
-    public TContext NewWriter(SqliteConnection connection)
+    /// <summary>
+    /// EF Core completes a model at its first use, and that can fail on two threads at once, such as the
+    /// handler's and a query's. So call this before the view starts.
+    /// </summary>
+    public void CompleteModel()
     {
-        var options = new DbContextOptionsBuilder<TContext>().UseSqlite(connection).Options;
-        var context = Factory.Value(services, [options]);
+        using var connection = new SqliteConnection();
+        using var context = NewWithoutFile(connection);
+        lock (Factory) context.Model.GetRelationalModel();
+    }
 
-        // A failure rolls back the whole transaction.
-        context.Database.AutoSavepointsEnabled = false;
-        return context;
+    // It has no logger, which would get each statement of a build.
+    public TContext NewWriter(string connectionString, ConnectionSetup setup)
+    {
+        var options = new DbContextOptionsBuilder<TContext>().UseSqlite(connectionString);
+        return Factory.Value(services, [options.AddInterceptors(setup).Options]);
     }
 
     public IDbContextFactory<TContext> ForQueries(QueryInterceptor interceptor)
@@ -70,6 +78,9 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
         interceptor.AddTo(options);
         return new QueryContexts(services, options.Options);
     }
+
+    private TContext NewWithoutFile(SqliteConnection connection) =>
+        Factory.Value(services, [new DbContextOptionsBuilder<TContext>().UseSqlite(connection).Options]);
 
     private sealed class QueryContexts(IServiceProvider services, DbContextOptions<TContext> options)
         : IDbContextFactory<TContext>

@@ -1,4 +1,5 @@
 using Microsoft.Data.Sqlite;
+using SQLitePCL;
 
 namespace RaftAkka.Views.Files;
 
@@ -8,24 +9,6 @@ internal static class SqliteText
     private const int Corrupt = 11;
     private const int NotADatabase = 26;
     private const int PrimaryCode = 0xFF;
-
-    /// <summary>Opens a connection without a pool. A power cut loses only whole commits.</summary>
-    public static SqliteConnection Open(string path, SqliteOpenMode mode)
-    {
-        var text = new SqliteConnectionStringBuilder { DataSource = path, Mode = mode, Pooling = false };
-        var connection = new SqliteConnection(text.ConnectionString);
-        try
-        {
-            connection.Open();
-            connection.Run("PRAGMA synchronous = NORMAL; PRAGMA journal_size_limit = 67108864");
-            return connection;
-        }
-        catch
-        {
-            connection.Dispose();
-            throw;
-        }
-    }
 
     /// <returns>The first value of the first row; null if there is none.</returns>
     public static object? Run(this SqliteConnection connection, string sql, params object[] values)
@@ -38,7 +21,14 @@ internal static class SqliteText
 
     /// <summary>Whether the last call on an open connection has met damage.</summary>
     public static bool HasMetDamage(this SqliteConnection connection) => connection.Handle is { } handle
-        && (SQLitePCL.raw.sqlite3_errcode(handle) & PrimaryCode) is Corrupt or NotADatabase;
+        && (raw.sqlite3_errcode(handle) & PrimaryCode) is Corrupt or NotADatabase;
+
+    /// <summary>Whether SQLite has failed for a reason that another copy would not have.</summary>
+    public static bool IsOfThisMachine(Exception error) => error.GetBaseException() is SqliteException
+    {
+        SqliteErrorCode: raw.SQLITE_FULL or raw.SQLITE_IOERR or raw.SQLITE_NOMEM or raw.SQLITE_CANTOPEN
+            or Corrupt or NotADatabase,
+    };
 
     public static bool IsDamage(Exception? error) => error is not null
         && (error is SqliteException { SqliteErrorCode: Corrupt or NotADatabase }

@@ -13,12 +13,14 @@ internal sealed class ViewFile : IDisposable
     private const string Schema = "__RaftAkkaSchema";
     private const int GenericError = 1;
 
+    private readonly FileConnection _own;
     private readonly SqliteConnection _connection;
 
-    private ViewFile(string path, SqliteConnection connection)
+    private ViewFile(string path, FileConnection own)
     {
         Path = path;
-        _connection = connection;
+        _own = own;
+        _connection = own.Sqlite;
         ReadOnly = new SqliteConnectionStringBuilder { DataSource = path, Mode = SqliteOpenMode.ReadOnly }
             .ConnectionString;
         Position = new ViewPosition(Read("Token"), Read("BegunAt"), Read("Offset"), Read("Hash"));
@@ -42,15 +44,16 @@ internal sealed class ViewFile : IDisposable
     /// <param name="path">A new name.</param>
     /// <param name="fingerprint">Stands for the model and the options.</param>
     /// <param name="start">The position before the first event.</param>
-    /// <param name="createTables">Creates the application's tables.</param>
+    /// <param name="contexts">Creates the context that has the application's tables.</param>
     public static ViewFile Create(
-        string path, string fingerprint, ViewPosition start, Action<SqliteConnection> createTables) =>
-        Using(path, SqliteOpenMode.ReadWriteCreate, connection =>
+        string path, string fingerprint, ViewPosition start, ContextSource contexts) =>
+        Using(contexts, path, SqliteOpenMode.ReadWriteCreate, own =>
         {
+            var connection = own.Sqlite;
             if (connection.Run("PRAGMA journal_mode = WAL") is not "wal")
                 throw new IOException($"SQLite has no write-ahead log for {path}. Use a local disk.");
 
-            createTables(connection);
+            own.Context.Database.EnsureCreated();
             connection.Run(
                 $"CREATE TABLE {Schema} AS SELECT name, sql FROM sqlite_master WHERE sql NOT NULL");
             connection.Run(
@@ -62,12 +65,13 @@ internal sealed class ViewFile : IDisposable
 
     /// <summary>Opens a file, and checks all of its pages.</summary>
     /// <exception cref="InvalidDataException">It is damaged, unfinished, or of another model.</exception>
-    public static ViewFile Open(string path, string fingerprint)
+    public static ViewFile Open(string path, string fingerprint, ContextSource contexts)
     {
         try
         {
-            return Using(path, SqliteOpenMode.ReadWrite, connection =>
+            return Using(contexts, path, SqliteOpenMode.ReadWrite, own =>
             {
+                var connection = own.Sqlite;
                 if (connection.Run("PRAGMA quick_check(1)") is not "ok" and var finding)
                     throw new InvalidDataException($"SQLite finds it damaged: {finding}");
                 if (!fingerprint.Equals(connection.Run($"SELECT Fingerprint FROM {State}")))
@@ -113,12 +117,13 @@ internal sealed class ViewFile : IDisposable
     public void Dispose()
     {
         using (var pooled = new SqliteConnection(ReadOnly)) SqliteConnection.ClearPool(pooled);
-        _connection.Dispose();
+        _own.Dispose();
     }
 
-    private static ViewFile Using(string path, SqliteOpenMode mode, Action<SqliteConnection> prepare)
+    private static ViewFile Using(
+        ContextSource contexts, string path, SqliteOpenMode mode, Action<FileConnection> prepare)
     {
-        var connection = SqliteText.Open(path, mode);
+        var connection = FileConnection.Open(contexts, path, mode);
         try
         {
             prepare(connection);

@@ -1,4 +1,7 @@
+using System.Data.Common;
+using System.Runtime.ExceptionServices;
 using Microsoft.Data.Sqlite;
+using Microsoft.EntityFrameworkCore;
 using SQLitePCL;
 
 namespace RaftAkka.Views.Files;
@@ -13,14 +16,18 @@ internal sealed class WriteConnection : IDisposable
 
     private readonly Lock _lock = new();
     private readonly sqlite3 _handle;
-    private SqliteTransaction? _transaction;
+    private DbTransaction? _transaction;
+    private Exception? _localFailure;
     private volatile bool _mayCommit;
     private volatile Thread? _fencer;
     private bool _isDisposed;
 
-    public WriteConnection(string path)
+    public WriteConnection(string path, ContextSource contexts)
     {
-        Connection = SqliteText.Open(path, SqliteOpenMode.ReadWrite);
+        var own = FileConnection.Open(contexts, path, SqliteOpenMode.ReadWrite);
+        (Connection, Rows) = (own.Sqlite, own.Context);
+        Rows.SaveChangesFailed += (_, failed) =>
+            _localFailure ??= SqliteText.IsOfThisMachine(failed.Exception) ? failed.Exception : null;
         Connection.Run("PRAGMA cache_size = -16384");
         _handle = Connection.Handle!;
 
@@ -32,10 +39,13 @@ internal sealed class WriteConnection : IDisposable
 
     public SqliteConnection Connection { get; }
 
+    /// <summary>The handler's context. The caller disposes it, after this connection.</summary>
+    public DbContext Rows { get; }
+
     /// <summary>Whether <see cref="Begin"/> was called since the last commit.</summary>
     public bool HasBegun => _transaction is not null;
 
-    public SqliteTransaction Begin() => _transaction = Connection.BeginTransaction();
+    public DbTransaction Begin() => _transaction = Rows.Database.GetDbConnection().BeginTransaction();
 
     /// <summary>Runs a last statement in the transaction, and commits it.</summary>
     /// <exception cref="InvalidOperationException">The handler has ended the transaction.</exception>
@@ -43,6 +53,9 @@ internal sealed class WriteConnection : IDisposable
     {
         using var transaction = _transaction ?? Begin();
         _transaction = null;
+
+        // A handler that catches a failed save to get past a bad event would also lose rows to a full disk.
+        if (_localFailure is not null) ExceptionDispatchInfo.Throw(_localFailure.GetBaseException());
         if (transaction.Connection is null)
             throw new InvalidOperationException(
                 "The handler has ended the view's transaction, so its events were not stored. Let it neither "

@@ -32,10 +32,9 @@ internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(pl
 
     protected override IAsyncDisposable Create()
     {
-        var parts = new Parts(new WriteConnection(file.Path));
+        var parts = new Parts(new WriteConnection(file.Path, plan.Contexts));
         try
         {
-            parts.Rows = plan.NewWriter(parts.Writer.Connection);
             parts.Calls = plan.NewHandler();
             return _parts = parts;
         }
@@ -85,7 +84,7 @@ internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(pl
     {
         public WriteConnection Writer => writer;
 
-        public DbContext Rows { get; set; } = null!;
+        public DbContext Rows => writer.Rows;
 
         public HandlerCalls Calls { get; set; } = null!;
 
@@ -95,7 +94,7 @@ internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(pl
             try
             {
                 writer.Dispose();
-                if (Rows is not null) await Rows.DisposeAsync().ConfigureAwait(false);
+                await Rows.DisposeAsync().ConfigureAwait(false);
             }
             finally
             {

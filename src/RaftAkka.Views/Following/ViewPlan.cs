@@ -1,10 +1,10 @@
 using Akka.Event;
 using Akka.Persistence.Query;
-using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Views;
+using RaftAkka.Views.Files;
 
 namespace RaftAkka.Views.Following;
 
@@ -39,8 +39,8 @@ internal sealed record ViewPlan(string Name, HandlerLimits Limits, EventTypeFilt
     /// <summary>Turns the id in the folder into the one that names this process's server.</summary>
     public required Func<byte[], byte[]> CopyIdNow { get; init; }
 
-    /// <summary>Creates a context that writes through a connection, and does not own it.</summary>
-    public required Func<SqliteConnection, DbContext> NewWriter { get; init; }
+    /// <summary>Creates the context of each <see cref="FileConnection"/>.</summary>
+    public required ContextSource Contexts { get; init; }
 
     public required Func<HandlerCalls> NewHandler { get; init; }
 

@@ -1,5 +1,4 @@
 using Akka.Event;
-using Microsoft.Data.Sqlite;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Views.Files;
@@ -100,7 +99,7 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
 
         try
         {
-            return ViewFile.Open(path, plan.Fingerprint);
+            return ViewFile.Open(path, plan.Fingerprint, plan.Contexts);
         }
         catch (InvalidDataException e)
         {
@@ -123,16 +122,10 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         var start = await ViewRegistration.BeginAsync(plan, hold, stop).ConfigureAwait(false);
         _allowsDeletes.TrySetResult();
         progress.OnAnswer(start.BegunAt);
-        var file = ViewFile.Create(folder.NewFile(plan.Fingerprint), plan.Fingerprint, start, CreateTables);
+        var file = ViewFile.Create(folder.NewFile(plan.Fingerprint), plan.Fingerprint, start, plan.Contexts);
         plan.Log.Info("The view {0} builds {1}, up to offset {2}.", plan.Name, file.Path, start.BegunAt);
         progress.SetFailure(null);
         return file;
-    }
-
-    private void CreateTables(SqliteConnection connection)
-    {
-        using var context = plan.NewWriter(connection);
-        context.Database.EnsureCreated();
     }
 
     private void Discard(string fault)

@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using RaftAkka.Views.Files;
 
 namespace RaftAkka.Views.Reading;
 
@@ -35,7 +36,7 @@ internal sealed class QueryInterceptor(
     public void AddTo(DbContextOptionsBuilder options) => options
         .UseSqlite(NoFile)
         .UseQueryTrackingBehavior(QueryTrackingBehavior.NoTracking)
-        .AddInterceptors(this, new DamageInterceptor(gate));
+        .AddInterceptors(new ConnectionSetup((_, text) => new(text)), this, new DamageInterceptor(gate));
 
     public override InterceptionResult ConnectionOpening(
         DbConnection connection, ConnectionEventData eventData, InterceptionResult result) =>

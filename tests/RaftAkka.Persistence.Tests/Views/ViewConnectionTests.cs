@@ -1,0 +1,149 @@
+using System.Data.Common;
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Microsoft.Data.Sqlite;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using RaftAkka.Testing;
+using RaftAkka.Testing.Disks;
+using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+
+namespace RaftAkka.Persistence.Tests.Views;
+
+/// <summary>The connections of the handler, of queries, of checks and of purges behave alike.</summary>
+public sealed class ViewConnectionTests : IDisposable
+{
+    private readonly TempFolder _folder = new();
+
+    [Fact]
+    public async Task A_restart_and_a_purge_have_the_collations_and_functions_of_the_context()
+    {
+        string[] ids = ["a", "b", "c", "d"];
+        await using (var first = Copy().Start<PreparedLedger, ErasingBookkeeper>())
+        {
+            foreach (var id in ids.Append("gone")) await first.BookAsync(id, 1);
+            await first.Views.WaitForEndAsync(LedgerCopy.Name);
+        }
+
+        await using var copy = Copy().Start<PreparedLedger, ErasingBookkeeper>();
+        await copy.Journal.EraseAsync("gone");
+        await copy.Journal.PurgeAsync().WaitAsync(Within.Deadline);
+
+        await using var ledger = copy.Open();
+        foreach (var id in ids) Assert.NotNull(await ledger.Sums.FindAsync(id));
+        Assert.Equal("d=1 c=1 b=1 a=1", await ledger.ShowAsync());
+        Assert.Empty(copy.Handler.Seen);
+    }
+
+    [Fact]
+    public async Task A_failed_save_leaves_none_of_its_rows_and_a_caught_full_disk_loses_no_event()
+    {
+        await using var copy = Copy();
+        copy.Handler.After = async (amount, rows) =>
+        {
+            if (amount == 2) rows.AddRange(new Sum { Id = "a-half" }, new Sum { Id = "taken" });
+            if (amount == 4 && copy.Handler.Handlers == 1)
+            {
+                await rows.Database.ExecuteSqlRawAsync("PRAGMA max_page_count = 1");
+                rows.Add(new Sum { Id = new string('x', 100_000) });
+            }
+
+            if (await Record.ExceptionAsync(() => rows.SaveChangesAsync()) is DbUpdateException)
+                rows.ChangeTracker.Clear();
+        };
+        await copy.BookAsync("taken", 1);
+        await copy.BookAsync("b", 2);
+        Assert.Equal("taken=1", await copy.Start().ShowAsync());
+
+        await copy.BookAsync("c", 4);
+        Assert.Equal("c=4 taken=1", await copy.ShowAsync());
+    }
+
+    [Fact]
+    public async Task Queries_give_the_same_answers_under_every_culture()
+    {
+        await using var copy = Copy();
+        copy.Handler.After = (_, rows) => rows.AddRangeAsync(
+            new Item("I", 19.95m, TimeSpan.FromSeconds(-1.5)),
+            new Item("b", 100m, TimeSpan.FromDays(1.51)),
+            new Item("c", -2.5m, TimeSpan.Zero));
+        await copy.Start<Catalog, Bookkeeper>().BookAsync("a", 1);
+        await using var catalog = copy.Open();
+        var items = catalog.Set<Item>();
+        var expected = await AskAsync(CultureInfo.InvariantCulture);
+        Assert.Equal(["c", "I", "b"], expected.OfType<Item>().Select(item => item.Id));
+
+        // The tests run without the system's cultures. These have the numbers of German and of Swedish.
+        foreach (var (group, minus) in ((string, string)[])[(".", "-"), (" ", "\u2212")])
+        {
+            var culture = (CultureInfo)CultureInfo.InvariantCulture.Clone();
+            culture.NumberFormat =
+                new() { NumberDecimalSeparator = ",", NumberGroupSeparator = group, NegativeSign = minus };
+            Assert.Equal(expected, await AskAsync(culture));
+        }
+
+        async Task<object[]> AskAsync(CultureInfo culture)
+        {
+            CultureInfo.CurrentCulture = culture;
+            return
+            [
+                .. await items.OrderBy(item => item.Price).ToArrayAsync(),
+                await items.CountAsync(item => Regex.IsMatch(item.Id, "(?i)i")),
+                await items.SumAsync(item => -item.Price * 1.5m % 7.25m),
+                await items.MaxAsync(item => item.Price / 0.5m),
+                await items.Where(item => item.Price > -2.25m).AverageAsync(item => item.Price),
+            ];
+        }
+    }
+
+    public void Dispose() => _folder.Dispose();
+
+    private LedgerCopy Copy() => new(At(_folder["journal"]), _folder["views"]);
+
+    internal sealed record Item(string Id, decimal Price, TimeSpan Time);
+
+    internal sealed class Catalog(DbContextOptions<Catalog> options) : SumBook(options)
+    {
+        public DbSet<Item> Items => Set<Item>();
+    }
+
+    /// <summary>Registers something in each way that EF Core offers.</summary>
+    internal sealed class PreparedLedger : SumBook
+    {
+        public PreparedLedger(DbContextOptions<PreparedLedger> options)
+            : base(options) => ((SqliteConnection)Database.GetDbConnection())
+                .CreateCollation("NOCASE", (left, right) => string.CompareOrdinal(right, left));
+
+        protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) =>
+            optionsBuilder.AddInterceptors(new Functions());
+
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.Entity<Sum>()
+            .ToTable(table => table.HasCheckConstraint(
+                "Known", "Id REGEXP '^[a-z]+$' AND created() AND opened() AND opened_async()"))
+            .Property(sum => sum.Id).UseCollation("NOCASE");
+    }
+
+    private sealed class Functions : DbConnectionInterceptor
+    {
+        public override DbConnection ConnectionCreated(
+            ConnectionCreatedEventData eventData, DbConnection result)
+        {
+            Add(result, "created");
+            return result;
+        }
+
+        public override void ConnectionOpened(DbConnection connection, ConnectionEndEventData eventData) =>
+            Add(connection, "opened");
+
+        public override Task ConnectionOpenedAsync(
+            DbConnection connection, ConnectionEndEventData eventData,
+            CancellationToken cancellationToken = default)
+        {
+            Add(connection, "opened_async");
+            return Task.CompletedTask;
+        }
+
+        private static void Add(DbConnection connection, string name) =>
+            ((SqliteConnection)connection).CreateFunction(name, () => true);
+    }
+}
