@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using RaftAkka.Settings;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Cluster.Tests.Plans;
@@ -64,7 +64,7 @@ public sealed class ListSettingTests : IDisposable
     }
 
     [Theory, InlineData("cluster server"), InlineData("journal server"), InlineData("shared server")]
-    public void With_only_a_section_a_stronger_list_from_a_file_is_refused(string name)
+    public void With_only_a_section_a_stronger_list_over_a_source_of_the_application_is_refused(string name)
     {
         var way = Ways(name)[0];
 
@@ -84,18 +84,48 @@ public sealed class ListSettingTests : IDisposable
     }
 
     [Fact]
-    public void With_only_a_section_a_list_from_the_environment_wins()
+    public void With_only_a_section_a_list_from_the_environment_beats_a_text_of_appsettings()
     {
         Environment.SetEnvironmentVariable($"{_section}__Servers__0", Two);
-        var root = new ConfigurationBuilder().AddInMemoryCollection([new($"{_section}:Servers", One)])
+        var root = new ConfigurationBuilder().AddJsonFile(Write("appsettings.json", $"\"{One}\""))
             .AddEnvironmentVariables().Build();
+
+        var choice = ChooseWithoutRoot(root);
+
+        Assert.True(choice.TakesList);
+        Assert.Null(choice.Mistake(root));
+        Assert.Null(choice.Mistake(root: null));
+        Assert.Contains("the list applies", choice.Warning(root: null), StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData($"\"{One}\"", $"[\"{Two}\",]", true), InlineData($"[\"{One}\"]", $"\"{Two}\"", false)]
+    public void With_only_a_section_the_file_of_the_environment_beats_appsettings(
+        string weak, string strong, bool takesList)
+    {
+        var name = Environment.GetEnvironmentVariable("DOTNET_ENVIRONMENT")
+            ?? Environment.GetEnvironmentVariable("ASPNETCORE_ENVIRONMENT") ?? "Production";
+        var root = new ConfigurationBuilder().AddJsonFile(Write("appsettings.json", weak))
+            .AddJsonFile(Write($"appsettings.{name}.json", strong)).Build();
+
+        var choice = ChooseWithoutRoot(root);
+
+        Assert.Equal(takesList, choice.TakesList);
+        Assert.Null(choice.Mistake(root));
+    }
+
+    // 0.4.0 took that text, and rightly so.
+    [Fact]
+    public void With_only_a_section_a_text_that_the_application_adds_last_beats_a_list_from_the_environment()
+    {
+        Environment.SetEnvironmentVariable($"{_section}__Servers__0", Two);
+        var root = new ConfigurationBuilder().AddEnvironmentVariables()
+            .AddInMemoryCollection([new($"{_section}:Servers", One)]).Build();
         var options = new RaftClusterOptions();
 
         var check = options.Read(root.GetSection(_section));
 
-        Assert.Equal([Two], options.Servers);
+        Assert.Equal([One], options.Servers);
         Assert.Empty(check.Verify(root));
-        Assert.Throws<RaftConfigurationException>(() => check.Verify(new ConfigurationBuilder().Build()));
     }
 
     [Fact]
@@ -146,6 +176,18 @@ public sealed class ListSettingTests : IDisposable
 
     private static List<HostingWay> Ways(params string[] names) =>
         [.. names.Select(name => HostingWays.All.Single(way => way.Name == name))];
+
+    private string Write(string file, string servers)
+    {
+        File.WriteAllText(_folder[file], $$"""{ /* Ours. */ "{{_section}}": { "servers": {{servers}} } }""");
+        return _folder[file];
+    }
+
+    private ListChoice ChooseWithoutRoot(IConfiguration root)
+    {
+        var key = root.GetSection($"{_section}:Servers");
+        return new ListChoice(key, key.Value, root: null, new DefaultSources(_folder.Path));
+    }
 
     private PlanFacts Plan(HostingWay way, string inputs) => way.Plan(new(inputs, _folder.Path));
 }

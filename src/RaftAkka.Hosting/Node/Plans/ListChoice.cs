@@ -1,4 +1,3 @@
-using System.Collections;
 using Microsoft.Extensions.Configuration;
 
 namespace RaftAkka.Hosting.Plans;
@@ -9,8 +8,9 @@ namespace RaftAkka.Hosting.Plans;
 /// </summary>
 /// <remarks>
 /// A section does not reveal its providers, and a call in <c>AddAkka</c> has to choose before the host's
-/// services exist. It takes the list if this process's environment or arguments have that, and otherwise
-/// the text. <see cref="SectionCheck"/> verifies the choice at the start, before any server uses it.
+/// services exist. It takes the list if both forms are from <see cref="DefaultSources"/>, and the list's
+/// is the stronger one. Otherwise it takes the text, on which applications of earlier releases rely.
+/// <see cref="SectionCheck"/> verifies the choice at the start, before any server uses it.
 /// </remarks>
 internal sealed class ListChoice
 {
@@ -18,15 +18,17 @@ internal sealed class ListChoice
     private const string UnknownOrder =
         "The section is not a part of the host's configuration, so nothing tells which source is stronger.";
 
+    private readonly DefaultSources _sources;
     private readonly IConfigurationSection _key;
     private readonly string? _text;
 
     /// <param name="key">The key.</param>
     /// <param name="text">Its text; null if it has none that counts.</param>
     /// <param name="root">The whole configuration; null if it is not at hand.</param>
-    public ListChoice(IConfigurationSection key, string? text, IConfiguration? root)
+    /// <param name="sources">Stand in for the whole configuration.</param>
+    public ListChoice(IConfigurationSection key, string? text, IConfiguration? root, DefaultSources sources)
     {
-        (_key, _text) = (key, text);
+        (_key, _text, _sources) = (key, text, sources);
         TakesList = text is null
             || (ProviderOrder.Of(root, key)?.IsListStronger(key.Path) ?? SeemsListStronger);
     }
@@ -35,37 +37,34 @@ internal sealed class ListChoice
 
     private string Facts => $"{_key.Path} is both a text and a list ({_key.Path}:0 and so on)";
 
+    private string Taken => TakesList ? "list" : "text";
+
+    private string NotTaken => TakesList ? "text" : "list";
+
     // An empty text in a file is usually the empty list of appsettings.json.
-    private bool SeemsListStronger => ListRank > TextRank || (_text is "" && TextRank == 0);
+    private bool SeemsListStronger => (_text is "" && TextSource < DefaultSource.Variables)
+        || (TextSource != DefaultSource.None && ListSource > TextSource);
 
-    private int TextRank => RankInProcess(_key);
+    private DefaultSource TextSource => _sources.Of(_key);
 
-    private int ListRank => _key.AsEnumerable(makePathsRelative: true)
-        .Select(item => RankInProcess(_key.GetSection(item.Key))).DefaultIfEmpty().Max();
+    private DefaultSource ListSource => _key.AsEnumerable(makePathsRelative: true)
+        .Select(item => _sources.Of(_key.GetSection(item.Key))).DefaultIfEmpty().Max();
 
     /// <summary>Says why the choice cannot stand; null if it can.</summary>
-    public string? Mistake(IConfiguration? root)
-    {
-        if (_text is null) return null;
-
-        if (ProviderOrder.Of(root, _key) is { } order)
-            return order.IsListStronger(_key.Path) == TakesList
-                ? null
-                : $"{Facts}. The {(TakesList ? "text" : "list")} is from the stronger source, but a section "
-                    + $"does not tell that, so the node was prepared with the other. {Cure}";
-
-        // Earlier releases always took the text, so applications rely on it where it is the stronger one.
-        return TakesList && _text is not "" ? $"{Facts}. {UnknownOrder} {Cure}" : null;
-    }
+    public string? Mistake(IConfiguration? root) =>
+        _text is not null && ProviderOrder.Of(root, _key) is { } order
+        && order.IsListStronger(_key.Path) != TakesList
+            ? $"{Facts}. The {NotTaken} is from the stronger source, but a section does not tell that, so "
+                + $"the node was prepared with the {Taken}. {Cure}"
+            : null;
 
     /// <summary>Says what is doubtful about a choice that stands; null if nothing is.</summary>
     public string? Warning(IConfiguration? root)
     {
         if (ProviderOrder.Of(root, _key) is { } order) return TakesList ? ShorterList(order) : null;
 
-        return !TakesList && TextRank == ListRank
-            ? $"{Facts}, and the text applies. {UnknownOrder} {Cure}"
-            : null;
+        var isPlain = TakesList ? string.IsNullOrEmpty(_text) : TextSource > ListSource;
+        return isPlain ? null : $"{Facts}, and the {Taken} applies. {UnknownOrder} {Cure}";
     }
 
     // .NET merges two lists by index, and applications that replace a single item rely on that.
@@ -81,19 +80,5 @@ internal sealed class ListChoice
                 + $"{string.Join(", ", kept)}. To replace the whole list, write it as one text, or remove it "
                 + "from the weaker source."
             : null;
-    }
-
-    // As in .NET's hosts, arguments are stronger than the environment, and that is stronger than files.
-    private static int RankInProcess(IConfigurationSection key)
-    {
-        var arguments = Environment.GetCommandLineArgs();
-        var variables = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().Select(
-            variable => $"{$"{variable.Key}".Replace("__", ":", StringComparison.Ordinal)}={variable.Value}");
-        return Has(arguments.Concat(arguments.Zip(arguments.Skip(1), (name, value) => $"{name}={value}"))) ? 2
-            : Has(variables) ? 1
-            : 0;
-
-        bool Has(IEnumerable<string> settings) => settings.Any(
-            setting => setting.EndsWith($"{key.Path}={key.Value}", StringComparison.OrdinalIgnoreCase));
     }
 }

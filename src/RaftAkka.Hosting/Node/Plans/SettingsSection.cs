@@ -164,7 +164,7 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
     {
         if (!key.GetChildren().Any()) return text;
 
-        var choice = new ListChoice(key, text, root);
+        var choice = new ListChoice(key, text, root, new DefaultSources(Environment.CurrentDirectory));
         found.Lists.Add(choice);
         return choice.TakesList ? null : text;
     }
