@@ -26,6 +26,10 @@ internal sealed class ProviderOrder
     public IReadOnlyCollection<string> StrongestKeys(string path) =>
         _providers.Select(provider => KeysOf(provider, path)).LastOrDefault(keys => keys.Count > 0) ?? [];
 
+    /// <summary>The keys below a key, each as the weakest provider spells it.</summary>
+    public IEnumerable<string> FirstSpellings(string path) =>
+        _providers.SelectMany(provider => KeysOf(provider, path)).Distinct(StringComparer.OrdinalIgnoreCase);
+
     private static HashSet<string> KeysOf(IConfigurationProvider provider, string path) =>
         [.. provider.GetChildKeys([], path)];
 

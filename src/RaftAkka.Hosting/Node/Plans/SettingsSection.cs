@@ -144,9 +144,7 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
         found.Values.Add(NamedValue.Members(addresses));
 
         // The configuration ignores the case of keys and picks any spelling, but n2 and N2 are two servers.
-        var first = ((root as IConfigurationRoot)?.Providers ?? [])
-            .SelectMany(source => source.GetChildKeys([], members.Path))
-            .Distinct(StringComparer.OrdinalIgnoreCase);
+        var first = ProviderOrder.Of(root, members)?.FirstSpellings(members.Path) ?? [];
         foreach (var id in first.Except(addresses.Keys))
             found.Mistakes.Add(
                 $"{members.Path}:{id} is spelt in another case elsewhere, perhaps in an environment "
