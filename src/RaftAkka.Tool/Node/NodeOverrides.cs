@@ -75,7 +75,7 @@ internal static partial class NodeOverrides
     {
         try
         {
-            return File.ReadAllText(path).Contains($"\"{Section}", StringComparison.OrdinalIgnoreCase);
+            return SectionKey().IsMatch(File.ReadAllText(path));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -115,6 +115,12 @@ internal static partial class NodeOverrides
 
         return Dash().Replace(key, dash => dash.Value[1..].ToUpperInvariant()).Replace('.', ':');
     }
+
+    // The key "RaftNode", or a flat one such as "RaftNode:Spares". A value has no colon behind it.
+    [GeneratedRegex($"""
+        "{Section}(:[^"]*)?"\s*:
+        """, RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex SectionKey();
 
     [GeneratedRegex("(?<=[a-z])-[a-z]")]
     private static partial Regex Dash();

@@ -63,12 +63,33 @@ public sealed class ToolOverrideTests : IDisposable
     }
 
     [Fact]
-    public void A_broken_appsettings_json_only_stops_a_server_whose_section_it_has()
+    public void A_variable_in_another_case_renames_no_member_of_appsettings_json()
     {
-        File.WriteAllText(_folder["appsettings.json"], """{ "Logging": """);
-        Assert.False(NodeOverrides.ReadConfiguration(_folder.Path).GetSection("RaftNode").Exists());
+        const string Inputs =
+            "json: Members:n1=127.0.0.1:4051; Members:n2=127.0.0.1:4052 | environment: Members:N2=other:4052";
+        var configuration = new PlanInputs(Inputs, _folder.Path).Configuration(NodeOverrides.Section);
 
-        File.WriteAllText(_folder["appsettings.json"], """{ "RaftNode": """);
+        var refused = Assert.Throws<RaftConfigurationException>(
+            () => NodeFile.Load(Arguments("") with { Configuration = configuration }));
+
+        Assert.Contains("Members:n2 is spelt in another case", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("""{ "Logging": """), InlineData("""{ "Host": "raftnode1", """)]
+    [InlineData("""{ "Kind": "RaftNode", """), InlineData("""{ "RaftNodes": """)]
+    public void A_broken_appsettings_json_of_another_program_stops_no_server(string text)
+    {
+        File.WriteAllText(_folder["appsettings.json"], text);
+
+        Assert.False(NodeOverrides.ReadConfiguration(_folder.Path).GetSection("RaftNode").Exists());
+    }
+
+    [Theory, InlineData("""{ "RaftNode": """), InlineData("""{ "raftnode:Spares" : """)]
+    public void A_broken_appsettings_json_with_the_section_stops_the_server(string text)
+    {
+        File.WriteAllText(_folder["appsettings.json"], text);
+
         var refused = Assert.Throws<RaftConfigurationException>(
             () => NodeOverrides.ReadConfiguration(_folder.Path));
 
