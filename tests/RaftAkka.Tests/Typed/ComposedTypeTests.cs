@@ -121,12 +121,17 @@ internal sealed record Composed<T>(Func<Random, T> Make, Func<T, string> Show, b
         {
             Trips.IsRefused("Random", () => Trips.Sent(value, codec));
             Trips.IsRefused("Random", () => Trips.Answered(value, codec));
+            Trips.IsRefused("Random", () => Trips.Told(value, codec));
             Trips.IsRefused("Random", () => new Keeper<T>(value, codec));
             return null;
         }
 
         var expected = Show(value);
         Assert.All(Trips.AllWays(value, codec), copy => Assert.Equal(expected, Show(copy)));
+
+        // The first message of a type is decoded when it is written. For the others, only a proof vouches.
+        foreach (var message in (T[])[value, Make(random), Make(random), Make(random)])
+            Assert.Equal(Show(message), Show(Trips.Told(message, codec)));
 
         // An older server decodes the same command, or none if that is in the field format.
         var request = Trips.Request(value, codec);

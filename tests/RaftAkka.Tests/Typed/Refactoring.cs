@@ -60,6 +60,7 @@ internal static class Refactoring<TOld, TNew>
         {
             var chosen = role == ValueRole.Reply
                 ? new(codec.EncodeReply(value, type, Strictness.Strict))
+                : role == ValueRole.Message ? codec.EncodeMessage(value, type)
                 : codec.Encode(
                     value, type, role, Strictness.Strict,
                     bothMax: role == ValueRole.State ? long.MaxValue : 0);

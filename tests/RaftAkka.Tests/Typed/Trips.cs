@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using RaftAkka.Typed;
 using RaftAkka.Typed.Json;
+using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Tests.Typed;
 
@@ -42,6 +43,11 @@ internal static class Trips
         (T)(codec ??= Codec).DecodeReply(
             codec.EncodeCheckedReply(value, typeof(T), Strictness.Strict), typeof(T))!;
 
+    /// <summary>As an event, a snapshot or a message of Akka.</summary>
+    public static T Told<T>(T value, JsonStateMachineCodec? codec = null) =>
+        (T)(codec ??= Codec).Decode(
+            codec.EncodeMessage(value, typeof(T)), typeof(T), new(ValueRole.Message))!;
+
     public static byte[] Snapshot<T>(T state, IStateMachineCodec? codec = null)
         where T : notnull => Bytes(((IStateMachine)new Keeper<T>(state, codec)).CaptureSnapshot());
 
@@ -58,7 +64,12 @@ internal static class Trips
     }
 
     public static T[] AllWays<T>(T value, IStateMachineCodec? codec = null)
-        where T : notnull => [Sent(value, codec), Answered(value, codec), Restored(value, codec)];
+        where T : notnull =>
+        [Sent(value, codec), Answered(value, codec), Restored(value, codec), .. ToldTwice(value, codec)];
+
+    // The second message relies on the proof alone.
+    private static T[] ToldTwice<T>(T value, IStateMachineCodec? codec) =>
+        (codec ?? Codec) is JsonStateMachineCodec json ? [Told(value, json), Told(value, json)] : [];
 
     public static (string? Format, string Hash) Digest<T>(T state, IStateMachineCodec? codec = null)
         where T : notnull

@@ -94,6 +94,14 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
         value, type, ValueRole.Reply, strictness,
         bothMax: IStateMachine.ResultBytesMax - Envelope.HeaderBytes).ToArray();
 
+    /// <summary>Encodes what Akka serializes. It decodes only what no proof shows to come back.</summary>
+    internal ReadOnlySequence<byte> EncodeMessage(object? value, Type type)
+    {
+        using var sequences = new LazySequences();
+        return ProvenWriter.TryWrite(value, type, _plain)
+            ?? Encode(value, type, ValueRole.Message, Strictness.Strict);
+    }
+
     internal object? Decode(ReadOnlySequence<byte> bytes, Type type, ReadGoal reading) =>
         Decode(bytes, type, reading, static (subject, text) => TypeWarnings.Current.Warn(subject, text));
 

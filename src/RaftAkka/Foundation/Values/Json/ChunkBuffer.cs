@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Typed.Json;
 
@@ -12,6 +13,16 @@ internal static class ChunkBuffer
         write(pipe.Writer);
         pipe.Writer.Complete();
         return pipe.Reader.TryRead(out var all) ? all.Buffer : default;
+    }
+
+    /// <summary>Only a state can be so large that chunks are worth their cost.</summary>
+    public static ReadOnlySequence<byte> Collect(ValueRole role, Action<IBufferWriter<byte>> write)
+    {
+        if (role == ValueRole.State) return Collect(write);
+
+        var buffer = new ArrayBufferWriter<byte>();
+        write(buffer);
+        return new(buffer.WrittenMemory);
     }
 
     public static ReadOnlySequence<byte> ReadAll(Stream from) => Collect(to => from.CopyTo(to.AsStream()));

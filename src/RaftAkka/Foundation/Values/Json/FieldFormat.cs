@@ -1,3 +1,4 @@
+using System.Text;
 using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Typed.Json;
@@ -29,6 +30,17 @@ internal static class FieldFormat
     public const char Unused = '?';
 
     public static ReadOnlySpan<byte> Mark => "#2"u8;
+
+    /// <summary>
+    /// Whether an enum has the names of plain JSON, and not those of the source code. Only then can the
+    /// earlier version of an application read a value that was renamed with an attribute.
+    /// </summary>
+    public static bool HasJsonNames(Shape shape, ValueRole role) =>
+        role == ValueRole.Message && shape.Scalar?.EnumText is { HasJsonNames: true };
+
+    /// <summary>Whether a JSON string can hold the text, which has no half of a surrogate pair.</summary>
+    public static bool IsUnicode(string text) => !text.AsSpan().ContainsAnyInRange('\uD800', '\uDFFF')
+        || Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)) == text;
 
     /// <summary>How deep JSON may nest. A message must fit the stack of every thread.</summary>
     public static int DepthMax(ValueRole role) => role == ValueRole.State ? 200_000 : 256;

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -26,7 +25,7 @@ internal sealed class FieldWriter(
         object? value, Shape shape, ValueRole role, Strictness strictness, bool fields = true)
     {
         var (loss, hasChain) = (default(Loss), false);
-        var bytes = ChunkBuffer.Collect(buffer =>
+        var bytes = ChunkBuffer.Collect(role, buffer =>
         {
             buffer.Write(FieldFormat.Mark);
             var options = new JsonWriterOptions { MaxDepth = int.MaxValue, SkipValidation = true };
@@ -52,7 +51,9 @@ internal sealed class FieldWriter(
 
         if (declared is { Scalar: { } scalar, HasIdentity: false })
         {
-            WriteText(scalar.EnumText?.ForFields(value) ?? scalar.Format(value));
+            WriteText(FieldFormat.HasJsonNames(declared, role)
+                ? scalar.EnumText!.ForJson(value, one => JsonNameOf(one, declared))
+                : scalar.EnumText?.ForFields(value) ?? scalar.Format(value));
             return null;
         }
 
@@ -73,6 +74,9 @@ internal sealed class FieldWriter(
         return loss;
     }
 
+    private static string JsonNameOf(object value, Shape shape) =>
+        JsonSerializer.SerializeToElement(value, shape.Type, shape.Catalog.LenientFor(shape.Type)).ToString();
+
     private Loss? WriteObject(object value, Shape declared)
     {
         var shape = declared.Kind == ShapeKind.Opaque ? declared : declared.Of(value);
@@ -85,6 +89,7 @@ internal sealed class FieldWriter(
         }
 
         if (shape.Kind == ShapeKind.Opaque) return Loss.OfType(shape);
+        if (shape.ExactConverter?.LossOf(value) is { } refused) return refused;
         if (shape != declared)
         {
             if (declared.NameOf(shape) is not { } name) return Loss.OfSubtype(declared.Type, shape.Type);
@@ -188,9 +193,7 @@ internal sealed class FieldWriter(
     private void WriteText(string text, string? name = null)
     {
         if (name is not null) json.WritePropertyName(name);
-        var isUnicode = !text.AsSpan().ContainsAnyInRange('\uD800', '\uDFFF')
-            || Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)) == text;
-        if (isUnicode) json.WriteStringValue(text);
+        if (FieldFormat.IsUnicode(text)) json.WriteStringValue(text);
         else WriteNumbers(text.Select(unit => (int)unit));
     }
 

@@ -39,11 +39,7 @@ internal sealed class PlainJson
 
     public ReadOnlySequence<byte> Write(object? value, Type type, ValueRole role, Strictness strictness)
     {
-        if (role == ValueRole.State) return ChunkBuffer.Collect(WriteTo);
-
-        var buffer = new ArrayBufferWriter<byte>();
-        WriteTo(buffer);
-        return new(buffer.WrittenMemory);
+        return ChunkBuffer.Collect(role, WriteTo);
 
         void WriteTo(IBufferWriter<byte> bytes)
         {

@@ -59,7 +59,7 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
     private object? ReadValue(Shape declared, Type type, object? kept = null)
     {
         var isNull = _json.TokenType == JsonTokenType.Null;
-        var isJson = _isPlain && declared.IsLeftToJson;
+        var isJson = _isPlain ? declared.IsLeftToJson : FieldFormat.HasJsonNames(declared, reading.Role);
         if (isJson && (!isNull || type == declared.Type)) return ReadJson(declared);
         if (isNull && (declared.Normalize(type.Zero()) is null || declared.Some is not null))
             return Take(JsonTokenType.Null) && declared.Some is not null ? type.Zero() : null;

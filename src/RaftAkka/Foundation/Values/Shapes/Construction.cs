@@ -72,6 +72,9 @@ internal sealed class Construction
         (_defaults ??= FindDefaults()).TryGetValue(member, out var usual)
         && ValueDiff.AreSame(value, usual, member.Shape);
 
+    /// <summary>Whether the constructor of plain JSON does nothing but set fields.</summary>
+    public bool PlainOnlyStores => _plainOnlyStores;
+
     /// <summary>The members by their names in the field format.</summary>
     public Dictionary<string, Slot?> Names => field ??= StoredNames.Of(_shape, isPlain: false);
 

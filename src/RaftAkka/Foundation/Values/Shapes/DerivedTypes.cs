@@ -3,6 +3,12 @@ using System.Text.Json.Serialization;
 
 namespace RaftAkka.Typed.Shapes;
 
+/// <summary>An attribute that gives a type another stored name than the one in the source code.</summary>
+internal interface IGivesName
+{
+    string Name { get; }
+}
+
 /// <summary>
 /// The subtypes of a type, and the names that they have in JSON: those of its <see
 /// cref="JsonDerivedTypeAttribute"/>, and all others in its assembly, by the names of the types.
@@ -15,7 +21,7 @@ internal static class DerivedTypes
         if (type.IsSealed || type.IsOfDotNet()) return [];
 
         var declared = Declared(type);
-        var found = Found(type).Except(declared.Select(one => one.Type)).GroupBy(one => one.Name)
+        var found = Found(type).Except(declared.Select(one => one.Type)).GroupBy(one => NameOf(one))
             .Where(same => same.Count() == 1 && !declared.Exists(one => one.Name == same.Key));
         return [.. declared, .. found.Select(same => (same.Single(), same.Key))];
     }
@@ -23,13 +29,25 @@ internal static class DerivedTypes
     public static List<(Type Type, string Name)> Declared(Type type) =>
     [
         .. type.GetCustomAttributes<JsonDerivedTypeAttribute>(inherit: false)
-            .Select(one => (one.DerivedType, $"{one.TypeDiscriminator ?? one.DerivedType.Name}")),
+            .Select(one => (one.DerivedType, NameOf(one.DerivedType, one.TypeDiscriminator))),
     ];
+
+    /// <summary>The name of a subtype. That of a nested class does not include the class around it.</summary>
+    public static string NameOf(Type subtype, object? declared = null) =>
+        declared is not null ? $"{declared}"
+        : GivenName(subtype) is { } given ? given.Split('.')[^1] + subtype.Name[subtype.PlainName().Length..]
+        : subtype.Name;
+
+    /// <summary>The name that an attribute gives a type; null if it has none.</summary>
+    public static string? GivenName(Type type) =>
+        type.GetCustomAttributes(typeof(IGivesName), inherit: false) is [IGivesName given]
+            ? given.Name
+            : null;
 
     /// <summary>A name that two subtypes share; null if there is none, or if attributes decide.</summary>
     public static string? AmbiguousName(Type type) => Declared(type).Count > 0
         ? null
-        : Found(type).GroupBy(one => one.Name).FirstOrDefault(same => same.Count() > 1)?.Key;
+        : Found(type).GroupBy(one => NameOf(one)).FirstOrDefault(same => same.Count() > 1)?.Key;
 
     private static IEnumerable<Type> Found(Type type) => TypesOf(type.Assembly)
         .Where(one => !one.IsAbstract)

@@ -35,7 +35,15 @@ internal sealed class EnumText
             .OrderBy(one => one.MetadataToken)
             .GroupBy(one => BitsOf(one.GetValue(null)!))
             .ToDictionary(aliases => aliases.Key, aliases => aliases.ToArray());
+        HasJsonNames = _fields.Values.SelectMany(aliases => aliases).Any(one => JsonNameOf(one) != one.Name);
     }
+
+    /// <summary>Whether an attribute gives a value another name in JSON.</summary>
+    public bool HasJsonNames { get; }
+
+    /// <summary>Whether a reader that ignores capitals can tell all names in JSON apart.</summary>
+    public bool HasDistinctNames => _fields.Values.SelectMany(aliases => aliases)
+        .CountBy(JsonNameOf, StringComparer.OrdinalIgnoreCase).All(name => name.Value == 1);
 
     /// <summary>The enum's names, each with the names that are stored for it if those are others.</summary>
     public IEnumerable<string> Definitions => Enum.GetNames(_type).Select(name =>

@@ -39,5 +39,7 @@ internal sealed class Loss(string reason)
         return this;
     }
 
-    public string Describe(Type root) => $"{root.Display()}{_path} {reason}";
+    public string PathFrom(Type root) => root.Display() + _path;
+
+    public string Describe(Type root) => $"{PathFrom(root)} {reason}";
 }

@@ -38,6 +38,8 @@ internal sealed class Shape
     {
         (Catalog, Type, Converter) = (catalog, type, converter);
         IsImmutable = Immutability.IsImmutable(type);
+        HasOnlyItems =
+            type.IsMadeFrom(typeof(IEnumerable<>), typeof(IReadOnlyCollection<>), typeof(IReadOnlyList<>));
         if (converter is not null)
         {
             Kind = ShapeKind.Converted;
@@ -81,6 +83,9 @@ internal sealed class Shape
     /// <summary>The contract with the application's converter for this type.</summary>
     public JsonTypeInfo? Converter { get; }
 
+    /// <summary>The converter, if its values need no comparison; otherwise null.</summary>
+    public IExactConverter? ExactConverter => Converter?.Converter as IExactConverter;
+
     /// <summary>What System.Text.Json knows of the type; null if it rejects the type.</summary>
     public JsonTypeInfo? Contract => field ??= Catalog.ContractOf(Type);
 
@@ -121,6 +126,9 @@ internal sealed class Shape
         !part.IsImmutable && (part.IsRecursive || part is { Container: not null, Item.IsImmutable: false }));
 
     public bool IsCollectionInterface => Container is not null && Type.IsInterface;
+
+    /// <summary>Whether this is an interface through which a program can only list items.</summary>
+    public bool HasOnlyItems { get; }
 
     /// <summary>Whether System.Text.Json itself reads and writes the plain JSON of the values.</summary>
     public bool IsLeftToJson => this switch
@@ -235,7 +243,8 @@ internal sealed class Shape
         }
 
         var configured = Contract?.PolymorphismOptions?.DerivedTypes ?? [];
-        return configured.Select(one => (one.DerivedType, $"{one.TypeDiscriminator ?? one.DerivedType.Name}"))
+        return configured
+            .Select(one => (one.DerivedType, DerivedTypes.NameOf(one.DerivedType, one.TypeDiscriminator)))
             .Concat(DerivedTypes.Of(Type));
     }
 

@@ -58,8 +58,11 @@ internal static class Types
             .OfType<object>().Where(one => one is not (MemberInfo or Pointer) && !one.GetType().IsPrimitive),
         ByReference);
 
+    /// <summary>The name without the number of type parameters.</summary>
+    public static string PlainName(this Type type) => type.Name.Split('`')[0];
+
     /// <summary>The name for messages, such as <c>List&lt;Seat&gt;</c>.</summary>
     public static string Display(this Type type) => type.IsGenericType
-        ? $"{type.Name.Split('`')[0]}<{string.Join(", ", type.GetGenericArguments().Select(Display))}>"
+        ? $"{type.PlainName()}<{string.Join(", ", type.GetGenericArguments().Select(Display))}>"
         : type.Name;
 }

@@ -20,6 +20,12 @@ internal enum ValueRole
     /// A state: also which objects are shared, and which collection is behind an interface.
     /// </summary>
     State,
+
+    /// <summary>
+    /// What Akka serializes, which may be an event or a snapshot: like a request, but also which objects are
+    /// shared, and which collection is behind an interface that promises more than items.
+    /// </summary>
+    Message,
 }
 
 /// <summary>Compares a decoded value with its original, by their real fields and items.</summary>
@@ -44,7 +50,11 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
     public static bool AreSame(object? a, object? b, Shape shape) =>
         a is not null && b is not null && shape.Scalar is { } scalar
             ? scalar.AreSame(a, b)
-            : a == b || new ValueDiff(ValueRole.Request) { IsTrial = true }.Find(a, b, shape) is null;
+            : a == b || Between(a, b, shape) is null;
+
+    /// <summary>The first difference of two values that need not be storable, or null.</summary>
+    public static Loss? Between(object? a, object? b, Shape shape) =>
+        new ValueDiff(ValueRole.Request) { IsTrial = true }.Find(a, b, shape);
 
     /// <summary>The first difference; null if there is none.</summary>
     public Loss? Find(object? original, object? copy, Shape declared)
@@ -55,19 +65,22 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
         if (declared is { Scalar: not null, HasIdentity: false })
             return IsSameScalar(original, copy, declared) ? null : Changed();
         if (role == ValueRole.Reply && declared.Type == typeof(object) && copy is JsonElement) return null;
+        if (!IsTrial && declared.ExactConverter is not null) return null;
 
         var (shape, other) = (declared.Of(original), declared.Of(copy));
+        var keepsClass = role == ValueRole.State || (role == ValueRole.Message && !declared.HasOnlyItems);
         var isByItems = declared.IsCollectionInterface
-            && (shape == declared || (role != ValueRole.State && shape.Type.IsOfDotNet()));
+            && (shape == declared || (!keepsClass && shape.Type.IsOfDotNet()));
         if (!isByItems && shape != other)
             return new Loss($"is a {shape.Type.Display()}, but comes back as {other.Type.Display()}. {Cure}");
 
-        if (role == ValueRole.State ? shape.IsTracked(original) : shape.IsRecursive)
+        var keepsSharing = role is ValueRole.State or ValueRole.Message;
+        if (keepsSharing ? shape.IsTracked(original) : shape.IsRecursive)
         {
             _copies ??= new(Types.ByReference);
             if (_copies.TryGetValue(original, out var earlier) && earlier == copy) return null;
-            if (role == ValueRole.State
-                && (earlier is not null || !(_taken ??= new(Types.ByReference)).Add(copy)))
+            if ((keepsSharing && earlier is not null)
+                || (role == ValueRole.State && !(_taken ??= new(Types.ByReference)).Add(copy)))
                 return new Loss($"is not shared with the same members when it comes back. {Cure}");
 
             _copies[original] = copy;
@@ -81,7 +94,8 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
                 json.ToJsonString() == ((JsonNode)copy).ToJsonString() ? null : Changed(),
             ShapeKind.Scalar => IsSameScalar(original, copy, shape) ? null : Changed(),
             ShapeKind.Composite => InComposite(original, copy, shape),
-            ShapeKind.Converted => new ValueDiff(role == ValueRole.State ? ValueRole.Request : role)
+            ShapeKind.Converted when shape.ExactConverter is not null => InExact(original, copy, shape),
+            ShapeKind.Converted => new ValueDiff(keepsSharing ? ValueRole.Request : role)
                 .Find(original, copy, ShapeCatalog.Foreign.Of(shape.Type)),
             _ => InOpaque(original, copy, shape),
         };
@@ -102,8 +116,7 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
 
         // The application's class may add and look up items in its own way.
         var type = original.GetType();
-        var hasOnlyItems = type.IsOfDotNet() || shape.Type.IsMadeFrom(
-            typeof(IEnumerable<>), typeof(IReadOnlyCollection<>), typeof(IReadOnlyList<>));
+        var hasOnlyItems = type.IsOfDotNet() || shape.HasOnlyItems;
         _sources ??= new(Types.ByReference);
         var sources = Types.Reach(original, one => one == original || (IsMutable(one) && _sources.Add(one)))
             .Skip(1).Where(IsMutable);
@@ -113,6 +126,14 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
 
         bool IsMutable(object one) => !ShapeCatalog.Foreign.Of(one.GetType()).IsImmutable;
     }
+
+    // A member of type object holds a value with a shape of its own.
+    private Loss? InExact(object original, object copy, Shape shape) =>
+        original.Equals(copy) ? null
+        : shape.Type == typeof(object) && original.GetType() == copy.GetType()
+            && original.GetType() != shape.Type
+            ? Find(original, copy, shape.Catalog.Of(original.GetType()))
+        : Changed();
 
     private Loss? InOpaque(object original, object copy, Shape shape)
     {
@@ -179,7 +200,8 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
         if (isPlain && !member.IsSetByJson)
         {
             var isFilled = member is { Json: not null, Shape: { HasIdentity: true, Type.IsArray: false } };
-            if (role == ValueRole.State ? !isFilled : member.IsAmbient) return Changed();
+            if (role == ValueRole.State ? !isFilled : role == ValueRole.Message || member.IsAmbient)
+                return Changed();
         }
 
         var value = member.Get(original);

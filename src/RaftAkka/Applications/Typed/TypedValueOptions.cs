@@ -1,0 +1,62 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+using Akka.Actor.Setup;
+using Akka.Serialization;
+
+namespace RaftAkka.Typed;
+
+/// <summary>
+/// Makes typed values the serializer of an application's events, snapshots, reminders and messages. A value
+/// then comes back exactly, also in another version of the application, or is refused by its member's name.
+/// </summary>
+/// <remarks>
+/// The serializer takes the classes, structs and enums of the assemblies, and the collections, arrays and
+/// tuples that hold them. Exceptions, and types that are bound to another serializer, stay with theirs.
+/// </remarks>
+public sealed class TypedValueOptions
+{
+    /// <param name="assemblies">The assemblies that declare the application's types.</param>
+    /// <exception cref="ArgumentException">There is none.</exception>
+    public TypedValueOptions(params Assembly[] assemblies)
+    {
+        ArgumentNullException.ThrowIfNull(assemblies);
+        if (assemblies is [] || assemblies.Any(one => one is null))
+            throw new ArgumentException(
+                "Typed values need the assemblies of your events, such as typeof(Order).Assembly.",
+                nameof(assemblies));
+
+        Assemblies = [.. assemblies.Distinct()];
+    }
+
+    /// <summary>The assemblies that declare the application's types.</summary>
+    public IReadOnlyList<Assembly> Assemblies { get; }
+
+    /// <summary>Which types of the assemblies are typed values. By default, all are.</summary>
+    public Func<Type, bool>? Includes { get; init; }
+
+    /// <summary>
+    /// Whether this copy reads typed values, but still writes with its earlier serializer. A running
+    /// application deploys this first, because a copy without typed values cannot read them.
+    /// </summary>
+    public bool ReadOnly { get; init; }
+
+    /// <summary>
+    /// The setup for an actor system without Akka.Hosting. It has a <see cref="SerializationSetup"/> and a
+    /// <see cref="NewtonSoftJsonSerializerSetup"/>, and a system can only have one of each.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">Two types have the same stored name.</exception>
+    public ActorSystemSetup ToSetup()
+    {
+        var names = new ValueNames(this);
+        var bindings = new ConditionalWeakTable<ExtendedActorSystem, TypedValueBinding>();
+        return ActorSystemSetup.Create(
+            RenamedClassBinder.Setup(names, own: null),
+            SerializationSetup.Create(system =>
+            {
+                var binding = bindings.GetValue(system, _ => new TypedValueBinding(names));
+                var (serializer, alias) = (binding.SerializerOf(system), TypedValueBinding.Alias);
+                return [SerializerDetails.Create(alias, serializer, ReadOnly ? [] : [binding])];
+            }));
+    }
+}

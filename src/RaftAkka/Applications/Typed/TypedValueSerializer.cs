@@ -1,0 +1,95 @@
+using System.Buffers;
+using System.Runtime.Serialization;
+using System.Text.Json.Serialization;
+using Akka.Actor;
+using Akka.Serialization;
+using RaftAkka.Telemetry;
+using RaftAkka.Typed.Shapes;
+
+namespace RaftAkka.Typed;
+
+/// <summary>
+/// Typed values as a serializer of Akka. The manifest is the name that <see cref="ValueNames"/> gives the
+/// type, and the bytes are those of <see cref="JsonStateMachineCodec"/>.
+/// </summary>
+/// <remarks>Akka.Remote drops a message at a SerializationException, but a connection at any other.</remarks>
+internal sealed class TypedValueSerializer : SerializerWithStringManifest
+{
+    public const int Id = 4713;
+
+    private readonly JsonStateMachineCodec _codec;
+
+    public TypedValueSerializer(ExtendedActorSystem system, ValueNames names)
+        : base(system)
+    {
+        Names = names;
+        _codec = new(new()
+        {
+            IncludeFields = true,
+            Converters =
+            {
+                new JsonStringEnumConverter(),
+                new ObjectConverter(this),
+                new TextConverter<IActorRef>(TextOf, ActorOf),
+                new TextConverter<ActorPath>(path => path.ToSerializationFormat(), ActorPath.Parse),
+                new TextConverter<Address>(address => address.ToString(), Address.Parse),
+            },
+        });
+    }
+
+    public override int Identifier => Id;
+
+    public ValueNames Names { get; }
+
+    // The system has no log yet when Akka creates its serializers.
+    private TypeWarnings Warnings => field ??= new TypeWarnings().LogTo(system.Log, system.Name);
+
+    /// <summary>The serializer of a system; null if the application has not asked for it.</summary>
+    public static TypedValueSerializer? Of(ExtendedActorSystem system) =>
+        system.Settings.Setup.Get<SerializationSetup>().GetOrElse(null!)?.CreateSerializers(system)
+            .Select(details => details.Serializer).OfType<TypedValueSerializer>().FirstOrDefault();
+
+    public Shape ShapeOf(object value) => _codec.ShapeOf(NameOf(value).Type);
+
+    public override string Manifest(object o) => NameOf(o).Name;
+
+    public override byte[] ToBinary(object obj)
+    {
+        var type = NameOf(obj).Type;
+        try
+        {
+            return _codec.EncodeMessage(obj, type).ToArray();
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            throw new SerializationException(
+                $"A {type.Display()} was not serialized, because it would not come back: {e.Message}", e);
+        }
+    }
+
+    public override object FromBinary(byte[] bytes, string manifest)
+    {
+        var type = Names.Find(manifest ?? "") ?? throw new SerializationException(
+            $"This application has no type with the stored name '{manifest}'. If you have renamed a class, "
+            + "give it [StoredName] with its earlier name. If the class is new, deploy it on this copy.");
+        try
+        {
+            return _codec.Decode(new(bytes), type, new(ValueRole.Message), Warnings.Warn)
+                ?? throw new SerializationException("The bytes hold null.");
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            throw new SerializationException(
+                $"The present {type.Display()} cannot hold the stored '{manifest}': {e.Message}", e);
+        }
+    }
+
+    private NamedType NameOf(object value) => Names.Of(value.GetType()) ?? throw new SerializationException(
+        $"A {value.GetType().Display()} was not serialized: {Names.WhyUnnamed(value.GetType())}");
+
+    private static string TextOf(IActorRef actor) =>
+        actor is Nobody ? nameof(Nobody) : Serialization.SerializedActorPath(actor);
+
+    private IActorRef ActorOf(string text) =>
+        text == nameof(Nobody) ? ActorRefs.Nobody : system.Provider.ResolveActorRef(text);
+}
