@@ -8,6 +8,7 @@ using RaftAkka.Persistence.Moving;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Output;
+using RaftAkka.Typed;
 
 namespace RaftAkka.Persistence.Server;
 
@@ -125,11 +126,16 @@ internal sealed class ReadVerbs(ToolConsole console)
     {
         RawEvent e when !run.IsJson => Columns(
             e.Offset, e.PersistenceId, e.SequenceNr, e.Timestamp,
-            string.Join(',', e.Tags.Order(StringComparer.Ordinal)), e.Manifest, e.Payload),
+            string.Join(',', e.Tags.Order(StringComparer.Ordinal)), e.Manifest,
+            Shown(e.SerializerId, e.Payload)),
         RawSnapshot s when !run.IsJson =>
-            Columns(s.PersistenceId, s.SequenceNr, s.Timestamp, s.Manifest, s.Payload),
+            Columns(s.PersistenceId, s.SequenceNr, s.Timestamp, s.Manifest, Shown(s.SerializerId, s.Payload)),
         _ => Encoding.UTF8.GetString(record.ToJson()),
     };
+
+    /// <summary>The white space behind a typed value only matters to its reader.</summary>
+    public static byte[] Shown(int serializer, byte[] payload) =>
+        serializer == TypedValueSerializer.Id ? [.. payload.AsSpan().TrimEnd(" \t\r"u8)] : payload;
 
     public static string Columns(params object[] cells) => string.Join('\t', cells.Select(cell => cell switch
     {

@@ -94,7 +94,7 @@ internal sealed class ReminderVerb(ToolConsole console)
                 ? Encoding.UTF8.GetString(raw.ToJson())
                 : ReadVerbs.Columns(
                     raw.Recipient, raw.Key, raw.Due, $"{raw.Interval}", raw.Attempts, raw.Manifest,
-                    raw.Payload));
+                    ReadVerbs.Shown(raw.SerializerId, raw.Payload)));
             console.RequireReader();
         }
 

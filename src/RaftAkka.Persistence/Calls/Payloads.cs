@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Serialization;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Typed;
 
 namespace RaftAkka.Persistence.Calls;
 
@@ -29,6 +30,9 @@ internal sealed class Payloads(ExtendedActorSystem system, string? defaultSerial
         inherited.GetString("serializer") is var name and not "json"
             ? name
             : system.Settings.Config.GetString($"{plugin}.serializer"));
+
+    /// <summary>Null if the application has no typed values.</summary>
+    public TypedValueSerializer? TypedValues => field ??= TypedValueSerializer.Of(system);
 
     public Serializer SerializerOf(Type type) =>
         system.Serialization.FindSerializerForType(type, defaultSerializer);

@@ -6,6 +6,7 @@ using Akka.Persistence.Journal;
 using Akka.Serialization;
 using Akka.Util;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Typed;
 
 namespace RaftAkka.Persistence.Handling;
 
@@ -68,7 +69,8 @@ internal sealed class EventTypeFilter(
         {
             log.Warning(
                 "A projection or a view passes over the events of the class {0}, which this process lacks. "
-                + "If you have renamed one of its EventTypes, bring the old class back with an adapter.",
+                + "If you have renamed one of its EventTypes, give it [StoredName] with typed values, or "
+                + "bring the old class back with an adapter.",
                 ProjectionText.Line(stored.Name, bytesMax: 400));
             Remember(stored, isWanted: false);
             return null;
@@ -78,6 +80,8 @@ internal sealed class EventTypeFilter(
     // Null if the name is that of a class which this process lacks.
     private bool? Judge(StoredType stored)
     {
+        if (stored.Serializer == TypedValueSerializer.Id && payloads.TypedValues is { } typed)
+            return typed.Names.Find(stored.Name) is { } known ? MayBecomeNamed(known) : null;
         if (!NamesClass(stored)) return Manifests.Count == 0 || Manifests.Contains(stored.Name);
 
         return stored.FindClass() is { } type ? MayBecomeNamed(type) : null;
