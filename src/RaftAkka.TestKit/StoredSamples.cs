@@ -1,0 +1,133 @@
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+using RaftAkka.Typed;
+using RaftAkka.Typed.Shapes;
+
+namespace RaftAkka.TestKit;
+
+/// <summary>
+/// Checks that the present classes read what earlier releases stored. Each sample is a value in your test,
+/// and a file with the bytes that were written for it when it was added. Commit the files unchanged.
+/// </summary>
+public sealed class StoredSamples
+{
+    private readonly string _directory;
+    private readonly OrderedDictionary<string, object> _values = new(StringComparer.OrdinalIgnoreCase);
+
+    /// <param name="directory">
+    /// The folder of the files, which holds nothing else. A relative path begins at the caller's source file.
+    /// </param>
+    /// <param name="callerPath">The compiler sets it.</param>
+    /// <exception cref="DirectoryNotFoundException">Neither that file nor the folder is found.</exception>
+    public StoredSamples(string directory, [CallerFilePath] string callerPath = "")
+    {
+        ArgumentException.ThrowIfNullOrEmpty(directory);
+        _directory = SampleFile.FindDirectory(directory, callerPath);
+    }
+
+    /// <summary>Adds a sample.</summary>
+    /// <param name="name">Its file's name without <c>.json</c>: letters, digits, '.', '-' and '_'.</param>
+    /// <param name="value">What the file must read as. Avoid default values in its members.</param>
+    /// <exception cref="ArgumentException">The name is invalid, or another sample has it.</exception>
+    public StoredSamples Add(string name, object value)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        ArgumentNullException.ThrowIfNull(value);
+        if (!name.All(one => char.IsLetterOrDigit(one) || one is '.' or '-' or '_'))
+            throw new ArgumentException(
+                $"Invalid name '{name}' of a sample. Expected letters, digits, '.', '-' or '_'.",
+                nameof(name));
+
+        return _values.TryAdd(name, value)
+            ? this
+            : throw new ArgumentException($"Two samples have the name '{name}'.", nameof(name));
+    }
+
+    /// <summary>
+    /// Reads each file, and compares all fields with those of its value. For a new sample it writes the file,
+    /// and fails this once, so that a build does not pass with a file that was never committed.
+    /// </summary>
+    /// <param name="system">An actor system with the application's serializers.</param>
+    /// <param name="storedTypes">
+    /// The types of events, snapshots and reminders. Each of their classes needs a sample. Subtypes are
+    /// found in the assemblies of these types and of the samples.
+    /// </param>
+    /// <exception cref="StoredSamplesException">It lists all samples that fail or are missing.</exception>
+    public void Check(ActorSystem system, params Type[] storedTypes)
+    {
+        ArgumentNullException.ThrowIfNull(system);
+        ArgumentNullException.ThrowIfNull(storedTypes);
+        if (storedTypes is [] || storedTypes.Any(type => type is null))
+            throw new ArgumentException(
+                "Name the types that need samples, such as the base type of your events.",
+                nameof(storedTypes));
+
+        var extended = (ExtendedActorSystem)system;
+        List<string> problems =
+        [
+            .. _values.Select(sample => ProblemOf(sample.Key, sample.Value, extended)).OfType<string>(),
+            .. SampleFile.NamesIn(_directory).Where(name => !_values.ContainsKey(name)).Select(name =>
+                $"{name}: the file has no value in the test. Add its value. Delete the file only if no "
+                + "journal or backup has such data."),
+            .. ClassesOf(storedTypes).Where(type => !HasSample(type)).Select(type =>
+                $"{type.Display()} has no sample. Add one, and run the test."),
+        ];
+        if (problems.Count > 0) throw new StoredSamplesException(_directory, problems);
+    }
+
+    private IEnumerable<Type> ClassesOf(Type[] storedTypes) => storedTypes
+        .Concat(_values.Values.Select(value => value.GetType())).Where(type => !type.IsOfDotNet())
+        .Select(type => type.Assembly).Distinct().SelectMany(DerivedTypes.TypesOf).Concat(storedTypes)
+        .Where(type => !type.IsAbstract && storedTypes.Any(type.IsAssignableTo)).Distinct();
+
+    private bool HasSample(Type type) =>
+        _values.Values.Any(value => value.GetType() == type || value.GetType().IsMadeFrom(type));
+
+    private string? ProblemOf(string name, object value, ExtendedActorSystem system)
+    {
+        var path = SampleFile.PathOf(_directory, name);
+        var isNew = !File.Exists(path);
+        try
+        {
+            var file = isNew ? SampleFile.Of(value, system) : SampleFile.Load(path);
+            var read = file.Read(system);
+            if (DifferenceOf(value, read, system) is { } member)
+            {
+                return $"{name}: {member} does not read as it was written. Expected {value}, but read "
+                    + $"{read}. {(isNew ? "No file was written" : "Undo the change, or correct the test")}.";
+            }
+
+            if (!isNew) return null;
+
+            file.Save(path);
+            return $"{name}: the file is new, and was written now. Commit it, and run the test again.";
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            var failure = isNew ? "the value cannot be stored" : "the file cannot be read";
+            return $"{name}: {failure}: {e.Message}";
+        }
+    }
+
+    // Another serializer may know that a private field is a cache, so less is compared for it.
+    private static string? DifferenceOf(object value, object? read, ExtendedActorSystem system)
+    {
+        var shape = system.Serialization.FindSerializerFor(value) is TypedValueSerializer typed
+            ? typed.ShapeOf(value)
+            : ShapeCatalog.Foreign.Of(value.GetType());
+        return shape.Type.IsInstanceOfType(read)
+            ? ValueDiff.Between(value, read, shape)?.PathFrom(shape.Type)
+            : shape.Type.Display();
+    }
+}
+
+/// <summary>Samples that the present classes do not read as they were written, or that are missing.</summary>
+public sealed class StoredSamplesException : Exception
+{
+    internal StoredSamplesException(string directory, IReadOnlyList<string> problems)
+        : base($"The samples in {directory} do not pass:\n- {string.Join("\n- ", problems)}") =>
+        Problems = problems;
+
+    /// <summary>One text for each sample or class, which begins with its name.</summary>
+    public IReadOnlyList<string> Problems { get; }
+}
