@@ -21,8 +21,10 @@ public sealed class RaftSnapshotStore : SnapshotStore
     {
         ArgumentNullException.ThrowIfNull(config);
         var system = (ExtendedActorSystem)Context.System;
-        _connection = JournalConnection.Of(system, JournalDefaults.WritePlugin(config)).StartOrLog();
-        _snapshots = new SnapshotCalls(() => _connection.Client, Payloads.Of(system, Self.Path.Name, config));
+        var journal = JournalDefaults.WritePlugin(config);
+        _connection = JournalConnection.Of(system, journal).StartOrLog();
+        var payloads = Payloads.Of(system, Self.Path.Name, config, journal);
+        _snapshots = new SnapshotCalls(() => _connection.Client, payloads);
         _isOptional = config.GetBoolean("snapshot-is-optional");
     }
 

@@ -117,7 +117,7 @@ public sealed partial class FolderTests
             Connections : Calls Storage Wire Views Formats
             Moving      : Calls Copying Views Projections Reminders Events Formats
             Queries     : Calls Wire Projections Events Formats
-            Calls       : Wire Copying Erasing Views Projections Reminders Snapshots Events Formats
+            Calls       : Wire Copying Erasing Views Projections Reminders Snapshots Events Formats Json
             Storage     : Wire Copying Erasing Views Projections Reminders Snapshots Events State Formats Rocks
             Wire        : Copying Erasing Views Projections Reminders Snapshots Events Formats
             Copying     : Views Projections Reminders Events State Formats
@@ -129,6 +129,7 @@ public sealed partial class FolderTests
             Events      : State Formats
             State       : Formats
             Formats     :
+            Json        :
             Rocks       :
             """,
         ["RaftAkka.Persistence.Server"] = """

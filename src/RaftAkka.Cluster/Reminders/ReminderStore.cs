@@ -113,10 +113,10 @@ internal sealed class ReminderStore(
             size = (long)bytes.Length + payload.Length;
             if (size <= JournalLimits.ReminderBytesMax)
             {
-                var type = Read(bytes.Raw(payload).Written).GetType();
+                var type = payloads.CopyOf(message, payload)?.GetType();
                 return type == message.GetType()
-                    ? bytes.ToArray()
-                    : throw new SerializationException($"It is read back as {type}.");
+                    ? bytes.Raw(payload).ToArray()
+                    : throw new SerializationException($"It is read back as {type?.ToString() ?? "null"}.");
             }
         }
         catch (Exception e)
@@ -138,7 +138,9 @@ internal sealed class ReminderStore(
     {
         try
         {
-            return Read(stored.Message);
+            var manifest = default(RepeatedText);
+            return payloads.Read(new Unpacker(stored.Message), ref manifest)
+                ?? throw new SerializationException("The serializer returns null.");
         }
         catch (Exception e)
         {
@@ -146,13 +148,6 @@ internal sealed class ReminderStore(
                 $"This node cannot read the message of {ReminderText.Of(stored)}. It stays pending. Restore "
                 + $"its type and serializer, or cancel it: {MessageText.Line(e.Message)}", e);
         }
-    }
-
-    private object Read(ReadOnlySpan<byte> bytes)
-    {
-        var manifest = default(RepeatedText);
-        return payloads.Read(new Unpacker(bytes), ref manifest)
-            ?? throw new SerializationException("The serializer returns null.");
     }
 
     private async Task<TReply> ExecuteAsync<TReply>(JournalCommand command, CancellationToken token)

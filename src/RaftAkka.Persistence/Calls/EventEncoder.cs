@@ -16,7 +16,7 @@ internal sealed class EventEncoder(Payloads payloads, Func<DateTimeOffset> clock
     /// Appends the events of one atomic write. After an exception, a part of them is written.
     /// </summary>
     /// <exception cref="ArgumentException">The events are beyond a limit.</exception>
-    /// <exception cref="Exception">A serializer has thrown it.</exception>
+    /// <exception cref="Exception">A serializer has thrown it, or cannot read an event back.</exception>
     public void Write(Packer to, IEnumerable<IPersistentRepresentation> events)
     {
         using var tags = new Packer();
@@ -32,7 +32,8 @@ internal sealed class EventEncoder(Payloads payloads, Func<DateTimeOffset> clock
             last = next.SequenceNr;
             content.Clear().Number(Format).Number(next.Timestamp > 0 ? next.Timestamp : now);
             content.Text(next.WriterGuid ?? "").Text(next.Manifest ?? "");
-            var payload = payloads.Write(content, Untag(next.Payload, tags.Clear()));
+            var value = Untag(next.Payload, tags.Clear());
+            var payload = payloads.Write(content, value);
             if (bytes + payload.Length > JournalLimits.WriteBytesMax)
                 throw TooLarge(next, bytes + payload.Length);
 
@@ -40,6 +41,8 @@ internal sealed class EventEncoder(Payloads payloads, Func<DateTimeOffset> clock
             EventFields.Write(to, next.SequenceNr, tags.Written, content.Raw(payload).Written);
             bytes += to.Length - start;
             if (bytes > JournalLimits.WriteBytesMax) throw TooLarge(next, bytes);
+
+            payloads.RequireReadable(value, payload);
         }
     }
 

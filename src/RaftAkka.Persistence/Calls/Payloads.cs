@@ -1,8 +1,10 @@
+using System.Runtime.Serialization;
 using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Serialization;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Settings;
 using RaftAkka.Typed;
 
 namespace RaftAkka.Persistence.Calls;
@@ -10,8 +12,11 @@ namespace RaftAkka.Persistence.Calls;
 /// <summary>Converts events and snapshots with the application's serializers.</summary>
 /// <param name="system">The application's actor system.</param>
 /// <param name="defaultSerializer">The name of the serializer for types without a binding.</param>
-internal sealed class Payloads(ExtendedActorSystem system, string? defaultSerializer)
+/// <param name="readsBack">The journal's <see cref="ReadBackCheck.Setting"/>.</param>
+internal sealed class Payloads(ExtendedActorSystem system, string? defaultSerializer, bool readsBack = true)
 {
+    private readonly ReadBackCheck _readBack = new(system, readsBack, TimeProvider.System);
+
     private readonly bool _isUndeclared = !string.IsNullOrEmpty(defaultSerializer)
         && system.Settings.Config.GetConfig("akka.actor.serializers").AsEnumerable()
             .All(declared => declared.Key != defaultSerializer)
@@ -25,11 +30,19 @@ internal sealed class Payloads(ExtendedActorSystem system, string? defaultSerial
     /// <param name="system">The application's actor system.</param>
     /// <param name="plugin">The path of the plugin's section.</param>
     /// <param name="inherited">That section, with Akka's defaults.</param>
-    public static Payloads Of(ExtendedActorSystem system, string plugin, Config inherited) => new(
-        system,
-        inherited.GetString("serializer") is var name and not "json"
+    /// <param name="journal">For a snapshot store, the path of its journal's section.</param>
+    public static Payloads Of(
+        ExtendedActorSystem system, string plugin, Config inherited, string? journal = null)
+    {
+        var serializer = inherited.GetString("serializer") is var name and not "json"
             ? name
-            : system.Settings.Config.GetString($"{plugin}.serializer"));
+            : system.Settings.Config.GetString($"{plugin}.serializer");
+
+        // The journal's start reports a value that is no switch.
+        var section = system.Settings.Config.GetConfig(journal ?? plugin)?.Root;
+        var readsBack = new SettingReader(section, "raft", []).Boolean(ReadBackCheck.Setting, true);
+        return new Payloads(system, serializer, readsBack);
+    }
 
     /// <summary>Null if the application has no typed values.</summary>
     public TypedValueSerializer? TypedValues => field ??= TypedValueSerializer.Of(system);
@@ -41,7 +54,7 @@ internal sealed class Payloads(ExtendedActorSystem system, string? defaultSerial
     /// <returns>The payload's bytes, which belong after them.</returns>
     public byte[] Write(Packer head, object? payload)
     {
-        var serializer = system.Serialization.FindSerializerFor(payload, defaultSerializer);
+        var serializer = SerializerFor(payload);
 
         // For a name that it does not know, Akka silently takes the serializer of System.Object.
         if (_isUndeclared && serializer == system.Serialization.FindSerializerForType(typeof(object)))
@@ -57,12 +70,34 @@ internal sealed class Payloads(ExtendedActorSystem system, string? defaultSerial
         return bytes;
     }
 
+    /// <summary>Call it with the bytes of an event or a snapshot, before they are stored.</summary>
+    /// <exception cref="SerializationException">They cannot be read; the message says why.</exception>
+    public void RequireReadable(object? payload, byte[] bytes)
+    {
+        try
+        {
+            _readBack.Check(SerializerFor(payload), payload, bytes);
+        }
+        catch (SerializationException e)
+        {
+            throw new SerializationException(
+                $"Nothing of the write was stored. {e.Message}", e.InnerException);
+        }
+    }
+
+    /// <inheritdoc cref="ReadBackCheck.Copy"/>
+    public object? CopyOf(object payload, byte[] bytes) =>
+        _readBack.Copy(SerializerFor(payload), payload, bytes);
+
     public object Read(Unpacker fields, ref RepeatedText manifest)
     {
         var serializer = (int)fields.SignedNumber();
         var name = manifest.Read(fields.Bytes());
         return system.Serialization.Deserialize(fields.Rest.ToArray(), serializer, name);
     }
+
+    private Serializer SerializerFor(object? payload) =>
+        system.Serialization.FindSerializerFor(payload, defaultSerializer);
 }
 
 /// <summary>Decodes a text that is usually the same as the one before, and then allocates nothing.</summary>

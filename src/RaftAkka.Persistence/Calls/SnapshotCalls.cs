@@ -30,6 +30,7 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
                 $"The snapshot of \"{metadata.PersistenceId}\" has {payload.Length} bytes; the limit is "
                 + $"{JournalLimits.SnapshotBytesMax} (1 GiB), with its manifest. It was not stored.");
 
+        payloads.RequireReadable(snapshot, payload);
         byte[] bytes = [.. head, .. payload];
         return _turns.RunAsync(
             metadata.PersistenceId, () => SaveBytesAsync(client(), metadata, bytes, token));

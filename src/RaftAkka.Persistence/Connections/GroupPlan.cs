@@ -1,6 +1,7 @@
 using Akka.Configuration;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Log;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Settings;
 
@@ -17,7 +18,7 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
     private static readonly HashSet<string> PluginKeys =
     [
         "config-file", "client-host", "event-adapters", "event-adapter-bindings", "auto-initialize",
-        "max-concurrent-recoveries",
+        "max-concurrent-recoveries", ReadBackCheck.Setting,
         .. Akka.Persistence.Persistence.DefaultConfig().GetValue("akka.persistence.journal-plugin-fallback")
             .GetObject().Items.Keys,
     ];
@@ -107,6 +108,7 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
             SettingValues.OfApplication(JournalDefaults.Raft.WithFallback(logLevel)),
         ];
         var listenOn = own.Text("client-host");
+        _ = own.Boolean(ReadBackCheck.Setting, true);   // Reports a wrong value.
         var raft = new SettingLayers(sources).Reader(mistakes);
         var directory = DirectoryOf(own, raft, file.Home);
         var members = raft.Has("members")

@@ -1,3 +1,4 @@
+using System.Runtime.Serialization;
 using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
@@ -146,6 +147,19 @@ public sealed class ChangedEventTests(SerializingSystem system) : IClassFixture<
 
         Assert.Contains("The event for \"a\"", failure.Message, StringComparison.Ordinal);
         Assert.Contains("has changed since", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_event_that_is_filled_with_an_unreadable_value_fails()
+    {
+        var failure = Assert.Throws<SerializationException>(() => Run(system.System, context =>
+        {
+            var parts = new List<IReadOnlyList<string>>();
+            context.Emit("a", parts);
+            parts.Add(["tea"]);
+        }));
+
+        Assert.Contains("cannot read back the member [0]", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -326,7 +326,7 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
     {
         private readonly TempFolder _folder = new();
 
-        public Embedded() => Application = new(At(_folder["journal"]));
+        public Embedded() => Application = new($"{At(_folder["journal"])}read-back = off");
 
         internal ProjectingApplication Application { get; }
 

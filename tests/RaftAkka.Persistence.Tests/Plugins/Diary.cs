@@ -41,6 +41,7 @@ internal sealed class Diary(string id, Recovery recovery) : UntypedPersistentAct
             case Save save: SaveSnapshot(save.State); break;
             case Forget forget: DeleteMessages(forget.To); break;
             case SnapshotSelectionCriteria criteria: DeleteSnapshots(criteria); break;
+            case All all: PersistAll(all.Events, OnPersisted); break;
             default: Persist(message, OnPersisted); break;
         }
     }
@@ -63,6 +64,8 @@ internal sealed class Diary(string id, Recovery recovery) : UntypedPersistentAct
     internal sealed record Show;
 
     internal sealed record Save(object State);
+
+    internal sealed record All(object[] Events);
 
     internal sealed record Forget(long To);
 }

@@ -1,0 +1,69 @@
+using System.Runtime.Serialization;
+using Akka.Actor;
+using Akka.Serialization;
+using RaftAkka.Persistence.Json;
+
+namespace RaftAkka.Persistence.Calls;
+
+/// <summary>
+/// Reads an event, a snapshot or a reminder's message before it is stored. Akka's JSON writes many values
+/// that it cannot read, such as a collection expression in a member whose type is an interface. Only a read
+/// that has failed refuses a value. All members are thread-safe.
+/// </summary>
+/// <param name="system">The application's actor system.</param>
+/// <param name="isOn">The journal's <see cref="Setting"/>.</param>
+/// <param name="clock">Refills the <see cref="ReadBackBudget"/>.</param>
+internal sealed class ReadBackCheck(ExtendedActorSystem system, bool isOn, TimeProvider clock)
+{
+    public const string Setting = "read-back";
+
+    private readonly ReadBackBudget _budget = new(clock);
+    private readonly JsonShapes _shapes = new();
+
+    /// <summary>Reads Akka's JSON: all of it within the budget, and beyond that each new shape.</summary>
+    /// <exception cref="SerializationException">The message names the member and the cure.</exception>
+    public void Check(Serializer serializer, object? value, byte[] bytes)
+    {
+        if (!isOn || value is null || AsJson(serializer) is null) return;
+
+        var isInBudget = _budget.TrySpend(bytes.Length);
+        if (!isInBudget && _shapes.Knows(value.GetType(), bytes)) return;
+
+        try
+        {
+            Copy(serializer, value, bytes);
+            if (!isInBudget) _shapes.Learn(value.GetType(), bytes);
+        }
+        catch (Exception e) when (e.GetBaseException() is OutOfMemoryException)
+        {
+            // A large snapshot may not fit beside its original. That proves nothing about a later read.
+        }
+    }
+
+    /// <summary>Reads the bytes of any serializer, whatever the setting and the budget are.</summary>
+    /// <exception cref="Exception">They cannot be read.</exception>
+    public object? Copy(Serializer serializer, object value, byte[] bytes)
+    {
+        var json = AsJson(serializer);
+        object? copy;
+        try
+        {
+            var manifest = Serialization.WithTransport(
+                system, (serializer, value), static of => Serialization.ManifestFor(of.serializer, of.value));
+            copy = system.Serialization.Deserialize(bytes, serializer.Identifier, manifest ?? "");
+        }
+        catch (Exception e) when (json is not null && e.GetBaseException() is not OutOfMemoryException)
+        {
+            throw JsonReadBack.Explain(json, value.GetType(), bytes, e);
+        }
+
+        if (isOn && json is not null && copy is not null) JsonReadBack.RequireElements(json, bytes, copy);
+        return copy;
+    }
+
+    // A derived serializer may write other bytes.
+    private static NewtonSoftJsonSerializer? AsJson(Serializer serializer) =>
+        serializer.GetType() == typeof(NewtonSoftJsonSerializer)
+            ? (NewtonSoftJsonSerializer)serializer
+            : null;
+}
