@@ -8,6 +8,7 @@ using RaftAkka.Persistence.Benchmarks.Size;
 const string Usage = """
     Usage: one of
       journal [ROUNDS]          three servers beside Akka.Persistence.Sql on PostgreSQL (default: 3 rounds)
+      read-back [ROUNDS]        writes of Akka's JSON, with and without read-back (default: 9 rounds)
       application [ROUNDS]      three copies of a web service, beside stock Akka on PostgreSQL (default: 3)
       start [ROUNDS]            that service's start with an embedded node, and without storage (default: 5)
                                 both need the variable WALLETS to run a precompiled build
@@ -32,6 +33,9 @@ switch (args)
 {
     case ["journal", ..] when args.Length <= 2 && Number(1, 3) is > 0 and var rounds:
         await JournalRun.RunAsync(rounds);
+        return 0;
+    case ["read-back", ..] when args.Length <= 2 && Number(1, 9) is > 0 and var rounds:
+        await ReadBackRun.RunAsync(rounds);
         return 0;
     case ["application", ..] when args.Length <= 2 && Number(1, 3) is > 0 and var rounds:
         await ApplicationRun.RunAsync(rounds);

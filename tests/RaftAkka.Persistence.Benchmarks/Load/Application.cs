@@ -41,7 +41,7 @@ internal sealed class Application : IAsyncDisposable
         "raft",
         ConfigurationFactory
             .ParseString($"akka.persistence.journal.raft.client.seeds = [\"{string.Join("\", \"", seeds)}\"]")
-            .WithFallback(RaftPersistence.DefaultConfiguration()).WithFallback(more ?? Config.Empty),
+            .WithFallback(more ?? Config.Empty).WithFallback(RaftPersistence.DefaultConfiguration()),
         system => system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier));
 
     /// <summary>
@@ -92,12 +92,16 @@ internal sealed class Application : IAsyncDisposable
     }
 
     /// <summary>The events a second of new actors.</summary>
-    public async Task<double> WriteRateAsync(int actors, string? tag, TimeSpan duration)
+    public Task<double> WriteRateAsync(int actors, string? tag, TimeSpan duration) =>
+        RepeatAsync(actors, new Write(tag), duration);
+
+    /// <summary>The events a second of new actors, which repeat a write.</summary>
+    public async Task<double> RepeatAsync(int actors, Write write, TimeSpan duration)
     {
         await using var writers = await StartAsync($"{Guid.NewGuid():N}"[..8], actors);
         using var end = new CancellationTokenSource(duration);
         var clock = Stopwatch.StartNew();
-        return await writers.AskAsync(new Write(tag) { Until = end.Token }) / clock.Elapsed.TotalSeconds;
+        return await writers.AskAsync(write with { Until = end.Token }) / clock.Elapsed.TotalSeconds;
     }
 
     /// <summary>

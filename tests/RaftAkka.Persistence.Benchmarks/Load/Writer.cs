@@ -16,6 +16,9 @@ internal sealed record Write(string? Tag)
 
     public int EventBytes { get; init; } = DefaultBytes;
 
+    /// <summary>The event in place of random bytes; null for those.</summary>
+    public object? Event { get; init; }
+
     public int EventsPerWrite { get; init; } = 1;
 }
 
@@ -91,6 +94,8 @@ internal sealed class Writer : UntypedPersistentActor
 
     private static object NewEvent(Write write)
     {
+        if (write.Event is not null) return write.Event;
+
         var bytes = new byte[write.EventBytes];
         Random.Shared.NextBytes(bytes);
         BitConverter.TryWriteBytes(bytes, Stopwatch.GetTimestamp());
