@@ -7,6 +7,7 @@ using Microsoft.Extensions.Configuration;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence.Connections;
+using RaftAkka.Persistence.Mending;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Persistence;
@@ -85,6 +86,30 @@ public static partial class RaftPersistenceHosting
                 HoconAddMode.Prepend)
             .AddHocon(defaults.ToConfig(), HoconAddMode.Append)
             .WithStart((system, _) => RaftPersistence.Get(system).GetClient(journal.PluginId));
+    }
+
+    /// <summary>
+    /// Lets the application replace or drop the stored events that cannot be deserialized, alike for actors,
+    /// queries, projections and views.
+    /// </summary>
+    /// <param name="builder">The builder of the application's actor system.</param>
+    /// <param name="mend">
+    /// Returns the event to use instead, which then passes the event adapters, or null for none. For an event
+    /// that it does not know, it throws <see cref="UnreadableEvent.Error"/>. The stored bytes do not change,
+    /// so it must give the same answer each time, on any thread.
+    /// </param>
+    /// <returns>The same builder.</returns>
+    /// <exception cref="InvalidOperationException">The builder has an event mender already.</exception>
+    public static AkkaConfigurationBuilder WithEventMender(
+        this AkkaConfigurationBuilder builder, Func<UnreadableEvent, object?> mend)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        if (builder.Setups.Any(setup => setup is EventMenderSetup))
+            throw new InvalidOperationException(
+                "WithEventMender was called twice, but an actor system has one event mender. Let one "
+                + "function handle all events.");
+
+        return builder.AddSetup(new EventMenderSetup(mend));
     }
 
     [GeneratedRegex(@"\A[A-Za-z0-9_-]+\z")]

@@ -158,9 +158,13 @@ public sealed class RaftReadJournal :
     private EventEnvelope[] Open(
         long offset, ReadOnlySpan<byte> record, EventDecoder decoder, Decider decider)
     {
+        var decoded = decoder.Decode(record);
+        if (decoded.Failure is { } failure) return SkipOrFail(offset, failure, decider);
+        if (decoded.Event is not { } stored) return [];
+
+        var tags = EventDecoder.TagsOf(record);
         try
         {
-            var (stored, tags) = (decoder.Read(record), EventDecoder.TagsOf(record));
             var adapted =
                 _adapters.Get(stored.Payload.GetType()).FromJournal(stored.Payload, stored.Manifest);
             return [.. adapted.Events.Select(payload => new EventEnvelope(
@@ -169,16 +173,21 @@ public sealed class RaftReadJournal :
         }
         catch (Exception e)
         {
-            var number = EventFields.OfRecord(record, out var id).SequenceNr;
             var cause = e is SerializationException { InnerException: { } inner } ? inner : e;
-            var unreadable = new UnreadableEventException(offset, Encoding.UTF8.GetString(id), number, cause);
-            if (decider(unreadable) == Akka.Streams.Supervision.Directive.Stop) throw unreadable;
-
-            _log.Warning(
-                cause, "A query skips the unreadable event at offset {0}, number {1} of \"{2}\".",
-                offset, number, unreadable.PersistenceId);
-            return [];
+            var reason = $"{cause.Message.TrimEnd('.')}. Correct its event adapter.";
+            return SkipOrFail(offset, new(stored.PersistenceId, stored.SequenceNr, reason, cause), decider);
         }
+    }
+
+    private EventEnvelope[] SkipOrFail(long offset, DecodeFailure failure, Decider decider)
+    {
+        var unreadable = new UnreadableEventException(offset, failure);
+        if (decider(unreadable) == Akka.Streams.Supervision.Directive.Stop) throw unreadable;
+
+        _log.Warning(
+            failure.Cause, "A query skips the unreadable event at offset {0}, number {1} of \"{2}\".",
+            offset, failure.SequenceNr, failure.PersistenceId);
+        return [];
     }
 }
 

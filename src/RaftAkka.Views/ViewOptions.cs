@@ -23,14 +23,15 @@ public sealed record ViewOptions
 
     /// <summary>
     /// The types of the events that the handler gets, with their subtypes; by default none, for all events.
-    /// Other events are passed over, and are not deserialized if their bytes name their type.
+    /// Other events are passed over. Unless there is an event mender, they are not deserialized if their
+    /// bytes name their type.
     /// </summary>
     public IReadOnlyList<Type> EventTypes { get; set; } = [];
 
     /// <summary>
     /// With a <c>SerializerWithStringManifest</c>, the manifests of the <see cref="EventTypes"/> and of the
-    /// events that adapters turn into them; by default none, for all. Events with other manifests are not
-    /// deserialized, so those of a newer release do not stop the view.
+    /// events that adapters turn into them; by default none, for all. Events with other manifests are passed
+    /// over, so those of a newer release do not stop the view.
     /// </summary>
     public IReadOnlyList<string> EventManifests { get; set; } = [];
 

@@ -112,12 +112,12 @@ public sealed partial class FolderTests
             Configuration :
             """,
         ["RaftAkka.Persistence"] = """
-            .           : Connections Moving Queries Calls Wire Reminders Formats
+            .           : Connections Moving Queries Calls Wire Reminders Formats Mending
             Handling    : Calls Views Projections Formats
             Connections : Calls Storage Wire Views Formats
             Moving      : Calls Copying Views Projections Reminders Events Formats
             Queries     : Calls Wire Projections Events Formats
-            Calls       : Wire Copying Erasing Views Projections Reminders Snapshots Events Formats Json
+            Calls       : Wire Copying Erasing Views Projections Reminders Snapshots Events Formats Json Mending
             Storage     : Wire Copying Erasing Views Projections Reminders Snapshots Events State Formats Rocks
             Wire        : Copying Erasing Views Projections Reminders Snapshots Events Formats
             Copying     : Views Projections Reminders Events State Formats
@@ -130,6 +130,7 @@ public sealed partial class FolderTests
             State       : Formats
             Formats     :
             Json        :
+            Mending     :
             Rocks       :
             """,
         ["RaftAkka.Persistence.Server"] = """

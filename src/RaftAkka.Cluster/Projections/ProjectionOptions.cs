@@ -25,7 +25,8 @@ public sealed record ProjectionOptions
 
     /// <summary>
     /// The types of the events that the handler gets, with their subtypes; by default none, for all events.
-    /// Other events are passed over, and are not deserialized if their bytes name their type.
+    /// Other events are passed over. Unless there is an event mender, they are not deserialized if their
+    /// bytes name their type.
     /// </summary>
     public IReadOnlyList<Type> EventTypes { get; set; } = [];
 

@@ -3,6 +3,7 @@ using System.Text;
 using Akka.Actor;
 using Akka.Persistence;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Mending;
 
 namespace RaftAkka.Persistence.Calls;
 
@@ -25,8 +26,12 @@ internal sealed class EventDecoder(Payloads payloads)
         return [.. all];
     }
 
+    /// <returns>Null if the event mender has returned none.</returns>
     /// <exception cref="SerializationException">The event cannot be read; the message names it.</exception>
-    public Persistent Read(ReadOnlySpan<byte> record)
+    public Persistent? Read(ReadOnlySpan<byte> record) => Decode(record).OrThrow();
+
+    /// <summary>Deserializes an event, and asks the event mender if that fails.</summary>
+    public DecodedEvent Decode(ReadOnlySpan<byte> record)
     {
         var stored = EventFields.OfRecord(record, out var name);
         var id = _id.Read(name);
@@ -36,16 +41,67 @@ internal sealed class EventDecoder(Payloads payloads)
             if (fields.Number() is var format and not EventEncoder.Format)
                 throw new InvalidDataException($"It has format {format}: upgrade RaftAkka.Persistence.");
 
-            var timestamp = fields.Number();
-            var (writer, manifest) = (_writer.Read(fields.Bytes()), _adapterManifest.Read(fields.Bytes()));
-            return new Persistent(
-                payloads.Read(fields, ref _manifest), stored.SequenceNr, id, manifest, isDeleted: false,
-                ActorRefs.NoSender, writer, timestamp);
+            var header = new Header(
+                id, stored.SequenceNr, Timestamp: fields.Number(), Writer: _writer.Read(fields.Bytes()),
+                AdapterManifest: _adapterManifest.Read(fields.Bytes()));
+            return Deserialize(header, fields);
         }
         catch (Exception e)
         {
-            throw new SerializationException(
-                $"Event {stored.SequenceNr} of \"{id}\" cannot be deserialized: {e.Message}", e);
+            return Failed(new DecodeFailure(id, stored.SequenceNr, $"{e.Message.TrimEnd('.')}.", e));
         }
+    }
+
+    private static DecodedEvent Failed(DecodeFailure failure) => new(Event: null, IsMended: false, failure);
+
+    private static DecodedEvent Unmended(UnreadableEvent unreadable, string cure) => Failed(new DecodeFailure(
+        unreadable.PersistenceId, unreadable.SequenceNr, $"{unreadable.Error.Message.TrimEnd('.')}. {cure}",
+        unreadable.Error));
+
+    // A lack of memory passes, so the mender must not replace or drop the event for it.
+    private DecodedEvent Deserialize(Header header, Unpacker fields)
+    {
+        try
+        {
+            var payload = payloads.Read(fields, ref _manifest)
+                ?? throw new SerializationException("The serializer returns null.");
+            return new DecodedEvent(header.With(payload), IsMended: false, Failure: null);
+        }
+        catch (Exception e) when (e.GetBaseException() is not OutOfMemoryException)
+        {
+            var type = StoredType.Of((int)fields.SignedNumber(), fields.Text(), fields.Rest);
+            return Mend(header, new UnreadableEvent(
+                header.Id, header.SequenceNr, type.Serializer, type.Name, fields.Rest.ToArray(), e));
+        }
+    }
+
+    private DecodedEvent Mend(Header header, UnreadableEvent unreadable)
+    {
+        if (payloads.Mender is not { } mend)
+            return Unmended(unreadable, "Deploy a release that reads it, or mends it with WithEventMender.");
+
+        try
+        {
+            var mended = mend(unreadable) is { } payload ? header.With(payload) : null;
+            return new DecodedEvent(mended, IsMended: true, Failure: null);
+        }
+        catch (Exception e) when (e == unreadable.Error)
+        {
+            return Unmended(unreadable, "Deploy a release that reads it, or whose event mender knows it.");
+        }
+        catch (Exception e)
+        {
+            var reason = $"The event mender has thrown {e.GetType().Name}: {e.Message.TrimEnd('.')}. Correct "
+                + $"the mender. The serializer's error is: {unreadable.Error.Message.TrimEnd('.')}.";
+            return Failed(new DecodeFailure(header.Id, header.SequenceNr, reason, e) { IsOfMender = true });
+        }
+    }
+
+    private readonly record struct Header(
+        string Id, long SequenceNr, long Timestamp, string Writer, string AdapterManifest)
+    {
+        public Persistent With(object payload) => new(
+            payload, SequenceNr, Id, AdapterManifest, isDeleted: false, ActorRefs.NoSender, Writer,
+            Timestamp);
     }
 }

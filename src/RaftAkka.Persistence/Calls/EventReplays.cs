@@ -75,7 +75,8 @@ internal sealed class EventReplays(
             {
                 if (max-- <= 0 || EventDecoder.SequenceNrOf(record.Span) > to) return;
 
-                deliver(decoder.Read(record.Span));
+                // An event that is mended to none counts for the limit, like one that an adapter drops.
+                if (decoder.Read(record.Span) is { } stored) deliver(stored);
             }
 
             after = page.Reached;

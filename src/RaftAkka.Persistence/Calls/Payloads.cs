@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Serialization;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Mending;
 using RaftAkka.Settings;
 using RaftAkka.Typed;
 
@@ -22,6 +23,10 @@ internal sealed class Payloads(ExtendedActorSystem system, string? defaultSerial
             .All(declared => declared.Key != defaultSerializer)
         && system.Settings.Setup.Get<SerializationSetup>().GetOrElse(null!)?.CreateSerializers(system)
             .Any(declared => declared.Alias == defaultSerializer) != true;
+
+    /// <summary>The application's event mender; null if it has none.</summary>
+    public Func<UnreadableEvent, object?>? Mender { get; } =
+        system.Settings.Setup.Get<EventMenderSetup>().GetOrElse(null!)?.Mend;
 
     /// <summary>
     /// Every plugin inherits <c>serializer = json</c> from Akka, which would beat the application's binding

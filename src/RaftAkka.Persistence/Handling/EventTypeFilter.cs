@@ -17,7 +17,7 @@ namespace RaftAkka.Persistence.Handling;
 /// <remarks>
 /// The name of a class decides. A manifest that only its serializer understands may stand for several types,
 /// so only <see cref="Manifests"/> leaves one out. A class with an event adapter is always read, because the
-/// adapter may turn it into a named one.
+/// adapter may turn it into a named one. For the same reason, an event mender makes it read every event.
 /// </remarks>
 /// <param name="named">The types as the handler gets them; none for all events.</param>
 /// <param name="payloads">The journal's serializers.</param>
@@ -56,25 +56,35 @@ internal sealed class EventTypeFilter(
     {
         if (named.Count == 0 || StoredType.Of(record) is not { Name.Length: > 0 } stored)
             return decoder.Read(record);
-        if (_isWanted.TryGetValue(stored, out var isWanted)) return isWanted ? decoder.Read(record) : null;
-
-        if (Judge(stored) is { } verdict) return Remember(stored, verdict) ? decoder.Read(record) : null;
-
-        try
+        if (!_isWanted.TryGetValue(stored, out var isWanted))
         {
-            // The serializer may know the class by another name.
-            return decoder.Read(record);
+            if (Judge(stored) is not { } verdict) return ReadUnknownClass(record, stored, decoder);
+
+            isWanted = Remember(stored, verdict);
         }
-        catch (SerializationException) when (!_namesBaseType && !HasNameOfNamed(stored))
-        {
-            log.Warning(
-                "A projection or a view passes over the events of the class {0}, which this process lacks. "
-                + "If you have renamed one of its EventTypes, give it [StoredName] with typed values, or "
-                + "bring the old class back with an adapter.",
-                ProjectionText.Line(stored.Name, bytesMax: 400));
-            Remember(stored, isWanted: false);
-            return null;
-        }
+
+        if (isWanted) return decoder.Read(record);
+        if (payloads.Mender is null) return null;
+
+        // Only deserializing shows whether the mender gets the event, and it may return any type.
+        var decoded = decoder.Decode(record);
+        return decoded.IsMended || decoded.Failure is { IsOfMender: true } ? decoded.OrThrow() : null;
+    }
+
+    // The serializer may know the class by another name.
+    private Persistent? ReadUnknownClass(ReadOnlySpan<byte> record, StoredType stored, EventDecoder decoder)
+    {
+        var decoded = decoder.Decode(record);
+        if (decoded.Failure is not { IsOfMender: false } || _namesBaseType || HasNameOfNamed(stored))
+            return decoded.OrThrow();
+
+        log.Warning(
+            "A projection or a view passes over the events of the class {0}, which this process lacks. "
+            + "If you have renamed one of its EventTypes, give it [StoredName] with typed values, or "
+            + "convert the old events with WithEventMender.",
+            ProjectionText.Line(stored.Name, bytesMax: 400));
+        Remember(stored, isWanted: false);
+        return null;
     }
 
     // Null if the name is that of a class which this process lacks.

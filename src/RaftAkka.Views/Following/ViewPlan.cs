@@ -48,7 +48,7 @@ internal sealed record ViewPlan(string Name, HandlerLimits Limits, EventTypeFilt
 
     // A copy that skipped an event would differ from one whose attempt has succeeded.
     public override string CureFor(PendingEvent stuck) =>
-        "A view skips no event: if that lasts, deploy a handler or EventTypes that get past it.";
+        "A view skips no event: if that lasts, deploy a release whose handler or event mender gets past it.";
 
     public override string Subject(int worker) => $"The view {Name}";
 

@@ -7,6 +7,7 @@ using RaftAkka.Cluster.Projections;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Mending;
 using RaftAkka.Settings;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
@@ -127,6 +128,17 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
         isRepaired.SetResult();
         Assert.Empty((await Projections.WaitForEndAsync("retry")).Failures);
         Assert.Equal([1, 2, 3], await _app.EventsAsync("copy-a"));
+    }
+
+    [Fact]
+    public async Task A_mended_event_reaches_the_handler_and_one_that_is_none_is_passed()
+    {
+        await _app.WriteAsync("mended", "mended", "first", new Unreadable(), new Unreadable());
+
+        Projections.Start("mended", Copy, new() { Tag = "mended", EventTypes = [typeof(string)] });
+
+        Assert.Equal(0, (await Projections.WaitForEndAsync("mended")).Skipped);
+        Assert.Equal(["first", "second"], await _app.EventsAsync("copy-mended"));
     }
 
     [Fact]
@@ -326,7 +338,11 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
     {
         private readonly TempFolder _folder = new();
 
-        public Embedded() => Application = new($"{At(_folder["journal"])}read-back = off");
+        // The tests store unreadable events, as an earlier release did.
+        public Embedded() => Application = new(ActorSystem.Create(
+            "shop",
+            BootstrapSetup.Create().WithConfig(ConfigOf($"{At(_folder["journal"])}read-back = off", ""))
+                .And(new EventMenderSetup(Mend))));
 
         internal ProjectingApplication Application { get; }
 
@@ -335,6 +351,11 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
         public Task DisposeAsync() => Application.DisposeAsync().AsTask();
 
         public void Dispose() => _folder.Dispose();
+
+        private static object? Mend(UnreadableEvent unreadable) =>
+            unreadable.PersistenceId != "mended" ? throw unreadable.Error
+            : unreadable.SequenceNr == 2 ? "second"
+            : null;
     }
 
     private sealed class Unreadable

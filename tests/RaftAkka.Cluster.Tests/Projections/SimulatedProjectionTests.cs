@@ -215,7 +215,7 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
             item => item.Position <= progress.Offset);
         var before = await client.GetTotalAsync("copy", id);
         var copies = (await ReadAsync(client.Journal, $"copy-{id}", 0)).ReadItems()
-            .Select(item => (long)new EventDecoder(Payloads).Read(item.Bytes.Span).Payload).ToList();
+            .Select(item => (long)new EventDecoder(Payloads).Read(item.Bytes.Span)!.Payload).ToList();
         var after = await client.GetTotalAsync("copy", id);
         var skipped = await client.GetSkippedAsync("copy").Where(e => e.PersistenceId == id)
             .Select(e => e.SequenceNr).ToListAsync();

@@ -1,5 +1,6 @@
 using Akka;
 using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Persistence.Query;
 using Akka.Streams;
@@ -21,7 +22,8 @@ internal sealed class DiaryApplication(ActorSystem system) : IAsyncDisposable
     /// <summary>Starts a system with plain HOCON.</summary>
     /// <param name="journal">The keys of the journal's section.</param>
     /// <param name="more">Other settings.</param>
-    public static DiaryApplication Start(string journal, string more = "")
+    /// <param name="setup">A further setup of the actor system.</param>
+    public static DiaryApplication Start(string journal, string more = "", Setup? setup = null)
     {
         Config config =
             $$"""
@@ -36,8 +38,9 @@ internal sealed class DiaryApplication(ActorSystem system) : IAsyncDisposable
             }
             {{more}}
             """;
-        return new(
-            ActorSystem.Create("diaries", config.WithFallback(RaftPersistence.DefaultConfiguration())));
+        var setups = ActorSystemSetup.Create(
+            BootstrapSetup.Create().WithConfig(config.WithFallback(RaftPersistence.DefaultConfiguration())));
+        return new(ActorSystem.Create("diaries", setup is null ? setups : setups.And(setup)));
     }
 
     public static string At(string directory) => $"data-directory = {HoconPath.Quoted(directory)}\n";

@@ -8,6 +8,7 @@ using Akka.Serialization;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
+using RaftAkka.Persistence.Mending;
 
 namespace RaftAkka.Persistence.Tests.Views;
 
@@ -75,6 +76,31 @@ public sealed class EventTypeFilterTests : IDisposable
         Assert.Null(Read(Filter(typeof(Opened), "state"), unknown));
         Assert.Equal(new Opened(), Read(Filter(typeof(Opened), "state"), RecordOf(new Opened())));
         Assert.Equal(new Booked(1), Read(Filter(typeof(Booked), "state"), RecordOf(new Booked(1))));
+    }
+
+    [Fact]
+    public void A_mender_gets_each_unreadable_event_because_it_may_return_a_named_one()
+    {
+        using var system = (ExtendedActorSystem)ActorSystem.Create(
+            "mended",
+            BootstrapSetup.Create().WithConfig(_system.Settings.Config).And(new EventMenderSetup(Mend)));
+        var adapters = EventAdapters.Create(system, Config.Empty);
+        var filter = new EventTypeFilter([typeof(Derived)], new Payloads(system, null), adapters, system.Log);
+
+        // The second event of a class meets what the filter has remembered of the first.
+        Assert.Null(Read(filter, RecordOf(new Booked(1))));
+        Assert.Equal(new Derived(), Read(filter, Replace(RecordOf(new Booked(123)), "I123", "Imen")));
+        Assert.Null(Read(filter, Replace(RecordOf(new Booked(123)), "I123", "Ixyz")));
+        Assert.Null(Read(filter, Future(0)));
+        Assert.Equal(new Derived(), Read(filter, Replace(Future(123), "I123", "Imen")));
+        Assert.Throws<SerializationException>(() => Read(filter, Replace(Future(123), "I123", "Ibug")));
+
+        byte[] Future(int amount) => Replace(RecordOf(new Booked(amount)), "Views.Booked", "Views.Future");
+
+        static object Mend(UnreadableEvent unreadable) =>
+            unreadable.Bytes.Span.IndexOf("Imen"u8) >= 0 ? new Derived()
+            : unreadable.Bytes.Span.IndexOf("Ibug"u8) >= 0 ? throw new FormatException("a bug")
+            : throw unreadable.Error;
     }
 
     public void Dispose() => _system.Dispose();

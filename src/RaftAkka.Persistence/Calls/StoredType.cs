@@ -1,8 +1,7 @@
 using System.Text.Json;
-using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 
-namespace RaftAkka.Persistence.Handling;
+namespace RaftAkka.Persistence.Calls;
 
 /// <summary>What the bytes of an event say about its type, before anything is deserialized.</summary>
 /// <param name="Serializer">The id of its serializer.</param>
@@ -24,12 +23,23 @@ internal readonly record struct StoredType(int Serializer, string Name)
             fields.Number();
             fields.Bytes();
             fields.Bytes();
-            var (serializer, manifest) = ((int)fields.SignedNumber(), fields.Text());
-            return new(serializer, serializer == Json ? ClassIn(fields.Rest) : manifest);
+            return Of((int)fields.SignedNumber(), fields.Text(), fields.Rest);
         }
-        catch (Exception e) when (e is InvalidDataException or JsonException or InvalidOperationException)
+        catch (InvalidDataException)
         {
             return new(0, "");
+        }
+    }
+
+    public static StoredType Of(int serializer, string manifest, ReadOnlySpan<byte> payload)
+    {
+        try
+        {
+            return new(serializer, serializer == Json ? ClassIn(payload) : manifest);
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            return new(serializer, "");
         }
     }
 
