@@ -6,6 +6,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Cluster.Rollout;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
@@ -163,7 +164,9 @@ public sealed class RaftProjections : ProjectionClient, IExtension
         if (!_started.TryAdd(name, monitor))
             throw new ArgumentException($"This actor system has started the projection '{name}' already.");
 
-        _system.SystemActorOf(TaskActor.Of(monitor.RunAsync), $"raft-projection-{name}");
+        var stop = new CancellationTokenSource();
+        NodeRuntime.Of(_system).OnStop(StopSteps.StopProjections, stop.CancelAsync);
+        _ = Task.Run(() => monitor.RunAsync(stop.Token), CancellationToken.None);
     }
 
     internal override async Task RegisteredAsync(string name)

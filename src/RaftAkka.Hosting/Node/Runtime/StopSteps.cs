@@ -47,6 +47,10 @@ internal static class StopSteps
     public static readonly InPhase StoreAcknowledgements =
         new(PhaseClusterLeave, "store-acknowledgements", Seconds(1));
 
+    /// <summary>A projection that outlasts its journal would log each call as a failure.</summary>
+    public static readonly InPhase StopProjections =
+        new(PhaseBeforeActorSystemTerminate, "stop-projections", Seconds(1)) { IsRequired = true };
+
     /// <summary>Views stop before their journal. A canceled handler gets 2 s of the limit.</summary>
     public static readonly InPhase StopViews =
         new(PhaseBeforeActorSystemTerminate, "stop-views", Seconds(4)) { IsRequired = true };
@@ -95,7 +99,7 @@ internal static class StopSteps
     public static ImmutableArray<StopStep> InOrder { get; } =
     [
         StopLeaderServices, AnnounceDeparture, TransferLeadership, StopReminders, DrainClients,
-        AwaitYoungerNodes, StoreAcknowledgements, StopViews, FinishBackups, StopHostedGroups,
+        AwaitYoungerNodes, StoreAcknowledgements, StopProjections, StopViews, FinishBackups, StopHostedGroups,
         CloseHostedGroups, StopJournals, ReleaseLeases, StopLeaseClient, UnlockDirectory, AwaitStoppingNodes,
         StopClusterGroups,
     ];
