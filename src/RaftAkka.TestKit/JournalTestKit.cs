@@ -7,11 +7,15 @@ namespace RaftAkka.TestKit;
 
 /// <summary>
 /// Tests reminders, projections and views without sleeps. Once an actor system has this extension, the time
-/// of its reminders stands still until <see cref="AdvanceAsync"/> moves it.
+/// of its reminders stands still until <see cref="AdvanceAsync"/> or <see cref="RunRemindersAsync"/> moves
+/// it.
 /// </summary>
 public sealed class JournalTestKit : IExtension
 {
     private const string DirectoryKey = "akka.raft-test-kit.temporary-directory";
+
+    private static readonly TimeSpan AcknowledgementTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(10);
 
     private readonly TestHooks _hooks;
     private long _ticks = TimeProvider.System.GetUtcNow().UtcTicks;
@@ -67,11 +71,33 @@ public sealed class JournalTestKit : IExtension
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
 
         // Earlier acknowledgements must be stored before the back-off of their reminders ends.
-        await DeliverAsync().ConfigureAwait(false);
-        Interlocked.Exchange(ref _ticks, (Now + time).UtcTicks);
-        await DeliverAsync().ConfigureAwait(false);
+        await DeliverAsync(cancellationToken).ConfigureAwait(false);
+        MoveTo(Now + time);
+        await DeliverAsync(cancellationToken).ConfigureAwait(false);
+    }
 
-        Task DeliverAsync() => _hooks.DeliverReminders?.Invoke(cancellationToken) ?? Task.CompletedTask;
+    /// <summary>
+    /// Lets time pass as in a running application. It stops at the time of each reminder until that is
+    /// acknowledged. So it follows a chain, in which the handler of one reminder schedules the next.
+    /// </summary>
+    /// <param name="time">How far the time moves. Default: zero, which runs those that are due.</param>
+    /// <param name="timeout">The real time that it waits for each acknowledgement. Default 30 s.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The time is negative.</exception>
+    /// <exception cref="TimeoutException">A reminder is not acknowledged; the message names it.</exception>
+    public async Task RunRemindersAsync(
+        TimeSpan time = default, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
+        var end = Now + time;
+        while (await FindFirstAsync(cancellationToken).ConfigureAwait(false) is { } next && next.Due <= end)
+        {
+            if (next.Due > Now) MoveTo(next.Due);
+            await AwaitAcknowledgementAsync(next, timeout ?? AcknowledgementTimeout, cancellationToken)
+                .ConfigureAwait(false);
+        }
+
+        MoveTo(end);
     }
 
     /// <summary>Ends when a projection has handled all events that were stored before the call.</summary>
@@ -85,6 +111,32 @@ public sealed class JournalTestKit : IExtension
     public Task RunViewAsync(string name, CancellationToken cancellationToken = default) =>
         _hooks.RunView?.Invoke(name, cancellationToken) ?? throw new InvalidOperationException(
             $"This actor system has no views. Start \"{name}\" first, with RaftViews or AddView.");
+
+    private void MoveTo(DateTimeOffset time) => Interlocked.Exchange(ref _ticks, time.UtcTicks);
+
+    private Task DeliverAsync(CancellationToken token) =>
+        _hooks.DeliverReminders?.Invoke(token) ?? Task.CompletedTask;
+
+    private Task<PendingReminder?> FindFirstAsync(CancellationToken token) =>
+        _hooks.FindFirstReminder?.Invoke(token) ?? Task.FromResult<PendingReminder?>(null);
+
+    // The journal tells nobody of an acknowledgement.
+    private async Task AwaitAcknowledgementAsync(
+        PendingReminder reminder, TimeSpan timeout, CancellationToken token)
+    {
+        var start = TimeProvider.System.GetTimestamp();
+        using var look = new PeriodicTimer(LookInterval);
+        await DeliverAsync(token).ConfigureAwait(false);
+        while (await FindFirstAsync(token).ConfigureAwait(false) == reminder)
+        {
+            if (TimeProvider.System.GetElapsedTime(start) > timeout)
+                throw new TimeoutException(
+                    $"Nobody has acknowledged {reminder.Name} within {timeout.TotalSeconds} s. Look for its "
+                    + "recipient in the log. For a recipient that does not acknowledge, call AdvanceAsync.");
+
+            await look.WaitForNextTickAsync(token).ConfigureAwait(false);
+        }
+    }
 }
 
 /// <summary>

@@ -38,6 +38,7 @@ public sealed class RaftReminders : IExtension
             await Store.Acknowledged.WaitAsync(token).ConfigureAwait(false);
             await Recipients.DrainAsync(token).ConfigureAwait(false);
         };
+        tests.FindFirstReminder = FindFirstForTestAsync;
         NodeRuntime.Of(system).OnStop(StopSteps.StopReminders, Stop);
         NodeRuntime.Of(system).OnStop(StopSteps.StoreAcknowledgements, () => Store.Acknowledged);
         _ = Recipients.RunAsync();
@@ -154,8 +155,7 @@ public sealed class RaftReminders : IExtension
     public async Task<Reminder?> FindAsync(
         Recipient recipient, string key, CancellationToken cancellationToken = default)
     {
-        var first = await Store.ListAsync(Named(recipient, key), 1, cancellationToken)
-            .FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false);
+        var first = await FindFirstAsync(recipient, key, cancellationToken).ConfigureAwait(false);
         return first?.Key == key ? first : null;
     }
 
@@ -164,12 +164,24 @@ public sealed class RaftReminders : IExtension
         Recipient recipient, CancellationToken cancellationToken = default) =>
         Store.ListAsync(Named(recipient, ""), long.MaxValue, cancellationToken);
 
+    internal ValueTask<Reminder?> FindFirstAsync(
+        Recipient recipient, string keyPrefix, CancellationToken token) =>
+        Store.ListAsync(Named(recipient, keyPrefix), 1, token).FirstOrDefaultAsync(token);
+
     internal ReminderEdits NewEdits() => new(Store, Recipients, Settings);
 
     internal byte[] Encode(IEnumerable<ReminderChange> changes) => NewEdits().Take(changes).Encode();
 
     private static StoredReminder Named(Recipient recipient, string key) =>
         ReminderEdits.TargetOf(ReminderChange.Cancel(recipient, key));
+
+    // It reads all reminders, of which a test has few.
+    private async Task<PendingReminder?> FindFirstForTestAsync(CancellationToken token)
+    {
+        var first = await Store.ListAllAsync(token).Where(one => Recipients.Has(one.Stored.Queue))
+            .MinByAsync(one => one.Due, cancellationToken: token).ConfigureAwait(false);
+        return first is null ? null : new PendingReminder(first.Id, first.Due, ReminderText.Of(first.Stored));
+    }
 
     private async Task<bool> AddAsync(ReminderChange change, CancellationToken token) =>
         await Store.ChangeAsync(Encode([change]), token).ConfigureAwait(false) == 0;

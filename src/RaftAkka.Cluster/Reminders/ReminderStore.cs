@@ -97,6 +97,9 @@ internal sealed class ReminderStore(
     public IAsyncEnumerable<Reminder> ListAsync(StoredReminder prefix, long count, CancellationToken token) =>
         journal.ListRemindersAsync(prefix.Name(), count, token).Select(stored => new Reminder(stored, this));
 
+    public IAsyncEnumerable<Reminder> ListAllAsync(CancellationToken token) =>
+        journal.ListRemindersAsync([], long.MaxValue, token).Select(stored => new Reminder(stored, this));
+
     /// <summary>
     /// Reads the message back, so that a mistake shows now, and not when the reminder is due.
     /// </summary>

@@ -14,6 +14,9 @@ internal sealed class TestHooks : IExtension
     /// <summary>Stores the acknowledgements so far, and sends all reminders that are due.</summary>
     public Func<CancellationToken, Task>? DeliverReminders { get; set; }
 
+    /// <summary>Finds the pending reminder that is due first, among those for this system.</summary>
+    public Func<CancellationToken, Task<PendingReminder?>>? FindFirstReminder { get; set; }
+
     /// <summary>Waits until the named projection has handled all events so far.</summary>
     public Func<string, CancellationToken, Task>? RunProjection { get; set; }
 
