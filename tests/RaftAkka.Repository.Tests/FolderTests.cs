@@ -93,6 +93,7 @@ public sealed partial class FolderTests
             Formation   : HandOver
             HandOver    :
             Groups      :
+            Entities    : Reminders
             Projections : Reminders Capturing Rollout
             Reminders   : Capturing
             Capturing   :

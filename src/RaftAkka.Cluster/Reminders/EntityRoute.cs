@@ -23,15 +23,17 @@ internal sealed class EntityRoute(IActorRef region, ILoggingAdapter log)
     private const string MessageRemedy =
         "Let the extractor pass a Reminder on as it is, in EntityMessage or ExtractEntityId";
 
-    // Akka has no query for the extractor, but gives it to the region's constructor.
-    private readonly IMessageExtractor? _extractor =
-        (region as ActorRefWithCell)?.Underlying.Props.Arguments.OfType<IMessageExtractor>().FirstOrDefault();
+    private readonly IMessageExtractor? _extractor = ExtractorOf(region);
 
     private bool _hasLookedForDoubt;
     private bool _hasWarned;
 
     /// <summary>No reminder passes a proxy, and its extractor may differ from the region's.</summary>
     public bool IsProxy { get; init; }
+
+    /// <summary>Akka has no query for the extractor, but gives it to the region's constructor.</summary>
+    public static IMessageExtractor? ExtractorOf(IActorRef region) =>
+        (region as ActorRefWithCell)?.Underlying.Props.Arguments.OfType<IMessageExtractor>().FirstOrDefault();
 
     /// <summary>Wraps a reminder for the region.</summary>
     /// <param name="reminder">The reminder.</param>

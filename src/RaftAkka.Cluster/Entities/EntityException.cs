@@ -1,0 +1,51 @@
+using System.Runtime.Serialization;
+
+namespace RaftAkka.Cluster.Entities;
+
+/// <summary>What became of a command that has no answer, and whether another try can help.</summary>
+public enum EntityFailure
+{
+    /// <summary>The command has stored nothing, and the same command would fail again.</summary>
+    Rejected,
+
+    /// <summary>
+    /// The entity's code or data has a fault, which another try does not cure. The command may have stored
+    /// events; the message says what is known.
+    /// </summary>
+    Faulted,
+
+    /// <summary>The command has stored nothing, and may succeed later. It is safe to repeat.</summary>
+    Unavailable,
+
+    /// <summary>
+    /// The command may have taken effect, or may still do so. Repeat it only if the entity ignores a
+    /// repetition.
+    /// </summary>
+    OutcomeUnknown,
+}
+
+/// <summary>
+/// A command of an <see cref="PersistentEntity{TState}"/> has failed. The entity sends this in a
+/// <see cref="Akka.Actor.Status.Failure"/>, so <c>Ask</c> throws it, also on another node.
+/// </summary>
+public sealed class EntityException : Exception
+{
+    private const string ForAkkaRemote = "Only Akka.Remote calls this, to send the exception.";
+
+    internal EntityException(EntityFailure failure, string message) : base(message) => Failure = failure;
+
+    [Obsolete(ForAkkaRemote)]
+    private EntityException(SerializationInfo info, StreamingContext context) : base(info, context) =>
+        Failure = (EntityFailure)info.GetInt32(nameof(Failure));
+
+    /// <summary>What became of the command.</summary>
+    public EntityFailure Failure { get; }
+
+    /// <inheritdoc/>
+    [Obsolete(ForAkkaRemote)]
+    public override void GetObjectData(SerializationInfo info, StreamingContext context)
+    {
+        base.GetObjectData(info, context);
+        info.AddValue(nameof(Failure), (int)Failure);
+    }
+}

@@ -1,0 +1,74 @@
+using Akka.Pattern;
+using Akka.Persistence;
+using RaftAkka.Client;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Cluster.Entities;
+
+/// <summary>Decides what each failure of an entity means for a command, and words it.</summary>
+internal sealed class FailureAnswers(string persistenceId)
+{
+    private const string Repeat = "The command has stored nothing, and is safe to repeat.";
+    private const string Useless = "Repeating the command does not help.";
+    private const string Partial = "An earlier write of the command is stored.";
+
+    private string Entity => $"The entity \"{MessageText.Line(persistenceId)}\"";
+
+    public EntityException OfUnhandled(object command) => new(
+        EntityFailure.Rejected,
+        $"{Entity} has no handler for a {command.GetType().Name} in its state. Nothing was stored.");
+
+    public EntityException OfRejectedWrite(Exception cause, bool hasStored) => new(
+        hasStored ? EntityFailure.Faulted : EntityFailure.Rejected,
+        $"{Entity} has made a write that the journal rejects: {Reason(cause)} "
+        + $"{(hasStored ? Partial : "The command has stored nothing.")} {Useless}");
+
+    public EntityException OfFailedWrite(Exception cause, bool hasStored)
+    {
+        var facts = $"{Entity} has made a write that has failed: {Reason(cause)}";
+        if (hasStored) return new(EntityFailure.OutcomeUnknown, $"{facts} {Partial}");
+
+        return Unwrap(cause) switch
+        {
+            NotPermittedException or CommandNotAppliedException { Kind: FailureKind.Permanent } =>
+                new(EntityFailure.Faulted, $"{facts} The command has stored nothing."),
+            CommandNotAppliedException or WriterConflictException or OpenCircuitException =>
+                new(EntityFailure.Unavailable, $"{facts} {Repeat}"),
+            _ => new(EntityFailure.OutcomeUnknown, $"{facts} The write may be stored."),
+        };
+    }
+
+    public EntityException OfHandler(Exception cause, bool hasWritten) => new(
+        EntityFailure.Faulted,
+        $"{Entity} has thrown {Unwrap(cause).GetType().Name}: {Reason(cause)} "
+        + $"The command {(hasWritten ? "may have stored events" : "has stored no event")}. {Useless}");
+
+    public EntityException OfRecovery(Exception cause) => IsOutage(Unwrap(cause))
+        ? new(EntityFailure.Unavailable, $"{Entity} cannot read its events now: {Reason(cause)} {Repeat}")
+        : new(EntityFailure.Faulted, $"{Entity} cannot recover: {Reason(cause)} Nothing was stored.");
+
+    public EntityException OfStart() => new(
+        EntityFailure.Faulted,
+        $"{Entity} has thrown an exception while it started; its node's log has that. Nothing was stored.");
+
+    public EntityException OfStop() =>
+        new(EntityFailure.Unavailable, $"{Entity} has stopped before it got the command. {Repeat}");
+
+    public EntityException OfStopDuringWrite() =>
+        new(EntityFailure.OutcomeUnknown, $"{Entity} has stopped during a write, which may be stored.");
+
+    private static bool IsOutage(Exception cause) => cause switch
+    {
+        NotPermittedException or QueryFailedException { IsFinal: true } => false,
+        RaftClientException call => call.Kind != FailureKind.Permanent,
+        _ => cause is RecoveryTimedOutException or OpenCircuitException or EventsLostException
+            or TimeoutException or OperationCanceledException,
+    };
+
+    private static Exception Unwrap(Exception cause) =>
+        cause is AggregateException { InnerExceptions: [var only] } ? Unwrap(only) : cause;
+
+    private static string Reason(Exception cause) =>
+        $"{MessageText.Line(Unwrap(cause).Message.ReplaceLineEndings(" ")).TrimEnd('.')}.";
+}

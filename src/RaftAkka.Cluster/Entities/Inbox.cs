@@ -1,0 +1,80 @@
+using Akka.Actor;
+using Akka.Event;
+using RaftAkka.Client;
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Cluster.Entities;
+
+/// <summary>
+/// Chooses the reminder that an entity handles when one arrives. A delivery can be repeated, late or out of
+/// order, so the journal decides: an entity acknowledges each reminder before it handles anything else, and
+/// therefore exactly those that are still pending have not been handled.
+/// </summary>
+/// <remarks>
+/// The key of a message is <c>$from/SENDER/EVENT.COUNT</c>. The journal lists keys in their order, so the
+/// first with a sender's prefix is that sender's oldest message.
+/// </remarks>
+internal sealed class Inbox(ActorSystem system, ILoggingAdapter log)
+{
+    private const string MessagePrefix = "$from/";
+
+    private readonly List<(Type Type, Action<object> Handle)> _handlers = [];
+
+    public static string KeyOfMessage(string sender, long sequenceNr, long count) =>
+        $"{MessagePrefix}{Uri.EscapeDataString(sender)}/{sequenceNr:x16}.{count:x16}";
+
+    public void Add<TMessage>(Action<TMessage> handler) =>
+        _handlers.Add((typeof(TMessage), message => handler((TMessage)message)));
+
+    public Action<object>? FindHandler(Reminder reminder)
+    {
+        var handler = _handlers.Find(one => one.Type.IsInstanceOfType(reminder.Message)).Handle;
+        if (handler is null)
+            log.Warning(
+                "The entity has no handler for the {0} in {1}, which stays pending. Add one with Reminded.",
+                reminder.Message.GetType().Name, ReminderText.Of(reminder.Stored));
+        return handler;
+    }
+
+    /// <returns>
+    /// The reminder itself, or an earlier message of its sender. Null if it has ended, or that is unknown.
+    /// </returns>
+    public async Task<Reminder?> FindNextAsync(Reminder arrived)
+    {
+        var isMessage = arrived.Key.StartsWith(MessagePrefix, StringComparison.Ordinal);
+        var prefix = isMessage ? arrived.Key[..(arrived.Key.LastIndexOf('/') + 1)] : arrived.Key;
+        try
+        {
+            var first = await RaftReminders.Get(system).FindFirstAsync(arrived.Recipient, prefix, default)
+                .ConfigureAwait(false);
+            if (first is null || first.Id == arrived.Id) return first;
+
+            return isMessage && string.CompareOrdinal(first.Key, arrived.Key) < 0 ? first : null;
+        }
+        catch (RaftClientException e)
+        {
+            WarnOfRepetition(arrived, e);
+            return null;
+        }
+    }
+
+    public async Task<bool> TryAcknowledgeAsync(Reminder reminder)
+    {
+        try
+        {
+            await RaftReminders.Get(system).ApplyAsync([ReminderChange.Acknowledge(reminder)])
+                .ConfigureAwait(false);
+            return true;
+        }
+        catch (RaftClientException e)
+        {
+            WarnOfRepetition(reminder, e);
+            return false;
+        }
+    }
+
+    private void WarnOfRepetition(Reminder reminder, RaftClientException cause) => log.Warning(
+        "The entity has not finished {0}, which may come again: {1}", ReminderText.Of(reminder.Stored),
+        MessageText.Line(cause.Message));
+}

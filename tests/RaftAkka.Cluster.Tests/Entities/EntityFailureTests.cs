@@ -1,0 +1,134 @@
+using Akka.Actor;
+using Akka.Pattern;
+using Akka.Persistence;
+using RaftAkka.Client;
+using RaftAkka.Cluster.Entities;
+using static RaftAkka.Cluster.Entities.EntityFailure;
+
+namespace RaftAkka.Cluster.Tests.Entities;
+
+/// <summary>A failure without an answer would end as a timeout, whose message differs.</summary>
+[Collection(nameof(Notebooks))]
+public sealed class EntityFailureTests(Notebooks notebooks)
+{
+    [Theory]
+    [InlineData("large event", Rejected, "has stored nothing", "")]
+    [InlineData("misspelt", Rejected, "notbooks", "")]
+    [InlineData("throw", Faulted, "FormatException: Broken. The command has stored no event", "")]
+    [InlineData("unappliable", Faulted, "has stored no event", "")]
+    [InlineData("then throw", Faulted, "may have stored events", "then throw")]
+    [InlineData("then large", Faulted, "An earlier write of the command is stored", "then large")]
+    [InlineData("persist", Faulted, "Call Store", "persist")]
+    [InlineData("large answer", Faulted, "maximum-frame-size", "")]
+    public async Task A_command_that_fails_for_good_is_answered_and_is_not_called_safe_to_repeat(
+        string note, EntityFailure expected, string fact, string stateAfterwards)
+    {
+        var failure = await FailAsync(notebooks.NoteAsync(note, note), expected, fact);
+
+        Assert.DoesNotContain("safe", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(stateAfterwards, await notebooks.ReadAsync(note));
+    }
+
+    [Fact]
+    public Task The_exception_of_an_async_handler_is_answered() =>
+        FailAsync(notebooks.AskAsync(new Notebook.ThrowLater("later")), Faulted, "Later.");
+
+    [Fact]
+    public Task A_command_without_a_handler_is_rejected() =>
+        FailAsync(notebooks.AskAsync(new Notebook.Request("plain")), Rejected, "no handler for a Request");
+
+    [Fact]
+    public Task A_command_without_an_entity_id_is_rejected() =>
+        FailAsync(notebooks.AskAsync("lost"), Rejected, "gives no entity id");
+
+    [Fact]
+    public Task A_command_that_is_too_large_for_another_node_is_rejected_on_one_node() =>
+        FailAsync(notebooks.NoteAsync("long", new string('x', 128_000)), Rejected, "maximum-frame-size");
+
+    [Fact]
+    public Task A_command_for_an_entity_whose_constructor_throws_is_answered() =>
+        FailAsync(notebooks.ReadAsync("unbuildable"), Faulted, "while it started");
+
+    [Fact]
+    public Task A_stop_during_a_write_leaves_the_outcome_unknown() =>
+        FailAsync(notebooks.NoteAsync("stopping", "stop"), OutcomeUnknown, "stopped during a write");
+
+    [Fact]
+    public Task A_timeout_leaves_the_outcome_unknown() => FailAsync(
+        notebooks.CreateTestProbe().Ref.AskEntityAsync<string>("hello", TimeSpan.FromMilliseconds(1)),
+        OutcomeUnknown, "may still take effect");
+
+    [Fact]
+    public async Task All_commands_that_wait_for_a_failing_recovery_are_answered()
+    {
+        await notebooks.NoteAsync("poisoned", "poison");
+        await notebooks.PassivateAsync("poisoned");
+
+        await Task.WhenAll(Enumerable.Range(0, 20).Select(
+            _ => FailAsync(notebooks.ReadAsync("poisoned"), Faulted, "cannot recover: Poisoned.")));
+    }
+
+    [Fact]
+    public async Task A_write_that_meets_another_writer_is_safe_to_repeat_and_so_is_the_command_behind_it()
+    {
+        var stale = notebooks.Sys.ActorOf(Notebook.Create("twice"));
+        await stale.AskEntityAsync<string>(new Notebook.Read("twice"), Notebooks.Timeout);
+        await notebooks.NoteAsync("twice", "first");
+
+        var write = stale.AskEntityAsync<string>(new Notebook.Note("twice", "second"), Notebooks.Timeout);
+        var behind = stale.AskEntityAsync<string>(new Notebook.Read("twice"), Notebooks.Timeout);
+
+        await FailAsync(write, Unavailable, "safe to repeat");
+        await FailAsync(behind, Unavailable, "stopped before it got the command");
+    }
+
+    [Fact]
+    public async Task Failures_and_the_largest_message_reach_another_node()
+    {
+        using var other = ActorSystem.Create("other", Notebooks.Remote);
+        var address = ((ExtendedActorSystem)notebooks.Sys).Provider.DefaultAddress;
+        var path = notebooks.Region.Path.ToStringWithAddress(address);
+        var region = await other.ActorSelection(path).ResolveOne(Notebooks.Timeout);
+
+        await FailAsync(NoteAsync("large event"), Rejected, "has stored nothing");
+        await FailAsync(NoteAsync("large answer"), Faulted, "maximum-frame-size");
+        Assert.Equal(126_800, (await NoteAsync(new string('x', 126_800))).Length);
+        await other.Terminate();
+
+        Task<string> NoteAsync(string text) =>
+            region.AskEntityAsync<string>(new Notebook.Note("remote", text), Notebooks.Timeout);
+    }
+
+    [Fact]
+    public void Only_a_write_that_is_known_to_be_absent_is_safe_to_repeat()
+    {
+        var failures = new FailureAnswers("id");
+        var notApplied = new CommandNotAppliedException("No majority.");
+
+        Assert.Equal(Unavailable, failures.OfFailedWrite(notApplied, hasStored: false).Failure);
+        Assert.Equal(OutcomeUnknown, failures.OfFailedWrite(notApplied, hasStored: true).Failure);
+        Assert.Equal(OutcomeUnknown, failures.OfFailedWrite(new OutcomeUnknownException(""), false).Failure);
+        Assert.Equal(OutcomeUnknown, failures.OfFailedWrite(new TimeoutException(), false).Failure);
+        Assert.Equal(Faulted, failures.OfFailedWrite(new NotPermittedException(""), false).Failure);
+    }
+
+    [Fact]
+    public void Only_a_recovery_that_has_met_an_outage_is_safe_to_repeat()
+    {
+        var failures = new FailureAnswers("id");
+
+        Assert.Equal(Unavailable, failures.OfRecovery(new QueryFailedException("No leader.")).Failure);
+        Assert.Equal(Unavailable, failures.OfRecovery(new RecoveryTimedOutException()).Failure);
+        Assert.Equal(Unavailable, failures.OfRecovery(new OpenCircuitException()).Failure);
+        Assert.Equal(Faulted, failures.OfRecovery(new NotPermittedException("")).Failure);
+        Assert.Equal(Faulted, failures.OfRecovery(new InvalidCastException()).Failure);
+    }
+
+    private static async Task<EntityException> FailAsync(Task asked, EntityFailure expected, string fact)
+    {
+        var failure = await Assert.ThrowsAsync<EntityException>(() => asked);
+        Assert.Contains(fact, failure.Message, StringComparison.Ordinal);
+        Assert.Equal(expected, failure.Failure);
+        return failure;
+    }
+}
