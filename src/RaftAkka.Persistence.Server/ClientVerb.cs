@@ -20,7 +20,11 @@ namespace RaftAkka.Persistence.Server;
 /// <param name="IsJson">Whether the command line has <c>--json</c>.</param>
 /// <param name="Stop">A signal cancels it, and also ends the open calls.</param>
 internal sealed record VerbRun(
-    ParseResult Line, RaftClient Raft, JournalClient Journal, bool IsJson, CancellationToken Stop);
+    ParseResult Line, RaftClient Raft, JournalClient Journal, bool IsJson, CancellationToken Stop)
+{
+    /// <summary>Whether <c>--data</c> has opened the journal, so that no application can reach it.</summary>
+    public bool IsOffline { get; init; }
+}
 
 /// <summary>Gives a verb the options that name a journal, and the exit statuses of raftakka.</summary>
 internal static class ClientVerb
@@ -45,8 +49,9 @@ internal static class ClientVerb
         verb.Add(data);
         verb.SetAction(async (line, stop) =>
         {
+            var isOffline = line.GetValue(data) is not null;
             Task<int> UseAsync(RaftClient raft, JournalClient journal) =>
-                RunAsync(new(line, raft, journal, options.IsJson(line), stop), run);
+                RunAsync(new(line, raft, journal, options.IsJson(line), stop) { IsOffline = isOffline }, run);
 
             if (line.GetValue(data) is { } directory)
                 return options.NamesCluster(line)

@@ -41,7 +41,7 @@ internal static class EraseVerbs
             + "1: one has refused; 2: wrong usage; 3: one does not answer; 4: not permitted. Safe to repeat.",
         "raftakka-journal purge --seed 127.0.0.1:4051").WithJournal(console, async run =>
         {
-            await new JournalPurge(run.Raft, run.Journal).RunAsync(
+            await new JournalPurge(run.Raft, run.Journal) { AwaitsViews = !run.IsOffline }.RunAsync(
                 server => console.Out.WriteLine(run.IsJson
                     ? JsonSerializer.Serialize(new { purged = server.Value })
                     : $"Purged {server}."),
@@ -53,7 +53,7 @@ internal static class EraseVerbs
                 console.Error.WriteLine($"Not covered: {removed}.");
             if ((await run.Journal.ListViewsAsync(run.Stop)).Holds.Count > 0)
                 console.Error.WriteLine(
-                    "The views' files are purged, too. The servers still keep the events that actors have "
+                    "No view's file has an erased id. The servers still keep the events that actors have "
                     + "deleted and a view reads: erase their ids to remove them.");
             return ExitCode.Done;
         });

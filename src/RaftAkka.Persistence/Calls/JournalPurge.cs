@@ -20,8 +20,15 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
 {
     private const int PauseMillisecondsMax = 1000;
 
+    private const string ViewAdvice =
+        " A stopped copy confirms it soon after its next start. Until then, the servers keep the erased ids "
+        + "for it. With an embedded journal, the running application can call RaftPersistence.PurgeAsync.";
+
     // How long a server may be silent, or apply no entry.
     private readonly TimeSpan _timeout = ((IOrderingClient)raft).Timeout;
+
+    /// <summary>False if no copy of a view can run, so that only their earlier reports count.</summary>
+    public bool AwaitsViews { get; init; } = true;
 
     /// <exception cref="PurgeFailedException">A server is not purged.</exception>
     public async Task RunAsync(Action<ServerId> onPurged, CancellationToken token)
@@ -30,9 +37,10 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
 
         // The views come first, because the servers have the erased ids until the copies have read them.
         var removed = await RemovedCopy.FindAsync(raft, journal, token).ConfigureAwait(false);
-        var problems = await journal.PurgeViewsAsync(_timeout, token, removed).ConfigureAwait(false);
+        var patience = AwaitsViews ? _timeout : TimeSpan.Zero;
+        var problems = await journal.PurgeViewsAsync(patience, token, removed).ConfigureAwait(false);
         var lacksAnswer = problems.Count > 0;
-        var holders = lacksAnswer ? "servers or views" : "servers";
+        var (holders, advice) = lacksAnswer ? ("servers or views", ViewAdvice) : ("servers", "");
         var leader = await FindLeaderAsync(token).ConfigureAwait(false);
         foreach (var member in leader.View.Members.OrderBy(member => member.Server == leader.Server))
         {
@@ -62,7 +70,7 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
 
         throw new PurgeFailedException(
             $"The purge is incomplete. These {holders} may still have deleted data:\n"
-            + $"{string.Join('\n', problems)}\nPurge again when that is resolved.")
+            + $"{string.Join('\n', problems)}\nPurge again when that is resolved.{advice}")
         { LacksAnswer = lacksAnswer };
     }
 

@@ -11,7 +11,7 @@ namespace RaftAkka.Persistence.Calls;
 internal sealed record ListedCopy(string View, string Id, CopyReport Report);
 
 /// <summary>What the journal knows of its views.</summary>
-internal sealed record ViewListing(List<NamedHold> Holds, List<ListedCopy> Copies, long PurgeThrough);
+internal sealed record ViewListing(List<NamedHold> Holds, List<ListedCopy> Copies, ViewMarks Marks);
 
 /// <summary>Lists, removes and purges views.</summary>
 internal static class ViewCalls
@@ -20,7 +20,7 @@ internal static class ViewCalls
 
     public static async Task<ViewListing> ListViewsAsync(this JournalClient client, CancellationToken token)
     {
-        var listing = new ViewListing([], [], PurgeThrough: 0);
+        var listing = new ViewListing([], [], new ViewMarks(0, 0, 0));
         for (var query = new ListViews(default); ;)
         {
             var page = await client.QueryNewAsync(query, new PairPage(default), token).ConfigureAwait(false);
@@ -30,7 +30,7 @@ internal static class ViewCalls
             foreach (var (key, value) in pairs)
                 if (key.StartsWith(ViewKeys.Holds)) listing.Holds.Add(NamedHold.Decode(key, value));
                 else if (key.StartsWith(ViewKeys.Copies)) listing.Copies.Add(CopyOf(key, value));
-                else listing = listing with { PurgeThrough = ViewMarks.Decode(value).PurgeThrough };
+                else listing = listing with { Marks = ViewMarks.Decode(value) };
             query = new ListViews(pairs[^1].Key);
         }
     }
@@ -43,7 +43,7 @@ internal static class ViewCalls
             step = new ReleaseEvents(more.After);
     }
 
-    /// <summary>Lets every copy clear its folder of what was erased, and drops the notices of that.</summary>
+    /// <summary>Lets every copy clear its folder of what was erased, and then drops the notices.</summary>
     /// <param name="client">The journal.</param>
     /// <param name="timeout">How long the copies may all make no progress.</param>
     /// <param name="token">Ends the wait.</param>
@@ -58,12 +58,25 @@ internal static class ViewCalls
         if (await client.ExecuteAsync(new BeginViewPurge(), token).ConfigureAwait(false) is JournalRefusal)
             return ["The views: an import into the journal is unfinished."];
 
-        var through = (await client.ListViewsAsync(token).ConfigureAwait(false)).PurgeThrough;
+        var begun = await client.ListViewsAsync(token).ConfigureAwait(false);
+        var through = begun.Marks.PurgeThrough;
         var watch = new RemovedCopyWatch(removed ?? [], TimeProvider.System);
         var missing = await AwaitCopiesAsync(client, through, watch, timeout, token).ConfigureAwait(false);
-        await client.ExecuteAsync(new DropNotices(through), token).ConfigureAwait(false);
+        missing.RemoveAll(copy => HasNothingErased(copy, begun));
+
+        // A copy that has missed a notice would have to build its view again.
+        if (missing.Count == 0)
+            await client.ExecuteAsync(new DropNotices(through), token).ConfigureAwait(false);
         return missing.ConvertAll(Explain);
     }
+
+    // A stopped copy, such as that of an embedded journal under the tool, has confirmed an earlier purge that
+    // followed the last erase. Without its hold, an erase of its ids has left no notice.
+    private static bool HasNothingErased(ListedCopy copy, ViewListing listing) =>
+        copy.Report is { Failure: "", PurgedThrough: > 0 } report
+        && report.PurgedThrough >= listing.Marks.LastErase
+        && listing.Holds.Exists(hold => Encoding.UTF8.GetString(hold.Name) == copy.View
+            && report.Selection.Span.SequenceEqual(hold.Selection.Encode()));
 
     private static async Task<List<ListedCopy>> AwaitCopiesAsync(
         JournalClient client, long through, RemovedCopyWatch watch, TimeSpan timeout, CancellationToken token)

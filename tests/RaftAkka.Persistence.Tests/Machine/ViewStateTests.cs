@@ -190,7 +190,7 @@ public sealed class ViewStateTests : IDisposable
     }
 
     [Fact]
-    public async Task A_purge_names_a_silent_copy_and_drops_the_erased_id_so_that_the_copy_builds_again()
+    public async Task A_purge_keeps_the_erased_id_for_a_silent_copy_until_that_is_forgotten()
     {
         Register(Everything);
         Write("secret", 1);
@@ -201,14 +201,15 @@ public sealed class ViewStateTests : IDisposable
 
         Assert.Contains(
             "'raftakka-journal views forget v down'", Assert.Single(problems), StringComparison.Ordinal);
+        Assert.Equal(FileVerdict.Valid, (await ReadAsync(Everything, Start, after: 1)).Verdict);
+
+        _journal.Apply(new ForgetCopy(View, Name("down")));
+        Assert.Empty(await _journal.Client.PurgeViewsAsync(TimeSpan.Zero, default));
         Assert.DoesNotContain(
             _journal.Dump(),
             pair => pair.Contains(Convert.ToHexString(Name("secret")), StringComparison.Ordinal));
         Assert.Equal(FileVerdict.MissedErase, (await ReadAsync(Everything, Start, after: 1)).Verdict);
         Assert.Equal(FileVerdict.Valid, (await ReadAsync(Everything, Start with { BegunAt = 2 })).Verdict);
-
-        _journal.Apply(new ForgetCopy(View, Name("down")));
-        Assert.Empty(await _journal.Client.PurgeViewsAsync(TimeSpan.Zero, default));
     }
 
     [Fact]
