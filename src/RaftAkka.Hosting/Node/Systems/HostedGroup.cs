@@ -74,6 +74,8 @@ internal sealed class HostedGroup : IRaftServer
 
     public IActorRef Node { get; }
 
+    public Log.DiskMeter? Meter => _parts.Meter;
+
     /// <summary>The server's term, leader and members.</summary>
     public ClusterView View => _host.Groups[Settings.Group.Value].View;
 

@@ -48,6 +48,25 @@ internal sealed class DiskReserve(RaftNodeSettings settings)
     public bool WantsCheckpoint(long unflushedBytes) =>
         !_hasRoom && _holdsOldFiles && (2 * unflushedBytes) + MiB < _free;
 
+    /// <summary>The free space that other files can take before the server refuses new data.</summary>
+    public static long BytesForOthers(RaftNodeSettings settings, DiskUsage usage, long stateBytes)
+    {
+        var (fitting, tooMany) = (0L, usage.Free);
+        while (tooMany - fitting > Math.Max(fitting / 64, MiB / 16))
+        {
+            var bytes = (fitting + tooMany) / 2;
+            var reserve = new DiskReserve(settings);
+
+            // The first measurement stands for the server's start.
+            reserve.RoomIn(usage, stateBytes);
+            reserve.RoomIn(usage with { Free = usage.Free - bytes }, stateBytes);
+            if (reserve.Problem is null) fitting = bytes;
+            else tooMany = bytes;
+        }
+
+        return fitting;
+    }
+
     /// <param name="usage">The disk.</param>
     /// <param name="stateBytes">The size of the state.</param>
     /// <param name="log">The last entry in the state, and the last in the log.</param>

@@ -35,10 +35,14 @@ internal sealed class DiskMeter(string directory, string stateDirectory)
     /// <summary>Null before the first measurement, or if the system does not tell.</summary>
     public DiskUsage? Last => _last;
 
+    /// <summary>The size of the state at the last <see cref="Refresh"/>.</summary>
+    public long StateBytes { get; private set; }
+
     /// <summary>The last measurement. Starts another if it is due, and only waits for the first.</summary>
     /// <param name="stateBytes">The size of the current state.</param>
     public DiskUsage? Refresh(long stateBytes)
     {
+        StateBytes = stateBytes;
         var due = Volatile.Read(ref _next);
         if (Stopwatch.GetTimestamp() < due) return _last;
 
