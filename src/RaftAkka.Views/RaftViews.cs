@@ -12,6 +12,7 @@ using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Settings;
+using RaftAkka.Views.Files;
 using RaftAkka.Views.Following;
 using RaftAkka.Views.Reading;
 
@@ -80,6 +81,7 @@ public sealed class RaftViews : IExtension
             Version = options.Version,
             AcceptsGaps = options.AcceptsGaps,
             Folder = Path.GetFullPath(folder),
+            Disk = new ViewDisk(Path.GetFullPath(folder), () => connection.Server),
             Fingerprint = contexts.FingerprintOf(options),
             Journal = () => connection.Client,
             CopyIdNow = stored => CopyOwner.IdFor(stored, connection.Server),
@@ -93,7 +95,7 @@ public sealed class RaftViews : IExtension
         view.Start(_system);
         var timeout = options.QueryTimeout;
         return contexts.ForQueries(
-            new QueryInterceptor(name, (stale, token) => view.WaitAsync(stale, timeout, token), view.Gate));
+            new QuerySource(name, (stale, mode) => view.WaitAsync(stale, timeout, mode)), view.Gate);
     }
 
     /// <summary>Waits until this copy's file has all events that the journal has now.</summary>
@@ -103,7 +105,8 @@ public sealed class RaftViews : IExtension
     /// <exception cref="ViewUnavailableException">The message says how far it has got, and why.</exception>
     public Task WaitForEndAsync(
         string name, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        Find(name).WaitAsync(allowsStale: false, timeout ?? TimeSpan.FromSeconds(30), cancellationToken)
+        Find(name).WaitAsync(
+            allowsStale: false, timeout ?? TimeSpan.FromSeconds(30), new(IsAsync: true, cancellationToken))
             .AsTask();
 
     /// <summary>How far this copy's file has got. It does not ask the journal.</summary>

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Hosting.Health;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Telemetry;
+using RaftAkka.Views.Files;
 using RaftAkka.Views.Following;
 using RaftAkka.Views.Reading;
 
@@ -53,15 +54,17 @@ internal sealed class RunningView(ViewPlan plan)
         });
     }
 
-    /// <returns>The connection string of the file.</returns>
     /// <exception cref="ViewUnavailableException">The time has passed, or the view has stopped.</exception>
-    public async ValueTask<string> WaitAsync(bool allowsStale, TimeSpan timeout, CancellationToken token)
+    public async ValueTask<SharedFile> WaitAsync(bool allowsStale, TimeSpan timeout, WaitMode mode)
     {
         try
         {
-            return await Gate.WaitAsync(allowsStale).WaitAsync(timeout, token).ConfigureAwait(false)
-                ?? throw new ViewUnavailableException(
-                    $"The view '{plan.Name}' has stopped with its actor system.");
+            var round = Gate.WaitAsync(allowsStale);
+            var file = mode.IsAsync
+                ? await round.WaitAsync(timeout, mode.Token).ConfigureAwait(false)
+                : BlockedThreads.Wait(round, timeout);
+            return file ?? throw new ViewUnavailableException(
+                $"The view '{plan.Name}' has stopped with its actor system.");
         }
         catch (TimeoutException)
         {

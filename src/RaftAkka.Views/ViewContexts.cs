@@ -66,21 +66,31 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
     }
 
     // It has no logger, which would get each statement of a build.
-    public TContext NewWriter(string connectionString, ConnectionSetup setup)
-    {
-        var options = new DbContextOptionsBuilder<TContext>().UseSqlite(connectionString);
-        return Factory.Value(services, [options.AddInterceptors(setup).Options]);
-    }
+    public TContext NewWriter(string connectionString, ConnectionSetup setup) =>
+        Factory.Value(services, [NewOptions().UseSqlite(connectionString).AddInterceptors(setup).Options]);
 
-    public IDbContextFactory<TContext> ForQueries(QueryInterceptor interceptor)
+    public IDbContextFactory<TContext> ForQueries(QuerySource source, ViewGate gate)
     {
-        var options = new DbContextOptionsBuilder<TContext>().UseApplicationServiceProvider(services);
-        interceptor.AddTo(options);
+        var options = NewOptions()
+            .UseApplicationServiceProvider(services)
+            .UseSqlite(QueryConnection.NoFile)
+            .UseQueryTrackingBehavior(QueryTrackingBehavior.NoTracking);
+        var setup = new ConnectionSetup((context, _) =>
+            new QueryConnection(source, context, () => Factory.Value(services, [options.Options])));
+        options.AddInterceptors(setup, new QueryInterceptor(source.Name), new DamageInterceptor(gate));
         return new QueryContexts(services, options.Options);
     }
 
+    // Contexts with the same extensions share one model.
+    private static DbContextOptionsBuilder<TContext> NewOptions()
+    {
+        var options = new DbContextOptionsBuilder<TContext>();
+        NestedQueries.AddTo(options);
+        return options;
+    }
+
     private TContext NewWithoutFile(SqliteConnection connection) =>
-        Factory.Value(services, [new DbContextOptionsBuilder<TContext>().UseSqlite(connection).Options]);
+        Factory.Value(services, [NewOptions().UseSqlite(connection).Options]);
 
     private sealed class QueryContexts(IServiceProvider services, DbContextOptions<TContext> options)
         : IDbContextFactory<TContext>

@@ -14,6 +14,6 @@ public static class ViewQueries
     public static IDisposable AllowStaleReads(this DbContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
-        return QueryInterceptor.AllowStaleReads(context);
+        return QuerySource.AllowStaleReads(context);
     }
 }

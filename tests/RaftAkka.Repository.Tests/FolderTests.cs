@@ -139,7 +139,7 @@ public sealed partial class FolderTests
             Groups :
             """,
         ["RaftAkka.Views"] = """
-            .         : Following Reading
+            .         : Following Reading Files
             Following : Reading Files
             Reading   : Files
             Files     :

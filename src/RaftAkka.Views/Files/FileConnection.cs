@@ -12,9 +12,12 @@ internal delegate DbContext ContextSource(string connectionString, ConnectionSet
 /// </summary>
 internal sealed class FileConnection : IDisposable
 {
+    /// <summary>SQLite cuts a larger write-ahead log back to this size when the log starts over.</summary>
+    public const long LogBytesKept = 16 * 1024 * 1024;
+
     // A power cut loses only whole commits. The application's interceptors may have had queries in mind.
-    private const string Settings =
-        "PRAGMA query_only = OFF; PRAGMA synchronous = NORMAL; PRAGMA journal_size_limit = 67108864";
+    private static readonly string Settings =
+        $"PRAGMA query_only = OFF; PRAGMA synchronous = NORMAL; PRAGMA journal_size_limit = {LogBytesKept}";
 
     private FileConnection(SqliteConnection sqlite, DbContext context) =>
         (Sqlite, Context) = (sqlite, context);

@@ -12,6 +12,12 @@ internal sealed class ViewFile : IDisposable
     private const string State = "__RaftAkkaView";
     private const string Schema = "__RaftAkkaSchema";
     private const int GenericError = 1;
+    private const long MiB = 1024 * 1024;
+
+    private static readonly TimeSpan ReaderWait = TimeSpan.FromSeconds(1);
+
+    // All views hear of a purge at once, and must not count on the same free space.
+    private static readonly Lock Rewriting = new();
 
     private readonly FileConnection _own;
     private readonly SqliteConnection _connection;
@@ -21,8 +27,8 @@ internal sealed class ViewFile : IDisposable
         Path = path;
         _own = own;
         _connection = own.Sqlite;
-        ReadOnly = new SqliteConnectionStringBuilder { DataSource = path, Mode = SqliteOpenMode.ReadOnly }
-            .ConnectionString;
+        Shared = new SharedFile(path);
+        PageBytes = Pragma("page_size");
         Position = new ViewPosition(Read("Token"), Read("BegunAt"), Read("Offset"), Read("Hash"));
         IsBuilt = Read("IsBuilt") > 0;
         PurgedThrough = Read("PurgedThrough");
@@ -30,8 +36,18 @@ internal sealed class ViewFile : IDisposable
 
     public string Path { get; }
 
-    /// <summary>The connection string for queries.</summary>
-    public string ReadOnly { get; }
+    /// <summary>The file for queries.</summary>
+    public SharedFile Shared { get; }
+
+    public long PageBytes { get; }
+
+    /// <summary>The size of the file once it has all pages of its write-ahead log.</summary>
+    public long Bytes => Pragma("page_count") * PageBytes;
+
+    /// <summary>A batch that needs a larger file fails as on a full disk.</summary>
+    public long BytesMax { get; set; } = long.MaxValue;
+
+    public long LogBytes => new FileInfo($"{Path}-wal") is { Exists: true } log ? log.Length : 0;
 
     public ViewPosition Position { get; private set; }
 
@@ -102,21 +118,28 @@ internal sealed class ViewFile : IDisposable
     }
 
     /// <summary>Rewrites the file without its deleted rows, and empties its write-ahead log.</summary>
-    /// <exception cref="IOException">A reader still needs the old pages.</exception>
-    public void Purge(long through)
+    /// <exception cref="IOException">A reader still needs the old pages, or the disk lacks space.</exception>
+    public void Purge(long through, ViewDisk disk)
     {
         // The first checkpoint spares the rewrite while a reader would make it useless.
-        _connection.Run("PRAGMA busy_timeout = 1000");
         EmptyLog();
-        _connection.Run("VACUUM");
+        lock (Rewriting) Rewrite(disk);
         EmptyLog();
         _connection.Run($"UPDATE {State} SET PurgedThrough = @p0", through);
         PurgedThrough = through;
     }
 
+    /// <summary>Moves the write-ahead log into the file, and frees its space.</summary>
+    /// <param name="wait">How long to wait for the present readers. Later ones do not delay it.</param>
+    public bool TryEmptyLog(TimeSpan wait)
+    {
+        _connection.Run($"PRAGMA busy_timeout = {(long)wait.TotalMilliseconds}");
+        return _connection.Run("PRAGMA wal_checkpoint(TRUNCATE)") is 0L;
+    }
+
     public void Dispose()
     {
-        using (var pooled = new SqliteConnection(ReadOnly)) SqliteConnection.ClearPool(pooled);
+        Shared.Retire();
         _own.Dispose();
     }
 
@@ -141,9 +164,34 @@ internal sealed class ViewFile : IDisposable
             ? value
             : throw new InvalidDataException($"its {column} is invalid");
 
+    private long Pragma(string name) => (long)_connection.Run($"PRAGMA {name}")!;
+
+    // VACUUM copies the rows into a temporary file, and from there into the write-ahead log.
+    private void Rewrite(ViewDisk disk)
+    {
+        var used = Bytes - (Pragma("freelist_count") * PageBytes);
+        var (needed, usable) = (disk.HasTemporaryFiles ? 2 * used : used, disk.Measure().TemporaryBytes);
+        if (needed > usable)
+            throw new IOException(
+                $"A purge needs {(needed / MiB) + 1} MiB to rewrite the file, and the disk has "
+                + $"{usable / MiB} MiB beyond its reserve. Give the disk more space");
+
+        try
+        {
+            ShadowTables.Clear(_connection);
+            EmptyLog();
+            _connection.Run("VACUUM");
+        }
+        finally
+        {
+            // After a failure, the log would keep all the space that it has taken.
+            TryEmptyLog(ReaderWait);
+        }
+    }
+
     private void EmptyLog()
     {
-        if (_connection.Run("PRAGMA wal_checkpoint(TRUNCATE)") is not 0L)
+        if (!TryEmptyLog(ReaderWait))
             throw new IOException("A query or a transaction has kept the file in use for over 1 s.");
     }
 }

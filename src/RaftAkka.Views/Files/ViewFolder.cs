@@ -29,10 +29,8 @@ internal sealed class ViewFolder : IDisposable
         try
         {
             CopyId = File.Exists(IdFile) ? File.ReadAllBytes(IdFile) : [];
-            if (ProjectionRecord.IsName(CopyId)) return;
-
-            IsNew = true;
-            Rename(Encoding.ASCII.GetBytes(RandomName()));
+            Origin = new FolderOrigin(path);
+            if (!ProjectionRecord.IsName(CopyId) || Origin.IsCopy) TakeNewId();
         }
         catch
         {
@@ -46,8 +44,10 @@ internal sealed class ViewFolder : IDisposable
     /// <summary>Names this folder in the journal, also when its machine gets another name.</summary>
     public byte[] CopyId { get; private set; }
 
-    /// <summary>Whether the id was made just now.</summary>
-    public bool IsNew { get; }
+    public FolderOrigin Origin { get; }
+
+    /// <summary>Whether this process has made the id.</summary>
+    public bool IsNew { get; private set; }
 
     /// <summary>False once another program has deleted the folder, or emptied it.</summary>
     public bool IsIntact => File.Exists(Path.Combine(FullPath, LockName));
@@ -60,15 +60,14 @@ internal sealed class ViewFolder : IDisposable
     public void Rename(byte[] copyId)
     {
         // If a crash lost the former id, purges would wait for a copy that never reports again.
-        var draft = $"{IdFile}.new";
-        using (var file = new FileStream(draft, FileMode.Create))
-        {
-            file.Write(copyId);
-            file.Flush(flushToDisk: true);
-        }
-
-        File.Move(draft, IdFile, overwrite: true);
+        DurableFile.Replace(IdFile, copyId);
         CopyId = copyId;
+    }
+
+    public void TakeNewId()
+    {
+        Rename(Encoding.ASCII.GetBytes(RandomName()));
+        IsNew = true;
     }
 
     /// <summary>Whether all files of the folder have been through the purge with an offset.</summary>

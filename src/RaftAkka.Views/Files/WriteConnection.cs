@@ -13,8 +13,10 @@ namespace RaftAkka.Views.Files;
 internal sealed class WriteConnection : IDisposable
 {
     private const int StepsPerLook = 10_000;
+    private const long PagesMax = uint.MaxValue - 1;
 
     private readonly Lock _lock = new();
+    private readonly ViewFile _file;
     private readonly sqlite3 _handle;
     private DbTransaction? _transaction;
     private Exception? _localFailure;
@@ -22,14 +24,16 @@ internal sealed class WriteConnection : IDisposable
     private volatile Thread? _fencer;
     private bool _isDisposed;
 
-    public WriteConnection(string path, ContextSource contexts)
+    public WriteConnection(ViewFile file, ContextSource contexts)
     {
-        var own = FileConnection.Open(contexts, path, SqliteOpenMode.ReadWrite);
+        _file = file;
+        var own = FileConnection.Open(contexts, file.Path, SqliteOpenMode.ReadWrite);
         (Connection, Rows) = (own.Sqlite, own.Context);
         Rows.SaveChangesFailed += (_, failed) =>
             _localFailure ??= SqliteText.IsOfThisMachine(failed.Exception) ? failed.Exception : null;
         Connection.Run("PRAGMA cache_size = -16384");
         _handle = Connection.Handle!;
+        file.Shared.Add(_handle);
 
         // SQLite turns a refused commit into a rollback, and ends a statement whose look returns 1.
         raw.sqlite3_commit_hook(_handle, _ => _mayCommit ? 0 : 1, null);
@@ -45,7 +49,11 @@ internal sealed class WriteConnection : IDisposable
     /// <summary>Whether <see cref="Begin"/> was called since the last commit.</summary>
     public bool HasBegun => _transaction is not null;
 
-    public DbTransaction Begin() => _transaction = Rows.Database.GetDbConnection().BeginTransaction();
+    public DbTransaction Begin()
+    {
+        Connection.Run($"PRAGMA max_page_count = {Math.Min(_file.BytesMax / _file.PageBytes, PagesMax)}");
+        return _transaction = Rows.Database.GetDbConnection().BeginTransaction();
+    }
 
     /// <summary>Runs a last statement in the transaction, and commits it.</summary>
     /// <exception cref="InvalidOperationException">The handler has ended the transaction.</exception>

@@ -15,7 +15,8 @@ internal sealed class CopyReporter(ViewPlan plan, ViewProgress progress)
 {
     // An older report must not overtake a newer one.
     private readonly SemaphoreSlim _sending = new(1);
-    private ViewFolder? _introduced;
+    private SharedIdCheck? _check;
+    private byte[]? _introduced;
 
     /// <summary>Null while this process does not own the folder.</summary>
     public ViewFolder? Folder { get; set; }
@@ -48,12 +49,16 @@ internal sealed class CopyReporter(ViewPlan plan, ViewProgress progress)
         {
             if (Folder is not { } folder) return;
 
-            var isNew = folder.IsNew && folder != _introduced;
+            if (_check?.Folder != folder) _check = new SharedIdCheck(plan, folder);
+            await _check.RunAsync(progress.Report().Place, stop).ConfigureAwait(false);
+
+            var isNew = folder.IsNew && folder.CopyId != _introduced;
             var id = plan.CopyIdNow(folder.CopyId);
             var report = new ReportCopy(plan.Key, id, progress.Report(), isNew);
             if (await plan.Journal().ExecuteAsync(report, stop).ConfigureAwait(false) is not Done) return;
 
-            _introduced = folder;
+            _introduced = folder.CopyId;
+            _check.OnReported();
             if (id.SequenceEqual(folder.CopyId)) return;
 
             // In this order, the journal always knows the folder, and a start after a crash repeats the rest.

@@ -32,7 +32,7 @@ internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(pl
 
     protected override IAsyncDisposable Create()
     {
-        var parts = new Parts(new WriteConnection(file.Path, plan.Contexts));
+        var parts = new Parts(new WriteConnection(file, plan.Contexts));
         try
         {
             parts.Calls = plan.NewHandler();
@@ -47,7 +47,7 @@ internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(pl
 
     protected override async Task<HandledEvent?> HandleAsync(PendingEvent pending, CancellationToken token)
     {
-        QueryInterceptor.EnterHandler();
+        QuerySource.EnterHandler();
         var (rows, calls) = (_parts!.Rows, _parts.Calls);
         if (!EraseNotices.IsNotice(pending.Record.Span))
         {

@@ -104,6 +104,8 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
         DbUpdateException { InnerException: { } cause } => CauseOf(cause),
         SqliteException { SqliteExtendedErrorCode: SQLitePCL.raw.SQLITE_CONSTRAINT_COMMITHOOK } =>
             new InvalidOperationException("The handler commits, and only the view may do that.", error),
+        SqliteException { SqliteErrorCode: SQLitePCL.raw.SQLITE_FULL } => new IOException(
+            "The view's disk is full, apart from its reserve. Give the disk more space.", error),
         _ => error,
     };
 

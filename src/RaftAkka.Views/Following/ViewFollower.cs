@@ -1,5 +1,4 @@
 using Akka.Event;
-using Microsoft.Data.Sqlite;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
@@ -14,18 +13,16 @@ namespace RaftAkka.Views.Following;
 /// state, which checks the file's position. A poll only says when to read.
 /// </summary>
 internal sealed class ViewFollower(
-    ViewPlan plan, ViewFolder folder, ViewFile file, ViewGate gate, ViewProgress progress)
+    ViewPlan plan, FolderCleaner cleaner, ViewFile file, ViewGate gate, ViewProgress progress)
 {
     // No poll ends at an erase or a purge.
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
 
     private readonly ViewBatches _batches = new(plan, file, progress);
+    private readonly FileBounds _bounds = new(file, plan.Disk);
     private long _reached = file.Position.Offset;
     private Task _poll = Task.CompletedTask;
     private bool _isChecked;
-    private bool _hasCleared;
-    private string? _cleanUpFailure;
-    private long _cleanUpFailedAt;
 
     /// <summary>Is called for each page that shows that the journal has the file's hold.</summary>
     public required Action OnValidPage { get; init; }
@@ -55,8 +52,8 @@ internal sealed class ViewFollower(
                 if (!await TakeAsync(items, stop).ConfigureAwait(false)) continue;
 
                 Reach(page.Reached);
-                CleanUp(page.PurgeThrough);
-                if (!_batches.IsStuck) progress.SetFailure(_cleanUpFailure);
+                await cleaner.RunAsync(page.PurgeThrough, _reached).ConfigureAwait(false);
+                if (!_batches.IsStuck) progress.SetFailure(cleaner.Failure);
                 OnProgress();
                 if (items.Length == 0 && _reached == page.LastOffset)
                     await AwaitNewsAsync(stop).ConfigureAwait(false);
@@ -78,7 +75,7 @@ internal sealed class ViewFollower(
         if (!_isChecked && file.IsBuilt)
         {
             await plan.EndsWithinAsync(read, ViewProgress.AnswerTimeout, stop).ConfigureAwait(false);
-            if (!read.IsCompletedSuccessfully) gate.Open(file.ReadOnly, reached: -1);
+            if (!read.IsCompletedSuccessfully) gate.Open(file.Shared, reached: -1);
         }
 
         var page = await read.ConfigureAwait(false);
@@ -100,9 +97,10 @@ internal sealed class ViewFollower(
     private async Task<bool> TakeAsync(ArraySegment<PendingEvent> items, CancellationToken stop)
     {
         // A failure of the first event must not keep stale reads from a built file.
-        if (file.IsBuilt) gate.Open(file.ReadOnly, _reached);
+        if (file.IsBuilt) gate.Open(file.Shared, _reached);
         while (items.Count > 0)
         {
+            await _bounds.ApplyAsync().ConfigureAwait(false);
             var count = await _batches.TakeAsync(items, stop).ConfigureAwait(false);
             if (count == 0) return false;
 
@@ -123,39 +121,9 @@ internal sealed class ViewFollower(
             plan.Log.Info("The view {0} is built, up to offset {1}.", plan.Name, offset);
         }
 
-        if (!_batches.IsStuck) progress.SetFailure(_cleanUpFailure);
+        if (!_batches.IsStuck) progress.SetFailure(cleaner.Failure);
         progress.OnReached(offset);
-        if (file.IsBuilt) gate.Open(file.ReadOnly, offset);
-    }
-
-    // A failure here must not stop the view. Until the file is built, a rollback still finds the former one.
-    private void CleanUp(long purgeThrough)
-    {
-        var mustPurge = purgeThrough > progress.PurgedThrough
-            && purgeThrough <= Math.Max(_reached, file.PurgedThrough);
-        if (!mustPurge && (_hasCleared || !file.IsBuilt)) return;
-        if (_cleanUpFailure is not null
-            && plan.Clock.GetElapsedTime(_cleanUpFailedAt) < plan.Limits.MaxBackoff)
-            return;
-
-        try
-        {
-            var isNewPurge = mustPurge && !folder.HasSeenPurge(purgeThrough);
-            if (isNewPurge || file.IsBuilt) folder.DeleteAllBut(file.Path);
-            _hasCleared = file.IsBuilt;
-            if (mustPurge && file.PurgedThrough < purgeThrough) file.Purge(purgeThrough);
-            if (isNewPurge) folder.RecordPurge(purgeThrough);
-            if (mustPurge) progress.OnPurged(purgeThrough);
-            _cleanUpFailure = null;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException
-            || (e is SqliteException && !SqliteText.IsDamage(e)))
-        {
-            var failure = $"It has old data left, and tries again to remove it: {ProjectionText.Of(e)}.";
-            if (failure != _cleanUpFailure) plan.Log.Warning("The view {0}: {1}", plan.Name, failure);
-            _cleanUpFailure = failure;
-            _cleanUpFailedAt = plan.Clock.GetTimestamp();
-        }
+        if (file.IsBuilt) gate.Open(file.Shared, offset);
     }
 
     private Task<bool> AwaitNewsAsync(CancellationToken stop)

@@ -31,6 +31,8 @@ internal sealed record ViewPlan(string Name, HandlerLimits Limits, EventTypeFilt
     /// <summary>The full path of its folder.</summary>
     public required string Folder { get; init; }
 
+    public required ViewDisk Disk { get; init; }
+
     /// <summary>Stands for all that decides the rows, apart from the events.</summary>
     public required string Fingerprint { get; init; }
 

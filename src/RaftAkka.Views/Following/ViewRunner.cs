@@ -18,6 +18,7 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
     private readonly CopyReporter _reporter = new(plan, progress);
     private readonly TaskCompletionSource _allowsDeletes =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly List<SharedFile> _dropped = [];
     private ViewFile? _file;
     private ViewFollower? _follower;
     private bool _mayReuseFile = true;
@@ -86,7 +87,8 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         var folder = _reporter.Folder ??= new ViewFolder(plan.Folder);
         _file = TryOpen(folder) ?? await CreateAsync(folder, stop).ConfigureAwait(false);
         progress.Restart(_file.Position.Offset);
-        return new ViewFollower(plan, folder, _file, gate, progress)
+        var cleaner = new FolderCleaner(plan, folder, _file, progress) { Dropped = _dropped };
+        return new ViewFollower(plan, cleaner, _file, gate, progress)
         {
             OnValidPage = () => _allowsDeletes.TrySetResult(),
             OnProgress = () => _errors = 0,
@@ -122,6 +124,9 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         var start = await ViewRegistration.BeginAsync(plan, hold, stop).ConfigureAwait(false);
         _allowsDeletes.TrySetResult();
         progress.OnAnswer(start.BegunAt);
+
+        // The application's context must not run on the thread of the journal's client.
+        await plan.DelayAsync(TimeSpan.Zero, stop).ConfigureAwait(false);
         var file = ViewFile.Create(folder.NewFile(plan.Fingerprint), plan.Fingerprint, start, plan.Contexts);
         plan.Log.Info("The view {0} builds {1}, up to offset {2}.", plan.Name, file.Path, start.BegunAt);
         progress.SetFailure(null);
@@ -136,6 +141,8 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         gate.Close();
         progress.Restart(offset: 0);
         _file?.Dispose();
+        if (_file is not null) _dropped.Add(_file.Shared);
+        _dropped.RemoveAll(dropped => !dropped.IsOpen);
         _file = null;
         _follower = null;
         _mayReuseFile = false;

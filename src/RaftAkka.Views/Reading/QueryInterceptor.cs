@@ -1,71 +1,31 @@
 using System.Data.Common;
-using System.Runtime.CompilerServices;
-using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
-using RaftAkka.Views.Files;
 
 namespace RaftAkka.Views.Reading;
 
-/// <summary>
-/// Makes a context a view's context for queries. EF Core opens its connection for each query or transaction,
-/// and that is when it waits for the view, and learns the name of the present file.
-/// </summary>
+/// <summary>Tells a connection for queries what its context does, and refuses the context's saves.</summary>
 /// <param name="name">The view's name.</param>
-/// <param name="wait">Waits for a stale or a current file, and returns its connection string.</param>
-/// <param name="gate">Hears of damage.</param>
-internal sealed class QueryInterceptor(
-    string name, Func<bool, CancellationToken, ValueTask<string>> wait, ViewGate gate)
-    : DbConnectionInterceptor, ISaveChangesInterceptor
+internal sealed class QueryInterceptor(string name)
+    : DbCommandInterceptor, IDbConnectionInterceptor, ISaveChangesInterceptor
 {
-    private const string NoFile = "Data Source=(the file of a view);Mode=ReadOnly";
-
-    private static readonly ConditionalWeakTable<DbContext, HashSet<Allowance>> Stale = [];
-    private static readonly AsyncLocal<bool> InHandler = new();
-
-    public static IDisposable AllowStaleReads(DbContext context)
+    public InterceptionResult ConnectionOpening(
+        DbConnection connection, ConnectionEventData eventData, InterceptionResult result)
     {
-        var allowance = new Allowance(Stale.GetOrCreateValue(context));
-        allowance.Open.Add(allowance);
-        return allowance;
-    }
-
-    /// <summary>Refuses all queries of views until the calling asynchronous method ends.</summary>
-    public static void EnterHandler() => InHandler.Value = true;
-
-    /// <summary>Adds this interceptor, and a connection that opens nothing without it.</summary>
-    public void AddTo(DbContextOptionsBuilder options) => options
-        .UseSqlite(NoFile)
-        .UseQueryTrackingBehavior(QueryTrackingBehavior.NoTracking)
-        .AddInterceptors(new ConnectionSetup((_, text) => new(text)), this, new DamageInterceptor(gate));
-
-    public override InterceptionResult ConnectionOpening(
-        DbConnection connection, ConnectionEventData eventData, InterceptionResult result) =>
-        ConnectionOpeningAsync(connection, eventData, result).AsTask().GetAwaiter().GetResult();
-
-    public override async ValueTask<InterceptionResult> ConnectionOpeningAsync(
-        DbConnection connection, ConnectionEventData eventData, InterceptionResult result,
-        CancellationToken cancellationToken = default)
-    {
-        if (InHandler.Value)
-            throw new InvalidOperationException(
-                $"A view's handler queries the view '{name}', whose rows at that moment differ from copy to "
-                + "copy. Use only the context that HandleAsync gets, and inject none.");
-
-        var allowsStale = eventData.Context is { } context
-            && Stale.TryGetValue(context, out var allowances) && allowances.Count > 0;
-        var file = await wait(allowsStale, cancellationToken).ConfigureAwait(false);
-        connection.ConnectionString = file;
+        (connection as QueryConnection)?.OnOpeningByContext();
         return result;
     }
 
-    // Otherwise code that opens the connection itself would read without the wait.
-    public override void ConnectionClosed(DbConnection connection, ConnectionEndEventData eventData) =>
-        connection.ConnectionString = NoFile;
+    public ValueTask<InterceptionResult> ConnectionOpeningAsync(
+        DbConnection connection, ConnectionEventData eventData, InterceptionResult result,
+        CancellationToken cancellationToken = default) =>
+        new(ConnectionOpening(connection, eventData, result));
 
-    public override Task ConnectionClosedAsync(DbConnection connection, ConnectionEndEventData eventData)
+    // EF Core creates a command, opens the connection if it is closed, and runs the command.
+    public override DbCommand CommandInitialized(CommandEndEventData eventData, DbCommand result)
     {
-        ConnectionClosed(connection, eventData);
-        return Task.CompletedTask;
+        if (result is QueryCommand { Connection: QueryConnection connection } command)
+            connection.OnCreatedByContext(command);
+        return result;
     }
 
     public InterceptionResult<int> SavingChanges(
@@ -78,11 +38,4 @@ internal sealed class QueryInterceptor(
     private InvalidOperationException CannotWrite() => new(
         $"This context of the view '{name}' is for queries. Nothing was saved. Persist an event, and let the "
         + "view's handler change the rows.");
-
-    private sealed class Allowance(HashSet<Allowance> open) : IDisposable
-    {
-        public HashSet<Allowance> Open => open;
-
-        public void Dispose() => open.Remove(this);
-    }
 }

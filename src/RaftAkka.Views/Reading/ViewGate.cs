@@ -1,3 +1,5 @@
+using RaftAkka.Views.Files;
+
 namespace RaftAkka.Views.Reading;
 
 /// <summary>
@@ -10,10 +12,10 @@ internal sealed class ViewGate
     private readonly Lock _lock = new();
 
     // A round is the queries that arrived between two reads. Its result is the file, or null after the end.
-    private readonly List<TaskCompletionSource<string?>> _asked = [];
-    private readonly Queue<(long End, TaskCompletionSource<string?> Round)> _answered = new();
-    private TaskCompletionSource<string?>? _unasked;
-    private TaskCompletionSource<string?> _opened = NewRound();
+    private readonly List<TaskCompletionSource<SharedFile?>> _asked = [];
+    private readonly Queue<(long End, TaskCompletionSource<SharedFile?> Round)> _answered = new();
+    private TaskCompletionSource<SharedFile?>? _unasked;
+    private TaskCompletionSource<SharedFile?> _opened = NewRound();
     private TaskCompletionSource _wanted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _hasEnded;
 
@@ -23,8 +25,8 @@ internal sealed class ViewGate
     /// <summary>Whether a query has met damage since the file was opened.</summary>
     public bool IsDamaged { get; private set; }
 
-    /// <returns>The connection string of a built file; null if the view has stopped.</returns>
-    public Task<string?> WaitAsync(bool allowsStale)
+    /// <returns>A built file; null if the view has stopped.</returns>
+    public Task<SharedFile?> WaitAsync(bool allowsStale)
     {
         lock (_lock)
         {
@@ -65,7 +67,7 @@ internal sealed class ViewGate
     }
 
     /// <summary>Gives a built file to stale reads, and to the queries whose end it has reached.</summary>
-    public void Open(string file, long reached)
+    public void Open(SharedFile file, long reached)
     {
         lock (_lock)
         {
@@ -97,6 +99,6 @@ internal sealed class ViewGate
         }
     }
 
-    private static TaskCompletionSource<string?> NewRound() =>
+    private static TaskCompletionSource<SharedFile?> NewRound() =>
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 }

@@ -1,0 +1,54 @@
+using RaftAkka.Views.Files;
+
+namespace RaftAkka.Views.Following;
+
+/// <summary>Bounds the space that one file and its write-ahead log take while the view writes.</summary>
+internal sealed class FileBounds(ViewFile file, ViewDisk disk)
+{
+    private static readonly TimeSpan WaitMin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(4);
+
+    // The file's size when the disk last had space beyond its reserve.
+    private long? _bytesWithSpace;
+
+    private long _logBytesMax = FileConnection.LogBytesKept;
+    private TimeSpan _wait = WaitMin;
+
+    /// <summary>Call it before each batch.</summary>
+    /// <exception cref="IOException">The write-ahead log would grow into the reserve.</exception>
+    public async Task ApplyAsync()
+    {
+        var space = disk.Measure();
+        if (MustEmptyLog(space))
+        {
+            await OwnThread.RunAsync(() => EmptyLog(space)).ConfigureAwait(false);
+            space = disk.Measure();
+        }
+
+        // A new page is first in the write-ahead log, and then also in the file.
+        var (bytes, growth) = (file.Bytes, Math.Max(space.Bytes, 0) / 2);
+        if (_bytesWithSpace is null || growth >= space.Allowance) _bytesWithSpace = bytes;
+        file.BytesMax = Math.Max(bytes + growth, _bytesWithSpace.Value + space.Allowance);
+    }
+
+    // SQLite starts its log over only at a moment without readers, which overlapping queries never leave.
+    private bool MustEmptyLog(ViewSpace space)
+    {
+        var bytes = file.LogBytes;
+        if (bytes <= FileConnection.LogBytesKept) (_logBytesMax, _wait) = (FileConnection.LogBytesKept, WaitMin);
+        return bytes > _logBytesMax || (bytes > 0 && space.Bytes < 0 && bytes >= space.Allowance);
+    }
+
+    private void EmptyLog(ViewSpace space)
+    {
+        if (file.TryEmptyLog(_wait)) return;
+        if (space.Bytes < 0)
+            throw new IOException(
+                "Its write-ahead log cannot grow, because the rest of the disk is reserved, and cannot start "
+                + "over while a query or a transaction is open. End that, or give the disk more space");
+
+        // Other queries wait meanwhile, so one long reader must not make the view try at each batch.
+        _logBytesMax = 2 * file.LogBytes;
+        _wait = _wait < WaitMax ? 2 * _wait : WaitMax;
+    }
+}

@@ -1,0 +1,117 @@
+using Microsoft.EntityFrameworkCore;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Testing;
+using RaftAkka.Testing.Disks;
+using RaftAkka.Views;
+using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+
+namespace RaftAkka.Persistence.Tests.Views;
+
+/// <summary>A view leaves the journal its space. Each event here stores as many KiB as it books.</summary>
+public sealed class ViewDiskTests
+{
+    private const int KiB = 1024;
+
+    private static readonly Lazy<string?> Obstacle = new(SmallDisk.Obstacle);
+
+    [Fact]
+    public async Task The_write_ahead_log_starts_over_although_readers_always_overlap()
+    {
+        using var folder = new TempFolder();
+        await using var copy = Start(folder["journal"], folder["views"], "REPLACE");
+        await copy.ShowAsync();
+        var log = new FileInfo($"{Assert.Single(copy.Files)}-wal");
+        var reader = await BeginReadingAsync(copy);
+
+        for (var written = 0; written < 40; written += 2)
+        {
+            await copy.BookAsync("a", 2 * KiB);
+
+            // While the view waits for its readers, they go on to take turns.
+            var stored = copy.Views.WaitForEndAsync(LedgerCopy.Name);
+            do
+            {
+                await using var former = reader;
+                reader = await BeginReadingAsync(copy);
+            }
+            while (!stored.IsCompleted);
+
+            await stored;
+            log.Refresh();
+            Assert.InRange(log.Length, 0, 36 * KiB * KiB);
+        }
+
+        await reader.DisposeAsync();
+    }
+
+    [SkippableFact]
+    public async Task Neither_rows_nor_a_purge_take_the_space_that_the_journal_needs()
+    {
+        Skip.If(Obstacle.Value is not null, Obstacle.Value);
+        using var disk = SmallDisk.InMemory(megabytes: 64);
+        await using var copy = Start(disk.Data, $"{disk.Data}-views", "INSERT");
+        for (var written = 0; written < 32; written += 4)
+        {
+            await copy.BookAsync("a", 4 * KiB);
+            await copy.ShowAsync();
+        }
+
+        await new JournalClient(copy.Application.Client).PurgeViewsAsync(TimeSpan.Zero, default);
+        await copy.FailsWithAsync("to rewrite the file, and the disk has");
+
+        await copy.BookAsync("big", 30 * KiB);
+        await copy.FailsWithAsync("disk is full, apart from its reserve");
+        await copy.BookAsync("b", 1);
+        Assert.Equal("a=32768", await copy.ShowStaleAsync());
+
+        await copy.Journal.EraseAsync("big");
+        Assert.Equal("a=32768 b=1", await copy.ShowAsync());
+    }
+
+    [SkippableFact]
+    public async Task A_reader_that_never_ends_pauses_the_view_before_its_log_fills_the_disk()
+    {
+        Skip.If(Obstacle.Value is not null, Obstacle.Value);
+        using var disk = SmallDisk.InMemory(megabytes: 32);
+        await using var copy = Start(disk.Data, $"{disk.Data}-views", "REPLACE");
+        await copy.ShowAsync();
+        var written = 0;
+
+        await using (await BeginReadingAsync(copy))
+        {
+            while (copy.Views.GetStatus(LedgerCopy.Name).Failure is null)
+            {
+                await copy.BookAsync("a", KiB / 2);
+                written++;
+                await Within.Eventually(
+                    "it is stored or refused",
+                    () => copy.Views.GetStatus(LedgerCopy.Name) is var status
+                        && (status.Offset == written || status.Failure is not null));
+            }
+
+            await copy.FailsWithAsync("cannot start over while a query or a transaction is open");
+            await copy.BookAsync("b", 1);
+        }
+
+        Assert.Equal($"a={written * KiB / 2} b=1", await copy.ShowAsync());
+    }
+
+    private static LedgerCopy Start(string journal, string views, string verb)
+    {
+        var copy = new LedgerCopy(At(journal), views);
+        var key = verb == "REPLACE" ? "1" : "NULL";
+        var sql = "CREATE TABLE IF NOT EXISTS Blobs(Id INTEGER PRIMARY KEY, Bytes);"
+            + $"{verb} INTO Blobs VALUES ({key}, randomblob({{0}}))";
+        copy.Handler.After = (amount, rows) => rows.Database.ExecuteSqlRawAsync(sql, amount * KiB);
+        return copy.Start<SumBook, ErasingBookkeeper>();
+    }
+
+    private static async Task<SumBook> BeginReadingAsync(LedgerCopy copy)
+    {
+        var ledger = copy.Open();
+        ledger.AllowStaleReads();
+        await ledger.Database.BeginTransactionAsync();
+        await ledger.ShowAsync();
+        return ledger;
+    }
+}

@@ -1,0 +1,184 @@
+using System.Data.Common;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using RaftAkka.Testing;
+using RaftAkka.Testing.Disks;
+using RaftAkka.Views;
+using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+
+namespace RaftAkka.Persistence.Tests.Views;
+
+/// <summary>Every way to query a view sees the acknowledged writes, and harms nothing else.</summary>
+public sealed class ViewQueryTests : IAsyncLifetime, IDisposable
+{
+    private const string Total = "SELECT sum(Total) FROM Sums";
+
+    private readonly TempFolder _folder = new();
+    private readonly LedgerCopy _copy;
+
+    public ViewQueryTests() => _copy = new(At(_folder["journal"]), _folder["views"]);
+
+    [Fact]
+    public async Task Hundreds_of_synchronous_queries_wait_while_the_journal_writes()
+    {
+        const int Queries = 400;
+        var (release, begun) = (new TaskCompletionSource(), 0);
+        await _copy.Start().BookAsync("a", 1);
+        Assert.Equal("a=1", await _copy.ShowAsync());
+        _copy.Handler.After = (_, _) => release.Task;
+        await _copy.BookAsync("b", 1);
+
+        var counts = Task.WhenAll(Enumerable.Range(0, Queries).Select(_ => Task.Run(() =>
+        {
+            using var ledger = _copy.Open();
+            Interlocked.Increment(ref begun);
+            return ledger.Sums.Count();
+        })));
+        await Within.Eventually("all have begun", () => Volatile.Read(ref begun) == Queries);
+        await _copy.BookAsync("b", 1);
+        release.SetResult();
+
+        Assert.All(await counts, count => Assert.Equal(2, count));
+    }
+
+    [Fact]
+    public async Task A_connection_that_stays_open_waits_for_each_query_command_and_transaction()
+    {
+        await using var ledger = _copy.Start().Open();
+        await ledger.Database.OpenConnectionAsync();
+        await using var command = ledger.Database.GetDbConnection().CreateCommand();
+        command.CommandText = Total;
+        Func<Task<object?>>[] reads =
+        [
+            async () => await ledger.Sums.SumAsync(sum => sum.Total),
+            () => Task.FromResult<object?>(ledger.Sums.Sum(sum => sum.Total)),
+            command.ExecuteScalarAsync,
+            () => Task.FromResult(command.ExecuteScalar()),
+            async () =>
+            {
+                await using var transaction = await ledger.Database.BeginTransactionAsync();
+                return await ledger.Sums.SumAsync(sum => sum.Total);
+            },
+        ];
+
+        foreach (var (before, read) in reads.Index()) Assert.Equal(before + 1L, await BookAndAsync(read));
+
+        // Without an erasing handler, the view builds another file after each erase.
+        foreach (var read in reads)
+        {
+            await _copy.Journal.EraseAsync("a");
+            Assert.Equal(1L, await BookAndAsync(read));
+        }
+    }
+
+    [Fact]
+    public async Task A_query_within_another_sees_later_writes_unless_it_may_be_stale()
+    {
+        await _copy.Start().BookAsync("a", 1);
+        await _copy.BookAsync("b", 1);
+        await using var ledger = _copy.Open();
+        var total = 2L;
+
+        await foreach (var outer in ledger.Sums.AsAsyncEnumerable())
+        {
+            Assert.Equal(1, outer.Total);
+            await foreach (var unused in ledger.Sums.AsAsyncEnumerable())
+                Assert.Equal(++total, await BookAndAsync(() => ledger.Sums.SumAsync(sum => sum.Total)));
+
+            var release = await HoldNextEventAsync();
+            using (ledger.AllowStaleReads()) Assert.Equal(total++, ledger.Sums.Sum(sum => sum.Total));
+            release.SetResult();
+        }
+    }
+
+    [Fact]
+    public async Task The_commands_of_a_split_query_see_one_state()
+    {
+        await _copy.Start<WatchedLedger, Bookkeeper>().BookAsync("a", 1);
+        await using var ledger = (WatchedLedger)_copy.Open();
+        var commands = 0;
+        ledger.BeforeCommand = async () =>
+        {
+            if (++commands != 2) return;
+
+            await _copy.BookAsync("a", 1);
+            await _copy.Views.WaitForEndAsync(LedgerCopy.Name);
+        };
+
+        var row = await ledger.Sums.AsSplitQuery()
+            .Select(sum => new { sum.Total, Same = ledger.Sums.Where(other => other.Id == sum.Id).ToList() })
+            .ToListAsync();
+
+        Assert.Equal((2, 1, 1), (commands, row[0].Total, Assert.Single(row[0].Same).Total));
+    }
+
+    [Fact]
+    public async Task A_query_whose_file_is_replaced_before_it_opens_reads_the_new_one()
+    {
+        await _copy.Start<WatchedLedger, Bookkeeper>().BookAsync("a", 1);
+        await _copy.BookAsync("b", 2);
+        await using var ledger = (WatchedLedger)_copy.Open();
+        ledger.BeforeOpen = async () =>
+        {
+            await _copy.Journal.EraseAsync("a");
+            await _copy.Views.WaitForEndAsync(LedgerCopy.Name);
+        };
+
+        Assert.Equal("b=2", await ledger.ShowAsync());
+        Assert.True(await _copy.Open().Database.CanConnectAsync());
+    }
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => _copy.DisposeAsync().AsTask();
+
+    public void Dispose() => _folder.Dispose();
+
+    // The handler has not stored the event when the read begins, so only a read that waits can see it.
+    private async Task<T> BookAndAsync<T>(Func<Task<T>> read)
+    {
+        var release = await HoldNextEventAsync();
+        var answer = Task.Run(read);
+        await _copy.Application.RecoverAsync("a");
+        release.SetResult();
+        return await answer;
+    }
+
+    private async Task<TaskCompletionSource> HoldNextEventAsync()
+    {
+        await _copy.Views.WaitForEndAsync(LedgerCopy.Name);
+        var release = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _copy.Handler.After = (_, _) => release.Task;
+        await _copy.BookAsync("a", 1);
+        return release;
+    }
+
+    internal sealed class WatchedLedger(DbContextOptions<WatchedLedger> options) : SumBook(options)
+    {
+        public Func<Task> BeforeOpen { get; set; } = () => Task.CompletedTask;
+
+        public Func<Task> BeforeCommand { get; set; } = () => Task.CompletedTask;
+
+        protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) =>
+            optionsBuilder.AddInterceptors(new Watcher(this));
+    }
+
+    private sealed class Watcher(WatchedLedger ledger) : DbCommandInterceptor, IDbConnectionInterceptor
+    {
+        public async ValueTask<InterceptionResult> ConnectionOpeningAsync(
+            DbConnection connection, ConnectionEventData eventData, InterceptionResult result,
+            CancellationToken cancellationToken = default)
+        {
+            await ledger.BeforeOpen();
+            return result;
+        }
+
+        public override async ValueTask<InterceptionResult<DbDataReader>> ReaderExecutingAsync(
+            DbCommand command, CommandEventData eventData, InterceptionResult<DbDataReader> result,
+            CancellationToken cancellationToken = default)
+        {
+            await ledger.BeforeCommand();
+            return result;
+        }
+    }
+}
