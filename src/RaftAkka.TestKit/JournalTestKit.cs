@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using RaftAkka.Hocon;
-using RaftAkka.Hosts;
+using RaftAkka.Hosting.Runtime;
 
 namespace RaftAkka.TestKit;
 
@@ -17,15 +17,15 @@ public sealed class JournalTestKit : IExtension
     private static readonly TimeSpan AcknowledgementTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(10);
 
-    private readonly TestHooks _hooks;
+    private readonly NodeRuntime _node;
     private long _ticks = TimeProvider.System.GetUtcNow().UtcTicks;
 
     internal JournalTestKit(ExtendedActorSystem system)
     {
-        _hooks = TestHooks.Of(system);
-        _hooks.Clock = () => Now;
-        _hooks.Directory = system.Settings.Config.GetString(DirectoryKey);
-        if (_hooks.Directory is { } directory)
+        string? directory = system.Settings.Config.GetString(DirectoryKey);
+        _node = NodeRuntime.Of(system);
+        _node.Register<ITestEnvironment>(new TestEnvironment(this, directory));
+        if (directory is not null)
             system.RegisterOnTermination(() =>
             {
                 if (Directory.Exists(directory)) Directory.Delete(directory, recursive: true);
@@ -103,22 +103,24 @@ public sealed class JournalTestKit : IExtension
     /// <summary>Ends when a projection has handled all events that were stored before the call.</summary>
     /// <exception cref="InvalidOperationException">The system has started no projection.</exception>
     public Task RunProjectionAsync(string name, CancellationToken cancellationToken = default) =>
-        _hooks.RunProjection?.Invoke(name, cancellationToken) ?? throw new InvalidOperationException(
+        _node.Find<IProjectionWork>()?.WaitForEndAsync(name, cancellationToken)
+        ?? throw new InvalidOperationException(
             $"This actor system has no projections. Start \"{name}\" first, with RaftProjections.");
 
     /// <summary>Ends when a view has the rows of all events that were stored before the call.</summary>
     /// <exception cref="InvalidOperationException">The system has started no view.</exception>
     public Task RunViewAsync(string name, CancellationToken cancellationToken = default) =>
-        _hooks.RunView?.Invoke(name, cancellationToken) ?? throw new InvalidOperationException(
+        _node.Find<IViewWork>()?.WaitForEndAsync(name, cancellationToken)
+        ?? throw new InvalidOperationException(
             $"This actor system has no views. Start \"{name}\" first, with RaftViews or AddView.");
 
     private void MoveTo(DateTimeOffset time) => Interlocked.Exchange(ref _ticks, time.UtcTicks);
 
     private Task DeliverAsync(CancellationToken token) =>
-        _hooks.DeliverReminders?.Invoke(token) ?? Task.CompletedTask;
+        _node.Find<IReminderWork>()?.DeliverAsync(token) ?? Task.CompletedTask;
 
     private Task<PendingReminder?> FindFirstAsync(CancellationToken token) =>
-        _hooks.FindFirstReminder?.Invoke(token) ?? Task.FromResult<PendingReminder?>(null);
+        _node.Find<IReminderWork>()?.FindFirstAsync(token) ?? Task.FromResult<PendingReminder?>(null);
 
     // The journal tells nobody of an acknowledgement.
     private async Task AwaitAcknowledgementAsync(
@@ -136,6 +138,11 @@ public sealed class JournalTestKit : IExtension
 
             await look.WaitForNextTickAsync(token).ConfigureAwait(false);
         }
+    }
+
+    private sealed record TestEnvironment(JournalTestKit Kit, string? Directory) : ITestEnvironment
+    {
+        public DateTimeOffset Now => Kit.Now;
     }
 }
 

@@ -4,7 +4,7 @@ using Akka.Actor;
 using Akka.Event;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using RaftAkka.Hosts;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
@@ -30,7 +30,7 @@ public sealed class RaftViews : IExtension
     private RaftViews(ExtendedActorSystem system)
     {
         _system = system;
-        TestHooks.Of(system).RunView = (name, token) => WaitForEndAsync(name, null, token);
+        NodeRuntime.Of(system).Register<IViewWork>(new Work(this));
     }
 
     /// <summary>The views of an actor system.</summary>
@@ -73,7 +73,8 @@ public sealed class RaftViews : IExtension
         {
             Manifests = [.. options.EventManifests],
         };
-        var folder = Path.Combine(TestHooks.Of(_system).Directory ?? directory, $"view-{name}");
+        var ofTest = NodeRuntime.Of(_system).Find<ITestEnvironment>()?.Directory;
+        var folder = Path.Combine(ofTest ?? directory, $"view-{name}");
         var view = new RunningView(new ViewPlan(name, options.Limits, types, log)
         {
             Key = Encoding.UTF8.GetBytes(name),
@@ -147,6 +148,12 @@ public sealed class RaftViews : IExtension
 
     private RunningView Find(string name) => _started.GetValueOrDefault(name)
         ?? throw new KeyNotFoundException($"This actor system has not started a view '{name}'.");
+
+    private sealed class Work(RaftViews views) : IViewWork
+    {
+        public Task WaitForEndAsync(string name, CancellationToken token) =>
+            views.WaitForEndAsync(name, timeout: null, token);
+    }
 
     private sealed class Provider : ExtensionIdProvider<RaftViews>
     {

@@ -23,7 +23,7 @@ public sealed class ArchitectureTests
         ["RaftAkka.Persistence.Server"] = new(["RaftAkka.Persistence", "RaftAkka.Tool"], []),
         ["RaftAkka.S3"] = new(["RaftAkka"], ["AWSSDK.S3", "AWSSDK.SecurityToken"]),
         ["RaftAkka.Views"] = new(["RaftAkka.Persistence"], ["Microsoft.EntityFrameworkCore.Sqlite"]),
-        ["RaftAkka.TestKit"] = new(["RaftAkka"], []),
+        ["RaftAkka.TestKit"] = new(["RaftAkka", "RaftAkka.Hosting"], []),
         ["RaftAkka.Tool"] = new(
             ["RaftAkka.Etcd", "RaftAkka.Hosting", "RaftAkka.KeyValue", "RaftAkka.S3"],
             ["System.CommandLine", "OpenTelemetry.Exporter.Prometheus.AspNetCore", "HdrHistogram", "PrettyPrompt", "Spectre.Console"]),

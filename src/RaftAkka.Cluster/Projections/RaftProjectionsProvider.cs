@@ -1,6 +1,6 @@
 using Akka.Actor;
 using RaftAkka.Hocon;
-using RaftAkka.Hosts;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Settings;
@@ -37,7 +37,7 @@ public sealed class RaftProjectionsProvider : ExtensionIdProvider<RaftProjection
         RaftPersistence.Get(system);
         var projections = new RaftProjections(
             system, RaftPersistence.JournalPluginId, new(StringComparer.Ordinal));
-        TestHooks.Of(system).RunProjection = (name, token) => projections.WaitForEndAsync(name, null, token);
+        NodeRuntime.Of(system).Register<IProjectionWork>(new Work(projections));
         foreach (var (name, type, options) in all) projections.Start(name, Factory(system, type!), options);
         return projections;
     }
@@ -47,5 +47,11 @@ public sealed class RaftProjectionsProvider : ExtensionIdProvider<RaftProjection
     {
         var services = HandlerScope.ServicesOf(system);
         return () => HandlerScope.Create<IProjectionHandler>(services, type);
+    }
+
+    private sealed class Work(RaftProjections projections) : IProjectionWork
+    {
+        public Task WaitForEndAsync(string name, CancellationToken token) =>
+            projections.WaitForEndAsync(name, timeout: null, token);
     }
 }

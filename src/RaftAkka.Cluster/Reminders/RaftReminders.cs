@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Client;
 using RaftAkka.Hosting.Runtime;
-using RaftAkka.Hosts;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
@@ -22,25 +21,23 @@ public sealed class RaftReminders : IExtension
         system.Settings.InjectTopLevelFallback(ReminderSettings.Defaults);
         Settings = ReminderSettings.Read(system.Settings.Config);
         RaftPersistence.Get(system).GetClient(Settings.Journal);
-        var (log, tests) = (Logging.GetLogger(system, typeof(RaftReminders)), TestHooks.Of(system));
+        var (log, runtime) = (Logging.GetLogger(system, typeof(RaftReminders)), NodeRuntime.Of(system));
         var payloads =
             Payloads.Of(system, Settings.Journal, system.Settings.Config.GetConfig(Settings.Journal));
         var journal = JournalConnection.Of(system, Settings.Journal).Client;
-        Store = new ReminderStore(journal, payloads, Settings, tests, log);
+        Store = new ReminderStore(journal, payloads, Settings, log)
+        {
+            TestTime = () => runtime.Find<ITestEnvironment>()?.Now,
+        };
 
         var overdue = new OverdueReminders(journal, Store.Clock, () => Recipients!.Queues());
         Monitor = new ReminderMonitor(system.Name, overdue, Store, Settings);
         Recipients = new(system, (queue, send) =>
             new ReminderDelivery(queue, send, Store, Settings, log) { OnClaimed = overdue.Report });
         foreach (var (name, path) in Settings.Actors) Recipients.Expect(name, system.ActorSelection(path));
-        tests.DeliverReminders = async token =>
-        {
-            await Store.Acknowledged.WaitAsync(token).ConfigureAwait(false);
-            await Recipients.DrainAsync(token).ConfigureAwait(false);
-        };
-        tests.FindFirstReminder = FindFirstForTestAsync;
-        NodeRuntime.Of(system).OnStop(StopSteps.StopReminders, Stop);
-        NodeRuntime.Of(system).OnStop(StopSteps.StoreAcknowledgements, () => Store.Acknowledged);
+        runtime.Register<IReminderWork>(new ReminderWork(Store, Recipients));
+        runtime.OnStop(StopSteps.StopReminders, Stop);
+        runtime.OnStop(StopSteps.StoreAcknowledgements, () => Store.Acknowledged);
         _ = Recipients.RunAsync();
         _ = Monitor.RunAsync();
 
@@ -174,14 +171,6 @@ public sealed class RaftReminders : IExtension
 
     private static StoredReminder Named(Recipient recipient, string key) =>
         ReminderEdits.TargetOf(ReminderChange.Cancel(recipient, key));
-
-    // It reads all reminders, of which a test has few.
-    private async Task<PendingReminder?> FindFirstForTestAsync(CancellationToken token)
-    {
-        var first = await Store.ListAllAsync(token).Where(one => Recipients.Has(one.Stored.Queue))
-            .MinByAsync(one => one.Due, cancellationToken: token).ConfigureAwait(false);
-        return first is null ? null : new PendingReminder(first.Id, first.Due, ReminderText.Of(first.Stored));
-    }
 
     private async Task<bool> AddAsync(ReminderChange change, CancellationToken token) =>
         await Store.ChangeAsync(Encode([change]), token).ConfigureAwait(false) == 0;

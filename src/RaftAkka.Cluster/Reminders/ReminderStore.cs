@@ -1,7 +1,6 @@
 using System.Runtime.Serialization;
 using Akka.Event;
 using RaftAkka.Cluster.Capturing;
-using RaftAkka.Hosts;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
@@ -11,7 +10,7 @@ namespace RaftAkka.Cluster.Reminders;
 
 /// <summary>The reminders in the journal, as one node reaches them.</summary>
 internal sealed class ReminderStore(
-    JournalClient journal, Payloads payloads, ReminderSettings settings, TestHooks tests, ILoggingAdapter log)
+    JournalClient journal, Payloads payloads, ReminderSettings settings, ILoggingAdapter log)
 {
     // So many fit a command, even with the longest names.
     private const int BatchMax = 500;
@@ -27,10 +26,13 @@ internal sealed class ReminderStore(
     public Func<TimeSpan, CancellationToken, Task> DelayAsync { get; init; } = static async (delay, token) =>
         await Task.Delay(delay, token).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
 
-    public DateTimeOffset Now => tests.Clock?.Invoke() ?? Clock.GetUtcNow();
+    /// <summary>The time that a test has set; null outside tests.</summary>
+    public Func<DateTimeOffset?> TestTime { get; init; } = () => null;
+
+    public DateTimeOffset Now => TestTime() ?? Clock.GetUtcNow();
 
     /// <summary>Whether a test sets the time, which the journal's clock must then not limit.</summary>
-    public bool HasTestClock => tests.Clock is not null;
+    public bool HasTestClock => TestTime() is not null;
 
     /// <summary>Ends when the acknowledgements so far are stored, or given up.</summary>
     public Task Acknowledged

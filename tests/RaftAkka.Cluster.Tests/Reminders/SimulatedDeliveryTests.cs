@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Cluster.Reminders;
-using RaftAkka.Hosts;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Storage;
@@ -142,11 +141,12 @@ public sealed class SimulatedDeliveryTests(ITestOutputHelper output) : IDisposab
         await store.ChangeAsync(ReminderEdit.Encode(edits), default);
     }
 
-    private ReminderStore StoreOf(SimulatedUser user, ReminderSettings settings, TestHooks? hooks = null) =>
+    private ReminderStore StoreOf(SimulatedUser user, ReminderSettings settings, TimeSpan? ahead = null) =>
         new(new JournalClient(user.Client), new Payloads((ExtendedActorSystem)_system, null), settings,
-            hooks ?? new TestHooks(), NoLogger.Instance)
+            NoLogger.Instance)
         {
             Clock = user.Clock,
+            TestTime = () => user.Clock.GetUtcNow() + ahead,
             DelayAsync = user.DelayAsync,
         };
 
@@ -186,12 +186,10 @@ public sealed class SimulatedDeliveryTests(ITestOutputHelper output) : IDisposab
             MinBackoff = Second,
             UnacknowledgedMax = bug == PlantedBug.NoBrake ? int.MaxValue : Limit,
         };
-        var hooks = new TestHooks();
-        if (bug == PlantedBug.ClockIsAhead) hooks.Clock = () => user.Clock.GetUtcNow() + (0.1 * Second);
         var mailbox = new Queue<Reminder>();
         var start = user.Clock.GetTimestamp();
         using var crash = new CancellationTokenSource(user.Pick(1, 2, 4) * Second, user.Clock);
-        var store = StoreOf(user, settings, hooks);
+        var store = StoreOf(user, settings, ahead: bug == PlantedBug.ClockIsAhead ? 0.1 * Second : null);
         var running =
             new ReminderDelivery(Queue, Send, store, settings, NoLogger.Instance).RunAsync(crash.Token);
         var work = user.Pick(0.01, 0.1, 10) * Second;

@@ -6,7 +6,6 @@ using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Cluster.Reminders;
-using RaftAkka.Hosts;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
@@ -97,7 +96,7 @@ internal sealed class JournalUsers(
             new ReminderSettings("", 100, Second, 4 * Second, 1000, new Dictionary<string, string>());
         var store =
             new ReminderStore(
-                new JournalClient(user.Client), _payloads, settings, new TestHooks(), NoLogger.Instance)
+                new JournalClient(user.Client), _payloads, settings, NoLogger.Instance)
             {
                 Clock = user.Clock,
                 DelayAsync = user.DelayAsync,

@@ -7,13 +7,14 @@ namespace RaftAkka.Hosting.Runtime;
 
 /// <summary>
 /// The owner of all that RaftAkka runs for one actor system of an application, however that is hosted. The
-/// packages of the journal, the lease, the cluster and the views meet here. Thread-safe.
+/// packages of the journal, the lease, the cluster, the views and the test kit meet here. Thread-safe.
 /// </summary>
 internal sealed class NodeRuntime : IExtension
 {
     private readonly ActorSystem _system;
     private readonly NodeStop _stop;
     private readonly ConcurrentQueue<HostedGroup> _servers = new();
+    private readonly ConcurrentDictionary<Type, INodePart> _parts = new();
     private volatile bool _isHostStopping;
 
     private NodeRuntime(ActorSystem system)
@@ -40,6 +41,13 @@ internal sealed class NodeRuntime : IExtension
     public static NodeRuntime Of(ActorSystem system) => system.WithExtension<NodeRuntime, Provider>();
 
     public void Add(HostedGroup server) => _servers.Enqueue(server);
+
+    public void Register<TPart>(TPart part)
+        where TPart : class, INodePart => _parts[typeof(TPart)] = part;
+
+    /// <summary>Returns a part; null if this node has not started it.</summary>
+    public TPart? Find<TPart>()
+        where TPart : class, INodePart => (TPart?)_parts.GetValueOrDefault(typeof(TPart));
 
     /// <summary>Notes that the host is going to stop the actor system.</summary>
     /// <returns>False if that was noted before.</returns>

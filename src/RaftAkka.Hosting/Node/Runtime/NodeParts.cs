@@ -1,0 +1,44 @@
+namespace RaftAkka.Hosting.Runtime;
+
+/// <summary>A part of a node that other packages find in its <see cref="NodeRuntime"/>.</summary>
+internal interface INodePart;
+
+/// <summary>The surroundings that a test gives a node. Other nodes have none.</summary>
+internal interface ITestEnvironment : INodePart
+{
+    /// <summary>The time of reminders, in place of all clocks.</summary>
+    DateTimeOffset Now { get; }
+
+    /// <summary>The temporary directory that takes the files of views; null if they keep their own.</summary>
+    string? Directory { get; }
+}
+
+/// <summary>The reminders that a node sends.</summary>
+internal interface IReminderWork : INodePart
+{
+    /// <summary>Stores the acknowledgements so far, and sends all reminders that are due.</summary>
+    Task DeliverAsync(CancellationToken token);
+
+    /// <summary>Finds the pending reminder that is due first, among those for this node.</summary>
+    Task<PendingReminder?> FindFirstAsync(CancellationToken token);
+}
+
+/// <summary>A reminder that is not acknowledged.</summary>
+/// <param name="Id">New for each repetition and each replacement.</param>
+/// <param name="Due">Its time.</param>
+/// <param name="Name">Its key and its recipient, for an error.</param>
+internal sealed record PendingReminder(Guid Id, DateTimeOffset Due, string Name);
+
+/// <summary>The projections that a node has started.</summary>
+internal interface IProjectionWork : INodePart
+{
+    /// <summary>Waits until a projection has handled all events so far.</summary>
+    Task WaitForEndAsync(string name, CancellationToken token);
+}
+
+/// <summary>The views that a node has started.</summary>
+internal interface IViewWork : INodePart
+{
+    /// <summary>Waits until a view has the rows of all events so far.</summary>
+    Task WaitForEndAsync(string name, CancellationToken token);
+}
