@@ -53,7 +53,7 @@ internal sealed class HoldTable(IStateWriter state)
         All = Read(state);
     }
 
-    private static List<NamedHold> Read(IStateReader state)
+    public static List<NamedHold> Read(IStateReader state)
     {
         var holds = new List<NamedHold>();
         using var all = state.Scan(ViewKeys.Holds, ViewKeys.EndOf(ViewKeys.Holds));

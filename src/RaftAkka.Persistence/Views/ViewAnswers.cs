@@ -39,6 +39,11 @@ internal static class ViewAnswers
     {
         ImportLock.RequireOpen(state);
         var selection = ViewSelection.Decode(query.Selection.Span);
+
+        // A rejected write uses up a sequence number, so the count below also misses events that never were.
+        // It is only needed for ids that no whole hold has kept.
+        var whole =
+            HoldTable.Read(state).FindAll(one => one.Hold.IsWhole && one.Selection.CoversTag(selection));
         using var ids = state.Scan([(byte)'I', .. query.From.Id.Span], "J"u8);
         for (var keys = 0; ids.MoveNext(); keys++)
         {
@@ -46,7 +51,7 @@ internal static class ViewAnswers
             if (keys >= PassedMax) return new(SearchOutcome.Continues, new SearchPlace(id.ToArray()));
 
             var deletedTo = IdRecord.Decode(ids.Value).DeletedTo;
-            if (deletedTo == 0 || !selection.ReadsId(id)) continue;
+            if (deletedTo == 0 || !selection.ReadsId(id) || AnyReads(whole, id)) continue;
 
             var (_, after, counted) = id.SequenceEqual(query.From.Id.Span) ? query.From : default;
             using var kept = KeptEvents.ScanOf(state, id, after);
@@ -66,6 +71,13 @@ internal static class ViewAnswers
             state.Scan(after is [(byte)'V', ..] ? [.. after, 0] : "V"u8, ViewKeys.EndOf(ViewKeys.Holds));
         while (items.Length < Page.BytesMax && pairs.MoveNext()) items.Bytes(pairs.Key).Bytes(pairs.Value);
         return new PairPage(items.WrittenMemory);
+    }
+
+    private static bool AnyReads(List<NamedHold> holds, ReadOnlySpan<byte> id)
+    {
+        foreach (var hold in holds)
+            if (hold.Selection.ReadsId(id)) return true;
+        return false;
     }
 
     private static FileVerdict Judge(ReadView query, IStateReader state, long last, ViewMarks marks)

@@ -57,9 +57,12 @@ internal sealed class ViewSelection(byte[] tag, byte[][] idPrefixes)
         return Reads(id, stored.Tags);
     }
 
+    /// <summary>Whether, of an id that both read, this selection has every event of another.</summary>
+    public bool CoversTag(ViewSelection other) => tag.Length == 0 || tag.SequenceEqual(other.Tag);
+
     /// <summary>Whether this selection has every event of another.</summary>
     public bool Covers(ViewSelection other) =>
-        (tag.Length == 0 || tag.SequenceEqual(other.Tag))
+        CoversTag(other)
         && (idPrefixes.Length == 0
             || (other.IdPrefixes.Count > 0
                 && other.IdPrefixes.All(longer => idPrefixes.Any(prefix => longer.StartsWith(prefix)))));

@@ -87,6 +87,20 @@ public sealed class ViewStateTests : IDisposable
         Assert.Null(await FindDeletedAsync(Selection("", "order-")));
     }
 
+    [Theory]
+    [InlineData("", "", null), InlineData("", "t", null), InlineData("t", "t", null)]
+    [InlineData("t", "", "order-1")]
+    public async Task A_rejected_write_is_no_gap_where_a_whole_hold_has_kept_the_events(
+        string formerTag, string tag, string? gap)
+    {
+        Register(Selection(formerTag, "order-"));
+        _journal.Apply(new EndSearch(View, Selection(formerTag, "order-"), Token));
+        _journal.Apply(WriteOf("order-1", 0, [(1, 1, ["t"]), (3, 1, ["other"])]));
+        _journal.Apply(new DeleteEvents(Name("order-1"), To: 3));
+
+        Assert.Equal(gap, await FindDeletedAsync(Selection(tag, "order-", "refund-")));
+    }
+
     [Fact]
     public void A_new_hold_is_whole_if_a_whole_one_covers_it()
     {
