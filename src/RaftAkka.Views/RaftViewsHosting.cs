@@ -3,6 +3,7 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using RaftAkka.Persistence.Calls;
 
 namespace RaftAkka.Views;
 
@@ -42,6 +43,8 @@ public static class RaftViewsHosting
             provider => ViewsOf(provider).Start<TContext, THandler>(name, directory, options));
         services.AddScoped(provider => ContextsOf<TContext>(provider).CreateDbContext());
         services.AddHostedService(provider => new ViewStart<TContext>(provider));
+        services.AddSingleton(
+            provider => new HostedView(options.JournalPluginId, () => ContextsOf<TContext>(provider)));
         services.AddHealthChecks().Add(new HealthCheckRegistration(
             $"raft-view-{name}", provider => new ViewCheck<TContext>(provider, name), null, null));
         return services;

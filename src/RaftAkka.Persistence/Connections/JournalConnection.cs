@@ -1,7 +1,9 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.DependencyInjection;
 using Akka.Event;
 using Akka.Persistence;
+using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Client;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Runtime;
@@ -174,8 +176,14 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         Func<Exception?>? failure = plan.IsEmbedded ? () => host.Failure : null;
         var gate = NodeRuntime.Of(application).Gate;
         var gated = new GatedClient(host.Client, gate, plan.Client.Settings.Timeout);
-        return new Started(host, new JournalClient(gated, failure));
+        var client = new JournalClient(gated, failure);
+        if (application.Settings.Setup.Get<DependencyResolverSetup>().HasValue)
+            client.Deletes.Expect(HostedViews);
+        return new Started(host, client);
     }
+
+    private IEnumerable<HostedView> HostedViews() => ApplicationSystem.ServicesOf(application)
+        .GetServices<HostedView>().Where(view => view.JournalPluginId == plugin);
 
     private sealed record Started(GroupNode Host, JournalClient Client);
 

@@ -48,6 +48,24 @@ public sealed class ViewSetupTests : IDisposable
     }
 
     [Fact]
+    public async Task A_delete_in_the_startup_of_Akka_waits_for_a_view_that_is_added_later()
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Services.AddAkka("host", akka => akka
+            .AddHocon(JournalTestKit.Config(), HoconAddMode.Append)
+            .AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Prepend)
+            .AddStartup(async (system, _) => Assert.IsType<Akka.Persistence.DeleteMessagesSuccess>(
+                await new DiaryApplication(system).WriteAsync("a", new Booked(1), new Diary.Forget(1)))));
+        builder.Services.AddView<SumBook, Bookkeeper>("sums", _folder["unused"]);
+        using var host = builder.Build();
+        await host.StartAsync();
+
+        await using var scope = host.Services.CreateAsyncScope();
+        Assert.Equal("a=1", await scope.ServiceProvider.GetRequiredService<SumBook>().ShowAsync());
+        await host.StopAsync();
+    }
+
+    [Fact]
     public async Task A_client_reads_the_writes_of_another_copy_and_stale_rows_without_the_journal()
     {
         var address = $"127.0.0.1:{FreePorts.Find(1)[0]}";
