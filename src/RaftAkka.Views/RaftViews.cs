@@ -83,7 +83,7 @@ public sealed class RaftViews : IExtension
             AcceptsGaps = options.AcceptsGaps,
             Folder = Path.GetFullPath(folder),
             Disk = new ViewDisk(Path.GetFullPath(folder), () => connection.Server),
-            Fingerprint = contexts.FingerprintOf(options),
+            Layout = contexts.LayoutOf(options),
             Journal = () => connection.Client,
             CopyIdNow = stored => CopyOwner.IdFor(stored, connection.Server),
             Contexts = contexts.NewWriter,

@@ -1,9 +1,8 @@
-using System.Security.Cryptography;
-using System.Text;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Views.Files;
+using RaftAkka.Views.Models;
 using RaftAkka.Views.Reading;
 
 namespace RaftAkka.Views;
@@ -19,6 +18,8 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
     private static readonly Lazy<ObjectFactory<TContext>> Factory =
         new(() => ActivatorUtilities.CreateFactory<TContext>([typeof(DbContextOptions<TContext>)]));
 
+    private ViewModel? _model;
+
     /// <summary>Says why the class cannot be a view's context.</summary>
     public IReadOnlyList<string> Mistakes()
     {
@@ -33,26 +34,18 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
         if (context.Database.GetDbConnection() != connection || connection.ConnectionString.Length > 0)
             return [$"{name} chooses its database in OnConfiguring. Remove that: the view chooses its file."];
 
-        return [.. ViewModel.Mistakes(context.Model)];
+        _model = new ViewModel(context);
+        return _model.Mistakes;
     }
 
-    public string FingerprintOf(ViewOptions options)
-    {
-        using var connection = new SqliteConnection();
-        using var context = NewWithoutFile(connection);
-        string[] parts =
-        [
-            $"{FileFormat} {options.Version} {options.AcceptsGaps}",
-            Convert.ToHexString(options.Selection.Encode()),
-            .. options.EventTypes.Select(type => $"{type}").Distinct().Order(StringComparer.Ordinal),
-            .. options.EventManifests.Select(name => $"manifest {name}").Distinct()
-                .Order(StringComparer.Ordinal),
-            context.Database.GenerateCreateScript(),
-            .. ViewModel.Describe(context.Model),
-        ];
-        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', parts)));
-        return Convert.ToHexStringLower(hash, 0, 8);
-    }
+    /// <summary>Call it after <see cref="Mistakes"/> has found none.</summary>
+    public FileLayout LayoutOf(ViewOptions options) => _model!.LayoutWith(
+    [
+        $"{FileFormat} {options.Version} {options.AcceptsGaps}",
+        Convert.ToHexString(options.Selection.Encode()),
+        .. options.EventTypes.Select(type => $"{type}").Distinct().Order(StringComparer.Ordinal),
+        .. options.EventManifests.Select(name => $"manifest {name}").Distinct().Order(StringComparer.Ordinal),
+    ]);
 
     /// <summary>
     /// EF Core completes a model at its first use, and that can fail on two threads at once, such as the

@@ -1,5 +1,6 @@
 using RaftAkka.Persistence.Tests.Engines;
 using RaftAkka.Persistence.Tests.Plugins;
+using RaftAkka.Persistence.Tests.Views;
 
 // The tests start this program as their child processes.
 switch (args)
@@ -8,6 +9,9 @@ switch (args)
         return EngineProcess.Run(ending, directory);
     case ["open-files", var directory]:
         return await FileShortageTests.RunApplicationAsync(directory);
+    case ["fingerprint"]:
+        Console.WriteLine(ViewModelTests.FingerprintOfAllFeatures());
+        return 0;
     default:
         Console.Error.WriteLine("Run this project with 'dotnet test'.");
         return 2;

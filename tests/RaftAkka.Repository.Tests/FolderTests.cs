@@ -139,7 +139,8 @@ public sealed partial class FolderTests
             Groups :
             """,
         ["RaftAkka.Views"] = """
-            .         : Following Reading Files
+            .         : Following Reading Models Files
+            Models    : Files
             Following : Reading Files
             Reading   : Files
             Files     :

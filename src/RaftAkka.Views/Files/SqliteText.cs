@@ -13,10 +13,28 @@ internal static class SqliteText
     /// <returns>The first value of the first row; null if there is none.</returns>
     public static object? Run(this SqliteConnection connection, string sql, params object[] values)
     {
-        using var command = connection.CreateCommand();
+        using var command = connection.Command(sql, values);
+        return command.ExecuteScalar();
+    }
+
+    public static List<T> Rows<T>(
+        this SqliteConnection connection, string sql, Func<SqliteDataReader, T> read, params object[] values)
+    {
+        using var command = connection.Command(sql, values);
+        using var reader = command.ExecuteReader();
+        var rows = new List<T>();
+        while (reader.Read()) rows.Add(read(reader));
+        return rows;
+    }
+
+    public static string Quote(string name) => $"\"{name.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+
+    private static SqliteCommand Command(this SqliteConnection connection, string sql, object[] values)
+    {
+        var command = connection.CreateCommand();
         command.CommandText = sql;
         foreach (var (at, value) in values.Index()) command.Parameters.AddWithValue($"@p{at}", value);
-        return command.ExecuteScalar();
+        return command;
     }
 
     /// <summary>Whether the last call on an open connection has met damage.</summary>

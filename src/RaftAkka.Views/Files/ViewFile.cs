@@ -9,8 +9,10 @@ namespace RaftAkka.Views.Files;
 /// </summary>
 internal sealed class ViewFile : IDisposable
 {
+    /// <summary>The table with the name and the SQL of each table and index of the model.</summary>
+    public const string Schema = "__RaftAkkaSchema";
+
     private const string State = "__RaftAkkaView";
-    private const string Schema = "__RaftAkkaSchema";
     private const int GenericError = 1;
     private const long MiB = 1024 * 1024;
 
@@ -110,6 +112,9 @@ internal sealed class ViewFile : IDisposable
         writer.Commit($"UPDATE {State} SET Offset = @p0, Hash = @p1", position.Offset, position.Hash);
         Position = position;
     }
+
+    /// <summary>Compares the file's indexes with those of a model.</summary>
+    public IndexChange ChangeTo(IReadOnlyList<ViewIndex> indexes) => new(_connection, indexes);
 
     public void MarkBuilt()
     {

@@ -78,15 +78,20 @@ internal sealed class ViewFolder : IDisposable
     public void RecordPurge(long through) =>
         File.WriteAllText(Path.Combine(FullPath, PurgeName), $"{through}");
 
-    public string? FindFile(string fingerprint) =>
-        Directory.EnumerateFiles(FullPath, $"{fingerprint}-*.db").FirstOrDefault();
+    /// <summary>The files with a layout's fingerprint, beginning with the one that has its stem.</summary>
+    public IReadOnlyList<string> FindFiles(FileLayout layout) =>
+    [
+        .. Directory.GetFiles(FullPath, $"{layout.FileStem}-*.db")
+            .Union(Directory.GetFiles(FullPath, $"{layout.Fingerprint}*-*.db")),
+    ];
 
-    public string NewFile(string fingerprint) => Path.Combine(FullPath, $"{fingerprint}-{RandomName()}.db");
+    public string NewFile(FileLayout layout) =>
+        Path.Combine(FullPath, $"{layout.FileStem}-{RandomName()}.db");
 
     /// <summary>Deletes the files of one release, with SQLite's files beside them.</summary>
-    public void Delete(string fingerprint)
+    public void Delete(FileLayout layout)
     {
-        foreach (var file in Directory.GetFiles(FullPath, $"{fingerprint}-*.db*")) File.Delete(file);
+        foreach (var file in Directory.GetFiles(FullPath, $"{layout.FileStem}-*.db*")) File.Delete(file);
     }
 
     /// <summary>Deletes the files of all other builds and releases.</summary>

@@ -33,8 +33,7 @@ internal sealed record ViewPlan(string Name, HandlerLimits Limits, EventTypeFilt
 
     public required ViewDisk Disk { get; init; }
 
-    /// <summary>Stands for all that decides the rows, apart from the events.</summary>
-    public required string Fingerprint { get; init; }
+    public required FileLayout Layout { get; init; }
 
     public required Func<JournalClient> Journal { get; init; }
 

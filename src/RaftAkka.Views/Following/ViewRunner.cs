@@ -85,7 +85,7 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         }
 
         var folder = _reporter.Folder ??= new ViewFolder(plan.Folder);
-        _file = TryOpen(folder) ?? await CreateAsync(folder, stop).ConfigureAwait(false);
+        _file = TryOpen(folder, stop) ?? await CreateAsync(folder, stop).ConfigureAwait(false);
         progress.Restart(_file.Position.Offset);
         var cleaner = new FolderCleaner(plan, folder, _file, progress) { Dropped = _dropped };
         return new ViewFollower(plan, cleaner, _file, gate, progress)
@@ -95,13 +95,16 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         };
     }
 
-    private ViewFile? TryOpen(ViewFolder folder)
+    private ViewFile? TryOpen(ViewFolder folder, CancellationToken stop)
     {
-        if (!_mayReuseFile || folder.FindFile(plan.Fingerprint) is not { } path) return null;
+        if (!_mayReuseFile) return null;
 
         try
         {
-            return ViewFile.Open(path, plan.Fingerprint, plan.Contexts);
+            return folder.FindFiles(plan.Layout)
+                .Select(path => ViewFile.Open(path, plan.Layout.Fingerprint, plan.Contexts))
+                .Select(file => WithIndexes(file, stop))
+                .FirstOrDefault(file => file is not null);
         }
         catch (InvalidDataException e)
         {
@@ -110,10 +113,32 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         }
     }
 
+    // Closes a file that cannot get the model's indexes.
+    private ViewFile? WithIndexes(ViewFile file, CancellationToken stop)
+    {
+        var isKept = false;
+        try
+        {
+            var change = file.ChangeTo(plan.Layout.Indexes);
+            var names = string.Join(", ", change.Names);
+            if (names.Length > 0) plan.Log.Info("The view {0} changes the indexes {1}.", plan.Name, names);
+
+            var obstacle = change.Apply(stop)?.TrimEnd('.');
+            if (obstacle is not null)
+                plan.Log.Warning("The view {0} cannot continue {1}: {2}.", plan.Name, file.Path, obstacle);
+            isKept = obstacle is null;
+            return isKept ? file : null;
+        }
+        finally
+        {
+            if (!isKept) file.Dispose();
+        }
+    }
+
     private async Task<ViewFile> CreateAsync(ViewFolder folder, CancellationToken stop)
     {
         _mayReuseFile = false;
-        folder.Delete(plan.Fingerprint);
+        folder.Delete(plan.Layout);
         progress.OnAsking();
         var hold = await ViewRegistration.RegisterAsync(plan, stop).ConfigureAwait(false);
         progress.OnAnswer(lastOffset: 0);
@@ -127,7 +152,8 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
 
         // The application's context must not run on the thread of the journal's client.
         await plan.DelayAsync(TimeSpan.Zero, stop).ConfigureAwait(false);
-        var file = ViewFile.Create(folder.NewFile(plan.Fingerprint), plan.Fingerprint, start, plan.Contexts);
+        var file =
+            ViewFile.Create(folder.NewFile(plan.Layout), plan.Layout.Fingerprint, start, plan.Contexts);
         plan.Log.Info("The view {0} builds {1}, up to offset {2}.", plan.Name, file.Path, start.BegunAt);
         progress.SetFailure(null);
         return file;

@@ -25,7 +25,13 @@ internal class SumBook(DbContextOptions options) : DbContext(options)
             await Sums.OrderBy(sum => sum.Id).Select(sum => sum.Id + "=" + sum.Total).ToArrayAsync());
 }
 
-/// <summary>The next release's model.</summary>
+/// <summary>The next release's model, with another column.</summary>
+internal sealed class WiderLedger(DbContextOptions<WiderLedger> options) : SumBook(options)
+{
+    protected override void OnModelCreating(ModelBuilder modelBuilder) =>
+        modelBuilder.Entity<Sum>().Property<string?>("Note");
+}
+
 internal sealed class IndexedLedger(DbContextOptions<IndexedLedger> options) : SumBook(options)
 {
     protected override void OnModelCreating(ModelBuilder modelBuilder) =>

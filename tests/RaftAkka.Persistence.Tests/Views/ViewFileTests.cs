@@ -42,7 +42,7 @@ public sealed class ViewFileTests : IDisposable
             Assert.Equal([new Booked(4)], rolledBack.Handler.Seen);
         }
 
-        await using var next = Copy().Start<IndexedLedger, Bookkeeper>();
+        await using var next = Copy().Start<WiderLedger, Bookkeeper>();
         Assert.Equal("a=7", await next.ShowAsync());
         Assert.Equal(3, next.Handler.Seen.Count);
         await Within.Eventually("the old file is removed", () => next.Files.Length == 1);

@@ -1,0 +1,117 @@
+using System.Reflection;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Metadata;
+
+namespace RaftAkka.Views.Models;
+
+/// <summary>One answer of a model, such as <c>IsNullable</c> of <c>Order.Note</c>.</summary>
+internal sealed record ModelFact(string Subject, string Question, string Answer);
+
+/// <summary>
+/// Asks a model every question that EF Core's public read-only interfaces offer, and reads every annotation.
+/// Only what is listed here is left out, so a feature that nobody has thought of still changes the facts.
+/// </summary>
+internal sealed class ModelFacts
+{
+    // These differ between starts or patches of EF Core, have namespaces, or are about indexes.
+    private static readonly HashSet<string> Ignored =
+    [
+        $"{nameof(IReadOnlyModel)}.get_{nameof(IReadOnlyModel.ModelId)}",
+        $"{nameof(IReadOnlyModel)}.{nameof(IReadOnlyModel.GetProductVersion)}",
+        $"{nameof(IReadOnlyTypeBase)}.get_{nameof(IReadOnlyTypeBase.Name)}",
+        $"{nameof(IReadOnlyTypeBase)}.{nameof(IReadOnlyTypeBase.DisplayName)}",
+        $"{nameof(IReadOnlyEntityType)}.{nameof(IReadOnlyEntityType.GetIndexes)}",
+        $"{nameof(IReadOnlyEntityType)}.{nameof(IReadOnlyEntityType.GetDeclaredIndexes)}",
+        $"{nameof(IReadOnlyEntityType)}.{nameof(IReadOnlyEntityType.GetDerivedIndexes)}",
+        $"{nameof(IReadOnlyProperty)}.{nameof(IReadOnlyProperty.IsIndex)}",
+        $"{nameof(IReadOnlyProperty)}.{nameof(IReadOnlyProperty.IsUniqueIndex)}",
+        $"{nameof(IReadOnlyProperty)}.{nameof(IReadOnlyProperty.GetContainingIndexes)}",
+
+        // Each annotation is a fact of its own.
+        $"{nameof(IReadOnlyAnnotatable)}.{nameof(IReadOnlyAnnotatable.GetAnnotations)}",
+    ];
+
+    private const string ProductVersion = "ProductVersion";
+
+    private readonly HashSet<object> _known = new(ReferenceEqualityComparer.Instance);
+    private readonly Queue<(object Part, string Name)> _unasked = new();
+    private readonly HashSet<Type> _mapped = [];
+    private readonly Dictionary<Type, MethodInfo[]> _questions = [];
+    private readonly TypeShapes _types = new();
+    private readonly ValueText _text;
+
+    private ModelFacts() => _text = new ValueText(_types, DescribePart);
+
+    /// <summary>The facts are the same in each process, and under each culture.</summary>
+    public static List<ModelFact> Of(IReadOnlyModel model) => new ModelFacts().AskAll(model);
+
+    // Keys, foreign keys and other parts without a name are described wherever they are mentioned.
+    private static string? NameOf(object part) => part switch
+    {
+        IReadOnlyModel => "model",
+        IReadOnlyComplexType type => $"{NameOf(type.ComplexProperty)}#",
+        IReadOnlyEntityType type when type.FindOwnership()?.PrincipalToDependent is { } owner =>
+            $"{NameOf(owner)}#",
+        IReadOnlyEntityType type => type.ShortName(),
+        IReadOnlyPropertyBase member => $"{NameOf(member.DeclaringType)}.{member.Name}",
+        IReadOnlyElementType element => $"{NameOf(element.CollectionProperty)}[]",
+        _ => null,
+    };
+
+    private static bool IsOfModel(Type contract) => contract == typeof(IQueryFilter)
+        || (contract is { IsPublic: true, Namespace: { } space }
+            && contract.Name.StartsWith("IReadOnly", StringComparison.Ordinal)
+            && space.StartsWith(typeof(DbContext).Namespace!, StringComparison.Ordinal)
+            && !space.EndsWith(".Internal", StringComparison.Ordinal));
+
+    private static string NameOf(MethodInfo question) => $"{question.DeclaringType!.Name}.{question.Name}";
+
+    private static bool IsQuestion(MethodInfo method) =>
+        method is { IsStatic: false, IsGenericMethod: false } && method.GetParameters() is []
+        && !method.IsDefined(typeof(ObsoleteAttribute)) && !Ignored.Contains(NameOf(method));
+
+    private List<ModelFact> AskAll(IReadOnlyModel model)
+    {
+        var facts = new List<ModelFact>();
+        DescribePart(model);
+        while (_unasked.TryDequeue(out var next))
+            facts.AddRange(Ask(next.Part).Select(one => new ModelFact(next.Name, one.Question, one.Answer)));
+
+        // The model says which members of its own classes are stored.
+        while (_types.TryTakeMentioned(out var type))
+            if (!_mapped.Contains(type))
+                facts.Add(new ModelFact(_types.Mention(type), "members", _types.MembersOf(type, _text.Of)));
+        return facts;
+    }
+
+    private string? DescribePart(object part)
+    {
+        if (NameOf(part) is not { } name)
+            return QuestionsFor(part) is [] ? null : string.Join(' ', Ask(part).Select(one => one.Answer));
+
+        if (part is IReadOnlyTypeBase type) _mapped.Add(type.ClrType);
+        if (_known.Add(part)) _unasked.Enqueue((part, name));
+        return name;
+    }
+
+    private IEnumerable<(string Question, string Answer)> Ask(object part)
+    {
+        foreach (var question in QuestionsFor(part))
+            yield return (NameOf(question), _text.OfResult(() => question.Invoke(part, null)));
+
+        var annotations = (part as IReadOnlyAnnotatable)?.GetAnnotations() ?? [];
+        foreach (var annotation in annotations.OrderBy(one => one.Name, StringComparer.Ordinal))
+            if (annotation.Name != ProductVersion)
+                yield return (annotation.Name, $"{annotation.Name} {_text.Of(annotation.Value)}");
+    }
+
+    private MethodInfo[] QuestionsFor(object part)
+    {
+        var type = part.GetType();
+        if (_questions.TryGetValue(type, out var known)) return known;
+
+        var methods = type.GetInterfaces().Where(IsOfModel).SelectMany(contract => contract.GetMethods());
+        return _questions[type] = [.. methods.Where(IsQuestion).OrderBy(NameOf, StringComparer.Ordinal)];
+    }
+}

@@ -1,0 +1,155 @@
+using System.Collections;
+using System.Globalization;
+using System.Linq.Expressions;
+using System.Reflection;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
+using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.EntityFrameworkCore.Storage.Json;
+using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
+
+namespace RaftAkka.Views.Models;
+
+/// <summary>
+/// Turns any value in a model into words with spaces between them. They depend on no culture, hash code or
+/// address.
+/// </summary>
+/// <param name="types">Hears of the types that are mentioned.</param>
+/// <param name="describePart">Describes a part of the model; returns null for other objects.</param>
+internal sealed class ValueText(TypeShapes types, Func<object, string?> describePart)
+{
+    // An expression may capture a service, which reaches much of the application.
+    private const int ObjectDepthMax = 5;
+
+    private readonly HashSet<object> _open = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<Expression, string> _expressions = [];
+    private int _objectDepth;
+
+    public ValueText()
+        : this(new TypeShapes(), _ => null)
+    {
+    }
+
+    public string Of(object? value)
+    {
+        if (value is null) return "null";
+        if (OfSimple(value) is { } simple) return simple;
+        if (!_open.Add(value)) return "cycle";
+
+        try
+        {
+            return describePart(value) ?? OfComposite(value);
+        }
+        catch (Exception e)
+        {
+            // An object of the application may refuse to be read.
+            return $"throws {e.GetType().Name}";
+        }
+        finally
+        {
+            _open.Remove(value);
+        }
+    }
+
+    /// <summary>A question that does not apply to its object may throw. That is an answer, too.</summary>
+    public string OfResult(Func<object?> ask)
+    {
+        try
+        {
+            return Of(ask());
+        }
+        catch (TargetInvocationException e)
+        {
+            return $"throws {e.InnerException?.GetType().Name}";
+        }
+    }
+
+    private static bool HasNoOrder(Type type) => type.IsAssignableTo(typeof(IDictionary))
+        || type.GetInterfaces().Any(contract => contract.IsGenericType
+            && contract.GetGenericTypeDefinition() is var open
+            && (open == typeof(ISet<>) || open == typeof(IReadOnlyDictionary<,>)));
+
+    // Other getters compute something, such as the time of day.
+    private static bool IsStored(PropertyInfo property) => property.GetIndexParameters() is []
+        && property.GetMethod is { IsPublic: true } && !property.PropertyType.IsByRefLike
+        && (property.CanWrite || TypeShapes.IsAutomatic(property));
+
+    private string? OfSimple(object value) => value switch
+    {
+        string text => $"\"{text}\"",
+        bool truth => truth ? "true" : "false",
+        byte[] bytes => $"0x{Convert.ToHexString(bytes)}",
+        DateTime or DateTimeOffset or DateOnly or TimeOnly =>
+            ((IFormattable)value).ToString("O", CultureInfo.InvariantCulture),
+        Enum member => $"{types.Mention(member.GetType())} {member:D}",
+        IFormattable number when TypeShapes.IsOfFramework(value.GetType()) =>
+            number.ToString(null, CultureInfo.InvariantCulture),
+        CultureInfo or Regex => $"\"{value}\"",
+        Type type => types.Mention(type),
+        MemberInfo member => types.Mention(member),
+        DbContext or IQueryable => "context",
+        _ => null,
+    };
+
+    private string OfComposite(object value) => value switch
+    {
+        Expression code => OfExpression(code),
+        CoreTypeMapping mapping => OfAll(
+            mapping.ClrType, (mapping as RelationalTypeMapping)?.StoreType, mapping.Converter,
+            mapping.Comparer, mapping.JsonValueReaderWriter, mapping.ElementTypeMapping),
+        ValueConverter converter => OfAll(
+            converter.ConvertToProviderExpression, converter.ConvertFromProviderExpression,
+            converter.ConvertsNulls),
+        ValueComparer comparer => OfAll(comparer.EqualsExpression, comparer.SnapshotExpression),
+        JsonValueReaderWriter json => Of(json.GetType()),
+        Delegate call => OfAll(call.Method, call.Target),
+        _ => OfObject(value),
+    };
+
+    private string OfAll(params object?[] values) => $"( {string.Join(' ', values.Select(Of))} )";
+
+    private string OfExpression(Expression code) => _expressions.TryGetValue(code, out var known)
+        ? known
+        : _expressions[code] = ExpressionText.Of(code, Of);
+
+    private string OfObject(object value)
+    {
+        if (_objectDepth == ObjectDepthMax) return TypeShapes.NameOf(value.GetType());
+
+        _objectDepth++;
+        try
+        {
+            return value is IEnumerable items ? OfItems(items) : OfMembers(value);
+        }
+        finally
+        {
+            _objectDepth--;
+        }
+    }
+
+    private string OfItems(IEnumerable items)
+    {
+        var texts = items.Cast<object?>().Select(Of).ToList();
+        if (HasNoOrder(items.GetType())) texts.Sort(StringComparer.Ordinal);
+        return $"[ {string.Join(' ', texts)} ]";
+    }
+
+    private string OfMembers(object value)
+    {
+        const BindingFlags Public = BindingFlags.Public | BindingFlags.Instance;
+        var type = value.GetType();
+        var isPair = type.IsGenericType && type.GetGenericTypeDefinition() == typeof(KeyValuePair<,>);
+        var properties = type.GetProperties(Public).Where(property => isPair || IsStored(property));
+
+        // These options get their resolver with their first use, and their list has no setter.
+        if (value is JsonSerializerOptions)
+            properties = properties.Where(one => one.Name != nameof(JsonSerializerOptions.TypeInfoResolver))
+                .Append(type.GetProperty(nameof(JsonSerializerOptions.Converters))!);
+
+        var members = properties.Select(one => $"{one.Name} {OfResult(() => one.GetValue(value))}")
+            .Concat(type.GetFields(Public).Select(one => $"{types.Mention(one)} {Of(one.GetValue(value))}"));
+        return $"{TypeShapes.NameOf(type)} {{ {string.Join(' ', members.Order(StringComparer.Ordinal))} }}";
+    }
+}
