@@ -20,6 +20,34 @@ public interface IViewHandler<in TContext>
     Task HandleAsync(EventEnvelope envelope, TContext rows, CancellationToken cancellationToken);
 }
 
+/// <summary>
+/// A handler that takes many events at once, so it can load their rows in one query. That makes a build
+/// several times as fast. It may also be an <see cref="IErasingViewHandler{TContext}"/>.
+/// </summary>
+/// <typeparam name="TContext">The view's tables.</typeparam>
+public interface IBatchViewHandler<in TContext> : IViewHandler<TContext>
+    where TContext : DbContext
+{
+    /// <summary>
+    /// Handles the next events. Their changes are saved when the task ends, and none of them if it fails. The
+    /// events of a failed call then come one at a time, so that the failure names one.
+    /// </summary>
+    /// <remarks>
+    /// Each copy divides the events differently, and the rows must not depend on that. A query does not find
+    /// rows that are added and not saved yet, so keep those beside the loaded ones.
+    /// </remarks>
+    /// <param name="envelopes">At least one event, in the journal's order. An id may have several.</param>
+    /// <param name="rows">Has the rows of all earlier calls. Use it only until the task ends.</param>
+    /// <param name="cancellationToken">Is canceled when the view gives up this handler.</param>
+    Task HandleBatchAsync(
+        IReadOnlyList<EventEnvelope> envelopes, TContext rows, CancellationToken cancellationToken);
+
+    /// <summary>Handles one event as a batch.</summary>
+    Task IViewHandler<TContext>.HandleAsync(
+        EventEnvelope envelope, TContext rows, CancellationToken cancellationToken) =>
+        HandleBatchAsync([envelope], rows, cancellationToken);
+}
+
 /// <summary>A handler that can remove an erased id. With any other, an erase builds the view again.</summary>
 /// <typeparam name="TContext">The view's tables.</typeparam>
 public interface IErasingViewHandler<in TContext> : IViewHandler<TContext>

@@ -89,6 +89,7 @@ public sealed class RaftViews : IExtension
             Contexts = contexts.NewWriter,
             NewHandler = () => NewHandler<TContext>(services, typeof(THandler)),
             CanErase = typeof(THandler).IsAssignableTo(typeof(IErasingViewHandler<TContext>)),
+            TakesBatches = typeof(THandler).IsAssignableTo(typeof(IBatchViewHandler<TContext>)),
         });
         if (!_started.TryAdd(name, view))
             throw new ArgumentException($"This actor system has started the view '{name}' already.");
@@ -129,7 +130,12 @@ public sealed class RaftViews : IExtension
             handler is IErasingViewHandler<TContext> erasing
                 ? (id, rows, token) => erasing.EraseAsync(id, (TContext)rows, token)
                 : null,
-            scope);
+            scope)
+        {
+            HandleBatchAsync = handler is IBatchViewHandler<TContext> batching
+                ? (envelopes, rows, token) => batching.HandleBatchAsync(envelopes, (TContext)rows, token)
+                : null,
+        };
     }
 
     private IEnumerable<string> Mistakes(string name, string directory, ViewOptions options)

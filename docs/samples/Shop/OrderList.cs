@@ -23,15 +23,22 @@ public sealed class OrderList(DbContextOptions<OrderList> options) : DbContext(o
         .Skip(page * size).Take(size).ToListAsync();
 }
 
-public sealed class OrderRows : IErasingViewHandler<OrderList>
+public sealed class OrderRows : IBatchViewHandler<OrderList>, IErasingViewHandler<OrderList>
 {
-    public async Task HandleAsync(EventEnvelope envelope, OrderList rows, CancellationToken token)
+    public async Task HandleBatchAsync(
+        IReadOnlyList<EventEnvelope> envelopes, OrderList rows, CancellationToken token)
     {
-        var (id, offset) = (envelope.PersistenceId, ((Sequence)envelope.Offset).Value);
-        if (envelope.Event is Placed placed)
-            rows.Add(new OrderRow { Id = id, Number = offset, Amount = placed.Amount });
-        else if (await rows.Orders.FindAsync([id], token) is { } order)
-            order.Status = envelope.Event is Paid ? "paid" : "expired";
+        var ids = envelopes.Select(envelope => envelope.PersistenceId).ToList();
+        var orders = await rows.Orders.Where(order => EF.Parameter(ids).Contains(order.Id))
+            .ToDictionaryAsync(order => order.Id, token);
+        foreach (var envelope in envelopes)
+        {
+            var (id, offset) = (envelope.PersistenceId, ((Sequence)envelope.Offset).Value);
+            if (envelope.Event is Placed placed)
+                rows.Add(orders[id] = new OrderRow { Id = id, Number = offset, Amount = placed.Amount });
+            else if (orders.TryGetValue(id, out var order))
+                order.Status = envelope.Event is Paid ? "paid" : "expired";
+        }
     }
 
     public Task EraseAsync(string id, OrderList rows, CancellationToken token) =>

@@ -1,4 +1,5 @@
 using System.Text;
+using Akka.Persistence.Query;
 using Microsoft.EntityFrameworkCore;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Views;
@@ -8,12 +9,13 @@ using RaftAkka.Views.Reading;
 namespace RaftAkka.Views.Following;
 
 /// <summary>
-/// One handler of a view, with its context and its connection. A batch is one transaction. Each event's
-/// changes are saved and then forgotten, so the rows do not depend on where a batch ends.
+/// One handler of a view, with its context and its connection. A batch is one transaction. Each call's
+/// changes are saved and then forgotten, so the rows do not depend on where a transaction ends.
 /// </summary>
 internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(plan, worker: 0)
 {
     private volatile Parts? _parts;
+    private ArraySegment<PendingEvent>? _together;
 
     protected override string AbandonedText =>
         "It can store nothing. Let handlers heed their CancellationToken.";
@@ -23,9 +25,19 @@ internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(pl
         EraseNotices.IsNotice(item.Record.Span) && item.Offset > file.Position.BegunAt
         && plan.Selection.ReadsId(item.ReadId());
 
+    /// <summary>Gives some events to the handler in one call. <see cref="Commit"/> ends that.</summary>
+    /// <param name="first">Has only the first event, which stands for the call.</param>
+    /// <param name="events">The events, without notices.</param>
+    public Task RunTogetherAsync(ProjectionBatch first, ArraySegment<PendingEvent> events)
+    {
+        _together = events;
+        return RunAsync(first);
+    }
+
     /// <summary>Stores a batch that has ended without a failure.</summary>
     public void Commit(PendingEvent last)
     {
+        _together = null;
         file.Commit(_parts!.Writer, file.Position.After(last.Offset, last.Record.Span));
         _parts.Rows.Database.UseTransaction(null);
     }
@@ -49,12 +61,18 @@ internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(pl
     {
         QuerySource.EnterHandler();
         var (rows, calls) = (_parts!.Rows, _parts.Calls);
-        if (!EraseNotices.IsNotice(pending.Record.Span))
+        if (_together is { } events)
         {
-            foreach (var envelope in PartsOf(pending))
-                if (plan.Types.Includes(envelope.Event))
-                    await ChangeAsync(() => calls.HandleAsync(envelope, rows, token), token)
-                        .ConfigureAwait(false);
+            List<EventEnvelope> envelopes = [.. events.SelectMany(EnvelopesOf)];
+            if (envelopes.Count > 0)
+                await ChangeAsync(() => calls.HandleBatchAsync!(envelopes, rows, token), token)
+                    .ConfigureAwait(false);
+        }
+        else if (!EraseNotices.IsNotice(pending.Record.Span))
+        {
+            foreach (var envelope in EnvelopesOf(pending))
+                await ChangeAsync(() => calls.HandleAsync(envelope, rows, token), token)
+                    .ConfigureAwait(false);
         }
         else if (MustErase(plan, file, pending))
         {
@@ -66,6 +84,9 @@ internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(pl
     }
 
     protected override void OnAbandoned() => _parts?.Writer.Fence();
+
+    private IEnumerable<EventEnvelope> EnvelopesOf(PendingEvent pending) =>
+        PartsOf(pending).Where(envelope => plan.Types.Includes(envelope.Event));
 
     private async Task ChangeAsync(Func<Task> change, CancellationToken token)
     {

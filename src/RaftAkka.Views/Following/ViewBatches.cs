@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using System.Text;
+using Akka.Event;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using RaftAkka.Persistence.Formats;
@@ -17,6 +18,7 @@ namespace RaftAkka.Views.Following;
 internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress progress) : IWatchedWorker
 {
     private readonly EventAttempts _attempts = new(plan);
+    private readonly BatchSize _size = new(plan.Limits);
     private RowWriter? _writer;
 
     // The event that has failed or run long, until the file is past it.
@@ -36,19 +38,11 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
             progress.OnPending(PendingEvents.TicksOf(EventFields.OfRecord(first.Span, out _), out _));
 
         _writer ??= new RowWriter(plan, file);
-        var batch = new ProjectionBatch(plan.Clock, events, events[^1].Offset);
-        var interruption =
-            await new HandlerWatch(plan, this, _writer, batch).RunAsync(stop).ConfigureAwait(false);
-        if (interruption is not null)
-        {
-            await RetireAsync().ConfigureAwait(false);
-            if (interruption is EventFailure failure) await BackOffAsync(failure, stop).ConfigureAwait(false);
-            return 0;
-        }
-
-        var end = batch.Offset;
-        var count = events.TakeWhile(next => next.Offset <= end).Count();
-        _writer.Commit(events[count - 1]);
+        var (chosen, isOneCall) = plan.TakesBatches ? _size.Choose(events) : (events, false);
+        var count = isOneCall
+            ? await HandleTogetherAsync(_writer, chosen, stop).ConfigureAwait(false)
+            : await HandleSinglyAsync(_writer, chosen, stop).ConfigureAwait(false);
+        if (count > 0) _writer.Commit(events[count - 1]);
         return count;
     }
 
@@ -87,6 +81,47 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
     {
         Show(running, status);
         return Task.FromResult<Interruption?>(null);
+    }
+
+    private async Task<int> HandleSinglyAsync(
+        RowWriter writer, ArraySegment<PendingEvent> events, CancellationToken stop)
+    {
+        var batch = new ProjectionBatch(plan.Clock, events, events[^1].Offset);
+        var interruption =
+            await new HandlerWatch(plan, this, writer, batch).RunAsync(stop).ConfigureAwait(false);
+        var end = batch.Offset;
+        if (interruption is null) return events.TakeWhile(next => next.Offset <= end).Count();
+
+        await RetireAsync().ConfigureAwait(false);
+        if (interruption is EventFailure failure)
+            await BackOffAsync(failure, stop).ConfigureAwait(false);
+        return 0;
+    }
+
+    // Nothing here names an event or counts as its attempt, because any event of the call may be the cause.
+    private async Task<int> HandleTogetherAsync(
+        RowWriter writer, ArraySegment<PendingEvent> events, CancellationToken stop)
+    {
+        var call = new ProjectionBatch(plan.Clock, events[..1], events[^1].Offset);
+        var start = plan.Clock.GetTimestamp();
+        var run = writer.RunTogetherAsync(call, events);
+        if (await plan.EndsWithinAsync(run, _size.TimeLimit, stop).ConfigureAwait(false)
+            && call.Failure is null)
+        {
+            _size.OnHandled(plan.Clock.GetElapsedTime(start));
+            return events.Count;
+        }
+
+        call.Close();
+        var outcome = call.Failure is { Error: var error }
+            ? $"has failed: {ProjectionText.Of(CauseOf(error)).TrimEnd('.')}"
+            : $"has not ended within {_size.TimeLimit:c}";
+        plan.Log.Warning(
+            "The view {0} handles the events from offset {1} to {2} one at a time, because their batch {3}.",
+            plan.Name, events[0].Offset, events[^1].Offset, outcome);
+        _size.OnFailed(events[^1]);
+        await RetireAsync().ConfigureAwait(false);
+        return 0;
     }
 
     private Task BackOffAsync(EventFailure failure, CancellationToken stop)

@@ -14,7 +14,15 @@ namespace RaftAkka.Views.Following;
 /// <param name="Scope">What to dispose after it.</param>
 internal sealed record HandlerCalls(
     Func<EventEnvelope, DbContext, CancellationToken, Task> HandleAsync,
-    Func<string, DbContext, CancellationToken, Task>? EraseAsync, IAsyncDisposable? Scope);
+    Func<string, DbContext, CancellationToken, Task>? EraseAsync, IAsyncDisposable? Scope)
+{
+    /// <summary>Handles several events; null if the handler cannot.</summary>
+    public Func<IReadOnlyList<EventEnvelope>, DbContext, CancellationToken, Task>? HandleBatchAsync
+    {
+        get;
+        init;
+    }
+}
 
 /// <summary>One view in one process.</summary>
 internal sealed record ViewPlan(string Name, HandlerLimits Limits, EventTypeFilter Types, ILoggingAdapter Log)
@@ -46,6 +54,8 @@ internal sealed record ViewPlan(string Name, HandlerLimits Limits, EventTypeFilt
     public required Func<HandlerCalls> NewHandler { get; init; }
 
     public required bool CanErase { get; init; }
+
+    public required bool TakesBatches { get; init; }
 
     // A copy that skipped an event would differ from one whose attempt has succeeded.
     public override string CureFor(PendingEvent stuck) =>
