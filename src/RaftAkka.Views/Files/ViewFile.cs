@@ -34,6 +34,7 @@ internal sealed class ViewFile : IDisposable
         Position = new ViewPosition(Read("Token"), Read("BegunAt"), Read("Offset"), Read("Hash"));
         IsBuilt = Read("IsBuilt") > 0;
         PurgedThrough = Read("PurgedThrough");
+        Orphans = new OrphanRows(_connection);
     }
 
     public string Path { get; }
@@ -52,6 +53,8 @@ internal sealed class ViewFile : IDisposable
     public long LogBytes => new FileInfo($"{Path}-wal") is { Exists: true } log ? log.Length : 0;
 
     public ViewPosition Position { get; private set; }
+
+    public OrphanRows Orphans { get; }
 
     /// <summary>Whether it has ever reached the journal's end.</summary>
     public bool IsBuilt { get; private set; }

@@ -38,6 +38,7 @@ internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(pl
     public void Commit(PendingEvent last)
     {
         _together = null;
+        if (file.Orphans.AreAllowed) OrphanRows.Forgive(_parts!.Writer.Connection);
         file.Commit(_parts!.Writer, file.Position.After(last.Offset, last.Record.Span));
         _parts.Rows.Database.UseTransaction(null);
     }
@@ -94,7 +95,10 @@ internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(pl
         token.ThrowIfCancellationRequested();
         var (writer, rows) = (_parts!.Writer, _parts.Rows);
         if (!writer.HasBegun)
+        {
             await rows.Database.UseTransactionAsync(writer.Begin(), token).ConfigureAwait(false);
+            if (file.Orphans.AreAllowed) OrphanRows.Defer(writer.Connection);
+        }
 
         await change().ConfigureAwait(false);
         await rows.SaveChangesAsync(token).ConfigureAwait(false);

@@ -26,6 +26,9 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
 
     public bool IsStuck => _stuckAt is not null;
 
+    /// <summary>Why only a new build gets past an event; null while this file can continue.</summary>
+    public string? Fault { get; private set; }
+
     /// <summary>Handles the first of some events, and as many more as one batch takes.</summary>
     /// <returns>Their number; 0 if the caller has to read them again.</returns>
     public async Task<int> TakeAsync(ArraySegment<PendingEvent> events, CancellationToken stop)
@@ -93,7 +96,7 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
         if (interruption is null) return events.TakeWhile(next => next.Offset <= end).Count();
 
         await RetireAsync().ConfigureAwait(false);
-        if (interruption is EventFailure failure)
+        if (interruption is EventFailure failure && !await PassesAsync(failure, stop).ConfigureAwait(false))
             await BackOffAsync(failure, stop).ConfigureAwait(false);
         return 0;
     }
@@ -122,6 +125,18 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
         _size.OnFailed(events[^1]);
         await RetireAsync().ConfigureAwait(false);
         return 0;
+    }
+
+    // A built file does not take orphans itself, so that its rows stay those of a new build.
+    private async Task<bool> PassesAsync(EventFailure failure, CancellationToken stop)
+    {
+        if (file.Orphans.AreAllowed || !MissingParents.IsViolation(failure.Error)
+            || !await MissingParents.AreExpectedAsync(plan, stop).ConfigureAwait(false))
+            return false;
+
+        if (file.IsBuilt) Fault = $"{failure.Event} violates a foreign key, whose parent may be erased";
+        else file.Orphans.Allow();
+        return true;
     }
 
     private Task BackOffAsync(EventFailure failure, CancellationToken stop)

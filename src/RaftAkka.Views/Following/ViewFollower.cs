@@ -18,6 +18,9 @@ internal sealed class ViewFollower(
     // No poll ends at an erase or a purge.
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
 
+    // The time for the waiting queries to open a file that an erase has outdated already.
+    private static readonly TimeSpan LastQueriesTime = TimeSpan.FromSeconds(1);
+
     private readonly ViewBatches _batches = new(plan, file, progress);
     private readonly FileBounds _bounds = new(file, plan.Disk);
     private long _reached = file.Position.Offset;
@@ -30,6 +33,15 @@ internal sealed class ViewFollower(
     /// <summary>Is called after each page that the file has taken.</summary>
     public required Action OnProgress { get; init; }
 
+    /// <summary>
+    /// Whether an erase has ended the former file. If each erase ended this build too, frequent erases would
+    /// let no build end. So it first answers the queries that began before the next erase.
+    /// </summary>
+    public required bool FollowsErase { get; init; }
+
+    /// <summary>Whether the file is invalid because the handler cannot erase.</summary>
+    public bool HasMetErase { get; private set; }
+
     /// <summary>After an exception, a further call continues.</summary>
     /// <returns>Why the file is invalid.</returns>
     public async Task<string> RunAsync(CancellationToken stop)
@@ -40,11 +52,24 @@ internal sealed class ViewFollower(
             {
                 if (!File.Exists(file.Path)) return "it is gone";
                 if (gate.IsDamaged) return "a query has found it damaged";
+                if (_batches.Fault is { } violation) return violation;
 
                 var page = await ReadAsync(stop).ConfigureAwait(false);
                 var items = Page.ReadItems(page.Items)
                     .Select(item => new PendingEvent(item.Position, item.Bytes)).ToArray();
-                if (FaultOf(page, items) is { } fault) return fault;
+                if (FaultOf(page) is { } fault) return fault;
+
+                var erase = plan.CanErase
+                    ? -1
+                    : Array.FindIndex(items, item => RowWriter.MustErase(plan, file, item));
+                if (erase >= 0)
+                {
+                    HasMetErase = file.IsBuilt || !FollowsErase
+                        || await EndBuildAsync(items[..erase], items[erase], stop).ConfigureAwait(false);
+                    if (HasMetErase) return "an id was erased, and its handler is no IErasingViewHandler";
+
+                    continue;
+                }
 
                 _isChecked = true;
                 OnValidPage();
@@ -83,14 +108,12 @@ internal sealed class ViewFollower(
         return page;
     }
 
-    private string? FaultOf(ViewPage page, PendingEvent[] items) => page.Verdict switch
+    private static string? FaultOf(ViewPage page) => page.Verdict switch
     {
         FileVerdict.OtherToken =>
             "it is of another journal, or from before a restore, a recovery, an import or the view's removal",
         FileVerdict.OtherEvents => "it has events that the journal does not have",
         FileVerdict.MissedErase => "it has missed an erase that is purged now",
-        _ when !plan.CanErase && items.Any(item => RowWriter.MustErase(plan, file, item)) =>
-            "an id was erased, and its handler is no IErasingViewHandler",
         _ => null,
     };
 
@@ -111,12 +134,28 @@ internal sealed class ViewFollower(
         return true;
     }
 
+    // Such a query may see some events of an id that was erased while it waited, and lack the others.
+    private async Task<bool> EndBuildAsync(PendingEvent[] items, PendingEvent erase, CancellationToken stop)
+    {
+        if (!await TakeAsync(items, stop).ConfigureAwait(false)) return false;
+
+        progress.OnAnswer(lastOffset: erase.Offset - 1);
+        Reach(erase.Offset - 1);
+        await plan.DelayAsync(LastQueriesTime, stop).ConfigureAwait(false);
+        return true;
+    }
+
     private void Reach(long offset)
     {
         _reached = offset;
         _batches.OnReached(offset);
         if (!file.IsBuilt && offset >= progress.LastOffset)
         {
+            foreach (var (table, count) in file.Orphans.Remove())
+                plan.Log.Warning(
+                    "The view {0} has {1} rows in {2} whose parent row is missing, perhaps after an erase. "
+                    + "It has deleted them, or cleared their optional foreign key.",
+                    plan.Name, count, table);
             file.MarkBuilt();
             plan.Log.Info("The view {0} is built, up to offset {1}.", plan.Name, offset);
         }

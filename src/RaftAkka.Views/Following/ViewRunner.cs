@@ -22,6 +22,7 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
     private ViewFile? _file;
     private ViewFollower? _follower;
     private bool _mayReuseFile = true;
+    private bool _followsErase;
     private int _errors;
 
     /// <summary>
@@ -54,7 +55,9 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
             try
             {
                 _follower ??= await StartFileAsync(stop).ConfigureAwait(false);
-                Discard(await _follower.RunAsync(stop).ConfigureAwait(false));
+                var fault = await _follower.RunAsync(stop).ConfigureAwait(false);
+                _followsErase = _follower.HasMetErase;
+                Discard(fault);
             }
             catch (Exception e) when (!stop.IsCancellationRequested)
             {
@@ -92,6 +95,7 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         {
             OnValidPage = () => _allowsDeletes.TrySetResult(),
             OnProgress = () => _errors = 0,
+            FollowsErase = _followsErase,
         };
     }
 
@@ -146,7 +150,11 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         // A purge must know of the copy before it has any rows.
         progress.OnPurged(through: 0);
         await _reporter.SendAsync(stop).ConfigureAwait(false);
+
+        // The queries that wait now need no later offset, so no further erase can keep them waiting.
+        gate.BeforeRead();
         var start = await ViewRegistration.BeginAsync(plan, hold, stop).ConfigureAwait(false);
+        gate.AfterRead(start.BegunAt);
         _allowsDeletes.TrySetResult();
         progress.OnAnswer(start.BegunAt);
 
