@@ -17,6 +17,9 @@ const string Usage = """
       fill MB DIRECTORY         only fills those two clusters, for a later 'size' in the same directory
       projection [SECONDS]      1, 4 and 16 workers at the full write rate (default: 20 s each)
       views [EVENTS]            a view's build, delay and pages, beside EF Core alone (default: 50000)
+      view-build [EVENTS] [PAIRS]
+                                the manual's view in batches, and event by event (default: 100000, 5)
+      view-index [ROWS] [PAIRS] a start with an added index, beside CREATE INDEX (default: 1000000, 5)
       view-memory [EVENTS]      the application's memory during the build of a view (default: 10000000)
       sharding [SECONDS] [SEED] Akka.Cluster.Sharding under kills and partitions (default: 600 s)
       shop [SECONDS] [SEED]     the sample Shop under kills, pauses and partitions (default: 600 s)
@@ -52,6 +55,12 @@ switch (args)
         return await ProjectionRun.RunAsync(TimeSpan.FromSeconds(duration));
     case ["views", ..] when args.Length <= 2 && Number(1, 50_000) is >= 5 and var events:
         return await ViewRun.RunAsync(events, measuresMemory: false);
+    case ["view-build", ..] when args.Length <= 3
+        && (Number(1, 100_000), Number(2, 5)) is ( > 1 and var events, > 0 and var pairs):
+        return await ViewBuildRun.RunBuildsAsync(events, pairs);
+    case ["view-index", ..] when args.Length <= 3
+        && (Number(1, 1_000_000), Number(2, 5)) is ( > 0 and var rows, > 0 and var pairs):
+        return await ViewBuildRun.RunIndexesAsync(rows, pairs);
     case ["view-memory", ..] when args.Length <= 2 && Number(1, 10_000_000) is >= 100 and var events:
         return await ViewRun.RunAsync(events, measuresMemory: true);
     case ["sharding", ..]
