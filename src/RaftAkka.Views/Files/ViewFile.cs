@@ -116,8 +116,36 @@ internal sealed class ViewFile : IDisposable
         Position = position;
     }
 
-    /// <summary>Compares the file's indexes with those of a model.</summary>
-    public IndexChange ChangeTo(IReadOnlyList<ViewIndex> indexes) => new(_connection, indexes);
+    /// <summary>Gives the file a model's indexes. It announces the names of those that change.</summary>
+    /// <returns>Why the rows do not suit them; null if the file has them now.</returns>
+    /// <exception cref="IOException">They would take the disk's reserve.</exception>
+    public string? ChangeIndexes(
+        IReadOnlyList<ViewIndex> indexes, ViewDisk disk, Action<string> announce, CancellationToken stop)
+    {
+        var change = new IndexChange(_connection, indexes);
+        if (change.Names.Count == 0) return null;
+
+        // An index is in the sorter's temporary files, in the write-ahead log, and then in the file.
+        var growth = disk.Measure().TemporaryBytes / (disk.HasTemporaryFiles ? 3 : 2);
+        var pagesMax = Pragma("max_page_count");
+        announce(string.Join(", ", change.Names));
+        try
+        {
+            _connection.Run($"PRAGMA max_page_count = {Math.Min((Bytes + growth) / PageBytes, pagesMax)}");
+            return change.Apply(stop);
+        }
+        catch (SqliteException e) when (e.SqliteErrorCode == SQLitePCL.raw.SQLITE_FULL)
+        {
+            throw new IOException(
+                $"The disk has no space for its new indexes, which may take {growth / MiB} MiB beyond the "
+                + "reserve. Its rows are kept. Give the disk more space", e);
+        }
+        finally
+        {
+            _connection.Run($"PRAGMA max_page_count = {pagesMax}");
+            TryEmptyLog(ReaderWait);
+        }
+    }
 
     public void MarkBuilt()
     {

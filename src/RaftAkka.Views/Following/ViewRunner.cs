@@ -88,7 +88,8 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         }
 
         var folder = _reporter.Folder ??= new ViewFolder(plan.Folder);
-        _file = TryOpen(folder, stop) ?? await CreateAsync(folder, stop).ConfigureAwait(false);
+        await OwnThread.RunAsync(() => _file = TryOpen(folder, stop)).ConfigureAwait(false);
+        _file ??= await CreateAsync(folder, stop).ConfigureAwait(false);
         progress.Restart(_file.Position.Offset);
         var cleaner = new FolderCleaner(plan, folder, _file, progress) { Dropped = _dropped };
         return new ViewFollower(plan, cleaner, _file, gate, progress)
@@ -123,11 +124,7 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         var isKept = false;
         try
         {
-            var change = file.ChangeTo(plan.Layout.Indexes);
-            var names = string.Join(", ", change.Names);
-            if (names.Length > 0) plan.Log.Info("The view {0} changes the indexes {1}.", plan.Name, names);
-
-            var obstacle = change.Apply(stop)?.TrimEnd('.');
+            var obstacle = file.ChangeIndexes(plan.Layout.Indexes, plan.Disk, Announce, stop)?.TrimEnd('.');
             if (obstacle is not null)
                 plan.Log.Warning("The view {0} cannot continue {1}: {2}.", plan.Name, file.Path, obstacle);
             isKept = obstacle is null;
@@ -137,6 +134,9 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         {
             if (!isKept) file.Dispose();
         }
+
+        void Announce(string names) =>
+            plan.Log.Info("The view {0} changes the indexes {1}.", plan.Name, names);
     }
 
     private async Task<ViewFile> CreateAsync(ViewFolder folder, CancellationToken stop)
