@@ -4,17 +4,12 @@ using RaftAkka.Client;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
-using RaftAkka.Persistence.Reminders;
-using RaftAkka.Persistence.Snapshots;
 
 namespace RaftAkka.Persistence.Calls;
 
 /// <summary>Sends the steps of an erase.</summary>
 internal static class EraseCalls
 {
-    // So many fit a command, even with the longest names.
-    private const int CancelsMax = 500;
-
     /// <returns>The result of the first step; null if there was nothing to erase.</returns>
     public static async Task<EraseContinues?> EraseAsync(
         this JournalClient client, byte[] id, CancellationToken token)
@@ -22,7 +17,7 @@ internal static class EraseCalls
         // The client may remember rules that a restore has taken back, so an erase always asks.
         if (!await client.AdoptRulesAsync(token).ConfigureAwait(false))
             await RequireNoTotalAsync(client, id, token).ConfigureAwait(false);
-        await CancelRemindersAsync(client, id, token).ConfigureAwait(false);
+        await new ErasedReminders(client, id).CancelAsync(token).ConfigureAwait(false);
         var reply = await client.ExecuteAsync(new EraseId(id), token).ConfigureAwait(false);
         if (reply is not EraseContinues first) return null;
 
@@ -104,33 +99,5 @@ internal static class EraseCalls
             byte[] afterLast = [.. pairs[^1].Key, 0];
             query = query with { From = afterLast };
         }
-    }
-
-    // The servers find the reminders that the id's writes have scheduled. Others name it as their recipient.
-    private static async Task CancelRemindersAsync(JournalClient client, byte[] id, CancellationToken token)
-    {
-        if (id.Length > JournalLimits.ReminderNameBytesMax) return;
-
-        var prefix = new StoredReminder(Encoding.UTF8.GetString(id), Key: "").Name();
-        var pending = client.ListRemindersAsync(prefix, long.MaxValue, token);
-        await foreach (var some in pending.Chunk(CancelsMax).ConfigureAwait(false))
-        {
-            // Otherwise the recipient may only share its name with a mistyped id.
-            if (!await HasStoredAsync(client, id, token).ConfigureAwait(false)) return;
-
-            var cancels =
-                some.Select(one => new ReminderEdit(ReminderAction.Cancel, new(one.Recipient, one.Key)));
-            var command = new ChangeReminders(ReminderEdit.Encode(cancels));
-            await client.ExecuteAsync(command, token).ConfigureAwait(false);
-        }
-    }
-
-    // Whether the id has a snapshot, or has ever had events.
-    private static async Task<bool> HasStoredAsync(JournalClient client, byte[] id, CancellationToken token)
-    {
-        var snapshot = new FindSnapshot(id, new SnapshotRange(From: 0, To: long.MaxValue));
-        return (await client.ReadAsync(Source.Id, id, 0, 0, token).ConfigureAwait(false)).Head > 0
-            || (await client.GapsAsync(token, id).ConfigureAwait(false)).ErasedAt > 0
-            || (await client.QueryAsync(snapshot, token).ConfigureAwait(false)).Header is not null;
     }
 }
