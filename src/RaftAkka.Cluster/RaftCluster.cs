@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using RaftAkka.Client;
+using RaftAkka.Cluster.Erasing;
 using RaftAkka.Cluster.Formation;
 using RaftAkka.Cluster.Groups;
 using RaftAkka.Cluster.Reminders;
@@ -65,6 +66,7 @@ public sealed class RaftCluster : IExtension
         IsServer = plan.IsEmbedded || plan.IsListed;
         var departure = RaftFormation.Get(system).Departure;
         if (IsServer) runtime.OnStop(StopSteps.AwaitStoppingNodes, departure.WaitForOthersAsync);
+        EraseRelay.Start(system, JournalConnection.Of(system, RaftPersistence.JournalPluginId).Erases);
         RaftReminders.Get(system);
     }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Wire;
@@ -26,7 +27,7 @@ public sealed class JournalPolicy : IKeyPolicy
             using var copy = Packer.CopyOf(request);
             return RequestDecoder.Decode(copy.WrittenMemory) switch
             {
-                PingJournal or ProbeWrite or AdoptRules => prefixes.Count > 0,
+                PingJournal or ProbeWrite or AdoptRules or PollErases => prefixes.Count > 0,
                 ChangeReminders change => CoversRecipients(prefixes, change.Edits.Span),
                 WriteWithReminders write =>
                     Covers(prefixes, write.Id.Span) && CoversRecipients(prefixes, write.Edits.Span),

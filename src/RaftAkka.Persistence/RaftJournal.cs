@@ -37,9 +37,14 @@ public sealed class RaftJournal : AsyncWriteJournal
         _replays.ReplayAsync(persistenceId, fromSequenceNr, toSequenceNr, max, recoveryCallback);
 
     /// <inheritdoc/>
-    public override Task<long> ReadHighestSequenceNrAsync(
-        string persistenceId, long fromSequenceNr, CancellationToken cancellationToken) =>
-        _replays.ReadHighestAsync(persistenceId, fromSequenceNr, cancellationToken);
+    public override async Task<long> ReadHighestSequenceNrAsync(
+        string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
+    {
+        var highest = await _replays.ReadHighestAsync(persistenceId, fromSequenceNr, cancellationToken)
+            .ConfigureAwait(false);
+        await _connection.Erases.AddAsync(persistenceId, ActorHistory.Current).ConfigureAwait(false);
+        return highest;
+    }
 
     /// <inheritdoc/>
     public override Task<PersistenceHealthCheckResult> CheckHealthAsync(

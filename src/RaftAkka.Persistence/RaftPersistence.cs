@@ -70,8 +70,9 @@ public sealed class RaftPersistence : IExtension
     }
 
     /// <summary>
-    /// Removes a persistence id with its events, tags, snapshots and highest sequence number. Stop its actor
-    /// first: the next write of a running one fails. The bytes stay on disk until <see cref="PurgeAsync"/>.
+    /// Removes a persistence id with its events, tags, snapshots and highest sequence number. A sharded
+    /// entity with that id restarts without them. Stop any other actor first: its next write would fail. The
+    /// bytes stay on disk until <see cref="PurgeAsync"/>.
     /// </summary>
     /// <returns>Whether the id existed.</returns>
     /// <exception cref="RaftClientException">The erase is not finished. Call again.</exception>
@@ -81,9 +82,11 @@ public sealed class RaftPersistence : IExtension
     {
         ArgumentNullException.ThrowIfNull(persistenceId);
         var id = Packer.Name(persistenceId, "persistence id", JournalLimits.IdBytesMax);
-        var journal = JournalConnection.Of(_system, journalPluginId).Client;
-        return await journal.EraseAsync(
-            id, cancellationToken).ConfigureAwait(false) is { HasRemovedId: true };
+        var connection = JournalConnection.Of(_system, journalPluginId);
+        var first = await connection.Client.EraseAsync(id, cancellationToken).ConfigureAwait(false);
+        await connection.Erases.RestartEverywhereAsync(persistenceId, cancellationToken)
+            .ConfigureAwait(false);
+        return first is { HasRemovedId: true };
     }
 
     /// <summary>

@@ -88,7 +88,8 @@ public sealed partial class FolderTests
             Data             :
             """,
         ["RaftAkka.Cluster"] = """
-            .           : Lifetime Formation Groups Reminders
+            .           : Lifetime Formation Groups Reminders Erasing
+            Erasing     :
             Lifetime    : Formation Rollout
             Formation   : HandOver
             HandOver    :
@@ -113,9 +114,10 @@ public sealed partial class FolderTests
             Configuration :
             """,
         ["RaftAkka.Persistence"] = """
-            .           : Connections Moving Queries Calls Wire Reminders Formats Mending
+            .           : Connections Moving Queries Calls Wire Erasing Reminders Formats Mending
             Handling    : Calls Views Projections Formats
-            Connections : Calls Storage Wire Views Formats
+            Connections : Entities Calls Storage Wire Views Formats
+            Entities    : Calls Erasing
             Moving      : Calls Copying Views Projections Reminders Events Formats
             Queries     : Calls Wire Projections Events Formats
             Calls       : Wire Copying Erasing Views Projections Reminders Snapshots Events Formats Json Mending

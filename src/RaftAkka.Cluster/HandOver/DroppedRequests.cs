@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using RaftAkka.Persistence.Entities;
 
 namespace RaftAkka.Cluster.HandOver;
 

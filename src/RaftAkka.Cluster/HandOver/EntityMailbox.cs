@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Dispatch.MessageQueues;
+using RaftAkka.Persistence.Entities;
 using AkkaSettings = Akka.Actor.Settings;
 
 namespace RaftAkka.Cluster.HandOver;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Dispatch.MessageQueues;
 using Akka.Event;
+using RaftAkka.Persistence.Entities;
 
 namespace RaftAkka.Cluster.HandOver;
 
@@ -25,19 +26,11 @@ internal sealed class EntityQueue(ActorRefWithCell entity) : UnboundedDequeMessa
         if (envelope.Message is not (PoisonPill or StopInTurn)) return true;
 
         // The mailbox then ends this run, and begins another one if there are further messages.
-        if (entity.Underlying is ActorCell cell && IsStashed(cell, envelope.Sender)) return false;
+        var stop = new Envelope(StopInTurn.Instance, envelope.Sender);
+        if (entity.Underlying is ActorCell cell && StashProbe.IsStashed(cell, stop)) return false;
 
         envelope = new Envelope(PoisonPill.Instance, envelope.Sender);
         return true;
-    }
-
-    private static bool IsStashed(ActorCell cell, IActorRef sender)
-    {
-        var isReceived = false;
-        cell.BecomeStacked(_ => isReceived = true);
-        cell.Invoke(new Envelope(StopInTurn.Instance, sender));
-        cell.UnbecomeStacked();
-        return !isReceived;
     }
 
     private sealed class StopInTurn : IDeadLetterSuppression

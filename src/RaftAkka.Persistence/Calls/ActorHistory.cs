@@ -64,6 +64,9 @@ internal sealed class ActorHistory(string id)
     /// </summary>
     public bool IsFirstRecovery { get; private init; }
 
+    /// <summary>The actor; null until it asks the journal for its events.</summary>
+    public IActorRef? Actor { get; private set; }
+
     /// <summary>A snapshot with a later time is another writer's.</summary>
     public long SnapshotTicks { get; private set; } = DateTimeOffset.UtcNow.Ticks;
 
@@ -98,6 +101,7 @@ internal sealed class ActorHistory(string id)
             if (!Loading.Remove(actor, out history) || history._id != name) history = new(name);
             else history._snapshot = recovery.FromSequenceNr - 1;
             history._recoveredSnapshot = recovery.FromSequenceNr - 1;
+            history.Actor = actor;
             ByActor.AddOrUpdate(actor, history);
         }
 
@@ -111,6 +115,9 @@ internal sealed class ActorHistory(string id)
             Caller.Value = null;
         }
     }
+
+    /// <summary>The history of the actor whose message a plugin is handling.</summary>
+    public static ActorHistory? Current => Caller.Value;
 
     /// <summary>The history of the actor whose request this is; null for other requests.</summary>
     public static ActorHistory? Of(JournalClient journal, ReadOnlySpan<byte> id) =>

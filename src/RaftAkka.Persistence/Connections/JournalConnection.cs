@@ -9,6 +9,7 @@ using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Entities;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Persistence.Wire;
@@ -39,6 +40,9 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     public IRaftServer? Server => Start().Host.Server;
 
     public SkippedSnapshots Skipped { get; } = new();
+
+    public EraseWatch Erases =>
+        LazyInitializer.EnsureInitialized(ref field, () => new EraseWatch(application, () => Client));
 
     /// <summary>Whether the settings say where the journal is.</summary>
     public bool IsConfigured => _started is not null || GroupPlan.IsSet(Settings.GetConfig(plugin));

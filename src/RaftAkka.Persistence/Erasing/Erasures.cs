@@ -17,7 +17,7 @@ namespace RaftAkka.Persistence.Erasing;
 internal sealed class Erasures(
     IStateWriter state, Counters counters, IdTable ids, EventCommands events, Polls polls,
     SnapshotCommands snapshots, ReminderTable reminders, ProjectionTable projections, KeptEvents kept,
-    EraseNotices notices)
+    EraseNotices notices, ErasePolls erasePolls)
 {
     private const int KeysMax = JournalLimits.DeleteKeysMax;
 
@@ -85,6 +85,7 @@ internal sealed class Erasures(
         {
             EraseMarks.Put(state, name, ++counters.LastOffset);
             notices.Add(name, counters.LastOffset);
+            erasePolls.OnErased(name, counters.LastOffset);
             kept.BeginErasing(name, counters.LastOffset);
         }
 

@@ -1,4 +1,5 @@
 using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
@@ -33,6 +34,7 @@ public sealed class JournalMachine :
 {
     private readonly Polls _polls = new();
     private readonly ReminderPolls _reminderPolls = new(AnswerCodec.Encode);
+    private readonly ErasePolls _erasePolls = new(AnswerCodec.Encode);
     private JournalState? _state;
 
     /// <inheritdoc/>
@@ -56,7 +58,7 @@ public sealed class JournalMachine :
     public void Open(IStateWriter state)
     {
         ArgumentNullException.ThrowIfNull(state);
-        _state = new JournalState(state, _polls, _reminderPolls);
+        _state = new JournalState(state, _polls, _reminderPolls, _erasePolls);
     }
 
     /// <inheritdoc/>
@@ -157,6 +159,8 @@ public sealed class JournalMachine :
         {
             case PollReminders poll:
                 return _reminderPolls.Begin(poll, wake);
+            case PollErases poll:
+                return _erasePolls.Begin(poll, wake);
             case PollSlices poll:
                 var worker = new SlicePoll(poll, () => _state?.ProjectionTable, AnswerCodec.Encode);
                 return _polls.Begin(worker.Query, worker, wake);

@@ -31,7 +31,7 @@ internal sealed class JournalState
     private readonly ViewCommands _views;
     private readonly ViewPairs _viewPairs;
 
-    public JournalState(IStateWriter state, Polls polls, ReminderPolls reminderPolls)
+    public JournalState(IStateWriter state, Polls polls, ReminderPolls reminderPolls, ErasePolls erasePolls)
     {
         _state = state;
         _polls = polls;
@@ -53,12 +53,13 @@ internal sealed class JournalState
         _viewPairs = new ViewPairs(state, Counters, _importLock, holds, _kept);
         _erasures = new Erasures(
             state, Counters, ids, _events, polls, _snapshots, _reminderTable, ProjectionTable, _kept,
-            notices);
+            notices, erasePolls);
         _import = new ImportCommands(state, Counters, _importLock, ids, _events, polls, ProjectionTable);
 
         ProjectionTable.Load();
         polls.OnOpened(Counters);
         reminderPolls.OnOpened(state);
+        erasePolls.OnOpened(Counters);
     }
 
     public Counters Counters { get; }

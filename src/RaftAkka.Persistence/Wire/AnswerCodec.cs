@@ -1,3 +1,4 @@
+using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
@@ -26,6 +27,7 @@ internal static class AnswerCodec
             JournalQuery<PairPage> => new PairPage(bytes),
             JournalQuery<List<StoredReminder>> => StoredReminder.ReadAll(bytes.Span),
             PollReminders => new QueueStart(ReplyFrame.Decode(bytes).N1),
+            PollErases => DecodeEraseNews(bytes.Span),
             ReadView => DecodeViewPage(bytes),
             FindDeleted => DecodeSearch(bytes),
             PingJournal => bytes.IsEmpty,
@@ -106,6 +108,25 @@ internal static class AnswerCodec
         using var fields = new Packer();
         var (id, after, counted) = search.Place;
         return fields.Number((long)search.Outcome).Bytes(id.Span).Number(after).Number(counted).ToArray();
+    }
+
+    public static byte[] Encode(EraseNews news)
+    {
+        using var fields = new Packer();
+        fields.Number(news.LastOffset).Number(news.Fingerprints is null ? 0 : 1);
+        foreach (var fingerprint in news.Fingerprints ?? []) fields.Number(fingerprint);
+        return fields.ToArray();
+    }
+
+    private static EraseNews DecodeEraseNews(ReadOnlySpan<byte> bytes)
+    {
+        var fields = new Unpacker(bytes);
+        var lastOffset = fields.Number();
+        if (fields.Number(1) == 0) return new EraseNews(lastOffset, Fingerprints: null);
+
+        var fingerprints = new List<ushort>();
+        while (fields.HasMore) fingerprints.Add((ushort)fields.Number(ushort.MaxValue));
+        return new EraseNews(lastOffset, fingerprints);
     }
 
     private static DeletedSearch DecodeSearch(ReadOnlyMemory<byte> bytes)

@@ -35,6 +35,7 @@ internal static class RequestDecoder
             new DeleteEvents(frame.Name, To: frame.N2) { KnownOffset = Known(frame.N3) },
         FrameKind.Advance => new AdvanceId(frame.Name, To: frame.N2),
         FrameKind.Erase => frame.N1 == 0 ? new EraseId(frame.Name) : new ContinueErasing(frame.Name),
+        FrameKind.PollErases => new PollErases(After: frame.N1),
         FrameKind.Read => OfRead(frame) with { KnownOffset = Known(frame.N3) },
         FrameKind.Poll => new PollPage(frame.Source, frame.Name, After: frame.N1),
         FrameKind.Rewind => new Rewind(frame.Source, frame.Name, From: frame.N2, Count: frame.N1),

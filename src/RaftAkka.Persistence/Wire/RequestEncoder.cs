@@ -42,6 +42,7 @@ internal static class RequestEncoder
         AdvanceId advance => OfId(FrameKind.Advance, advance.Id) with { N2 = advance.To },
         EraseId erase => OfId(FrameKind.Erase, erase.Id),
         ContinueErasing step => OfId(FrameKind.Erase, step.PermittedId) with { N1 = 1 },
+        PollErases poll => OfId(FrameKind.PollErases, default) with { N1 = poll.After },
         ReadPage read => OfRead(read),
         PollPage poll => new(FrameKind.Poll, poll.Source, poll.Name) { N1 = poll.After },
         Rewind rewind =>

@@ -47,6 +47,7 @@ internal enum FrameKind
     SkipEvent = 49,
     FindOldestReminder = 50,
     StoreSnapshotAhead = 51,
+    PollErases = 52,
 
     RegisterView = 64,
     EndSearch = 65,
@@ -98,7 +99,8 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
     /// <summary>Whether bytes claim to be a query that the machine answers from memory.</summary>
     public static bool IsFromMemory(ReadOnlySpan<byte> bytes) =>
         bytes is [Mark, _, var kind, ..] && (FrameKind)kind
-            is FrameKind.Poll or FrameKind.Ping or FrameKind.PollReminders or FrameKind.PollSlices;
+            is FrameKind.Poll or FrameKind.Ping or FrameKind.PollReminders or FrameKind.PollSlices
+                or FrameKind.PollErases;
 
     /// <summary>The feature level of a request; 0 for other bytes.</summary>
     public static byte FeatureLevelOf(ReadOnlySpan<byte> bytes) =>

@@ -97,6 +97,7 @@ public sealed class RequestBytesTests
         (new StoreSnapshotAhead(new(N, SequenceNr: 2, Ticks: 4, Data) { Chunks = 1, Upload = 5 }, known: 6),
             "4A03 3300 016E 0102000405 06 DD"),
         (new SkipEvent(N, Offset: 2), "4A03 3102 016E 0002000000"),
+        (new PollErases(After: 1), "4A03 3400 00 0100000000"),
         (new FindOldestReminder(N, Before: 1), "4A03 3200 016E 0100000000"),
         (new ChangeReminders(UnlessExists),
             "4A03 0A00 00 0000000000 11 050000 0172 016B 00 000000000000 020100"),

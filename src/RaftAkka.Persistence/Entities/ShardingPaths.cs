@@ -1,7 +1,7 @@
 using Akka.Actor;
 using AkkaSettings = Akka.Actor.Settings;
 
-namespace RaftAkka.Cluster.HandOver;
+namespace RaftAkka.Persistence.Entities;
 
 /// <summary>Recognizes the actors of Cluster Sharding: <c>/system/sharding/REGION/SHARD/ENTITY</c>.</summary>
 internal sealed class ShardingPaths(AkkaSettings settings)
@@ -15,6 +15,14 @@ internal sealed class ShardingPaths(AkkaSettings settings)
     public bool IsRegion(ActorPath path) => path.Depth == RegionDepth && IsBelowGuardian(path);
 
     public bool IsEntity(ActorPath path) => path.Depth == EntityDepth && IsBelowGuardian(path);
+
+    /// <summary>
+    /// Whether an actor is an entity, or below one, as behind a <c>BackoffSupervisor</c>. The coordinator and
+    /// the stores of remembered entities have such paths, too, but are Akka's own.
+    /// </summary>
+    public bool IsWithinEntity(ActorCell actor) =>
+        actor.Self.Path.Depth >= EntityDepth && IsBelowGuardian(actor.Self.Path)
+        && actor.Props.Type.Namespace?.StartsWith("Akka.Cluster.Sharding", StringComparison.Ordinal) != true;
 
     private bool IsBelowGuardian(ActorPath path) =>
         path.Elements is ["system", var name, ..] && name == _guardian;

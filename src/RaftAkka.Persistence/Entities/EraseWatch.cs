@@ -1,0 +1,166 @@
+using System.Diagnostics;
+using System.Text;
+using Akka.Actor;
+using Akka.Event;
+using RaftAkka.Client;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Erasing;
+
+namespace RaftAkka.Persistence.Entities;
+
+/// <summary>
+/// Restarts the sharded entities of this node whose ids are erased. While it has entities, one long poll
+/// tells it which ids to check. The erase mark of an id decides, as it does for the entity's writes.
+/// </summary>
+internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal)
+{
+    /// <summary>An erase waits so long for an entity whose handler blocks its thread.</summary>
+    public static readonly TimeSpan RestartTimeout = TimeSpan.FromSeconds(2);
+
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CleanUpInterval = TimeSpan.FromSeconds(5);
+
+    // A server of 0.4.0 logs a warning for a poll that it does not know.
+    private static readonly TimeSpan RefusedPollDelay = TimeSpan.FromMinutes(1);
+
+    // Without the poll, a node checks 200 entities a second on average.
+    private static readonly TimeSpan PausePerCheck = TimeSpan.FromMilliseconds(5);
+
+    private static readonly ParallelOptions Checks = new() { MaxDegreeOfParallelism = 64 };
+
+    private readonly ShardingPaths _paths = new(system.Settings);
+    private readonly Lock _changing = new();
+    private readonly RunningEntities _entities = new();
+    private bool _isFollowing;
+
+    // Erases up to this offset may have been handled already, without the entities that are added later.
+    private long _handledThrough;
+
+    /// <summary>Calls <see cref="RestartAsync"/> on the other nodes, if this one knows them.</summary>
+    public Func<string, Task>? RestartOnOtherNodes { get; set; }
+
+    /// <summary>Call when the recovery of any actor has read its first page.</summary>
+    public Task AddAsync(string id, ActorHistory? history)
+    {
+        if (history is not { Offset: { } offset, Actor: ActorRefWithCell { Underlying: ActorCell cell } }
+            || !_paths.IsWithinEntity(cell))
+            return Task.CompletedTask;
+
+        var entity = new RunningEntity(cell, id, history);
+        lock (_changing)
+        {
+            _entities.Add(entity);
+            if (!_isFollowing) BeginFollowing(offset);
+            if (offset >= _handledThrough) return Task.CompletedTask;
+        }
+
+        return CheckAsync(entity);
+    }
+
+    /// <summary>Does <see cref="RestartAsync"/> on all nodes that answer.</summary>
+    public Task RestartEverywhereAsync(string id, CancellationToken token) => Task.WhenAll(
+        RestartAsync(id, RestartTimeout, token), RestartOnOtherNodes?.Invoke(id) ?? Task.CompletedTask);
+
+    /// <summary>Restarts the entity of an id that was just erased, without waiting for the poll.</summary>
+    public async Task RestartAsync(string id, TimeSpan timeout, CancellationToken token)
+    {
+        if (!system.Settings.HasCluster) return;
+
+        var name = Encoding.UTF8.GetBytes(id);
+        var erasedAt = (await journal().GapsAsync(token, name).ConfigureAwait(false)).ErasedAt;
+        var restarts = Take(erasedAt, [EraseNews.FingerprintOf(name)])
+            .Where(entity => entity.Id == id).Select(entity => entity.RestartIfOlderAsync(erasedAt));
+        await Task.WhenAll(restarts).WaitAsync(timeout, token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private void BeginFollowing(long after)
+    {
+        (_isFollowing, _handledThrough) = (true, Math.Max(_handledThrough, after));
+
+        // The loop must not send its requests on behalf of the actor that starts it.
+        using (ExecutionContext.SuppressFlow()) _ = Task.Run(() => FollowAsync(after));
+    }
+
+    private async Task FollowAsync(long after)
+    {
+        var sinceCleanUp = Stopwatch.StartNew();
+        while (true)
+        {
+            try
+            {
+                after = await PollAsync(after).ConfigureAwait(false) is { } news
+                    ? await HandleAsync(news).ConfigureAwait(false)
+                    : await FollowWithoutPollAsync(after).ConfigureAwait(false);
+            }
+            catch (Exception e)
+            {
+                Logging.GetLogger(system, typeof(EraseWatch)).Debug("Cannot look for erases: {0}", e.Message);
+                await Task.Delay(RetryDelay).ConfigureAwait(false);
+            }
+
+            if (sinceCleanUp.Elapsed < CleanUpInterval) continue;
+
+            sinceCleanUp.Restart();
+            lock (_changing)
+            {
+                _entities.RemoveStopped();
+                _isFollowing = !_entities.IsEmpty;
+                if (!_isFollowing) return;
+            }
+        }
+    }
+
+    // Returns null if the server refuses the poll, as those of 0.4.0 do.
+    private async Task<EraseNews?> PollAsync(long after)
+    {
+        try
+        {
+            return await journal().PollAsync(new PollErases(after), default).ConfigureAwait(false);
+        }
+        catch (RaftClientException e) when (e is QueryFailedException or NotPermittedException)
+        {
+            return null;
+        }
+    }
+
+    // An erase uses up an offset, so nothing was erased while the journal's end stands still.
+    private async Task<long> FollowWithoutPollAsync(long after)
+    {
+        for (var since = Stopwatch.StartNew(); since.Elapsed < RefusedPollDelay;)
+        {
+            var all = Take(through: 0, fingerprints: null);
+            await Task.Delay(RetryDelay + (all.Count * PausePerCheck)).ConfigureAwait(false);
+            if (all is not [var any, ..]) break;
+
+            var last = (await journal().GapsAsync(default, any.Name).ConfigureAwait(false)).LastOffset;
+            if (last != after) after = await HandleAsync(new(last, Fingerprints: null)).ConfigureAwait(false);
+        }
+
+        return after;
+    }
+
+    private async Task<long> HandleAsync(EraseNews news)
+    {
+        var suspects = Take(news.LastOffset, news.Fingerprints);
+        await Parallel.ForEachAsync(suspects, Checks, (entity, _) => new ValueTask(CheckAsync(entity)))
+            .ConfigureAwait(false);
+        return news.LastOffset;
+    }
+
+    // An entity is either in the result, or checks itself when it is added.
+    private List<RunningEntity> Take(long through, IEnumerable<ushort>? fingerprints)
+    {
+        lock (_changing)
+        {
+            _handledThrough = Math.Max(_handledThrough, through);
+            return _entities.Find(fingerprints);
+        }
+    }
+
+    private async Task CheckAsync(RunningEntity entity)
+    {
+        var gaps = await journal().GapsAsync(default, entity.Name).ConfigureAwait(false);
+        _ = entity.RestartIfOlderAsync(gaps.ErasedAt);
+    }
+}

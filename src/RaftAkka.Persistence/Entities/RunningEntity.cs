@@ -1,0 +1,32 @@
+using System.Text;
+using Akka.Actor;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Erasing;
+
+namespace RaftAkka.Persistence.Entities;
+
+/// <summary>One incarnation of a sharded persistent actor, from its recovery on.</summary>
+internal sealed class RunningEntity(ActorCell cell, string id, ActorHistory history)
+{
+    private readonly Lock _restarting = new();
+    private Task? _restart;
+
+    public ActorCell Cell => cell;
+
+    public string Id => id;
+
+    public byte[] Name => Encoding.UTF8.GetBytes(id);
+
+    public ushort Fingerprint => EraseNews.FingerprintOf(Name);
+
+    /// <summary>Restarts the entity, once, if it has read its id before an erase.</summary>
+    /// <param name="erasedAt">The offset of the id's last erase.</param>
+    /// <returns>The task of <see cref="EntityRestart.RunAsync"/>.</returns>
+    public Task RestartIfOlderAsync(long erasedAt)
+    {
+        if (history.Offset >= erasedAt) return Task.CompletedTask;
+
+        var cause = new InvalidOperationException($"The id \"{id}\" was erased, so its entity restarts.");
+        lock (_restarting) return _restart ??= new EntityRestart(cell, cause).RunAsync();
+    }
+}

@@ -1,0 +1,83 @@
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Akka.Persistence;
+using RaftAkka.Persistence;
+
+namespace RaftAkka.Cluster.Tests.Erasing;
+
+/// <summary>An entity that stores words, and answers each command with all of them.</summary>
+internal sealed class WordBook : ReceivePersistentActor
+{
+    private string _words = "";
+
+    public WordBook(string id, Gate? recovery)
+    {
+        PersistenceId = id;
+        Recover<string>(word =>
+        {
+            recovery?.Pass();
+            _words += word;
+        });
+        Command<Read>(_ => Sender.Tell(_words));
+        Command<Write>(write => Persist(write.Word, word => Sender.Tell(_words += word)));
+        Command<Gate>(gate => gate.Pass());
+        Command<WriteAtGate>(write => Persist("old", _ => write.Gate.Pass()));
+        Command<GateThenWrite>(write =>
+        {
+            write.Gate.Pass();
+            Persist("late", word => Sender.Tell(_words += word));
+        });
+        Command<Postpone>(_ => _words != "", _ => Stash.Stash());
+        Command<Postpone>(_ => Sender.Tell("postponed"));
+        CommandAsync<EraseYourself>(async _ =>
+        {
+            await RaftPersistence.Get(Context.System).EraseAsync(id);
+            Sender.Tell($"erased {Self.Path.Name}");
+        });
+        CommandAny(other => Context.System.EventStream.Publish(new Unexpected(other)));
+    }
+
+    public override string PersistenceId { get; }
+
+    public static Props Props(string id, Gate? recovery = null) =>
+        Akka.Actor.Props.Create(() => new WordBook(id, recovery));
+
+    public static IMessageExtractor Extractor { get; } = HashCodeMessageExtractor.Create(1, _ => null);
+
+    protected override void PreRestart(Exception reason, object message) =>
+        Context.System.EventStream.Publish(new Restarted(PersistenceId));
+
+    public sealed record Read;
+
+    public sealed record Write(string Word);
+
+    public sealed record WriteAtGate(Gate Gate);
+
+    public sealed record GateThenWrite(Gate Gate);
+
+    public sealed record Postpone;
+
+    public sealed record EraseYourself;
+
+    public sealed record Restarted(string Id);
+
+    public sealed record Unexpected(object Message);
+
+    /// <summary>Blocks the entity's thread until the test opens it.</summary>
+    public sealed class Gate
+    {
+        private readonly TaskCompletionSource _reached =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly TaskCompletionSource _opened = new();
+
+        public Task Reached => _reached.Task;
+
+        public void Open() => _opened.SetResult();
+
+        public void Pass()
+        {
+            _reached.TrySetResult();
+            _opened.Task.Wait(Testing.Within.Deadline);
+        }
+    }
+}
