@@ -11,6 +11,7 @@ internal static class DeployRun
 
     private const string Stock = "stock";
     private const string Partition = "partition";
+    private const string Events = "events";
     private const int Deploys = 20;
 
     // Within and beyond the time after which each kind of cluster downs a silent member.
@@ -23,7 +24,8 @@ internal static class DeployRun
     private static readonly string[] OtherSteps = ["scale", "kill", "kill-all", "pause", Partition];
 
     public static bool Accepts(string[] words) =>
-        words.All(word => OtherSteps.Append(Stock).Contains(word) || DeploysIn(word) > 0
+        words.Count(word => word == Events) <= 1
+        && words.All(word => OtherSteps.Contains(word) || word is Stock or Events || DeploysIn(word) > 0
             || (DeploySteps.Parts.Contains(word) && !words.Contains(Stock)));
 
     /// <summary>Runs the steps on loopback. Partitions need a network of their own, and so root.</summary>
@@ -73,15 +75,20 @@ internal static class DeployRun
 
     private static string[] StepsIn(string[] words)
     {
-        var chosen = words.Where(word => word != Stock).ToArray();
-        string[] parts = words.Contains(Stock) ? [] : DeploySteps.Parts;
-        return chosen.Length > 0 ? chosen : [$"{Deploys}", .. parts, .. OtherSteps];
+        // The other steps deploy releases that cannot read typed values.
+        var chosen = words.Where(word => word != Stock).OrderBy(word => word == Events).ToArray();
+        if (chosen.Length > 0) return chosen;
+
+        return words.Contains(Stock)
+            ? [$"{Deploys}", .. OtherSteps]
+            : [$"{Deploys}", .. DeploySteps.Parts, .. OtherSteps, Events];
     }
 
     private static int DeploysIn(string word) => int.TryParse(word, out var count) ? count : 0;
 
     private static IEnumerable<DeployStep> StepsOf(string word, DeploySteps steps) => word switch
     {
+        Events => steps.ChangeEvents(),
         "scale" => [steps.Scale()],
         "kill" => [steps.Kill()],
         "kill-all" => [steps.KillAll()],

@@ -25,7 +25,7 @@ const string Usage = """
       shop [SECONDS] [SEED]     the sample Shop under kills, pauses and partitions (default: 600 s)
       deploys [stock] [STEP...] a web service behind a load balancer; the steps are a number of rolling
                                 deploys, region, singleton, daemon, projection, view (these not with stock),
-                                scale, kill, kill-all, pause and partition (default: 20, and all)
+                                scale, kill, kill-all, pause, partition and events (default: 20, and all)
       healing store|journal [ROUNDS] [MB] [SEED]
                                 damages three servers in turn, under load (default: 10 rounds, 100 MB)
       reminders [COUNT] [SECONDS]

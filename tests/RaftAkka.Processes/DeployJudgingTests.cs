@@ -28,6 +28,22 @@ public sealed class DeployJudgingTests
         Assert.Equal(2, DepositJudge.Violations(TwoAnswers, new Dictionary<string, long[]>()).Count());
 
     [Fact]
+    public void An_event_that_means_something_else_than_its_request_is_a_violation()
+    {
+        var sent = new Dictionary<long, SentDeposit> { [7] = new("a", 7, 107, "USD", "Shop") };
+        var exact = new StoredDeposit(7, 107, "USD", "Shop", Installments: 1);
+        StoredDeposit[] wrong =
+        [
+            exact with { Channel = "Web" }, exact with { Currency = "EUR" }, exact with { Cents = 100 },
+            exact with { Installments = 0 }, exact with { Installments = null }, exact with { Request = 8 },
+        ];
+
+        Assert.Empty(MeaningJudge.Violations(sent, [exact], release: 4));
+        Assert.Empty(MeaningJudge.Violations(sent, [exact with { Installments = null }], release: 3));
+        Assert.All(wrong, stored => Assert.Single(MeaningJudge.Violations(sent, [stored], release: 4)));
+    }
+
+    [Fact]
     public void Instances_may_follow_each_other_and_different_jobs_may_overlap()
     {
         JobRecord[] records = [.. Worked(0, 1, 5), .. Worked(1, 6, 9), .. Worked("worker-0", "w", 2, 1, 9)];

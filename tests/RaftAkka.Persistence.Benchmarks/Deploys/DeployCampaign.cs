@@ -67,9 +67,15 @@ internal sealed class DeployCampaign : IAsyncDisposable
         try
         {
             var acknowledged = _load.Acknowledged;
-            var stored = (await Reader.ReadEventsAsync()).ToDictionary(
+            var events = await Reader.ReadEventsAsync();
+            var stored = events.ToDictionary(
                 wallet => wallet.Key, wallet => Array.ConvertAll(wallet.Value, deposit => deposit.Request));
             violations.AddRange(DepositJudge.Violations(acknowledged, stored));
+
+            // After a deploy that has timed out, it is unknown which release has answered.
+            if (_copies.Running.DistinctBy(process => process.Release).ToList() is [{ Release: var release }])
+                violations.AddRange(
+                    MeaningJudge.Violations(_load.Bodies, events.Values.SelectMany(all => all), release));
         }
         catch (TimeoutException e)
         {

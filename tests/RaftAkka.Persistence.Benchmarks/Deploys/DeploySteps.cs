@@ -31,6 +31,24 @@ internal sealed class DeploySteps(ServiceCopies copies, ReadinessBalancer balanc
     public DeployStep Deploy(int release) =>
         new($"deploy release {release}", DeployStepKind.Planned, () => DeployAsync(release));
 
+    /// <summary>
+    /// Switches to typed values in two deploys, changes the event's class in one, and takes that one back.
+    /// Releases 1 and 2 cannot read the events afterwards.
+    /// </summary>
+    public DeployStep[] ChangeEvents() =>
+    [
+        DeployAndCount("read typed values", release: 2),
+        DeployAndCount("write typed values", release: 3),
+        new("use an enum", DeployStepKind.Planned, async () =>
+        {
+            load.UseChannels("Web", "Shop");
+            await HoldAsync(RebalanceTime);
+            return await CountEventsAsync();
+        }),
+        DeployAndCount("rename the event, add a member, insert an enum value", release: 4),
+        DeployAndCount("roll that back", release: 3),
+    ];
+
     /// <summary>Deploys a release with further parts. They must then work through every copy.</summary>
     public DeployStep Add(int release, params string[] parts) =>
         new($"add a {string.Join(", a ", parts)}", DeployStepKind.Planned, async () =>
@@ -110,6 +128,17 @@ internal sealed class DeploySteps(ServiceCopies copies, ReadinessBalancer balanc
     }
 
     private static string Seconds(TimeSpan time) => $"{time.TotalSeconds:0.#} s";
+
+    private DeployStep DeployAndCount(string name, int release) => new(
+        $"{name} (release {release})", DeployStepKind.Planned,
+        async () => $"{await DeployAsync(release)}; {await CountEventsAsync()}");
+
+    private async Task<string> CountEventsAsync()
+    {
+        var channels = (await _reader.ReadEventsAsync()).Values.SelectMany(events => events)
+            .CountBy(stored => stored.Channel ?? "none");
+        return $"events by channel: {string.Join(", ", channels.Select(same => $"{same.Key} {same.Value}"))}";
+    }
 
     private async Task<string> DeployAsync(int release, params string[] adds)
     {

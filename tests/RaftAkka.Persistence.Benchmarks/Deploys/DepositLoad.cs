@@ -22,11 +22,19 @@ internal sealed class DepositLoad(ReadinessBalancer balancer)
 
     private readonly ConcurrentQueue<Task<DepositOutcome>> _sent = new();
     private readonly ConcurrentQueue<AcknowledgedDeposit> _acknowledged = new();
+    private readonly ConcurrentDictionary<long, SentDeposit> _bodies = new();
+    private volatile string[] _channels = [SentDeposit.NoChannel];
     private Task _sending = Task.CompletedTask;
     private volatile bool _isStopped;
     private long _requests;
 
     public AcknowledgedDeposit[] Acknowledged => [.. _acknowledged];
+
+    /// <summary>All requests by their numbers.</summary>
+    public IReadOnlyDictionary<long, SentDeposit> Bodies => _bodies;
+
+    /// <summary>From now on, the requests to each wallet name these channels in turn.</summary>
+    public void UseChannels(params string[] channels) => _channels = channels;
 
     public void Start()
     {
@@ -76,10 +84,13 @@ internal sealed class DepositLoad(ReadinessBalancer balancer)
     // HttpClient repeats some requests on a closed connection, but none whose body it has begun to send.
     private async Task<string?> PostAsync(int copy, string wallet, long request)
     {
+        var channels = _channels;
+        var channel = channels[request / Wallets.Length % channels.Length];
+        var body = new SentDeposit(wallet, request, Cents: 100 + request, "USD", channel);
+        _bodies[request] = body;
         try
         {
-            using var response = await balancer.Http.PostAsJsonAsync(
-                balancer.UrlOf(copy, "/deposits"), new { wallet, request, cents = 100, currency = "USD" });
+            using var response = await balancer.Http.PostAsJsonAsync(balancer.UrlOf(copy, "/deposits"), body);
             if (!response.IsSuccessStatusCode) return $"HTTP {(int)response.StatusCode}";
 
             var receipt = await response.Content.ReadFromJsonAsync<Receipt>();

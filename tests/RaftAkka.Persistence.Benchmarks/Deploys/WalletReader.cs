@@ -3,8 +3,14 @@ using System.Net.Http.Json;
 
 namespace RaftAkka.Persistence.Benchmarks.Deploys;
 
-/// <summary>An event of a wallet. It has a currency if release 2 has both written and read it.</summary>
-internal sealed record StoredDeposit(long Request, string? Currency);
+/// <summary>An event of a wallet. A member is null if the release that has read it lacks that.</summary>
+/// <param name="Request">The number of its request.</param>
+/// <param name="Cents">The amount.</param>
+/// <param name="Currency">From release 2 on. Also null if release 1 has written the event.</param>
+/// <param name="Channel">From release 3 on.</param>
+/// <param name="Installments">From release 4 on.</param>
+internal sealed record StoredDeposit(
+    long Request, long Cents, string? Currency, string? Channel, int? Installments);
 
 /// <summary>The campaign's own questions, which are repeated, and are no part of the load.</summary>
 internal sealed class WalletReader(ReadinessBalancer balancer)

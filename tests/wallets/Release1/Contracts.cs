@@ -1,4 +1,12 @@
+using Akka.Hosting;
+
 namespace Wallets;
+
+internal static class Release
+{
+    /// <summary>It keeps Akka's JSON.</summary>
+    public static AkkaConfigurationBuilder AddSerializer(AkkaConfigurationBuilder akka) => akka;
+}
 
 internal sealed record Deposit(string Wallet, long Request, long Cents) : IWalletCommand
 {

@@ -1,4 +1,15 @@
+using Akka.Hosting;
+using RaftAkka.Hosting;
+using RaftAkka.Typed;
+
 namespace Wallets;
+
+internal static class Release
+{
+    /// <summary>It still writes Akka's JSON, and can read the typed values of release 3.</summary>
+    public static AkkaConfigurationBuilder AddSerializer(AkkaConfigurationBuilder akka) =>
+        akka.WithTypedValues(new TypedValueOptions(typeof(Release).Assembly) { ReadOnly = true });
+}
 
 // This release adds currencies. It keeps the names of the classes and only adds optional members, which
 // release 1 ignores. So both releases read each other's messages and events, also after a rollback.

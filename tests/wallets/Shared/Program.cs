@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using System.Text.Json.Serialization;
 using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Hosting;
@@ -29,10 +30,13 @@ using var reloads = builder.Configuration.GetValue("Reloads", defaultValue: fals
     : null;
 
 builder.Services.AddHealthChecks();
+builder.Services.ConfigureHttpJsonOptions(
+    json => json.SerializerOptions.Converters.Add(new JsonStringEnumConverter()));
 builder.Services.AddAkka("wallets", akka =>
 {
     akka.ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory());
     if (builder.Configuration["Hocon"] is { } hocon) akka.AddHocon(hocon, HoconAddMode.Prepend);
+    Release.AddSerializer(akka);
     backend.AddTo(akka);
     akka.WithShardRegion<Wallet>("wallets", Wallet.Create, Wallet.Extractor, new ShardOptions());
     additions.AddTo(akka);
