@@ -6,6 +6,7 @@ using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Mending;
 using RaftAkka.Persistence.Tests.Plugins;
@@ -96,11 +97,28 @@ public sealed class EventMenderTests : IDisposable
     }
 
     [Fact]
-    public void A_builder_takes_one_mender()
+    public async Task A_hosted_release_mends_what_the_release_before_it_has_stored()
+    {
+        await using (var before = StartWith(mend: null)) await before.WriteAsync("a", Broken("20"));
+        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Services.AddAkka("diaries", akka => akka
+            .AddHocon("akka.loglevel = OFF", HoconAddMode.Prepend)
+            .WithRaftPersistence(_folder["journal"]).WithEventMender(Mend));
+        using var host = builder.Build();
+        await host.StartAsync();
+        var application = new DiaryApplication(host.Services.GetRequiredService<ActorSystem>());
+
+        var recovered = await application.RecoverAsync("a");
+        await host.StopAsync();
+
+        Assert.Equal([new Booked(20)], recovered);
+    }
+
+    [Fact]
+    public void A_second_mender_is_refused()
     {
         var builder = new AkkaConfigurationBuilder(new ServiceCollection(), "shop").WithEventMender(Mend);
 
-        Assert.Single(builder.Setups.OfType<EventMenderSetup>());
         Assert.Throws<InvalidOperationException>(() => builder.WithEventMender(_ => null));
     }
 
