@@ -7,9 +7,12 @@ namespace RaftAkka.Cluster.Entities;
 /// <summary>Takes the place of a shard region in a test without a cluster.</summary>
 public static class TestRegion
 {
+    private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(1);
+
     /// <summary>
     /// Starts an actor that gives messages and reminders to the entities of a shard type. As a region does,
-    /// it starts an entity for its first message, and again after it has stopped or passivated.
+    /// it starts an entity for its first message, and again after it has stopped or passivated. An erase
+    /// reaches its entities, too.
     /// </summary>
     /// <param name="system">The actor system of the test.</param>
     /// <param name="typeName">The name of the shard type.</param>
@@ -19,9 +22,53 @@ public static class TestRegion
         ActorSystem system, string typeName, Func<string, Props> create, IMessageExtractor extractor)
     {
         ArgumentNullException.ThrowIfNull(system);
-        var region = system.ActorOf(Props.Create(() => new Region(create, extractor)));
+        ArgumentException.ThrowIfNullOrEmpty(typeName);
+        var guardian = ((Guardian)system.RegisterExtension(new GuardianProvider())).Actor;
+        var parent = ChildOf(guardian, Props.Create<Parent>(), Uri.EscapeDataString(typeName));
+        var region = ChildOf(parent, Props.Create(() => new Region(create, extractor)), "shard");
         RaftReminders.Get(system).RegisterEntities(typeName, region);
         return region;
+    }
+
+    /// <summary>Stops an entity if it runs, so that it recovers for its next message.</summary>
+    /// <param name="region">The actor from <see cref="Start"/>.</param>
+    /// <param name="entityId">The entity's id.</param>
+    public static void Passivate(IActorRef region, string entityId) =>
+        region.Tell(new StopEntity(entityId), ActorRefs.NoSender);
+
+    private static IActorRef ChildOf(IActorRef parent, Props props, string name) =>
+        parent.Ask<IActorRef>(new StartChild(props, name), WaitMax).GetAwaiter().GetResult();
+
+    private sealed record StartChild(Props Props, string Name);
+
+    private sealed record StopEntity(string Id);
+
+    // RaftAkka knows an entity by its path, so these have Akka's paths: /system/sharding/TYPE/SHARD/ID.
+    private sealed record Guardian(IActorRef Actor) : IExtension;
+
+    private sealed class GuardianProvider : ExtensionIdProvider<Guardian>
+    {
+        public override Guardian CreateExtension(ExtendedActorSystem system)
+        {
+            var name = system.Settings.Config.GetString("akka.cluster.sharding.guardian-name", "sharding");
+            var actor = system.SystemActorOf(Props.Create<Parent>(), name);
+
+            // As real entities do, these stop before the journal.
+            CoordinatedShutdown.Get(system).AddTask(
+                CoordinatedShutdown.PhaseClusterShardingShutdownRegion, "stop-test-regions", async () =>
+                {
+                    await actor.GracefulStop(WaitMax).ConfigureAwait(false);
+                    return Akka.Done.Instance;
+                });
+            return new Guardian(actor);
+        }
+    }
+
+    private sealed class Parent : ReceiveActor
+    {
+        public Parent() => Receive<StartChild>(start => Sender.Tell(Context.Child(start.Name).IsNobody()
+            ? Context.ActorOf(start.Props, start.Name)
+            : new Status.Failure(new ArgumentException($"The region '{start.Name}' runs already."))));
     }
 
     private sealed class Region(Func<string, Props> create, IMessageExtractor extractor) : UntypedActor
@@ -36,7 +83,10 @@ public static class TestRegion
             switch (message)
             {
                 case Passivate passivate:
-                    if (_passivating.TryAdd(Sender, [])) Sender.Tell(passivate.StopMessage);
+                    Stop(Sender, passivate.StopMessage);
+                    break;
+                case StopEntity stop:
+                    if (_entities.TryGetValue(stop.Id, out var running)) Stop(running, PoisonPill.Instance);
                     break;
                 case Stopped stopped:
                     _entities.Remove(stopped.Id, out var entity);
@@ -56,6 +106,11 @@ public static class TestRegion
                     Unhandled(message);
                     break;
             }
+        }
+
+        private void Stop(IActorRef entity, object stopMessage)
+        {
+            if (_passivating.TryAdd(entity, [])) entity.Tell(stopMessage);
         }
 
         private void Deliver(string id, object message, IActorRef sender)

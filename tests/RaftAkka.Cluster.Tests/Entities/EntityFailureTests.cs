@@ -8,12 +8,12 @@ using static RaftAkka.Cluster.Entities.EntityFailure;
 namespace RaftAkka.Cluster.Tests.Entities;
 
 /// <summary>A failure without an answer would end as a timeout, whose message differs.</summary>
-[Collection(nameof(Notebooks))]
-public sealed class EntityFailureTests(Notebooks notebooks)
+[Collection(nameof(Notepads))]
+public sealed class EntityFailureTests(Notepads notepads)
 {
     [Theory]
     [InlineData("large event", Rejected, "has stored nothing", "")]
-    [InlineData("misspelt", Rejected, "notbooks", "")]
+    [InlineData("misspelt", Rejected, "notpads", "")]
     [InlineData("throw", Faulted, "FormatException: Broken. The command has stored no event", "")]
     [InlineData("unappliable", Faulted, "has stored no event", "")]
     [InlineData("then throw", Faulted, "may have stored events", "then throw")]
@@ -23,60 +23,60 @@ public sealed class EntityFailureTests(Notebooks notebooks)
     public async Task A_command_that_fails_for_good_is_answered_and_is_not_called_safe_to_repeat(
         string note, EntityFailure expected, string fact, string stateAfterwards)
     {
-        var failure = await FailAsync(notebooks.NoteAsync(note, note), expected, fact);
+        var failure = await FailAsync(notepads.NoteAsync(note, note), expected, fact);
 
         Assert.DoesNotContain("safe", failure.Message, StringComparison.Ordinal);
-        Assert.Equal(stateAfterwards, await notebooks.ReadAsync(note));
+        Assert.Equal(stateAfterwards, await notepads.ReadAsync(note));
     }
 
     [Fact]
     public Task The_exception_of_an_async_handler_is_answered() =>
-        FailAsync(notebooks.AskAsync(new Notebook.ThrowLater("later")), Faulted, "Later.");
+        FailAsync(notepads.AskAsync(new Notepad.ThrowLater("later")), Faulted, "Later.");
 
     [Fact]
     public Task A_command_without_a_handler_is_rejected() =>
-        FailAsync(notebooks.AskAsync(new Notebook.Request("plain")), Rejected, "no handler for a Request");
+        FailAsync(notepads.AskAsync(new Notepad.Request("plain")), Rejected, "no handler for a Request");
 
     [Fact]
     public Task A_command_without_an_entity_id_is_rejected() =>
-        FailAsync(notebooks.AskAsync("lost"), Rejected, "gives no entity id");
+        FailAsync(notepads.AskAsync("lost"), Rejected, "gives no entity id");
 
     [Fact]
     public Task A_command_that_is_too_large_for_another_node_is_rejected_on_one_node() =>
-        FailAsync(notebooks.NoteAsync("long", new string('x', 128_000)), Rejected, "maximum-frame-size");
+        FailAsync(notepads.NoteAsync("long", new string('x', 128_000)), Rejected, "maximum-frame-size");
 
     [Fact]
     public Task A_command_for_an_entity_whose_constructor_throws_is_answered() =>
-        FailAsync(notebooks.ReadAsync("unbuildable"), Faulted, "while it started");
+        FailAsync(notepads.ReadAsync("unbuildable"), Faulted, "while it started");
 
     [Fact]
     public Task A_stop_during_a_write_leaves_the_outcome_unknown() =>
-        FailAsync(notebooks.NoteAsync("stopping", "stop"), OutcomeUnknown, "stopped during a write");
+        FailAsync(notepads.NoteAsync("stopping", "stop"), OutcomeUnknown, "stopped during a write");
 
     [Fact]
     public Task A_timeout_leaves_the_outcome_unknown() => FailAsync(
-        notebooks.CreateTestProbe().Ref.AskEntityAsync<string>("hello", TimeSpan.FromMilliseconds(1)),
+        notepads.CreateTestProbe().Ref.AskEntityAsync<string>("hello", TimeSpan.FromMilliseconds(1)),
         OutcomeUnknown, "may still take effect");
 
     [Fact]
     public async Task All_commands_that_wait_for_a_failing_recovery_are_answered()
     {
-        await notebooks.NoteAsync("poisoned", "poison");
-        await notebooks.PassivateAsync("poisoned");
+        await notepads.NoteAsync("poisoned", "poison");
+        notepads.Passivate("poisoned");
 
         await Task.WhenAll(Enumerable.Range(0, 20).Select(
-            _ => FailAsync(notebooks.ReadAsync("poisoned"), Faulted, "cannot recover: Poisoned.")));
+            _ => FailAsync(notepads.ReadAsync("poisoned"), Faulted, "cannot recover: Poisoned.")));
     }
 
     [Fact]
     public async Task A_write_that_meets_another_writer_is_safe_to_repeat_and_so_is_the_command_behind_it()
     {
-        var stale = notebooks.Sys.ActorOf(Notebook.Create("twice"));
-        await stale.AskEntityAsync<string>(new Notebook.Read("twice"), Notebooks.Timeout);
-        await notebooks.NoteAsync("twice", "first");
+        var stale = notepads.Sys.ActorOf(Notepad.Create("twice"));
+        await stale.AskEntityAsync<string>(new Notepad.Read("twice"), Notepads.Timeout);
+        await notepads.NoteAsync("twice", "first");
 
-        var write = stale.AskEntityAsync<string>(new Notebook.Note("twice", "second"), Notebooks.Timeout);
-        var behind = stale.AskEntityAsync<string>(new Notebook.Read("twice"), Notebooks.Timeout);
+        var write = stale.AskEntityAsync<string>(new Notepad.Note("twice", "second"), Notepads.Timeout);
+        var behind = stale.AskEntityAsync<string>(new Notepad.Read("twice"), Notepads.Timeout);
 
         await FailAsync(write, Unavailable, "safe to repeat");
         await FailAsync(behind, Unavailable, "stopped before it got the command");
@@ -85,10 +85,10 @@ public sealed class EntityFailureTests(Notebooks notebooks)
     [Fact]
     public async Task Failures_and_the_largest_message_reach_another_node()
     {
-        using var other = ActorSystem.Create("other", Notebooks.Remote);
-        var address = ((ExtendedActorSystem)notebooks.Sys).Provider.DefaultAddress;
-        var path = notebooks.Region.Path.ToStringWithAddress(address);
-        var region = await other.ActorSelection(path).ResolveOne(Notebooks.Timeout);
+        using var other = ActorSystem.Create("other", Notepads.Remote);
+        var address = ((ExtendedActorSystem)notepads.Sys).Provider.DefaultAddress;
+        var path = notepads.Region.Path.ToStringWithAddress(address);
+        var region = await other.ActorSelection(path).ResolveOne(Notepads.Timeout);
 
         await FailAsync(NoteAsync("large event"), Rejected, "has stored nothing");
         await FailAsync(NoteAsync("large answer"), Faulted, "maximum-frame-size");
@@ -96,7 +96,7 @@ public sealed class EntityFailureTests(Notebooks notebooks)
         await other.Terminate();
 
         Task<string> NoteAsync(string text) =>
-            region.AskEntityAsync<string>(new Notebook.Note("remote", text), Notebooks.Timeout);
+            region.AskEntityAsync<string>(new Notepad.Note("remote", text), Notepads.Timeout);
     }
 
     [Fact]

@@ -5,116 +5,116 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Cluster.Tests.Entities;
 
-[Collection(nameof(Notebooks))]
-public sealed class EntityTests(Notebooks notebooks)
+[Collection(nameof(Notepads))]
+public sealed class EntityTests(Notepads notepads)
 {
-    private RaftReminders Reminders => RaftReminders.Get(notebooks.Sys);
+    private RaftReminders Reminders => RaftReminders.Get(notepads.Sys);
 
     [Fact]
     public async Task A_snapshot_shortens_the_recovery_and_replaces_the_one_before_it()
     {
-        for (var number = 1; number <= 12; number++) await notebooks.NoteAsync("diary", $"{number}");
+        for (var number = 1; number <= 12; number++) await notepads.NoteAsync("diary", $"{number}");
         await Within.Eventually("the second is saved", () => FindSnapshotAsync(12), found => found == 10);
         await Within.Eventually("the first is deleted", () => FindSnapshotAsync(9), found => found is null);
 
-        await notebooks.PassivateAsync("diary");
+        notepads.Passivate("diary");
 
-        Assert.Equal("1 2 3 4 5 6 7 8 9 10 11 12", await notebooks.ReadAsync("diary"));
-        Assert.Equal("2", await notebooks.AskAsync(new Notebook.CountReplayed("diary")));
+        Assert.Equal("1 2 3 4 5 6 7 8 9 10 11 12", await notepads.ReadAsync("diary"));
+        Assert.Equal("2", await notepads.AskAsync(new Notepad.CountReplayed("diary")));
     }
 
     [Fact]
     public async Task Messages_that_arrive_backwards_and_twice_are_handled_once_and_in_their_order()
     {
         var messages = await HoldBackAsync(
-            "backwards", new Notebook.Pass("ann", "backwards", ["a", "ignore"]),
-            new Notebook.Pass("ann", "backwards", ["b", "c"]));
+            "backwards", new Notepad.Pass("ann", "backwards", ["a", "ignore"]),
+            new Notepad.Pass("ann", "backwards", ["b", "c"]));
 
-        foreach (var message in messages.Concat(messages).Reverse()) notebooks.Region.Tell(message);
-        await notebooks.Kit.RunRemindersAsync();
-        messages.ForEach(message => notebooks.Region.Tell(message));
+        foreach (var message in messages.Concat(messages).Reverse()) notepads.Region.Tell(message);
+        await notepads.Kit.RunRemindersAsync();
+        messages.ForEach(message => notepads.Region.Tell(message));
 
-        Assert.Equal("a b c", await notebooks.ReadAsync("backwards"));
+        Assert.Equal("a b c", await notepads.ReadAsync("backwards"));
     }
 
     [Fact]
     public async Task A_message_that_overtakes_a_lost_one_brings_that_one_along()
     {
-        var messages = await HoldBackAsync("gap", new Notebook.Pass("bea", "gap", ["a", "ignore", "b"]));
+        var messages = await HoldBackAsync("gap", new Notepad.Pass("bea", "gap", ["a", "ignore", "b"]));
 
-        notebooks.Region.Tell(messages[2]);
-        await notebooks.Kit.RunRemindersAsync();
+        notepads.Region.Tell(messages[2]);
+        await notepads.Kit.RunRemindersAsync();
 
-        Assert.Equal("a b", await notebooks.ReadAsync("gap"));
+        Assert.Equal("a b", await notepads.ReadAsync("gap"));
     }
 
     [Fact]
     public async Task A_reminder_that_is_canceled_on_its_way_does_not_reach_the_handler()
     {
-        var held = await HoldBackAsync("late", new Notebook.Plan("late", "due", TimeSpan.Zero));
+        var held = await HoldBackAsync("late", new Notepad.Plan("late", "due", TimeSpan.Zero));
         await Reminders.CancelAsync(held[0].Recipient, held[0].Key);
 
-        notebooks.Region.Tell(held[0]);
+        notepads.Region.Tell(held[0]);
 
-        Assert.Equal("planned", await notebooks.ReadAsync("late"));
+        Assert.Equal("planned", await notepads.ReadAsync("late"));
     }
 
     [Fact]
     public async Task The_test_kit_follows_a_chain_of_reminders_through_time_and_entities()
     {
-        var start = notebooks.Kit.Now;
-        await notebooks.AskAsync(new Notebook.Plan("clock", "tick", TimeSpan.FromMinutes(15)));
+        var start = notepads.Kit.Now;
+        await notepads.AskAsync(new Notepad.Plan("clock", "tick", TimeSpan.FromMinutes(15)));
 
-        await notebooks.Kit.RunRemindersAsync(TimeSpan.FromMinutes(24));
-        Assert.Equal("planned tick", await notebooks.ReadAsync("clock"));
+        await notepads.Kit.RunRemindersAsync(TimeSpan.FromMinutes(24));
+        Assert.Equal("planned tick", await notepads.ReadAsync("clock"));
 
-        await notebooks.Kit.RunRemindersAsync(TimeSpan.FromMinutes(1));
-        Assert.Equal("heard", await notebooks.ReadAsync("clock-friend"));
-        Assert.Equal(start.AddMinutes(25), notebooks.Kit.Now);
+        await notepads.Kit.RunRemindersAsync(TimeSpan.FromMinutes(1));
+        Assert.Equal("heard", await notepads.ReadAsync("clock-friend"));
+        Assert.Equal(start.AddMinutes(25), notepads.Kit.Now);
     }
 
     [Fact]
     public async Task A_repeating_reminder_is_handled_at_each_of_its_times()
     {
-        var (recipient, hour) = (Recipient.Entity(Notebook.Region, "hourly"), TimeSpan.FromHours(1));
+        var (recipient, hour) = (Recipient.Entity(Notepad.Region, "hourly"), TimeSpan.FromHours(1));
         await Reminders.ScheduleAsync(recipient, "bell", "ring", hour, interval: hour);
 
-        await notebooks.Kit.RunRemindersAsync(3 * hour);
+        await notepads.Kit.RunRemindersAsync(3 * hour);
         await Reminders.CancelAsync(recipient, "bell");
 
-        Assert.Equal("ring ring ring", await notebooks.ReadAsync("hourly"));
+        Assert.Equal("ring ring ring", await notepads.ReadAsync("hourly"));
     }
 
     [Theory]
     [InlineData("throw"), InlineData("large event"), InlineData(7)]
     public async Task A_reminder_that_cannot_be_handled_stays_pending_and_the_kit_names_it(object message)
     {
-        var recipient = Recipient.Entity(Notebook.Region, $"stuck {message}");
+        var recipient = Recipient.Entity(Notepad.Region, $"stuck {message}");
         await Reminders.ScheduleAsync(recipient, "job", message, TimeSpan.Zero);
 
         var failure = await Assert.ThrowsAsync<TimeoutException>(
-            () => notebooks.Kit.RunRemindersAsync(timeout: TimeSpan.FromMilliseconds(50)));
+            () => notepads.Kit.RunRemindersAsync(timeout: TimeSpan.FromMilliseconds(50)));
 
         Assert.Contains($"the reminder \"job\" of {recipient}", failure.Message, StringComparison.Ordinal);
-        Assert.Equal("", await notebooks.ReadAsync(recipient.EntityId!));
+        Assert.Equal("", await notepads.ReadAsync(recipient.EntityId!));
         Assert.True(await Reminders.CancelAsync(recipient, "job"));
     }
 
     // A probe gets the reminders of some commands, in place of the region.
     private async Task<List<Reminder>> HoldBackAsync(string id, params object[] commands)
     {
-        var probe = notebooks.CreateTestProbe();
-        Reminders.RegisterEntities(Notebook.Region, probe);
-        foreach (var command in commands) await notebooks.AskAsync(command);
-        await notebooks.Kit.AdvanceAsync(TimeSpan.Zero);
-        Reminders.RegisterEntities(Notebook.Region, notebooks.Region);
-        return await Reminders.ListAsync(Recipient.Entity(Notebook.Region, id)).ToListAsync();
+        var probe = notepads.CreateTestProbe();
+        Reminders.RegisterEntities(Notepad.Region, probe);
+        foreach (var command in commands) await notepads.AskAsync(command);
+        await notepads.Kit.AdvanceAsync(TimeSpan.Zero);
+        Reminders.RegisterEntities(Notepad.Region, notepads.Region);
+        return await Reminders.ListAsync(Recipient.Entity(Notepad.Region, id)).ToListAsync();
     }
 
     private async Task<long?> FindSnapshotAsync(long atMost)
     {
-        var store = Akka.Persistence.Persistence.Instance.Apply(notebooks.Sys).SnapshotStoreFor("");
-        var load = new LoadSnapshot("notebook-diary", new SnapshotSelectionCriteria(atMost), atMost);
-        return (await store.Ask<LoadSnapshotResult>(load, Notebooks.Timeout)).Snapshot?.Metadata.SequenceNr;
+        var store = Akka.Persistence.Persistence.Instance.Apply(notepads.Sys).SnapshotStoreFor("");
+        var load = new LoadSnapshot("notepad-diary", new SnapshotSelectionCriteria(atMost), atMost);
+        return (await store.Ask<LoadSnapshotResult>(load, Notepads.Timeout)).Snapshot?.Metadata.SequenceNr;
     }
 }

@@ -7,13 +7,13 @@ using RaftAkka.Cluster.Reminders;
 namespace RaftAkka.Cluster.Tests.Entities;
 
 /// <summary>An entity whose state is its notes. The text of a note says what else happens.</summary>
-internal sealed class Notebook : PersistentEntity<string>
+internal sealed class Notepad : PersistentEntity<string>
 {
-    public const string Region = "notebooks";
+    public const string Region = "notepads";
 
     private int _replayed;
 
-    public Notebook(string id) : base($"notebook-{id}", "")
+    public Notepad(string id) : base($"notepad-{id}", "")
     {
         if (id == "unbuildable") throw new InvalidOperationException("The constructor is broken.");
 
@@ -43,7 +43,7 @@ internal sealed class Notebook : PersistentEntity<string>
                 case "large event": Store(new string('x', 3_000_000)); break;
                 case "large answer": Answer(new string('x', 200_000)); break;
                 case "persist": Persist(text, _ => { }); break;
-                case "misspelt": Store(text, Send(Recipient.Entity("notbooks", id), text)); break;
+                case "misspelt": Store(text, Send(Recipient.Entity("notpads", id), text)); break;
                 case "then throw": StoreAll([text], [], () => OnNote("throw")); break;
                 case "then large": StoreAll([text], [], () => OnNote("large event")); break;
                 case "tick": Store(text, Remind("tock", TimeSpan.FromMinutes(10))); break;
@@ -65,7 +65,7 @@ internal sealed class Notebook : PersistentEntity<string>
 
     protected override int SnapshotInterval => 5;
 
-    public static Props Create(string id) => Props.Create(() => new Notebook(id));
+    public static Props Create(string id) => Props.Create(() => new Notepad(id));
 
     protected override string Apply(string state, object stored)
     {

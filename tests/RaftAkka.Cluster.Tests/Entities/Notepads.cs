@@ -1,0 +1,40 @@
+using Akka.Actor;
+using Akka.Configuration;
+using RaftAkka.Cluster.Entities;
+using RaftAkka.TestKit;
+
+namespace RaftAkka.Cluster.Tests.Entities;
+
+/// <summary>An actor system with Akka.Remote and a test region, which the tests of entities share.</summary>
+public sealed class Notepads : Akka.TestKit.Xunit2.TestKit
+{
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
+
+    public static readonly Config Remote = ConfigurationFactory.ParseString(
+        """
+        akka {
+          loglevel = OFF, stdout-loglevel = OFF, loggers = []
+          test.single-expect-default = 60 s
+          actor.provider = remote
+          remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
+        }
+        """);
+
+    public Notepads() : base(Remote.WithFallback(JournalTestKit.Config())) =>
+        Region = TestRegion.Start(Sys, Notepad.Region, Notepad.Create, Notepad.Extractor);
+
+    public IActorRef Region { get; }
+
+    public JournalTestKit Kit => JournalTestKit.Get(Sys);
+
+    public Task<string> AskAsync(object command) => Region.AskEntityAsync<string>(command, Timeout);
+
+    public Task<string> NoteAsync(string id, string text) => AskAsync(new Notepad.Note(id, text));
+
+    public Task<string> ReadAsync(string id) => AskAsync(new Notepad.Read(id));
+
+    public void Passivate(string id) => TestRegion.Passivate(Region, id);
+}
+
+[CollectionDefinition(nameof(Notepads))]
+public sealed class NotepadUsers : ICollectionFixture<Notepads>;
