@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Http.Json;
 using System.Xml.Linq;
 using RaftAkka.Tool.Up;
 
@@ -20,7 +21,7 @@ public sealed class TemplateTests(PackedFeed feed)
         // The downloaded packages may have a later version of a dependency than the least one (NU1603).
         var tested = feed.RunDotNet(
             "test", folder, "-m:1", "-p:TreatWarningsAsErrors=true", "-p:NoWarn=NU1603");
-        Assert.Matches("Failed: +0, Passed: +5,", tested);
+        Assert.Matches("Failed: +0, Passed: +6,", tested);
         Assert.False(Directory.Exists(Path.Combine(folder, "apphost")));
         Assert.Contains(
             "ExecStart=/opt/corner-store/Corner.Store",
@@ -36,6 +37,8 @@ public sealed class TemplateTests(PackedFeed feed)
             Assert.Equal(HttpStatusCode.Conflict, (await PlaceAsync(http, "apples", 31)).StatusCode);
             Assert.Contains("raft-reminders", await http.GetStringAsync("health"), StringComparison.Ordinal);
             Assert.Equal(Paid, await (await PayAsync(http, "apples")).Content.ReadAsStringAsync());
+            await AssertErrorsHaveReasonsAsync(http);
+            await AssertTenOrdersFillOnePageAsync(http);
         }
 
         using var second = Run(folder, payWithin: "00:00:00");
@@ -44,6 +47,7 @@ public sealed class TemplateTests(PackedFeed feed)
         await UntilAsync(async () => await again.GetStringAsync("orders?status=Expired") != "[]");
         Assert.Equal(HttpStatusCode.Conflict, (await PayAsync(again, "books")).StatusCode);
         Assert.Equal(Paid, await again.GetStringAsync("orders/apples"));
+        await AssertCustomerIsKeptAndErasedAsync(again);
         Assert.Equal(
             """[{"id":"books","amount":50,"status":"Expired"},{"id":"apples","amount":30,"status":"Paid"}]""",
             await again.GetStringAsync("orders"));
@@ -91,6 +95,43 @@ public sealed class TemplateTests(PackedFeed feed)
 
         Assert.NotEmpty(shared);
         Assert.All(shared, package => Assert.Equal(ours[package.Key], package.Value));
+    }
+
+    private static async Task AssertErrorsHaveReasonsAsync(HttpClient http)
+    {
+        (string Path, string Reason)[] mistakes =
+        [
+            ("orders?status=late", "Open, Paid or Expired"), ("orders?status=Open,Paid", "Open, Paid or"),
+            ("orders?page=-1", "page"), ($"orders/{new string('a', 41)}", "1 to 40 characters"),
+        ];
+        foreach (var (path, reason) in mistakes)
+        {
+            using var answer = await http.GetAsync(path);
+            Assert.Equal(HttpStatusCode.BadRequest, answer.StatusCode);
+            Assert.Contains(reason, await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        }
+    }
+
+    private static async Task AssertTenOrdersFillOnePageAsync(HttpClient http)
+    {
+        for (var number = 0; number < 10; number++)
+        {
+            using var details = JsonContent.Create(new { customer = "Änne", items = (string[])["Äpfel"] });
+            (await http.PutAsync($"orders/{number}?amount=2", details)).EnsureSuccessStatusCode();
+        }
+
+        Assert.False((await http.GetAsync("orders?status=open")).Headers.Contains("Link"));
+        Assert.True((await http.GetAsync("orders")).Headers.Contains("Link"));
+        (await PayAsync(http, "0")).EnsureSuccessStatusCode();
+    }
+
+    private static async Task AssertCustomerIsKeptAndErasedAsync(HttpClient http)
+    {
+        Assert.Contains("Äpfel", await http.GetStringAsync("orders/0"), StringComparison.Ordinal);
+        await UntilAsync(
+            async () => await http.GetStringAsync("customers/Änne") == """{"paidOrders":1,"spent":2}""");
+
+        Assert.Equal(HttpStatusCode.NoContent, (await http.DeleteAsync("customers/Änne")).StatusCode);
     }
 
     private static Dictionary<string, string> VersionsIn(string folder) =>

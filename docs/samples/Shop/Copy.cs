@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RaftAkka.Cluster.Entities;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Views;
 using Samples;
@@ -51,10 +52,11 @@ internal sealed class Copy(ActorSystem system, IServiceProvider services)
         {
             try
             {
-                var state = await orders.Ask<OrderState>(command, AttemptTimeout);
+                var state = await orders.AskEntityAsync<OrderState>(command, AttemptTimeout);
                 return $"{state.Status}".ToLowerInvariant();
             }
-            catch (AskTimeoutException)
+            catch (EntityException e)
+                when (e.Failure is EntityFailure.Unavailable or EntityFailure.OutcomeUnknown)
             {
                 Console.WriteLine($"repeating {command}");
             }

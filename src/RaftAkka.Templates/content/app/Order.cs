@@ -1,90 +1,89 @@
-using System.Text.Json.Serialization;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
-using Akka.Persistence;
+using RaftAkka.Cluster.Entities;
 using RaftAkka.Cluster.Reminders;
 
 namespace Shop;
 
-// Each command is safe to repeat, and is answered with the order's state.
+// A repeated command changes nothing. Each is answered with the order's state.
 public abstract record OrderCommand(string Id);
-public sealed record Place(string Id, int Amount, TimeSpan PayWithin) : OrderCommand(Id);
+public sealed record Place(string Id, int Amount, TimeSpan PayWithin, OrderDetails? Details = null)
+    : OrderCommand(Id);
 public sealed record Pay(string Id) : OrderCommand(Id);
 public sealed record GetState(string Id) : OrderCommand(Id);
 
-// The journal stores events as JSON, with the names of their classes. So do not rename or move these.
+// The journal keeps events for good. When you change one, tests/StoredDataTests.cs tells you whether the old
+// ones still read. To rename a class, give it [StoredName("OldName")].
 public abstract record OrderEvent;
-public sealed record Placed(int Amount) : OrderEvent;
+public sealed record Placed(int Amount) : OrderEvent
+{
+    public OrderDetails? Details { get; init; }
+}
 public sealed record Paid(int Amount) : OrderEvent;
 public sealed record Expired : OrderEvent;
 
-public sealed record OrderState(OrderStatus Status, int Amount);
+public sealed record OrderDetails(string Customer, IReadOnlyList<string> Items, string Note = "")
+{
+    // A record compares its lists by reference.
+    public bool IsLike(OrderDetails? other) =>
+        Customer == other?.Customer && Items.SequenceEqual(other.Items) && Note == other.Note;
+}
 
-[JsonConverter(typeof(JsonStringEnumConverter))]
+public sealed record OrderState(OrderStatus Status, int Amount)
+{
+    public OrderDetails? Details { get; init; }
+}
+
 public enum OrderStatus { Unknown, Open, Paid, Expired }
 
 /// <summary>An order that expires unless it is paid in time. It runs on one copy at a time.</summary>
-public sealed class Order : ReceivePersistentActor
+public sealed class Order : PersistentEntity<OrderState>
 {
+    // The region is the plural of the prefix, so an erase of an order also finds its reminders.
     public const string Region = "orders";
     public const string IdPrefix = "order-";
 
     private const string Deadline = "deadline";
 
     private readonly Recipient _recipient;
-    private OrderState _state = new(OrderStatus.Unknown, Amount: 0);
 
-    public Order(string id)
+    public Order(string id) : base(IdPrefix + id, new OrderState(OrderStatus.Unknown, Amount: 0))
     {
-        PersistenceId = IdPrefix + id;
         _recipient = Recipient.Entity(Region, id);
 
-        Recover<OrderEvent>(Apply);
-        Command<Place>(_ => _state.Status == OrderStatus.Unknown, OnPlace);
-        Command<Pay>(_ => _state.Status == OrderStatus.Open, OnPay);
-        Command<OrderCommand>(_ => Sender.Tell(_state));
-        Command<Reminder>(OnDeadline);
+        Command<Place>(_ => State.Status == OrderStatus.Unknown, OnPlace);
+        Command<Pay>(_ => State.Status == OrderStatus.Open, OnPay);
+        Command<OrderCommand>(command => command is Place or Pay or GetState, _ => Answer(State));
+
+        // The deadline. A payment cancels it, and a canceled reminder never reaches its handler.
+        Reminded<string>(_ => Store(new Expired()));
     }
 
     /// <summary>Finds a command's shard. All copies must have the same number of shards.</summary>
     public static IMessageExtractor Extractor { get; } =
         HashCodeMessageExtractor.Create(maxNumberOfShards: 30, message => (message as OrderCommand)?.Id);
 
-    public override string PersistenceId { get; }
-
     public static Props Create(string id) => Props.Create(() => new Order(id));
 
-    // The journal stores the event and the reminder together, or neither.
-    private void OnPlace(Place place)
+    protected override OrderState Apply(OrderState state, object stored) => stored switch
     {
-        var deadline = ReminderChange.Schedule(_recipient, Deadline, "expire", place.PayWithin);
-        this.Persist(new Placed(place.Amount), [deadline], ApplyAndAnswer);
-    }
+        Placed placed => new OrderState(OrderStatus.Open, placed.Amount) { Details = placed.Details },
+        Paid => state with { Status = OrderStatus.Paid },
+        Expired => state with { Status = OrderStatus.Expired },
+        _ => throw new NotSupportedException($"An order cannot apply a {stored.GetType().Name}."),
+    };
+
+    // The journal stores the event and the reminder together, or neither. Then Store answers with the state.
+    private void OnPlace(Place place) => Store(
+        new Placed(place.Amount) { Details = place.Details },
+        ReminderChange.Schedule(_recipient, Deadline, "expire", place.PayWithin));
 
     // A reminder can be late, such as after a restart. A payment that comes before it still counts.
-    private void OnPay(Pay pay) =>
-        this.Persist(new Paid(_state.Amount), [ReminderChange.Cancel(_recipient, Deadline)], ApplyAndAnswer);
-
-    // A reminder can come twice, or just after its cancellation.
-    private void OnDeadline(Reminder reminder)
+    private void OnPay(Pay pay)
     {
-        if (_state.Status == OrderStatus.Open)
-            this.Persist(new Expired(), [ReminderChange.Acknowledge(reminder)], Apply);
-        else
-            reminder.Acknowledge();
+        List<ReminderChange> changes = [ReminderChange.Cancel(_recipient, Deadline)];
+        if (State.Details is { Customer: var customer })
+            changes.Add(Send(Recipient.Entity(Customer.Region, customer), new OrderPaid(State.Amount)));
+        Store(new Paid(State.Amount), changes);
     }
-
-    private void ApplyAndAnswer(OrderEvent stored)
-    {
-        Apply(stored);
-        Sender.Tell(_state);
-    }
-
-    private void Apply(OrderEvent stored) => _state = stored switch
-    {
-        Placed placed => new OrderState(OrderStatus.Open, placed.Amount),
-        Paid => _state with { Status = OrderStatus.Paid },
-        Expired => _state with { Status = OrderStatus.Expired },
-        _ => throw new NotSupportedException($"An order cannot apply {stored}."),
-    };
 }

@@ -1,10 +1,12 @@
 using Akka.Actor;
 using Akka.Hosting;
-using RaftAkka.Views;
+using RaftAkka.Cluster.Entities;
+using RaftAkka.Persistence;
+using static Shop.HttpErrors;
 
 namespace Shop;
 
-/// <summary>The HTTP routes. Any copy takes any request. After status 503, send the request again.</summary>
+/// <summary>The HTTP routes. Any copy takes any request, and a repeated request changes nothing.</summary>
 public static class OrderApi
 {
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(10);
@@ -13,53 +15,95 @@ public static class OrderApi
     {
         app.MapGet("/orders", ListAsync);
 
-        // The caller chooses the id, so a repeated request places no second order.
-        var order = app.MapGroup("/orders/{id:maxlength(40)}");
-        order.MapPut("", (string id, int amount, IRequiredActor<Order> orders) =>
-            PlaceAsync(orders, new Place(id, amount, payWithin)));
+        // The caller chooses the id, so a repeated request places no second order. The body is optional.
+        var order = app.MapGroup("/orders/{id}").AddEndpointFilter(RequireIdAsync);
+        order.MapPut("", (string id, int amount, OrderDetails? details, IRequiredActor<Order> orders) =>
+                PlaceAsync(orders, new Place(id, amount, payWithin, details)))
+            .Accepts<OrderDetails>(isOptional: true, "*/*");
         order.MapPost("/pay", PayAsync);
-        order.MapGet("", (string id, IRequiredActor<Order> orders) =>
-            AskAsync(orders, new GetState(id), Results.Ok));
+        order.MapGet("", (string id, IRequiredActor<Order> orders) => AskAsync(orders, new GetState(id)));
+        order.MapDelete("", (string id, ActorSystem system) => EraseAsync(system, [Order.IdPrefix + id]));
+
+        var customer = app.MapGroup("/customers/{id}").AddEndpointFilter(RequireIdAsync);
+        customer.MapGet("", (string id, IRequiredActor<Customer> customers) =>
+            customers.ActorRef.AskEntityAsync<CustomerState>(new GetCustomer(id), AskTimeout));
+        customer.MapDelete("", EraseCustomerAsync);
     }
 
-    private static async Task<IResult> PlaceAsync(IRequiredActor<Order> orders, Place place)
+    private static async Task<OrderState> PlaceAsync(IRequiredActor<Order> orders, Place place)
     {
-        if (place.Amount < 1) return Results.Problem("The amount must be at least 1.", statusCode: 400);
+        Require(place.Amount >= 1, "The amount must be at least 1.");
+        if (place.Details is { } details)
+        {
+            RequireId(details.Customer, "The customer's name");
+            Require(details.Note.Length <= 500, "The note can have at most 500 characters.");
+            Require(
+                details.Items.Count <= 20 && details.Items.All(item => item is { Length: >= 1 and <= 100 }),
+                "An order can have at most 20 items, each of 1 to 100 characters.");
+        }
 
-        return await AskAsync(orders, place, state => state.Amount == place.Amount
-            ? Results.Ok(state)
-            : Results.Problem($"That order exists, with the amount {state.Amount}.", statusCode: 409));
+        var state = await AskAsync(orders, place);
+        Require(state.Amount == place.Amount, $"That order exists, with the amount {state.Amount}.", 409);
+        Require(
+            state.Details?.IsLike(place.Details) ?? place.Details is null,
+            "That order exists, with other details.", 409);
+        return state;
     }
 
-    private static Task<IResult> PayAsync(string id, IRequiredActor<Order> orders) =>
-        AskAsync(orders, new Pay(id), state => state.Status == OrderStatus.Paid
-            ? Results.Ok(state)
-            : Results.Problem("That order has expired.", statusCode: 409));
-
-    private static async Task<IResult> ListAsync(OrderList list, OrderStatus? status, ushort page = 0)
+    private static async Task<OrderState> PayAsync(string id, IRequiredActor<Order> orders)
     {
-        try
-        {
-            return Results.Ok(await list.NewestAsync(status, page));
-        }
-        catch (ViewUnavailableException e)
-        {
-            return Results.Problem(e.Message, statusCode: 503);
-        }
+        var state = await AskAsync(orders, new Pay(id));
+        Require(state.Status == OrderStatus.Paid, "That order has expired.", 409);
+        return state;
     }
 
-    // Ask, not Tell: RaftAkka repeats an Ask that meets the move of its order during a deploy.
-    private static async Task<IResult> AskAsync(
-        IRequiredActor<Order> orders, OrderCommand command, Func<OrderState, IResult> answer)
+    private static async Task<IEnumerable<OrderRow>> ListAsync(
+        OrderList list, HttpResponse response, string? status, ushort page = 0)
     {
-        try
-        {
-            var state = await orders.ActorRef.Ask<OrderState>(command, AskTimeout);
-            return state.Status == OrderStatus.Unknown ? Results.NotFound() : answer(state);
-        }
-        catch (AskTimeoutException)
-        {
-            return Results.Problem("The order has not answered. It is safe to try again.", statusCode: 503);
-        }
+        // TryParse also takes any number, and a list of names.
+        var isKnown = Enum.TryParse<OrderStatus>(status, ignoreCase: true, out var wanted)
+            && Enum.IsDefined(wanted) && !status.Contains(',');
+        Require(isKnown || string.IsNullOrEmpty(status), "The status must be Open, Paid or Expired.");
+
+        var (rows, hasOlder) = await list.NewestAsync(isKnown ? wanted : null, page);
+        var filter = isKnown ? $"&status={wanted}" : "";
+        if (hasOlder) response.Headers.Link = $"<?page={page + 1}{filter}>; rel=next";
+        return rows;
     }
+
+    // The orders go first, so that a repeated request finds those that are left.
+    private static async Task<IResult> EraseCustomerAsync(string id, OrderList list, ActorSystem system)
+    {
+        var orders = await list.IdsOfCustomerAsync(id);
+        return await EraseAsync(
+            system, [.. orders.Select(order => Order.IdPrefix + order), Customer.IdPrefix + id]);
+    }
+
+    // An erase removes an entity's events, snapshots, reminders and rows, and empties it if it runs.
+    // Their bytes leave the disks with 'raftakka-journal purge'.
+    private static async Task<IResult> EraseAsync(ActorSystem system, string[] persistenceIds)
+    {
+        foreach (var id in persistenceIds) await RaftPersistence.Get(system).EraseAsync(id);
+        return Results.NoContent();
+    }
+
+    // Ask, not Tell: RaftAkka repeats an Ask that meets the move of its entity during a deploy.
+    private static async Task<OrderState> AskAsync(IRequiredActor<Order> orders, OrderCommand command)
+    {
+        var state = await orders.ActorRef.AskEntityAsync<OrderState>(command, AskTimeout);
+        Require(state.Status != OrderStatus.Unknown, "There is no such order.", 404);
+        return state;
+    }
+
+    private static ValueTask<object?> RequireIdAsync(
+        EndpointFilterInvocationContext call, EndpointFilterDelegate next)
+    {
+        RequireId($"{call.HttpContext.GetRouteValue("id")}", "An id");
+        return next(call);
+    }
+
+    // An id must fit into one segment of a path.
+    private static void RequireId(string id, string what) => Require(
+        id is { Length: >= 1 and <= 40 } and not ("." or "..") && !id.Any(one => one is '/' or '\0'),
+        $"{what} must have 1 to 40 characters without a slash, and cannot be one or two dots.");
 }

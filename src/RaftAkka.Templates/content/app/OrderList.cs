@@ -5,12 +5,15 @@ using RaftAkka.Views;
 
 namespace Shop;
 
-[Index(nameof(Offset)), Index(nameof(Status), nameof(Offset))]
+[Index(nameof(Offset)), Index(nameof(Status), nameof(Offset)), Index(nameof(Customer))]
 public sealed class OrderRow
 {
     public required string Id { get; init; }
     public int Amount { get; init; }
     public OrderStatus Status { get; set; } = OrderStatus.Open;
+    public string? Customer { get; init; }
+    public string[]? Items { get; init; }
+    public string? Note { get; init; }
 
     /// <summary>Where the order begins in the journal. Newer orders have greater offsets.</summary>
     [JsonIgnore]
@@ -25,10 +28,17 @@ public sealed class OrderList(DbContextOptions<OrderList> options) : DbContext(o
     public DbSet<OrderRow> Orders => Set<OrderRow>();
 
     /// <summary>The first page is 0. A query sees every acknowledged write of every copy.</summary>
-    public Task<List<OrderRow>> NewestAsync(OrderStatus? status, int page) => Orders
-        .Where(order => status == null || order.Status == status)
-        .OrderByDescending(order => order.Offset)
-        .Skip(page * PageSize).Take(PageSize).ToListAsync();
+    public async Task<(OrderRow[] Rows, bool HasOlder)> NewestAsync(OrderStatus? status, int page)
+    {
+        var rows = await Orders
+            .Where(order => status == null || order.Status == status)
+            .OrderByDescending(order => order.Offset)
+            .Skip(page * PageSize).Take(PageSize + 1).ToListAsync();
+        return ([.. rows.Take(PageSize)], rows.Count > PageSize);
+    }
+
+    public Task<List<string>> IdsOfCustomerAsync(string customer) =>
+        Orders.Where(order => order.Customer == customer).Select(order => order.Id).ToListAsync();
 }
 
 /// <summary>Every copy runs this for every event, so it must do nothing but change rows.</summary>
@@ -44,6 +54,9 @@ public sealed class OrderListHandler : IErasingViewHandler<OrderList>
                 {
                     Id = id,
                     Amount = placed.Amount,
+                    Customer = placed.Details?.Customer,
+                    Items = placed.Details?.Items.ToArray(),
+                    Note = placed.Details?.Note,
                     Offset = ((Sequence)envelope.Offset).Value,
                 });
                 break;

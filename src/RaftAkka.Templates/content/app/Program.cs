@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Akka.Cluster.Hosting;
 using Akka.Hosting;
 #if (aspire)
@@ -22,13 +23,15 @@ var payWithin = builder.Configuration.GetValue<TimeSpan?>("PayWithin") ?? throw 
 
 builder.Services.AddAkka("shop", akka => akka
     .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLogger<RaftLogger>())
+    .WithTypedValues(typeof(Order).Assembly)   // Each stored value reaches its member, or is refused by name.
     .WithRaftCluster(cluster, options =>
     {
         // Without a directory, this copy would only be a client of the others.
         if (options.DataDirectory is "")
             throw new InvalidOperationException("The setting RaftCluster:DataDirectory is missing.");
     })
-    .WithShardRegion<Order>(Order.Region, Order.Create, Order.Extractor, new ShardOptions()));
+    .WithShardRegion<Order>(Order.Region, Order.Create, Order.Extractor, new ShardOptions())
+    .WithShardRegion<Customer>(Customer.Region, Customer.Create, Customer.Extractor, new ShardOptions()));
 
 builder.Services.AddView<OrderList, OrderListHandler>("orders", viewDirectory, view =>
 {
@@ -36,6 +39,17 @@ builder.Services.AddView<OrderList, OrderListHandler>("orders", viewDirectory, v
     view.Version = 1;   // Raise it when the handler writes other rows. New columns need no change here.
 });
 builder.Services.AddHealthChecks();
+
+// A request that does not fit its route throws, so that HttpErrors can say why.
+builder.Services.Configure<RouteHandlerOptions>(routes => routes.ThrowOnBadRequest = true);
+builder.Services.AddProblemDetails().ConfigureHttpJsonOptions(http =>
+{
+    http.SerializerOptions.RespectNullableAnnotations = true;
+    http.SerializerOptions.RespectRequiredConstructorParameters = true;
+    http.SerializerOptions.UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow;
+    http.SerializerOptions.DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull;
+    http.SerializerOptions.Converters.Add(new JsonStringEnumConverter());
+});
 #if (aspire)
 
 if (builder.Configuration["OTEL_EXPORTER_OTLP_ENDPOINT"] is not null)
@@ -46,6 +60,8 @@ if (builder.Configuration["OTEL_EXPORTER_OTLP_ENDPOINT"] is not null)
 #endif
 
 var app = builder.Build();
+app.UseStatusCodePages();
+app.Use(HttpErrors.AnswerErrorsAsync);
 app.UseFileServer();
 app.MapOrders(payWithin);
 

@@ -1,8 +1,6 @@
 using Akka.Actor;
-using Akka.TestKit;
-using Akka.TestKit.Xunit2;
 using Microsoft.EntityFrameworkCore;
-using RaftAkka.Cluster.Reminders;
+using RaftAkka.Cluster.Entities;
 using RaftAkka.Persistence;
 using RaftAkka.TestKit;
 using RaftAkka.Views;
@@ -10,102 +8,104 @@ using Xunit;
 
 namespace Shop.Tests;
 
-/// <summary>Each test has a real journal in a temporary folder, and a clock that only it moves.</summary>
-public sealed class OrderTests : TestKit
+public sealed class OrderTests : JournalTest
 {
     private static readonly TimeSpan PayWithin = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
+    private static readonly OrderDetails Gift = new("ann", ["apple", "pear"], "A gift");
 
-    private readonly TestProbe _customer;
-    private readonly TestProbe _region;
+    private readonly JournalTestKit _kit;
+    private readonly IActorRef _orders;
+    private readonly IActorRef _customers;
 
-    public OrderTests() : base(JournalTestKit.Config().WithFallback("akka.test.single-expect-default = 60s"))
+    public OrderTests()
     {
-        _customer = CreateTestProbe();
-
-        // This probe takes the place of the shard region, so it gets the reminders.
-        _region = CreateTestProbe();
-        RaftReminders.Get(Sys).RegisterEntities(Order.Region, _region);
+        _kit = JournalTestKit.Get(Sys);
+        _orders = TestRegion.Start(Sys, Order.Region, Order.Create, Order.Extractor);
+        _customers = TestRegion.Start(Sys, Customer.Region, Customer.Create, Customer.Extractor);
     }
 
     [Fact]
-    public async Task An_unpaid_order_expires()
+    public async Task An_unpaid_order_expires_and_a_paid_one_reaches_its_customer()
     {
-        var order = PlaceOrder("apples");
+        await PlaceAsync("apples");
+        await PlaceAsync("books");
+        await AskAsync(new Pay("books"));
 
-        await JournalTestKit.Get(Sys).AdvanceAsync(PayWithin);
-        order.Tell(_region.ExpectMsg<Reminder>());
+        await _kit.RunRemindersAsync(PayWithin);
 
-        _customer.Send(order, new Pay("apples"));
-        _customer.ExpectMsg(new OrderState(OrderStatus.Expired, 10));
+        Assert.Equal(OrderStatus.Expired, (await AskAsync(new Pay("apples"))).Status);
+        Assert.Equal(OrderStatus.Paid, (await AskAsync(new GetState("books"))).Status);
+        Assert.Equal(
+            new CustomerState(PaidOrders: 1, Spent: 10),
+            await _customers.AskEntityAsync<CustomerState>(new GetCustomer("ann"), Timeout));
     }
 
     [Fact]
-    public async Task A_payment_cancels_the_reminder()
+    public async Task A_repeated_command_changes_nothing_even_after_a_restart()
     {
-        PayOrder(PlaceOrder("apples"), "apples");
+        await PlaceAsync("apples");
+        await AskAsync(new Pay("apples"));
+        await _kit.RunRemindersAsync();
 
-        await JournalTestKit.Get(Sys).AdvanceAsync(PayWithin);
+        TestRegion.Passivate(_orders, "apples");
+        var state = await PlaceAsync("apples");
 
-        Assert.False(_region.HasMessages);
+        Assert.Equal(OrderStatus.Paid, state.Status);
+        Assert.True(Gift.IsLike(state.Details));
     }
 
     [Fact]
-    public void A_repeated_command_changes_nothing_even_after_a_restart()
+    public async Task An_order_whose_deadline_the_journal_rejects_is_not_placed()
     {
-        var order = PlaceOrder("apples");
-        PayOrder(order, "apples");
-        Watch(order);
-        Sys.Stop(order);
-        ExpectTerminated(order);
+        var tooLate = new Place("apples", 10, PayWithin: TimeSpan.FromDays(100_000));
 
-        _customer.Send(Sys.ActorOf(Order.Create("apples")), new Place("apples", 10, PayWithin));
+        // The filter expects the entity's error, and keeps it out of the log.
+        await EventFilter.Error(contains: "out of range").ExpectOneAsync(Timeout, async () =>
+        {
+            var failure = await Assert.ThrowsAsync<EntityException>(() => AskAsync(tooLate));
+            Assert.Equal(EntityFailure.Rejected, failure.Failure);
+        });
 
-        _customer.ExpectMsg(new OrderState(OrderStatus.Paid, 10));
+        Assert.Equal(OrderStatus.Unknown, (await AskAsync(new GetState("apples"))).Status);
     }
 
     [Fact]
     public async Task The_list_begins_with_the_newest_order_and_filters_by_status()
     {
         var lists = StartList();
-        PayOrder(PlaceOrder("apples"), "apples");
-        PlaceOrder("books");
+        await PlaceAsync("apples");
+        await PlaceAsync("books");
+        await AskAsync(new Pay("apples"));
+        await _kit.RunRemindersAsync();
 
-        await JournalTestKit.Get(Sys).RunViewAsync("orders");
+        await _kit.RunViewAsync("orders");
 
         await using var list = lists.CreateDbContext();
-        Assert.Equal(["books", "apples"], (await list.NewestAsync(null, page: 0)).Select(row => row.Id));
-        Assert.Equal("apples", Assert.Single(await list.NewestAsync(OrderStatus.Paid, page: 0)).Id);
+        Assert.Equal(["books", "apples"], (await list.NewestAsync(null, page: 0)).Rows.Select(row => row.Id));
+        Assert.Equal("apples", Assert.Single((await list.NewestAsync(OrderStatus.Paid, page: 0)).Rows).Id);
     }
 
     [Fact]
-    public async Task An_erased_order_leaves_the_list()
+    public async Task An_erased_order_is_unknown_and_leaves_the_list()
     {
         var lists = StartList();
-        PlaceOrder("books");
-        await PlaceOrder("apples").GracefulStop(TimeSpan.FromMinutes(1));
-        await JournalTestKit.Get(Sys).RunViewAsync("orders");
+        await PlaceAsync("apples");
+        await PlaceAsync("books");
+        await _kit.RunViewAsync("orders");
 
         await RaftPersistence.Get(Sys).EraseAsync(Order.IdPrefix + "apples");
-        await JournalTestKit.Get(Sys).RunViewAsync("orders");
+        await _kit.RunViewAsync("orders");
 
         await using var list = lists.CreateDbContext();
-        Assert.Equal("books", Assert.Single(await list.NewestAsync(null, page: 0)).Id);
+        Assert.Equal(["books"], await list.IdsOfCustomerAsync("ann"));
     }
 
     private IDbContextFactory<OrderList> StartList() => RaftViews.Get(Sys).Start<OrderList, OrderListHandler>(
         "orders", "views", new ViewOptions { IdPrefixes = [Order.IdPrefix] });
 
-    private IActorRef PlaceOrder(string id)
-    {
-        var order = Sys.ActorOf(Order.Create(id));
-        _customer.Send(order, new Place(id, 10, PayWithin));
-        _customer.ExpectMsg(new OrderState(OrderStatus.Open, 10));
-        return order;
-    }
+    private Task<OrderState> PlaceAsync(string id) => AskAsync(new Place(id, 10, PayWithin, Gift));
 
-    private void PayOrder(IActorRef order, string id)
-    {
-        _customer.Send(order, new Pay(id));
-        _customer.ExpectMsg(new OrderState(OrderStatus.Paid, 10));
-    }
+    private Task<OrderState> AskAsync(OrderCommand command) =>
+        _orders.AskEntityAsync<OrderState>(command, Timeout);
 }
