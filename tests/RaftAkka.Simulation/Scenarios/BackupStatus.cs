@@ -65,6 +65,26 @@ public sealed class BackupStatus
         Assert.True(_cluster.StatusOf(Story.Leader).LastRestorable > sound + Story.Second);
     }
 
+    [Theory, InlineData(-3600), InlineData(-20), InlineData(20), InlineData(3600)]
+    public void A_clock_that_dates_entries_but_no_piece_leaves_no_listed_moment_that_is_refused(int seconds)
+    {
+        var (host, target) = (Story.Leader.Host!, _cluster.Target);
+        target.Fails = (step, _) => step == TargetStep.Begin;
+        host.CalendarOffset = TimeSpan.FromSeconds(seconds);
+        Story.Puts("ann", "a", times: 2);
+        host.CalendarOffset = TimeSpan.Zero;
+        Story.Puts("ann", "a", times: 2);
+
+        target.Fails = (_, _) => false;
+        _cluster.RunFor(seconds: 2);
+
+        var catalogue = _cluster.Catalogue;
+        Assert.All(
+            catalogue.Ranges.SelectMany(range => (DateTimeOffset[])[range.From, range.Until]),
+            moment => _ = BackupLog.Read(target, catalogue.PlansFor(moment)[0], default).Count());
+        Assert.Contains("clock was wrong", _cluster.LeadersProblems, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Backups_from_a_clock_that_is_ahead_are_named_and_do_not_hide_that_they_have_stopped()
     {

@@ -56,6 +56,12 @@ internal sealed class BackupChecks
         // The checks learn of a commit when the entry goes to a machine, so the entries are compared later.
         var piece = LogPiece.Decode(name, _target[path]);
         _pieces.Add(piece);
+
+        // Such a time may be of another server's clock, and all earlier writes precede its entry.
+        bool IsDatedByEntry() => _pieces.SelectMany(one => one.Entries)
+            .Any(entry => entry.Index <= name.Last.Index && entry.Time == name.Time.AddMilliseconds(1));
+        if (_hasSkew && IsDatedByEntry()) return;
+
         var time = Calendar?.TrueTimeOf(name.Time, _world.Loop.Now)
             ?? name.Time - SimulatedClock.Epoch - host.CalendarOffset;
         var due = CommittedBefore(time / host.ClockRate);

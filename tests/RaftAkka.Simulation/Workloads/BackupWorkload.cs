@@ -87,7 +87,6 @@ internal sealed class BackupWorkload : IWorkload
     {
         _counts["calendar is wrong"] = _calendar?.TimesWrong ?? 0;
         _counts["moments compared"] = _moments?.Compared ?? 0;
-        _counts["listed moments refused"] = _moments?.Refused ?? 0;
         return _registers.Result() with { Faults = _counts };
     }
 

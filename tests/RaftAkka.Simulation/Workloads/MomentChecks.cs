@@ -38,9 +38,6 @@ internal sealed class MomentChecks(World world, MemoryTarget target, WrongCalend
 
     public int Compared { get; private set; }
 
-    /// <summary>The listed moments that only the entries showed to be in doubt.</summary>
-    public int Refused { get; private set; }
-
     private TimeSpan Now => world.Loop.Now;
 
     public void Begin()
@@ -64,7 +61,7 @@ internal sealed class MomentChecks(World world, MemoryTarget target, WrongCalend
         // An outage that is about as long as the error leaves no step back in the log.
         var isSlow = calendar.Offset < TimeSpan.Zero;
         _isMasked |= _lastPiece is { } last && IsMisdated(last) != isSlow && IsMisdated(piece) == isSlow
-            && last.Time - piece.Time <= MomentCut.UploadMax;
+            && last.Time - piece.Time <= ClockTrail.UploadMax;
         _lastPiece = piece;
     }
 
@@ -136,22 +133,11 @@ internal sealed class MomentChecks(World world, MemoryTarget target, WrongCalend
             var entries = BackupLog.Read(target, plan, CancellationToken.None);
             Judge(plan, entries.LastOrDefault()?.Index ?? plan.Full.Last.Index);
         }
-        catch (MomentInDoubtException) when (plan?.Cut is { } log && HidesOtherClock(log))
-        {
-            Refused++;
-        }
         catch (UnusableBackupException refusal)
         {
             world.Violations.Require(mayBeGone && plan is null, Restorable, $"{refusal.Message}");
         }
     }
-
-    // No name shows the clock of an entry if a piece of the other clock has brought it.
-    private bool HidesOtherClock(SoundLog log) => _committed.Any(one => one.Entry.Time is { } time
-        && log.After < one.Entry.Index && one.Entry.Index <= log.Last
-        && _stored.Keys.OfType<PieceName>().Any(piece => piece.After < one.Entry.Index
-            && one.Entry.Index <= piece.Last.Index
-            && IsMisdated(piece) != calendar.HasMisdated(time, one.At)));
 
     private void Judge(RestorePlan plan, LogIndex last)
     {

@@ -82,6 +82,30 @@ public sealed class WrongClockTests
     }
 
     [Fact]
+    public void An_entry_that_was_committed_late_does_not_acquit_the_fast_clock_before_it()
+    {
+        _sample.Piece(100, 100, second: 104);
+        _sample.Piece(100, 100, second: 3705);
+        _sample.Continues(100, 101);
+        _sample.Continues(101, 110, offset: 3605);
+
+        Assert.Throws<MomentInDoubtException>(() => Restore(108));
+    }
+
+    [Fact]
+    public void The_pieces_of_a_slow_clock_expire_before_those_that_contradict_them()
+    {
+        _sample.Leads(100, 110, offset: -Month);
+        _sample.Leads(110, 200);
+        _sample.Full(150);
+
+        var expired = Retention.Expired(_sample.Catalogue, TimeSpan.FromSeconds(10)).OfType<PieceName>();
+
+        Assert.All(expired.Take(10), piece => Assert.True(piece.Time < At(0)));
+        Assert.True(expired.Count() > 10);
+    }
+
+    [Fact]
     public void A_clock_that_nothing_contradicts_again_is_trusted_after_a_while()
     {
         _sample.Leads(100, 420, offset: -6);

@@ -70,6 +70,9 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
                 _step = new RoundStep.AskingRest();
                 context.Server.Tell(new AskCommitState());
                 break;
+            case (CommitState { Leads: not null }, RoundStep.AskingCommit(var began)) when IsOutdated(began):
+                BeginNextRound();
+                break;
             case (CommitState { Leads: not null } state, RoundStep.AskingCommit(var began)):
                 Attempt(() => OnLeading(new Round(state, began)));
                 break;
@@ -79,6 +82,10 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
             default: Unhandled(message); break;
         }
     }
+
+    // A piece is dated before its last entries. If the clock was set in between, its name would hide that.
+    private static bool IsOutdated(DateTimeOffset began) =>
+        Scheduler.Now < began - ClockReadings.Tolerance || Scheduler.Now > began + ClockTrail.UploadMax;
 
     private void OnView(ClusterView view)
     {
@@ -219,8 +226,10 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
     // this cluster may be a copy of an idle one, whose log is the same.
     private void Continue(Round round, BackupHistory head, LogPiece last)
     {
-        if (_firstTerm <= last.End.Id.Term || HasEnded(head, pieces: 1.5))
-            Write(round, new PieceWriter(context, head.Id, last.End, last.Name.Time));
+        if (!(_firstTerm <= last.End.Id.Term || HasEnded(head, pieces: 1.5))) return;
+
+        var times = new PieceTimes(last.End.Id.Term, last.Name.Time, last.Entries);
+        Write(round, new PieceWriter(context, head.Id, last.End, times));
     }
 
     private bool HasEnded(BackupHistory head, double pieces)
@@ -251,7 +260,8 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
             LogId.BackupHistoryBegun, "raft {0}: backups go to the new history {1}/{2} in {3}{4}",
             context.Settings.Server, context.Settings.Group, history, context.Target.Location,
             head is null ? "" : $", because this server's log does not continue {head.Id}");
-        Write(round, new PieceWriter(context, history, new LogPosition(state.Commit, Checksum: 0), time));
+        var times = new PieceTimes(state.Commit.Term, time, entries: []);
+        Write(round, new PieceWriter(context, history, new LogPosition(state.Commit, Checksum: 0), times));
     }
 
     private void Write(Round round, PieceWriter writer)
@@ -271,13 +281,13 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
         var reached = entries.Count > 0 ? entries[^1].Index : writer.End.Id.Index;
         if (reached >= round.Through.Index)
         {
-            Store(step, round.Confirmed ?? writer.TimeOfPart(entries));
+            Store(step, round.Confirmed);
             if (_tenure is Tenure.Finishing) Finish(round);
             else EndRound();
         }
         else if (bytes >= PieceBytesMax && entries.Exists(entry => entry.Time is not null))
         {
-            Store(step, writer.TimeOfPart(entries));
+            Store(step, confirmed: null);
             if (_tenure is Tenure.Finishing) Collect(new(round, writer, [], Bytes: 0));
             else BeginNextRound();
         }
@@ -301,12 +311,14 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
         ChooseHistory(round, lost);
     }
 
-    private void Store(RoundStep.Collecting step, DateTimeOffset time)
+    private void Store(RoundStep.Collecting step, DateTimeOffset? confirmed)
     {
-        var piece = step.Writer.Append(step.Entries, time, step.Round.State);
-        context.Succeed(BackupJob.Log);
-        context.Health.OnShipped(piece, step.Writer.After);
-        foreach (var listener in listeners) listener.Tell(new Shipped(piece));
+        step.Writer.Append(step.Entries, confirmed, step.Round.State, onStored: piece =>
+        {
+            context.Succeed(BackupJob.Log);
+            context.Health.OnShipped(piece, step.Writer.After);
+            foreach (var listener in listeners) listener.Tell(new Shipped(piece));
+        });
         if (_tenure is Tenure.Writing) LargeTarget.WriteNote(context);
     }
 

@@ -13,9 +13,9 @@ namespace RaftAkka.Server.Archiving;
 /// <param name="context">The target.</param>
 /// <param name="history">The history.</param>
 /// <param name="end">The last entry that the history has, or after which it begins.</param>
-/// <param name="time">The time of the history's last piece, or of its beginning.</param>
+/// <param name="times">The times of the history so far.</param>
 internal sealed class PieceWriter(
-    ArchivingContext context, HistoryId history, LogPosition end, DateTimeOffset time)
+    ArchivingContext context, HistoryId history, LogPosition end, PieceTimes times)
 {
     private const int MergedPieces = 16;
     private const int MergedBytesMax = 4 * 1024 * 1024;
@@ -36,27 +36,31 @@ internal sealed class PieceWriter(
     /// </summary>
     public bool HasLostItsEnd() => _last is not null && !context.Target.Has(_last.Path, context.Stopping);
 
-    /// <summary>
-    /// The time for a piece whose leader cannot tell that it has all writes until now. Later writes were
-    /// acknowledged after the last of its entries was created.
-    /// </summary>
-    public DateTimeOffset TimeOfPart(List<LogEntry> entries)
-    {
-        var before = _last?.Time ?? time;
-        if (entries.FindLast(entry => entry.Time is not null) is not { Time: { } created } last)
-            return before;
-
-        // Only the times of one leader can be compared.
-        return last.Id.Term == End.Id.Term && created <= before ? before : created.AddMilliseconds(-1);
-    }
-
     /// <summary>Keeps earlier entries out of later pieces, so that retention can delete them.</summary>
     public void Seal() => _recent.Clear();
 
     /// <summary>
-    /// Stores the entries after <see cref="End"/>, and reads them back. A failure changes nothing.
+    /// Stores the entries after <see cref="End"/>, and reads them back. Only a wrong clock takes more than
+    /// one piece. After a failure, <see cref="End"/> tells what is stored.
     /// </summary>
-    public PieceName Append(IReadOnlyList<LogEntry> entries, DateTimeOffset time, CommitState state)
+    /// <param name="entries">The entries.</param>
+    /// <param name="confirmed">They include all writes before this time; null if that is unknown.</param>
+    /// <param name="state">The server's state.</param>
+    /// <param name="onStored">Gets each piece.</param>
+    public void Append(
+        List<LogEntry> entries, DateTimeOffset? confirmed, CommitState state, Action<PieceName> onStored)
+    {
+        while (true)
+        {
+            var (count, time) = times.Next(entries, confirmed);
+            onStored(AppendPiece(entries[..count], time, state));
+            if (count == entries.Count && (confirmed is null || time == confirmed)) return;
+
+            entries = entries[count..];
+        }
+    }
+
+    private PieceName AppendPiece(List<LogEntry> entries, DateTimeOffset time, CommitState state)
     {
         var bytes = entries.Sum(entry => entry.Record.Length);
         var isFull = bytes + _recent.Sum(one => one.Piece.Entries.RecordBytes) >= MergedBytesMax;
@@ -72,6 +76,7 @@ internal sealed class PieceWriter(
         Store(piece);
 
         (End, _last) = (piece.End, name);
+        times.OnStored(End.Id.Term, time, entries);
         _recent.RemoveRange(kept, _recent.Count - kept);
         if (isFull) Seal();
         else if (entries.Count > 0) _recent.Add((piece, level));

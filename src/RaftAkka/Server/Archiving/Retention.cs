@@ -21,10 +21,13 @@ internal static class Retention
         if (FirstKept(catalogue.SoundLogs, span) is not var (log, full)) return [];
 
         var start = log.Run.Pieces.Last(piece => piece.After <= full.Last.Index);
+
+        // Doubted pieces go before sound ones. If one were left as the first, its clock would count as right.
+        HashSet<BackupName> sound = [.. catalogue.Clocks.Stretches.SelectMany(stretch => stretch)];
         return catalogue.Histories.TakeWhile(history => history != log.History)
             .SelectMany(history => InOrder(history.Objects))
             .Concat(InOrder(log.History.Objects.Where(name => name != start && Precedes(name, full))))
-            .OrderBy(name => name is PieceName);
+            .OrderBy(name => name is PieceName).ThenBy(name => name is PieceName && sound.Contains(name));
     }
 
     /// <summary>The pieces whose entries another piece has, too, and whose times prove nothing.</summary>

@@ -96,14 +96,22 @@ internal sealed class ClockTimeline
     // Then a jump that seems to undo the step may be the fast clock's return.
     private void DoubtHiddenJump(int start, int back, TimeSpan step, bool isUndone)
     {
-        var contradicted = Array.FindIndex(_readings, start, name => name.Time > TimeAt(back));
-        var mayBeJump = contradicted > start && GapBefore(contradicted) >= step - Tolerance;
-        if (isUndone && !mayBeJump) return;
+        // A piece that has the time of its last entry is dated early by as long as that took to commit.
+        var slack = TimeSpan.FromTicks(
+            Math.Clamp(step.Ticks / 2, Tolerance.Ticks, ClockTrail.UploadMax.Ticks));
+        var jump = Enumerable.Range(start + 1, back - start - 1).Cast<int?>()
+            .FirstOrDefault(i => TimeAt(i!.Value) > TimeAt(back) && GapBefore(i.Value) >= step - slack);
+        if (isUndone && jump is null) return;
 
-        var from = mayBeJump ? TimeAt(contradicted - 1).AddMilliseconds(1) : TimeAt(back);
+        var from = jump is { } fast ? LastProvenBefore(fast, start).AddMilliseconds(1) : TimeAt(back);
+        if (!isUndone && TimeAt(back) < from) from = TimeAt(back);
         _ambiguous.Add((from, TimeAt(back) + step));
         HiddenJumps += step;
     }
+
+    // Only a piece proves that no earlier write follows it.
+    private DateTimeOffset LastProvenBefore(int i, int start) =>
+        (_readings[start..i].LastOrDefault(name => name is PieceName) ?? _readings[start]).Time;
 
     private void AddStretch(int start, int end)
     {

@@ -5,22 +5,18 @@ using static RaftAkka.Backups.ClockReadings;
 namespace RaftAkka.Backups;
 
 /// <summary>
-/// Finds the place of a moment among the entries: before the first one with a later time. Names do not show
-/// a wrong clock whose leader stored no piece, or whose pieces 0.4.0 has merged. So this checks the entries'
-/// own times, too.
+/// Finds the place of a moment among the entries: before the first one with a later time. The names show each
+/// step of the <see cref="ClockTrail"/>, so a sound log has none. But 0.4.0 has stored and merged pieces
+/// whose names hide a wrong clock, so this checks the entries' own times, too.
 /// </summary>
 /// <param name="log">The log that has the moment, according to the names.</param>
 /// <param name="moment">The moment.</param>
 internal sealed class MomentCut(SoundLog log, DateTimeOffset moment)
 {
-    /// <summary>How far the times of a piece and of the entries around its end may differ.</summary>
-    public static readonly TimeSpan UploadMax = TimeSpan.FromSeconds(10);
-
     private readonly PieceName[] _pieces = [.. log.Readings.OfType<PieceName>()];
     private int _passed;
     private bool _hasPassed;   // Whether a piece proves that all further writes were acknowledged later.
-    private DateTimeOffset _latest =
-        log.FollowsDoubt ? log.Readings[0].Time - UploadMax : DateTimeOffset.MinValue;
+    private ClockTrail _trail = log.FollowsDoubt ? new ClockTrail().AfterPiece(log.Readings[0].Time) : new();
     private (LogEntry Entry, DateTimeOffset From)? _stepBack;
     private LogIndex _lastBehind;   // The last entry whose time is still before that of the step's start.
 
@@ -34,16 +30,16 @@ internal sealed class MomentCut(SoundLog log, DateTimeOffset moment)
         if (entry.Index <= log.After || entry.Time is not { } time) return true;
 
         PassPiecesBefore(entry);
-        var stepsBack = time + Tolerance < _latest;
+        var stepsBack = _trail.StepsBackAtEntry(time);
         if (time > moment && !_hasPassed) RefuseFastClock(entry, piece);
         if (time > moment || (stepsBack && _hasPassed)) return false;
 
-        if (stepsBack) _stepBack ??= (entry, _latest);
+        if (stepsBack) _stepBack ??= (entry, _trail.Latest);
         else if (_stepBack is var (back, from) && HasCaughtUp(time, from, from - back.Time!.Value))
             _stepBack = null;
 
         if (time < _stepBack?.From) _lastBehind = entry.Index;
-        if (stepsBack || time > _latest) _latest = time;
+        _trail = _trail.AfterEntry(time);
         return true;
     }
 
@@ -54,7 +50,7 @@ internal sealed class MomentCut(SoundLog log, DateTimeOffset moment)
         if (_stepBack is not var (back, from)) return;
 
         var expiry = back.Time!.Value + DoubtAfter(from - back.Time.Value);
-        var isOver = (_latest >= from && _latest > expiry)
+        var isOver = (_trail.Latest >= from && _trail.Latest > expiry)
             || _pieces.Any(piece => from <= piece.Time && piece.Time <= moment && ShowsEnd(piece));
         if (!isOver) throw Doubt(back, $"the log before it has {BackupCatalogue.Text(from)}");
 
@@ -64,16 +60,15 @@ internal sealed class MomentCut(SoundLog log, DateTimeOffset moment)
     }
 
     private bool HasCaughtUp(DateTimeOffset time, DateTimeOffset from, TimeSpan step) =>
-        time >= from && time - _latest >= step;
+        time >= from && time - _trail.Latest >= step;
 
-    // An idle leader's clock shows only in its pieces.
     private void PassPiecesBefore(LogEntry entry)
     {
         for (; _passed < _pieces.Length && _pieces[_passed].Last.Index < entry.Index; _passed++)
         {
             var time = _pieces[_passed].Time;
             _hasPassed |= time >= moment;
-            if (_stepBack is null && time - UploadMax > _latest) _latest = time - UploadMax;
+            if (_stepBack is null) _trail = _trail.AfterPiece(time);
         }
     }
 
@@ -83,10 +78,12 @@ internal sealed class MomentCut(SoundLog log, DateTimeOffset moment)
             .Where(entry => entry.Index > firstLater.Index && entry.Index <= log.Last)
             .Min(entry => entry.Time);
         var ofPieces = _pieces.Skip(_passed).Min(name => (DateTimeOffset?)name.Time);
-        foreach (var (earliest, limit) in ((DateTimeOffset?, TimeSpan)[])
-            [(ofEntries, Tolerance), (ofPieces, UploadMax)])
-            if (firstLater.Time - earliest > limit)
-                throw Doubt(firstLater, $"the log after it has {BackupCatalogue.Text(earliest!.Value)}");
+        var trail = new ClockTrail(firstLater.Time!.Value);
+        if (ofEntries is { } entry && trail.StepsBackAtEntry(entry)) throw Contradicted(entry);
+        if (ofPieces is { } stored && trail.StepsBackAtPiece(stored)) throw Contradicted(stored);
+
+        MomentInDoubtException Contradicted(DateTimeOffset earlier) =>
+            Doubt(firstLater, $"the log after it has {BackupCatalogue.Text(earlier)}");
     }
 
     private MomentInDoubtException Doubt(LogEntry entry, string contradiction)

@@ -20,7 +20,11 @@ internal sealed record SoundLog(
     public DateTimeOffset? From => Run.FullBackups.Min(FirstMomentOf);
 
     /// <summary>The last moment; only a piece proves that no earlier write is missing.</summary>
-    public DateTimeOffset? Until => Readings.OfType<PieceName>().Max(piece => (DateTimeOffset?)piece.Time);
+    public DateTimeOffset? Until => CompleteAt(Last);
+
+    /// <summary>The last moment that needs no entry after an index; null if there is none.</summary>
+    public DateTimeOffset? CompleteAt(LogIndex index) => Readings.OfType<PieceName>()
+        .Where(piece => piece.Last.Index <= index).Max(piece => (DateTimeOffset?)piece.Time);
 
     /// <summary>Divides the runs of a group's histories where a clock is doubted.</summary>
     public static IEnumerable<SoundLog> Of(IEnumerable<BackupHistory> histories, ClockTimeline timeline) =>
@@ -46,8 +50,8 @@ internal sealed record SoundLog(
         // time may be wrong, and that entry may have come while the piece was stored.
         var afterItsPiece = Readings.OfType<PieceName>()
             .Where(piece => piece.HasEntries && piece.Last == full.Last)
-            .Where(piece => piece.Time - full.Time > MomentCut.UploadMax)
-            .Select(piece => piece.Time + MomentCut.UploadMax);
+            .Where(piece => piece.Time - full.Time > ClockTrail.UploadMax)
+            .Select(piece => piece.Time + ClockTrail.UploadMax);
         return Readings.Where(name => name.Last.Index < full.Last.Index).Append(full)
             .Select(name => name.Time).Concat(afterItsPiece).Max();
     }
