@@ -36,7 +36,7 @@ internal sealed class SampleBackups(IBackupTarget target, string group = "raft")
     /// <summary>Full backups at 10 and 20, and the log up to 40 in pieces of ten.</summary>
     public SampleBackups WriteAll()
     {
-        foreach (var index in (int[])[10, 20]) target.Put(Full(index), SnapshotAt(index), default);
+        foreach (var index in (int[])[10, 20]) WriteFull(index);
         foreach (var after in (int[])[0, 10, 20, 30])
         {
             var entries = LogSlice.Of([.. Enumerable.Range(after + 1, 10).Select(Entry)]);
@@ -47,6 +47,8 @@ internal sealed class SampleBackups(IBackupTarget target, string group = "raft")
 
         return this;
     }
+
+    public void WriteFull(int index) => target.Put(Full(index), SnapshotAt(index), default);
 
     public string Full(int index) =>
         new FullBackupName(new GroupName(group), History, Id(index), At(index)).Path;

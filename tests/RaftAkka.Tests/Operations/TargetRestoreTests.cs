@@ -107,13 +107,34 @@ public sealed class TargetRestoreTests : IDisposable
         var failure = Assert.Throws<UnusableBackupException>(() => Restore());
 
         Assert.Contains(_backups.Piece(after: 30), failure.Message);
-        Assert.Contains($"restore to {BackupCatalogue.Text(At(29))} or earlier", failure.Message);
-        Assert.Equal(
-            Id(29), Plan(At(29)).WriteTo(new MemoryDisk(), new MemoryDisk(), new("n1"), default).Last);
+        Assert.Contains($"restore to {BackupCatalogue.Text(At(30))} or earlier", failure.Message);
+        Assert.Equal(Id(30), RestoreAnew(At(30)));
+        Assert.Throws<UnusableBackupException>(() => RestoreAnew(At(30).AddMilliseconds(1)));
+    }
 
-        Assert.Contains("delete that object and all later ones", failure.Message);
-        _target.Delete(_backups.Piece(after: 30), default);
-        Assert.Equal(Id(30), Restore().Last);
+    [Fact]
+    public void The_advised_time_precedes_a_damaged_piece_that_spans_the_last_full_backup()
+    {
+        _backups.WriteFull(35);
+        _backups.Damage(_backups.Piece(after: 30));
+
+        var failure = Assert.Throws<UnusableBackupException>(() => Restore());
+
+        Assert.Contains($"restore to {BackupCatalogue.Text(At(30))} or earlier", failure.Message);
+        Assert.Contains(_backups.Full(35), failure.Message);
+        Assert.Equal(Id(30), RestoreAnew(At(30)));
+    }
+
+    [Fact]
+    public void No_time_is_advised_if_all_need_the_damaged_piece()
+    {
+        foreach (var index in (int[])[10, 20]) _target.Delete(_backups.Full(index), default);
+        _backups.WriteFull(35);
+        _backups.Damage(_backups.Piece(after: 30));
+
+        var failure = Assert.Throws<UnusableBackupException>(() => Restore());
+
+        Assert.Contains("No earlier time is restorable", failure.Message);
     }
 
     [Fact]
@@ -141,6 +162,9 @@ public sealed class TargetRestoreTests : IDisposable
             Cluster = cluster,
             Settings = new LogSettings { SegmentBytes = 4096 },
         };
+
+    private EntryId RestoreAnew(DateTimeOffset time) =>
+        Plan(time).WriteTo(new MemoryDisk(), new MemoryDisk(), new("n1"), default).Last;
 
     private RestoredGroup Restore(DateTimeOffset? time = null) =>
         Plan(time).WriteTo(_log, _snapshots, new ServerId("n1"), default);

@@ -129,6 +129,15 @@ internal sealed class BackupCatalogue
         ? run.Last.Index >= piece.Last.Index
         : run.History.Number > piece.History.Number);
 
+    /// <summary>The last restorable moment that needs nothing after an entry; null if none.</summary>
+    public DateTimeOffset? LastMomentUpTo(HistoryId history, LogIndex index) => (
+        from log in SoundLogs
+        where log.History.Id.Number <= history.Number
+        let complete = log.History.Id == history ? log.CompleteAt(index) : log.Until
+        from range in RangesOf(log)
+        where range.From <= complete
+        select range.Until < complete ? range.Until : complete).LastOrDefault();
+
     public string DescribeRanges() => Ranges.Any()
         ? "These times are restorable: "
             + $"{string.Join(", ", Ranges.Select(range => $"{Text(range.From)} to {Text(range.Until)}"))}."

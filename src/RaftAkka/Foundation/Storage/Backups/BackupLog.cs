@@ -42,8 +42,19 @@ internal static class BackupLog
         {
             while (reached.Id.Index < name.Last.Index)
             {
-                var piece = ReadOrSuccessor(target, name, reached.Id.Index, cancellation);
-                foreach (var entry in EntriesAfter(reached, piece).TakeWhile(entry => entry.Index <= end))
+                LogPiece piece;
+                LogSlice entries;
+                try
+                {
+                    piece = ReadOrSuccessor(target, name, reached.Id.Index, cancellation);
+                    entries = EntriesAfter(reached, piece);
+                }
+                catch (UnusableBackupException) when (plan.Moment <= plan.Cut?.CompleteAt(reached.Id.Index))
+                {
+                    yield break;   // Its writes were acknowledged after the moment.
+                }
+
+                foreach (var entry in entries.TakeWhile(entry => entry.Index <= end))
                     yield return (entry, piece);
 
                 reached = piece.End;

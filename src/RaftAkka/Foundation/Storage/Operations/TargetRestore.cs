@@ -106,11 +106,10 @@ internal sealed class TargetRestore
     private EntryId WriteLog(
         IDisk log, LogIdentity identity, RestorePlan plan, CancellationToken cancellation)
     {
-        // A restore to a time reads up to the first later entry, so that one must be sound, too.
-        var (sound, latest) = (default(DateTimeOffset?), plan.Full.Time);
+        var sound = plan.Full.Last.Index;
         var entries = BackupLog.Read(_target, plan, cancellation).Select(entry =>
         {
-            if (entry.Time > latest) (sound, latest) = (latest, entry.Time.Value);
+            sound = entry.Index;
             return WithoutMembers(entry);
         });
         try
@@ -119,14 +118,20 @@ internal sealed class TargetRestore
         }
         catch (UnusableBackupException damage) when (damage is not MomentInDoubtException)
         {
-            throw new UnusableBackupException(
-                $"{damage.Message} To do without it and all later writes, restore to "
-                + (sound is { } time
-                    ? $"{BackupCatalogue.Text(time)} or earlier."
-                    : $"a time before {BackupCatalogue.Text(plan.Full.Time)}.")
-                + " To keep the last writes before it, too, copy the target, delete that object and all "
-                + "later ones in the copy, and restore latest from there.");
+            throw new UnusableBackupException($"{damage.Message} {AdviceAfter(sound, plan.Full)}");
         }
+    }
+
+    private string AdviceAfter(LogIndex sound, FullBackupName full)
+    {
+        var moment = _catalogue.LastMomentUpTo(full.History, sound);
+        var ofTime = moment is { } time
+            ? $"To do without it and all later writes, restore to {BackupCatalogue.Text(time)} or earlier."
+            : "No earlier time is restorable.";
+        return moment >= full.Time
+            ? ofTime
+            : $"{ofTime} The full backup {full} has later writes: to get only its state, copy it out of the "
+                + "target, and restore that file.";
     }
 
     private Backup? Fetch(
