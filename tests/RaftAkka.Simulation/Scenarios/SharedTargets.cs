@@ -1,4 +1,5 @@
 using RaftAkka.Backups;
+using RaftAkka.Simulation.Workloads;
 
 namespace RaftAkka.Simulation.Scenarios;
 
@@ -22,8 +23,13 @@ public sealed class SharedTargets
     }
 
     [Fact]
-    public void Another_cluster_changes_nothing() => ChangesNothing(
-        new BackupStory(_original.Target, new FoundingId(0x8_0000_0001)), "is another cluster's");
+    public void Another_cluster_changes_nothing_and_its_stop_awaits_no_backup()
+    {
+        var other = new BackupStory(_original.Target, new FoundingId(0x8_0000_0001));
+
+        ChangesNothing(other, "is another cluster's");
+        StopsAtOnce(other);
+    }
 
     [Fact]
     public void A_rehearsal_at_other_addresses_changes_nothing_even_while_the_original_is_down()
@@ -34,7 +40,10 @@ public sealed class SharedTargets
             target[name.Path] =
                 (LogPiece.Decode(name, target[name.Path]) with { Addresses = ["p:1"] }).Encode();
 
-        ChangesNothing(new BackupStory(target, Restored), "the servers at p:1");
+        var rehearsal = new BackupStory(target, Restored);
+
+        ChangesNothing(rehearsal, "the servers at p:1");
+        StopsAtOnce(rehearsal);
     }
 
     [Fact]
@@ -141,5 +150,12 @@ public sealed class SharedTargets
 
         Assert.Empty(changed);
         Assert.Contains(why, second.LeadersProblems, StringComparison.Ordinal);
+    }
+
+    private static void StopsAtOnce(BackupStory second)
+    {
+        var servers = second.World.Servers;
+        foreach (var server in servers) server.StopsInOrder();
+        second.Story.RunUntil(() => !servers.Any(server => server.IsUp), "the servers stop", Story.Second);
     }
 }

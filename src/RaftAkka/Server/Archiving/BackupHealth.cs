@@ -51,6 +51,9 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
     /// <summary>The last wrong clock that the target proves; null if there is none.</summary>
     public ClockDoubt? LastDoubt => _known.LastDoubt;
 
+    /// <inheritdoc cref="TargetSuccession.IsShutOut"/>
+    public bool IsShutOut => _known is { IsShutOut: true, Shipped: null };
+
     /// <summary>The number of names in the last listing.</summary>
     public int ListedNames => _known.Names;
 
@@ -117,6 +120,9 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
         });
     }
 
+    public void OnJudged(bool isShutOut) =>
+        Change(stored: null, known => known with { IsShutOut = isShutOut });
+
     /// <summary>Takes the last restorable piece and its full backup from the leader.</summary>
     /// <returns>Whether they are of the history that this server has listed as the latest.</returns>
     public bool TryAdvanceTo(PieceName piece, FullBackupName full)
@@ -166,6 +172,8 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
         public Refusal? Refusal { get; init; }
 
         public ClockDoubt? LastDoubt { get; init; }
+
+        public bool IsShutOut { get; init; }
 
         public int Names { get; init; }
     }

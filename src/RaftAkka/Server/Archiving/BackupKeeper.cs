@@ -17,12 +17,14 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
     : UntypedActor
 {
     private readonly LargeTarget _large = new(context);
+    private readonly TargetSuccession _succession = new(context);
     private readonly Pruner _pruner = new(context);
     private readonly FullBackupAttempts _attempts = new(fullBackups, context.PieceInterval);
     private ICancelable? _timer;
     private IActorRef _shipper = ActorRefs.Nobody;
     private ShippingBegun? _shipping;
     private bool _hasShipped;
+    private DateTimeOffset _shippedAt;
     private TimeSpan _hurriesFrom;
 
     public static Props Props(ArchivingContext context, IActorRef fullBackups, FullBackupOrders orders) =>
@@ -42,7 +44,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
             case ListingDue: context.Server.Tell(new AskCommitState()); break;
             case CommitState state: OnListingDue(state); break;
             case ShippingBegun begun: (_shipper, _shipping, _hasShipped) = (Sender, begun, false); break;
-            case Shipped: OnShipped(); break;
+            case Shipped(var piece): OnShipped(piece); break;
             case HurryUp: OnHurryUp(); break;
             case ShippingEnded:
                 _shipping = null;
@@ -58,10 +60,12 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         }
     }
 
-    private void OnShipped()
+    // The shipper may have stored further pieces by now, so the reach alone would miss a short step back.
+    private void OnShipped(PieceName piece)
     {
-        if (!_hasShipped || context.Health.Reach?.HasSteppedBack == true) ListNow();
-        _hasShipped = true;
+        var stepsBack = _shippedAt - piece.Time > ClockReadings.Tolerance;
+        if (!_hasShipped || stepsBack || context.Health.Reach?.HasSteppedBack == true) ListNow();
+        (_hasShipped, _shippedAt) = (true, piece.Time);
     }
 
     // A server that writes knows what the target has.
@@ -115,6 +119,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         if (state.Leads is not null && reached is not null && !catalogue.Reaches(reached))
             WarnOfLoss(reached, catalogue);
         context.Health.OnListed(catalogue, state.Founding, listing.Count);
+        context.Health.OnJudged(isShutOut: _succession.IsShutOut(catalogue, state));
         _large.OnListed(Scheduler.MonotonicClock);
         if (_shipping is { } shipping && shipping.Term == state.Leads) Maintain(catalogue, shipping);
     }

@@ -78,7 +78,7 @@ internal sealed class BackupStop(ArchivingContext context, ILogArchive archive) 
         if (state.KnowsLeader) _leaderSeen = Now;
         var mayCome = state.Commit.Index > LogIndex.Zero && Now - _began < FullBackupLimit
             && Now - _leaderSeen < 2 * context.Settings.ElectionTimeoutMax;
-        if (mayCome && !context.Health.IsLatestRestorable)
+        if (mayCome && context.Health is { IsLatestRestorable: false, IsShutOut: false })
         {
             HurryAndPoll();
             return;
@@ -91,7 +91,7 @@ internal sealed class BackupStop(ArchivingContext context, ILogArchive archive) 
     private void CheckLog(LogIndex acknowledged)
     {
         var isStored = archive.StoredThrough >= acknowledged;
-        if (!isStored && Now - _began < Limit)
+        if (!isStored && Now - _began < Limit && !context.Health.IsShutOut)
         {
             HurryAndPoll();
             return;

@@ -38,8 +38,7 @@ internal sealed class TargetSuccession(ArchivingContext context)
         var catalogue = BackupCatalogue.Read(context.Target, context.Settings.Group, context.Stopping);
         if (catalogue.Head is not { } head) return new TargetEnd(null, null, IsWhole: false);
 
-        var other = catalogue.Histories.FirstOrDefault(one => !one.Id.Founding.IsRelatedTo(state.Founding));
-        if (other is not null)
+        if (UnrelatedHistory(catalogue, state) is { } other)
             throw new UnusableBackupException(
                 $"Its history {catalogue.Group}/{other.Id} is another cluster's: this one has the "
                 + $"founding id {state.Founding}, and was not restored from there under the same name. "
@@ -68,6 +67,12 @@ internal sealed class TargetSuccession(ArchivingContext context)
                 + $"lacks. So this cluster may have outdated data. {OwnTarget}.");
         return new TargetEnd(head, own, isWhole);
     }
+
+    /// <summary>Whether the cluster is a rehearsal or a stranger, which may store nothing there.</summary>
+    public bool IsShutOut(BackupCatalogue catalogue, CommitState state) =>
+        state.Founding != FoundingId.None && catalogue.Head is { } head && head.Id.Founding != state.Founding
+        && (UnrelatedHistory(catalogue, state) is not null
+            || LastSoundPiece(head)?.AdmitsSuccessorAt(state.Addresses) == false);
 
     /// <summary>
     /// Leaves a note for each cluster that the latest has succeeded. Once its histories have expired, its old
@@ -139,6 +144,9 @@ internal sealed class TargetSuccession(ArchivingContext context)
 
     /// <summary>Call when the server has chosen its history, or no longer leads.</summary>
     public void EndWatch() => (_watched, _changes, _isForked) = (null, 0, false);
+
+    private static BackupHistory? UnrelatedHistory(BackupCatalogue catalogue, CommitState state) =>
+        catalogue.Histories.FirstOrDefault(one => !one.Id.Founding.IsRelatedTo(state.Founding));
 
     private static string SucceededNote(BackupCatalogue catalogue, FoundingId founding) =>
         $"{catalogue.Group}/succeeded-{founding}";
