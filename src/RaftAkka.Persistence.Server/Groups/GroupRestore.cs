@@ -28,7 +28,7 @@ internal sealed class GroupRestore(ServerDirectory directory, ServerId server, T
     {
         using var target = BackupsVerbs.Open(location);
         var catalogues = DirectoryRestore.CataloguesOf(target, only: null, stop);
-        if (Group is null) new MissingGroups(target, isOfJournal: true).Refuse(catalogues);
+        if (Group is null) new MissingGroups(target).RefuseForApplication(catalogues);
 
         GroupName[] stored = [.. catalogues.Select(group => group.Group)];
         var chosen = Group is { } only ? [only] : stored;

@@ -29,7 +29,7 @@ internal static class BackupsCheckVerb
             var restore = new DirectoryRestore(target)
             {
                 Time = result.GetValue(time)?.Time,
-                RequireAllGroups = new MissingGroups(target, isOfJournal: journal is not null).Refuse,
+                RequireAllGroups = new MissingGroups(target).Refuse,
             };
             var copy = Directory.CreateTempSubdirectory("raftakka-check-");
             try

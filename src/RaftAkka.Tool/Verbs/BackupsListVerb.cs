@@ -4,7 +4,6 @@ using RaftAkka.Backups;
 using RaftAkka.Operations;
 using RaftAkka.Protocol;
 using RaftAkka.Tool.Cli;
-using RaftAkka.Tool.Node;
 using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Tool.Verbs;
@@ -12,7 +11,7 @@ namespace RaftAkka.Tool.Verbs;
 /// <summary>The verb <c>backups list</c>.</summary>
 internal static class BackupsListVerb
 {
-    public static Verb Make(ToolConsole console, string program, NodeMachine? journal)
+    public static Verb Make(ToolConsole console, string program)
     {
         var location = BackupsVerbs.TargetArgument();
         var json = new Option<bool>("--json") { Description = "Write one JSON document to standard output." };
@@ -37,7 +36,7 @@ internal static class BackupsListVerb
             else WriteTable(groups, sources, console);
 
             console.Warn([.. groups.SelectMany(group => group.Clocks.Doubts).Select(doubt => $"{doubt}")]);
-            new MissingGroups(target, isOfJournal: journal is not null).Refuse(groups);
+            new MissingGroups(target).Refuse(groups);
             var problems = groups.Select(group => group.ProblemOfLatest).OfType<string>().ToList();
             if (problems.Count > 0) throw ToolException.Failed(string.Join('\n', problems));
             return ExitCode.Done;

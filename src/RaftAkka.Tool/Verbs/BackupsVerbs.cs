@@ -20,7 +20,7 @@ internal static class BackupsVerbs
     public static Command Make(ToolConsole console, string program, NodeMachine? journal, Verb take) =>
         new("backups", "Lists, checks and takes the backups in a cluster's target.")
         {
-            BackupsListVerb.Make(console, program, journal),
+            BackupsListVerb.Make(console, program),
             BackupsCheckVerb.Make(console, program, journal),
             take,
         };

@@ -116,7 +116,7 @@ internal static class DataVerbs
                     target => new(target)
                     {
                         Time = result.GetValue(time)?.Time, Group = result.GetValue(group), Cluster = result.GetValue(cluster),
-                        FoldersOf = GroupFolders.Of, RequireAllGroups = new MissingGroups(target, isOfJournal: false).Refuse,
+                        FoldersOf = GroupFolders.Of, RequireAllGroups = new MissingGroups(target).Refuse,
                     });
 
             BackupsVerbs.RequireOptionsOfFile(result.GetRequiredValue(file), result.GetValue(cluster), result.GetValue(time)?.Time);

@@ -7,28 +7,34 @@ namespace RaftAkka.Tool.Verbs;
 /// <summary>
 /// Refuses a target that has an application's leases without its journal, as an interrupted copy may.
 /// </summary>
-/// <param name="target">The target.</param>
-/// <param name="isOfJournal">
-/// Whether the tool is that for journals. For the other, a store of its own may be called "leases", too.
-/// </param>
-internal sealed class MissingGroups(IBackupTarget target, bool isOfJournal)
+internal sealed class MissingGroups(IBackupTarget target)
 {
     private const int ChunkBytes = 64 * 1024;
 
     // Part of the key with which an application's leases remember that it has a journal.
     private static ReadOnlySpan<byte> JournalKey => "#journal/"u8;
 
+    /// <summary>Any store may be called "leases", so this asks for proof of a journal.</summary>
     /// <exception cref="ToolException">The journal is missing.</exception>
     public void Refuse(IReadOnlyList<BackupCatalogue> groups)
     {
-        if (groups is not [var only] || only.Group != GroupFolders.Leases) return;
-        if (!isOfJournal && !RemembersJournal(only)) return;
-
-        throw ToolException.Failed(
-            $"{target.Location} has the leases of an application, but no backups of its journal, so a "
-            + "restore would have no events. If the target is a copy, complete it. To restore only the "
-            + $"leases, add --group {GroupFolders.Leases} to restore.");
+        if (LoneLeases(groups) is { } leases && RemembersJournal(leases)) throw Refusal();
     }
+
+    /// <summary>For a restore into an application's directory, which always needs a journal.</summary>
+    /// <exception cref="ToolException">The journal is missing.</exception>
+    public void RefuseForApplication(IReadOnlyList<BackupCatalogue> groups)
+    {
+        if (LoneLeases(groups) is not null) throw Refusal();
+    }
+
+    private static BackupCatalogue? LoneLeases(IReadOnlyList<BackupCatalogue> groups) =>
+        groups is [var only] && only.Group == GroupFolders.Leases ? only : null;
+
+    private ToolException Refusal() => ToolException.Failed(
+        $"{target.Location} has the leases of an application, but no backups of its journal, so a "
+        + "restore would have no events. If the target is a copy, complete it. To restore only the "
+        + $"leases, add --group {GroupFolders.Leases} to restore.");
 
     private bool RemembersJournal(BackupCatalogue leases)
     {
