@@ -81,11 +81,11 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
     public void Adopt(BackupHistory? silent) => (_isAdopted, _preparation, Silent) = (true, null, silent);
 
     /// <inheritdoc/>
-    public Task MarkRestoredAsync(FoundingId predecessor, IReadOnlyList<string> addresses) =>
+    public Task MarkRestoredAsync(RestoreNote restore, IReadOnlyList<string> addresses) =>
         InBackground(() =>
         {
             using var target = openTarget();
-            new StartBackups(settings, target).MarkRestored(predecessor, addresses);
+            new StartBackups(settings, target).MarkRestored(restore, addresses);
             return true;
         });
 

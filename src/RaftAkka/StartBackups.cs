@@ -2,10 +2,11 @@ using RaftAkka.Backups;
 using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Protocol;
-using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Rules;
+using RaftAkka.Server.Startup;
 using RaftAkka.Server.State;
 using RaftAkka.Settings;
+using RaftAkka.Snapshots;
 using RaftAkka.Targets;
 
 namespace RaftAkka;
@@ -47,9 +48,8 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
         if (restore.IsSuperseded)
             throw new UnusableBackupException(
                 $"The backups have been restored since {settings.BackupRestore}, and have later writes. Set "
-                + "backup.restore = latest. To go back to that time anyway, run 'restore "
-                + $"\"{target.Location}\" --to TIME --data DIR' for one server: with raftakka-journal for a "
-                + "journal, otherwise with raftakka and --id.");
+                + "backup.restore = latest. To go back to that time anyway, stop one server, run "
+                + $"'{RestoreCommand.For(settings)}' for it, and start it again.");
 
         var restored = restore.WriteTo(log, snapshots, identity.Server, cancellation);
         string[] summary = [$"It has restored {restored}, from {target.Location}.", .. restored.Damages];
@@ -57,12 +57,22 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
     }
 
     /// <summary>Stores the <see cref="PieceName.RestoredMark"/>, unless the target is another's.</summary>
-    public void MarkRestored(FoundingId predecessor, IReadOnlyList<string> addresses)
+    /// <exception cref="HarmlessRefusalException">That failed, but the restore undoes nothing.</exception>
+    public void MarkRestored(RestoreNote restore, IReadOnlyList<string> addresses)
     {
         if (Read(settings.Group) is not { HasSuccessor: false, Head.LastPiece: { } last }) return;
 
-        if (last.History.Founding.IsRelatedTo(predecessor) && AdmitsSuccessor(last, addresses))
+        var founding = last.History.Founding;
+        if (!founding.IsRelatedTo(restore.Predecessor) || !AdmitsSuccessor(last, addresses)) return;
+
+        try
+        {
             target.Put(last.RestoredMark, [], CancellationToken.None);
+        }
+        catch (BackupTargetException e) when (founding == restore.Predecessor && last.Last == restore.Last)
+        {
+            throw new HarmlessRefusalException(e);
+        }
     }
 
     private bool AdmitsSuccessor(PieceName last, IReadOnlyList<string> addresses)

@@ -2,6 +2,7 @@ using RaftAkka.Backups;
 using RaftAkka.Log;
 using RaftAkka.Server.State;
 using RaftAkka.Settings;
+using RaftAkka.Snapshots;
 using RaftAkka.Targets;
 using RaftAkka.TestKit.Disks;
 using RaftAkka.TestKit.Engine;
@@ -35,9 +36,9 @@ internal sealed class VolumeRestore(
 
     public void Discard() => _prepared = null;
 
-    public Task MarkRestoredAsync(FoundingId predecessor, IReadOnlyList<string> addresses) => Later(() =>
+    public Task MarkRestoredAsync(RestoreNote restore, IReadOnlyList<string> addresses) => Later(() =>
     {
-        _backups.MarkRestored(predecessor, addresses);
+        _backups.MarkRestored(restore, addresses);
         return true;
     }, MarkDelay);
 
@@ -63,7 +64,8 @@ internal sealed class VolumeRestore(
             {
                 done.SetResult(work());
             }
-            catch (Exception e) when (e is BackupTargetException or UnusableBackupException)
+            catch (Exception e)
+                when (e is BackupTargetException or UnusableBackupException or HarmlessRefusalException)
             {
                 done.SetException(e);
             }

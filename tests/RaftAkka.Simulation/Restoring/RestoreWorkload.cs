@@ -86,6 +86,7 @@ internal sealed class RestoreWorkload : IWorkload
             ("loses all volumes twice", losses.LoseTwice),
             ("fills the target late", losses.FillTargetLate),
             ("restores from a read-only target", losses.RestoreFromReadOnlyTarget),
+            ("undoes writes while the target is down", losses.UndoWhileTargetIsDown),
             ("copies the settings to another cluster", others.CopySettings),
             ("starts a twin out of reach", others.StartTwin),
             ("rehearses a restore", others.Rehearse),

@@ -14,11 +14,16 @@ internal sealed class SecondClusters(BackedUpSite prod)
             site, $"backup.source-cluster = {prod.Site.Cluster}", RestorePromises.OnlyWhatWasMeant));
 
     /// <summary>Its calendar is a day ahead, so the backups look like those of a lost cluster.</summary>
-    public void StartTwin() => Beside(prod.Site.Cluster, prod.Site.Node, site =>
+    public void StartTwin()
     {
-        site.Machines[0].Host!.CalendarOffset = TimeSpan.FromDays(1);
-        prod.AwaitRefusal(site, "may still run", RestorePromises.OnlyWhatWasMeant);
-    });
+        var lossMax = TimeSpan.FromSeconds(Center.Dice.Fork("twin").Pick([1, 13]));
+        Beside(prod.Site.Cluster, prod.Site.Node with { BackupLossMax = lossMax }, site =>
+        {
+            site.Machines[0].Host!.CalendarOffset = TimeSpan.FromDays(1);
+            Center.Wait(lossMax.TotalSeconds);
+            prod.AwaitRefusal(site, "may still run", RestorePromises.OnlyWhatWasMeant);
+        });
+    }
 
     public void Rehearse() => Beside(
         new ClusterId("rehearsal"), prod.Site.Node with { BackupSourceCluster = prod.Site.Cluster.Value },

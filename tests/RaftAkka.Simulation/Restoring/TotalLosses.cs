@@ -38,8 +38,8 @@ internal sealed class TotalLosses(BackedUpSite prod)
     /// <summary>Loses the volumes again, perhaps before the restored cluster has its first backup.</summary>
     public void LoseTwice()
     {
-        // A bucket that loses two requests takes that long.
-        Site.MarkDelay = TimeSpan.FromSeconds(Center.Dice.Fork("slow target").Pick([0, 0, 9]));
+        // A bucket that loses three requests takes that long.
+        Site.MarkDelay = TimeSpan.FromSeconds(Center.Dice.Fork("slow target").Pick([0, 0, 22]));
         var moment = Undo(isByCommand: Center.Dice.Chance(0.6));
         Site.MarkDelay = TimeSpan.Zero;
         Center.WaitUpTo(2.5);
@@ -82,6 +82,26 @@ internal sealed class TotalLosses(BackedUpSite prod)
         Site.StartAll();
         prod.ComesBack(moment, allowed: DateTimeOffset.MaxValue);
         prod.Target.Fails = (_, _) => false;
+    }
+
+    /// <summary>The target cannot learn of a restore that undoes writes, so the cluster waits.</summary>
+    public void UndoWhileTargetIsDown()
+    {
+        var moment = prod.AwaitBackup();
+        prod.Write();
+        prod.AwaitBackup();
+        Site.LoseAllVolumes();
+        prod.RestoreByCommand(Center.Dice.Pick(Site.Machines), moment);
+        var isReadable = Center.Dice.Chance(0.5);
+        prod.Target.Fails = (step, _) => !isReadable || step is not (TargetStep.List or TargetStep.Open);
+        Site.StartAll();
+
+        // The list of first members lapses after 30 s.
+        var leads = Center.Await(() => Site.Leader is not null, Center.Dice.Pick([8, 8, 35]));
+        Center.Require(!leads, RestorePromises.StaysUndone, () => "it serves before the target knows it");
+        prod.AwaitRefusal(Site, "could not note that", RestorePromises.StaysUndone);
+        prod.Target.Fails = (_, _) => false;
+        prod.ComesBack(moment, allowed: moment);
     }
 
     private void RestoreTo(DateTimeOffset moment, bool isByCommand)

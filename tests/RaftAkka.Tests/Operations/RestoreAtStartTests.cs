@@ -3,6 +3,7 @@ using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Protocol.Rules;
 using RaftAkka.Settings;
+using RaftAkka.Snapshots;
 using RaftAkka.Targets;
 using RaftAkka.Testing.Disks;
 using static RaftAkka.Testing.Disks.SampleBackups;
@@ -119,7 +120,7 @@ public sealed class RestoreAtStartTests : IDisposable
     public async Task A_successor_blocks_the_latest_moment_until_a_later_piece_comes()
     {
         var history = new SampleBackups(_target).History;
-        await Node().MarkRestoredAsync(history.Founding, ["127.0.0.1:1"]);
+        await Node().MarkRestoredAsync(Of(history.Founding), ["127.0.0.1:1"]);
         Assert.Contains("A restored cluster has followed", Catalogue.ProblemOfLatest);
 
         _target[new PieceName(Server.Group, history, Id(40).Index, Id(40), At(45)).Path] = [];
@@ -132,10 +133,27 @@ public sealed class RestoreAtStartTests : IDisposable
     {
         var before = _target.Names;
 
-        await Node().MarkRestoredAsync(new SampleBackups(_target).History.Founding, ["127.0.0.1:2"]);
-        await Node().MarkRestoredAsync(predecessor: new(7), ["127.0.0.1:1"]);
+        await Node().MarkRestoredAsync(Of(new SampleBackups(_target).History.Founding), ["127.0.0.1:2"]);
+        await Node().MarkRestoredAsync(Of(predecessor: new(7)), ["127.0.0.1:1"]);
 
         Assert.Equal(before, _target.Names);
+    }
+
+    [Fact]
+    public async Task An_advised_command_has_the_options_of_the_bucket_and_all_arguments()
+    {
+        const string Bucket = "s3://backups/shop?sse=AES256&path-style=off";
+        var successor = new HistoryId(2, Catalogue.Head!.Id.Founding.Successor(5), new Term(3));
+        _target[new PieceName(Server.Group, successor, new LogIndex(50), Id(50), At(50)).Path] = [];
+        _target[new FullBackupName(Server.Group, successor, Id(50), At(50)).Path] = [];
+        var settings = Settings("2026-03-01T12:00:15Z") with { BackupTarget = Bucket };
+
+        var refusal = await Assert.ThrowsAsync<UnusableBackupException>(
+            () => PrepareAsync(new RestoreAtStart(settings, () => _target)));
+
+        Assert.Contains(
+            $"'raftakka restore \"{Bucket}\" --group raft --id n1 --data {Data} --to 2026-03-01T12:00:15Z'",
+            refusal.Message);
     }
 
     [Theory]
@@ -154,6 +172,8 @@ public sealed class RestoreAtStartTests : IDisposable
         _folder.Dispose();
         _target.Dispose();
     }
+
+    private static RestoreNote Of(FoundingId predecessor) => new(Id(40), predecessor, Earlier: []);
 
     private async Task PrepareAsync(RestoreAtStart node) =>
         await node.PrepareAsync(Catalogue, Server);

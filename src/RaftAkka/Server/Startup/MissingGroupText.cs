@@ -14,26 +14,8 @@ internal sealed class MissingGroupText(RaftNodeSettings settings, RestoreSetting
         + $"both are empty on this node. So it restores neither, and bootstraps neither: {missing} would "
         + "lack its data. If the target is a copy, complete it. To begin all groups empty, set another "
         + $"backup.target. If {missing} is new, or was lost before its first backup, stop this node, run "
-        + $"'{string.Join(' ', Command(present).Select(ForShell))}', and start it again. Do that on one node "
+        + $"'{RestoreCommand.For(settings, present)}', and start it again. Do that on one node "
         + $"only. {Beginning(missing)}";
-
-    private static string ForShell(string word) =>
-        word.All(c => char.IsLetterOrDigit(c) || "/:.,_+-".Contains(c)) ? word : $"\"{word}\"";
-
-    // It restores what the settings would: their moment, and under their name.
-    private List<string> Command(SiblingGroup present)
-    {
-        List<string> words =
-        [
-            "raftakka", "restore", settings.BackupTarget!, "--group", present.Group.Value,
-            "--id", $"{present.Server}", "--data", Path.GetFullPath(present.DataDirectory),
-        ];
-        if (settings.BackupRestore is { } text && RestoreTimes.TryParse(text, out var time) && time.HasValue)
-            words.AddRange(["--to", text]);
-        if (!string.IsNullOrEmpty(settings.BackupSourceCluster))
-            words.AddRange(["--cluster", settings.Cluster.Value]);
-        return words;
-    }
 
     private string Beginning(GroupName missing)
     {

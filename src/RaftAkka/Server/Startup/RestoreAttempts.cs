@@ -16,15 +16,18 @@ internal sealed class RestoreAttempts(ServerContext server, IRestoreSource sourc
     // A leader writes twice in the longest loss, even when it is idle.
     private const double SilentLosses = 1.25;
 
-    // A wrong clock makes a living cluster look old, so only a longer watch is left out for old backups.
-    private static readonly TimeSpan ShortWatch = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan ClockErrorMax = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan DelayMax = TimeSpan.FromMinutes(10);
 
     private Step? _step;
     private (string Facts, TimeSpan Until)? _failure;
     private (FoundingId Founding, ClusterId Name)? _otherSource;
     private TimeSpan _delay = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// How long the target must stay silent. Old backups shorten nothing, because a wrong clock makes a
+    /// living cluster look old.
+    /// </summary>
+    public TimeSpan Watch => SilentLosses * server.Settings.BackupLossMax;
 
     /// <summary>Why the last attempt has failed; null if the next one is due.</summary>
     public string? Failure => _failure is var (facts, until) && server.Now < until ? facts : null;
@@ -74,8 +77,7 @@ internal sealed class RestoreAttempts(ServerContext server, IRestoreSource sourc
     /// <summary>Lets the prepared restore replace the log at the server's next start.</summary>
     public void Adopt()
     {
-        var watched = _step is Confirming { Download: { WatchEnds: not null } download } ? download : null;
-        source.Adopt(watched?.From.Head);
+        source.Adopt((_step as Confirming)?.Download.From.Head);
         _step = new Adopted();
     }
 
@@ -88,13 +90,8 @@ internal sealed class RestoreAttempts(ServerContext server, IRestoreSource sourc
 
     private Downloading Download(BackupCatalogue catalogue)
     {
-        var settings = server.Settings;
-        var watch = SilentLosses * settings.BackupLossMax;
-        var isLongAgo =
-            server.CalendarTime - catalogue.Head?.LastWritten > settings.BackupLossMax + ClockErrorMax;
-        return new Downloading(
-            source.PrepareAsync(catalogue, new LogIdentity(settings.Cluster, settings.Group, server.Id)),
-            catalogue, isLongAgo && watch > ShortWatch ? null : server.Now + watch);
+        var identity = new LogIdentity(server.Settings.Cluster, server.Settings.Group, server.Id);
+        return new Downloading(source.PrepareAsync(catalogue, identity), catalogue, server.Now + Watch);
     }
 
     private PreparedRestore? Fail(string facts)
@@ -109,7 +106,7 @@ internal sealed class RestoreAttempts(ServerContext server, IRestoreSource sourc
 
     private sealed record Listing(Task<TargetListing> Result) : Step(Result);
 
-    private sealed record Downloading(Task<PreparedRestore> Result, BackupCatalogue From, TimeSpan? WatchEnds)
+    private sealed record Downloading(Task<PreparedRestore> Result, BackupCatalogue From, TimeSpan WatchEnds)
         : Step(Result);
 
     private sealed record Confirming(Task<TargetListing> Result, Downloading Download) : Step(Result)

@@ -13,11 +13,11 @@ internal static class StartTexts
         "It bootstraps no cluster until it knows that its backup target has no "
         + $"backups of an earlier one. {failure ?? "The target has not answered yet."}";
 
-    public static string AreNotRestored(string target) =>
-        $"Its data directory is empty, but {target} has backups, so it bootstraps no new cluster, which "
-        + "would lack their data. If a volume is not mounted, mount it. If all servers have lost their data, "
-        + $"set backup.restore = latest beside backup.target, or run 'raftakka restore \"{target}\"' for "
-        + "one server. To begin an empty cluster, give it another target.";
+    public static string AreNotRestored(RaftNodeSettings settings) =>
+        $"Its data directory is empty, but {settings.BackupTarget} has backups, so it bootstraps no new "
+        + "cluster, which would lack their data. If a volume is not mounted, mount it. If all servers have "
+        + "lost their data, set backup.restore = latest beside backup.target, or stop one server, and run "
+        + $"'{RestoreCommand.For(settings)}' for it. To begin an empty cluster, give it another target.";
 
     public static string AreForeign(string target, ClusterId source, RaftNodeSettings settings) =>
         $"{target} has the backups of cluster {source}, but this server is of cluster {settings.Cluster}, so "
@@ -41,8 +41,9 @@ internal static class StartTexts
         "Its data directory is empty. Once all servers answer with empty directories, the one with the first "
         + $"id restores the backups in {target}. Its log tells how that goes.";
 
-    public static string Restores(string target) =>
-        $"All servers have empty data directories, and it is restoring the backups in {target}.";
+    public static string Restores(string target, TimeSpan watch) =>
+        $"All servers have empty data directories, and it is restoring the backups in {target}. That takes "
+        + $"at least {Math.Ceiling(watch.TotalSeconds)} s, in which no cluster may write there.";
 
     public static string Failed(string failure) =>
         $"It could not restore the backups, and bootstraps no cluster without them. {failure}";
@@ -52,13 +53,17 @@ internal static class StartTexts
         + "that cluster, or stop it. For a rehearsal, set another cluster-id, and backup.source-cluster to "
         + "the present one.";
 
-    public static string Tells(string target) =>
-        $"It has restored a backup, and notes that in {target} before it bootstraps the cluster.";
+    public static string Tells(string target, string? failure) => failure is null
+        ? $"It has restored a backup, and notes that in {target} before it bootstraps the cluster."
+        : $"It has restored a backup, but could not note that in {target}. {failure} It keeps trying, and "
+            + "bootstraps no cluster until then, because after a second loss, a restore of latest would "
+            + "bring back all that this one has undone. Let this server write there. To do without that "
+            + "target, give all servers another backup.target, and restart them.";
 
-    public static string IsUntold(string target, string? failure) =>
-        $"It could not note its restore in {target}, and bootstraps the cluster anyway. "
-        + $"{failure ?? "The target has not answered."} Until this cluster has stored a backup there, a "
-        + "restore of latest gives the old cluster's last state, with all that this restore has undone.";
+    public static string IsUntold(string target, string failure) =>
+        $"It could not note its restore in {target}. {failure} The restore has undone no write, so it "
+        + "bootstraps the cluster anyway. Until this cluster has stored a backup there, a restore of latest "
+        + "gives the old cluster's last state.";
 
     public static string OldClusterRuns(string address) =>
         $"It has a restored backup, but {address} still runs the cluster of those backups, so it takes no "

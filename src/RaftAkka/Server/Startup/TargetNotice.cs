@@ -9,43 +9,59 @@ namespace RaftAkka.Server.Startup;
 /// later, and a second loss in between must not bring back the writes that the restore has undone.
 /// </summary>
 /// <remarks>
-/// A target that is down or read-only must not keep the cluster from serving, so the server gives up soon.
-/// It waits longer for one that is only slow, or has lost a request. After that, the leader's first piece
-/// tells the target, and the leader never gives up.
+/// The server waits for as long as that takes. Only a restore of the whole log may do without, because it has
+/// undone nothing. So a read-only target, such as the replica of a bucket, still brings a cluster back.
 /// </remarks>
 internal sealed class TargetNotice(ServerContext server, IRestoreSource source)
 {
-    private static readonly TimeSpan FailingMax = TimeSpan.FromSeconds(5);
-
-    // The list of first members must outlast this.
-    private static readonly TimeSpan UnansweredMax = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ReadOnlyAfter = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(10);
 
     private Task? _running;
-    private TimeSpan? _begunAt;
-    private string? _failure;
+    private TimeSpan? _firstBegun;
+    private TimeSpan _nextDue;
     private bool _hasEnded;
+
+    /// <summary>Why the target has no note yet, in sentences; null at first.</summary>
+    public string? Failure { get; private set; }
 
     /// <summary>Whether the server replaces a cluster of the target, and has yet to say so.</summary>
     public bool IsDue =>
         !_hasEnded && server.State.Restored is { } note && note.Predecessor != FoundingId.None;
 
+    private string Target => server.Settings.BackupTarget!;
+
     /// <summary>Call regularly once the first election could begin.</summary>
     public void Advance(Configuration founders)
     {
-        _begunAt ??= server.Now;
+        _firstBegun ??= server.Now;
+        if (server.Now < _nextDue) return;
+
         _running ??= source.MarkRestoredAsync(
-            server.State.Restored!.Predecessor, [.. founders.Members.Select(member => member.Address)]);
-        if (_running.IsCompletedSuccessfully)
+            server.State.Restored!, [.. founders.Members.Select(member => member.Address)]);
+        if (_running.IsCompletedSuccessfully) _hasEnded = true;
+        else if (_running.Exception?.InnerException is { } failure) OnFailed(failure);
+        else if (server.Now - _firstBegun > SilentAfter) Report("The target has not answered.");
+    }
+
+    private void OnFailed(Exception failure)
+    {
+        (_running, _nextDue) = (null, server.Now + Pause);
+        if (failure is not HarmlessRefusalException)
+        {
+            Report(failure.Message);
+        }
+        else if (server.Now - _firstBegun >= ReadOnlyAfter)
         {
             _hasEnded = true;
-            return;
+            server.Events.Warn(LogId.BackupsFailing, StartTexts.IsUntold(Target, failure.Message));
         }
+    }
 
-        if (_running.Exception?.InnerException is { } failure) (_failure, _running) = (failure.Message, null);
-        if (server.Now - _begunAt < (_running is null ? FailingMax : UnansweredMax)) return;
-
-        _hasEnded = true;
-        server.Events.Warn(
-            LogId.BackupsFailing, StartTexts.IsUntold(server.Settings.BackupTarget!, _failure));
+    private void Report(string failure)
+    {
+        if (Failure is null) server.Events.Warn(LogId.BackupsFailing, StartTexts.Tells(Target, failure));
+        Failure = failure;
     }
 }

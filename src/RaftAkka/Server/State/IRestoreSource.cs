@@ -1,8 +1,8 @@
 using RaftAkka.Backups;
 using RaftAkka.Log;
 using RaftAkka.Protocol;
-using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Rules;
+using RaftAkka.Snapshots;
 
 namespace RaftAkka.Server.State;
 
@@ -31,10 +31,13 @@ internal interface IRestoreSource
     void Discard();
 
     /// <inheritdoc cref="PieceName.RestoredMark"/>
-    /// <param name="predecessor">The cluster that the new one replaces.</param>
+    /// <param name="restore">What was restored.</param>
     /// <param name="addresses">Where the new cluster's members are.</param>
-    Task MarkRestoredAsync(FoundingId predecessor, IReadOnlyList<string> addresses);
+    Task MarkRestoredAsync(RestoreNote restore, IReadOnlyList<string> addresses);
 }
+
+/// <summary>The target has not taken the mark of a restore that has all of its log.</summary>
+internal sealed class HarmlessRefusalException(Exception refusal) : Exception(refusal.Message, refusal);
 
 /// <summary>What an empty server finds in its backup target.</summary>
 /// <param name="Catalogue">The backups of its own group.</param>

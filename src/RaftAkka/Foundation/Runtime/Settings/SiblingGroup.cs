@@ -1,28 +1,35 @@
 using RaftAkka.Protocol;
+using RaftAkka.Targets;
 
 namespace RaftAkka.Settings;
 
-/// <summary>Another group of the same node and cluster, with the same backup target.</summary>
+/// <summary>Another group of the same node, with the same backup target.</summary>
 /// <param name="Group">Its name.</param>
 /// <param name="Server">Its server on this node.</param>
 /// <param name="DataDirectory">That server's directory.</param>
-internal sealed record SiblingGroup(GroupName Group, ServerId Server, string DataDirectory)
+/// <param name="NewName">Its cluster's name, if it takes the backups of another; otherwise null.</param>
+internal sealed record SiblingGroup(
+    GroupName Group, ServerId Server, string DataDirectory, ClusterId? NewName)
 {
-    public static SiblingGroup Of(RaftNodeSettings server) =>
-        new(server.Group, server.Server, server.DataDirectory);
+    public static SiblingGroup Of(RaftNodeSettings server) => new(
+        server.Group, server.Server, server.DataDirectory,
+        string.IsNullOrEmpty(server.BackupSourceCluster) ? (ClusterId?)null : server.Cluster);
 
-    /// <summary>A server's settings, with its siblings among the servers of its node.</summary>
+    /// <summary>A server's settings, with more siblings from among the servers of its node.</summary>
     /// <remarks>A spare, or a server that awaits its admission, is empty beside a living cluster.</remarks>
-    public static RaftNodeSettings AddTo(RaftNodeSettings own, IEnumerable<RaftNodeSettings> ofNode) =>
-        own.BackupTarget is not { } target ? own : own with
-        {
-            Siblings =
-            [
-                .. from other in ofNode
-                   where other.Group != own.Group && other.Cluster == own.Cluster
-                       && other.BackupTarget?.TrimEnd('/') == target.TrimEnd('/')
-                       && other is { IsSpare: false, Joins: false }
-                   select Of(other),
-            ],
-        };
+    public static RaftNodeSettings AddTo(RaftNodeSettings own, IEnumerable<RaftNodeSettings> ofNode)
+    {
+        if (own.BackupTarget is not { } target) return own;
+
+        var found =
+            from other in ofNode
+            where other.Group != own.Group
+                && other is { IsSpare: false, Joins: false, BackupTarget: not null }
+                && PlaceOf(other.BackupTarget!) == PlaceOf(target)
+            select Of(other);
+        return own with { Siblings = [.. own.Siblings.UnionBy(found, sibling => sibling.Group)] };
+    }
+
+    private static string PlaceOf(string target) =>
+        S3Address.Parse(target)?.ToString() ?? Path.GetFullPath(target).TrimEnd('/');
 }

@@ -1,0 +1,27 @@
+using RaftAkka.Settings;
+
+namespace RaftAkka.Server.Startup;
+
+/// <summary>The command that restores what a server's settings would, as the operator can type it.</summary>
+internal static class RestoreCommand
+{
+    /// <param name="settings">They have the target, with its options, and the moment.</param>
+    /// <param name="group">The group to restore: the server's own, or a sibling.</param>
+    public static string For(RaftNodeSettings settings, SiblingGroup group)
+    {
+        List<string> words =
+        [
+            "raftakka", "restore", settings.BackupTarget!, "--group", group.Group.Value,
+            "--id", $"{group.Server}", "--data", Path.GetFullPath(group.DataDirectory),
+        ];
+        if (settings.BackupRestore is { } text && RestoreTimes.TryParse(text, out var time) && time.HasValue)
+            words.AddRange(["--to", text]);
+        if (group.NewName is { } name) words.AddRange(["--cluster", name.Value]);
+        return string.Join(' ', words.Select(ForShell));
+    }
+
+    public static string For(RaftNodeSettings settings) => For(settings, SiblingGroup.Of(settings));
+
+    private static string ForShell(string word) =>
+        word.All(c => char.IsLetterOrDigit(c) || "/:.,_+-".Contains(c)) ? word : $"\"{word}\"";
+}
