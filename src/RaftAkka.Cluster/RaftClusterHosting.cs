@@ -9,6 +9,7 @@ using RaftAkka.Cluster.Reminders;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence;
+using RaftAkka.Persistence.Connections;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster;
@@ -108,6 +109,7 @@ public static class RaftClusterHosting
         if (location.IsEmbedded) builder.AddHocon(LoneNode.BreakerSettings, HoconAddMode.Append);
         if (location.HasOnlyIPv6())
             builder.AddHocon("akka.remote.dot-netty.tcp.dns-use-ipv6 = true", HoconAddMode.Append);
+        DeclareServers(builder, location);
         var (bound, reached) = location.RemotingHosts();
         var published = bound == reached ? "" : $", public-hostname = \"{reached}\"";
         return builder
@@ -126,6 +128,17 @@ public static class RaftClusterHosting
                         + "loopback address. Add the HOCON before that call.",
                     ]);
             });
+    }
+
+    private static void DeclareServers(AkkaConfigurationBuilder builder, NodeLocation location)
+    {
+        new DeclaredServer((_, hocon) => Plan(hocon).PlanStore().Server?.Settings).AddTo(builder);
+        new DeclaredServer((_, hocon) => Plan(hocon).PlanJournal(Config.Empty).Server?.Settings)
+            .AddTo(builder);
+
+        // The builder does not tell the system's name. That is only the default of the cluster's name, on
+        // which neither the groups nor their directories depend.
+        ClusterPlan Plan(Config hocon) => new(hocon, systemName: JournalDefaults.ClusterId, location);
     }
 
     /// <summary>

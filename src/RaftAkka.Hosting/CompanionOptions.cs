@@ -29,10 +29,6 @@ internal sealed class CompanionOptions(IServiceProvider services, Config applica
 
     private IConfiguration? Configuration => services.GetService<IConfiguration>();
 
-    /// <summary>For options whose warnings another reader logs.</summary>
-    public static CompanionOptions Quiet(ActorSystem system) =>
-        new(ApplicationSystem.ServicesOf(system), system.Settings.Config, warn: _ => { });
-
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public ServerPlan Server(RaftOptions code)
     {

@@ -46,13 +46,13 @@ public static class RaftHosting
 
         var options = new RaftOptions();
         configure(options);
-        var declared =
-            new DeclaredServer(builder, system => CompanionOptions.Quiet(system).Server(options).Settings);
+        new DeclaredServer((services, hocon) =>
+            new CompanionOptions(services, hocon, warn: _ => { }).Server(options).Settings).AddTo(builder);
         return builder.WithStart((system, _) =>
         {
             var plan = new CompanionOptions(system).Server(options);
             NodeRuntime.Of(system).Groups
-                .StartBeside(plan with { Settings = declared.WithSiblings(plan.Settings, system) });
+                .StartBeside(plan with { Settings = DeclaredServer.WithSiblings(plan.Settings, system) });
         });
     }
 

@@ -10,23 +10,15 @@ internal sealed class RaftPlans(
     IOptionsMonitor<RaftClientOptions> clients)
 {
     /// <exception cref="OptionsValidationException">The options have mistakes; the message lists them.</exception>
-    public ServerPlan Server(string name)
-    {
-        var plan = Alone(name);
-        var others = registrations.Where(other => other.HasServer && other.Name != name)
-            .Select(other => Alone(other.Name).Settings);
-        return plan with { Settings = SiblingGroup.AddTo(plan.Settings, others) };
-    }
+    public ServerPlan Server(string name) => OptionPlans.Server([servers.Get(name)], Find(name).Group, [])!;
 
     /// <exception cref="OptionsValidationException">The options have mistakes; the message lists them.</exception>
     public ClientPlan Client(string name)
     {
         var registration = Find(name);
-        var server = registration.HasServer ? Alone(name) : null;
+        var server = registration.HasServer ? Server(name) : null;
         return OptionPlans.Client([clients.Get(name)], registration.Group, server, [])!;
     }
-
-    private ServerPlan Alone(string name) => OptionPlans.Server([servers.Get(name)], Find(name).Group, [])!;
 
     private RaftRegistration Find(string name) => registrations.Single(known => known.Name == name);
 }

@@ -47,6 +47,9 @@ public static class RaftServices
         if (configure is not null) services.Configure(name, configure);
         services.AddOptions<RaftOptions>(name).ValidateOnStart();
 
+        services.AddSingleton(new DeclaredServer(
+            (provider, _) => provider.GetRequiredService<RaftPlans>().Server(name).Settings));
+
         // The host stops the last service first: the client ends its calls before the server leaves.
         return AddHosted(builder, (provider, plans) => new HostedServer(
                 () => plans.Server(name), provider, () => provider.GetRequiredKeyedService<HostedClient>(name).Stopped))

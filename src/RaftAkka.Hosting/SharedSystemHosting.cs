@@ -48,7 +48,7 @@ public static class SharedSystemHosting
         var plan = OptionPlans.SharedServer(options, ConfigOf(builder));
         builder.WithActors((system, _) => SettingWarnings.Log(system, plan.Warnings));
         return builder.WithTlsOf(plan.Config).StartServer(
-            plan.Settings, system => OptionPlans.SharedServer(options, system.Settings.Config).Settings, plan.Machine,
+            plan.Settings, hocon => OptionPlans.SharedServer(options, hocon).Settings, plan.Machine,
             options.ConfigureRemoting);
     }
 
@@ -156,7 +156,7 @@ public static class SharedSystemHosting
 
     // Remoting needs its addresses before the actor system exists. The other settings are read at the start, with all HOCON.
     private static AkkaConfigurationBuilder StartServer(
-        this AkkaConfigurationBuilder builder, RaftNodeSettings early, Func<ActorSystem, RaftNodeSettings> atStart,
+        this AkkaConfigurationBuilder builder, RaftNodeSettings early, Func<Config, RaftNodeSettings> atStart,
         Func<IServiceProvider, IStateMachine> machine, bool configureRemoting)
     {
         if (Inspection.IsRunning) return builder.WithStart((_, registry) => registry.TryRegister<RaftNode>(ActorRefs.Nobody));
@@ -169,10 +169,10 @@ public static class SharedSystemHosting
         builder.AddHocon(ApplicationSystem.Additions, HoconAddMode.Append);
         if (early.BackupTarget is not null)
             StopSteps.FinishBackups.ExtendPhase(builder, NodeShutdown.BackupsLimit);
-        var declared = new DeclaredServer(builder, atStart);
+        new DeclaredServer((_, hocon) => atStart(hocon)).AddTo(builder);
         return builder.WithStart((system, registry) =>
         {
-            var settings = declared.WithSiblings(atStart(system), system);
+            var settings = DeclaredServer.WithSiblings(atStart(system.Settings.Config), system);
             if ((settings.Listen, settings.ListenClients) != (early.Listen, early.ListenClients))
                 throw new RaftConfigurationException(nameof(RaftOptions),
                     ["raft.listen and raft.listen-clients have no effect in HOCON that is added after the server. Add it before."]);

@@ -74,6 +74,8 @@ public static partial class RaftPersistenceHosting
         var queries = $"akka.persistence.query.journal.{options.Identifier}";
         var defaults =
             HoconTree.FromPaths([(queries, JournalDefaults.Plugins.GetValue(JournalDefaults.ReadJournal))]);
+        new DeclaredServer((_, hocon) => GroupPlan.Read(hocon, journal.PluginId).Server?.Settings)
+            .AddTo(builder);
         return builder
             .WithJournalAndSnapshot(journal, snapshots, options.Journal, options.SnapshotStore)
             .AddHocon(options.Values.At(journal.PluginId), HoconAddMode.Prepend)

@@ -31,6 +31,7 @@ internal sealed class GroupNode
         SettingWarnings.Log(application, plan.Client.Warnings.Union(plan.Server?.Warnings ?? []));
         if (plan.Server is { Settings: var settings, Config: var config })
         {
+            settings = DeclaredServer.WithSiblings(settings, application);
             Server = new ServerStarter(settings, config, machine, _owner)
             {
                 HasPort = !plan.IsEmbedded,

@@ -2,8 +2,12 @@ using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RaftAkka.Cluster;
 using RaftAkka.Hosting.Runtime;
+using RaftAkka.Hosting.Systems;
 using RaftAkka.KeyValue;
+using RaftAkka.Persistence;
+using RaftAkka.Persistence.Connections;
 using RaftAkka.Settings;
 using RaftAkka.Targets;
 using RaftAkka.Testing;
@@ -20,7 +24,7 @@ public sealed class SiblingGroupTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void The_groups_of_one_cluster_with_one_target_are_siblings()
+    public void The_groups_with_one_target_are_siblings()
     {
         var services = new ServiceCollection();
         Add("orders", cluster: "shop", target: "backups");
@@ -29,9 +33,10 @@ public sealed class SiblingGroupTests : IDisposable
         Add("mail", cluster: "office", target: "backups");
         using var provider = services.BuildServiceProvider();
 
-        var settings = provider.GetRequiredService<RaftPlans>().Server("orders").Settings;
+        var settings = DeclaredServer.WithSiblings(
+            provider.GetRequiredService<RaftPlans>().Server("orders").Settings, provider);
 
-        Assert.Equal(["stock"], settings.Siblings.Select(sibling => sibling.Group.Value));
+        Assert.Equal(["stock", "mail"], settings.Siblings.Select(sibling => sibling.Group.Value));
 
         void Add(string group, string cluster, string target) => services.AddRaft(group, options =>
         {
@@ -97,6 +102,49 @@ public sealed class SiblingGroupTests : IDisposable
             options.StateMachine = () => new KeyValueMachine();
         };
     }
+
+    [Theory]
+    [InlineData("AddRaft", "WithRaft"), InlineData("journal", "WithRaft"), InlineData("AddRaft", "journal")]
+    [InlineData("AddRaft", "WithRaftCluster")]
+    public async Task Groups_that_are_added_in_different_ways_know_each_other(string one, string other)
+    {
+        Directory.CreateDirectory(_folder["backups"]);
+        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        string[] ways = [one, other];
+        if (ways.Contains("AddRaft")) builder.Services.AddRaft("orders", Alone("orders"));
+        builder.Services.AddAkka("shop", akka =>
+        {
+            if (ways.Contains("WithRaft")) akka.WithRaft(Alone("stock"));
+            if (ways.Contains("journal"))
+                akka.WithRaftPersistence(options =>
+                    (options.DataDirectory, options.BackupTarget) = (_folder["data"], _folder["backups"]));
+            if (ways.Contains("WithRaftCluster"))
+                akka.WithRaftCluster(options =>
+                    (options.DataDirectory, options.BackupTarget) = (_folder["data"], _folder["backups"]));
+        });
+        using var host = builder.Build();
+
+        await host.StartAsync();
+
+        var system = host.Services.GetRequiredService<ActorSystem>();
+        var servers = ways.Select(way => way switch
+        {
+            "AddRaft" => host.Services.GetRequiredKeyedService<HostedServer>("orders").Group!,
+            "WithRaft" => ((HostedServer)system.GetRaftServer("stock")).Group!,
+            _ => (HostedGroup)JournalConnection.Of(system, RaftPersistence.JournalPluginId).Server!,
+        }).Select(server => server.Settings).ToArray();
+        await host.StopAsync();
+        Assert.Contains(SiblingGroup.Of(servers[1]), servers[0].Siblings);
+        Assert.Contains(SiblingGroup.Of(servers[0]), servers[1].Siblings);
+    }
+
+    private Action<RaftOptions> Alone(string group) => options =>
+    {
+        (options.Cluster, options.Group, options.Server) = ("shop", group, "n1");
+        (options.DataDirectory, options.BackupTarget) = (_folder[group], _folder["backups"]);
+        options.Members["n1"] = $"127.0.0.1:{FreePorts.Find(1)[0]}";
+        options.StateMachine = () => new KeyValueMachine();
+    };
 
     private RaftNodeSettings Settings(string group) => new()
     {

@@ -49,7 +49,8 @@ internal sealed class HostedServer(Func<ServerPlan> readPlan, IServiceProvider s
     protected override void StartInHost()
     {
         var owner = HostLogger.OwnerOf(Application, Loggers);
-        Group = new ServerStarter(Settings, Plan.Config, () => Plan.Machine(Services), owner)
+        var settings = DeclaredServer.WithSiblings(Settings, Services);
+        Group = new ServerStarter(settings, Plan.Config, () => Plan.Machine(Services), owner)
         {
             Warnings = Plan.Warnings,
             OnEvent = (_, message) => OnNodeEvent(message),
