@@ -141,7 +141,7 @@ internal static class JsonFields
             File.WriteAllBytes(Path.Combine(target.FullName, name.Path), []);
 
         var fields = Printed("backups-list", console =>
-            BackupsListVerb.Make(console, "raftakka", journal: null)
+            BackupsListVerb.Make(console, "raftakka")
                 .Parse([target.FullName, "--json"]).Invoke());
         target.Delete(recursive: true);
         return fields;
