@@ -3,7 +3,6 @@ using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Rules;
-using RaftAkka.Server.Startup;
 using RaftAkka.Server.State;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;

@@ -1,6 +1,4 @@
-using RaftAkka.Settings;
-
-namespace RaftAkka.Server.Startup;
+namespace RaftAkka.Settings;
 
 /// <summary>The command that restores what a server's settings would, as the operator can type it.</summary>
 internal static class RestoreCommand
