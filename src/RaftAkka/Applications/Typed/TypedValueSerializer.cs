@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.Serialization;
+using System.Text.Encodings.Web;
 using System.Text.Json.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
@@ -26,6 +27,7 @@ internal sealed class TypedValueSerializer : SerializerWithStringManifest
         _codec = new(new()
         {
             IncludeFields = true,
+            Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,   // The default takes six bytes for "ä".
             Converters =
             {
                 new JsonStringEnumConverter(),

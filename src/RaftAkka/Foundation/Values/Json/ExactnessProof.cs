@@ -125,9 +125,9 @@ internal sealed class ExactnessProof
 
     private static ExactFormats OfScalar(object value, Shape shape) => value switch
     {
+        string text => IsPlainIf(FieldFormat.IsUnicode(text)),
         int or long or bool or decimal or Guid or DateTimeOffset or TimeSpan or DateOnly or TimeOnly
             or byte or sbyte or short or ushort or uint or ulong or byte[] => ExactFormats.Both,
-        string text => IsPlainIf(FieldFormat.IsUnicode(text)),
         char unit => IsPlainIf(!char.IsSurrogate(unit)),
         double number => IsPlainIf(double.IsFinite(number)),
         float number => IsPlainIf(float.IsFinite(number)),

@@ -75,7 +75,7 @@ internal sealed class FieldWriter(
     }
 
     private static string JsonNameOf(object value, Shape shape) =>
-        JsonSerializer.SerializeToElement(value, shape.Type, shape.Catalog.LenientFor(shape.Type)).ToString();
+        JsonSerializer.SerializeToElement(value, shape.LenientContract).ToString();
 
     private Loss? WriteObject(object value, Shape declared)
     {

@@ -46,7 +46,8 @@ internal sealed class PlainWriter(
 
     public void Write(object? value, Shape shape, JsonTypeInfo contract)
     {
-        if (value is DateTimeOffset && role != ValueRole.Reply && shape.Scalar is { } time)
+        if (value is string text && shape.Scalar is not null) json.WriteStringValue(text);
+        else if (value is DateTimeOffset && role != ValueRole.Reply && shape.Scalar is { } time)
             json.WriteRawValue($"\"{time.Format(value)}\"", skipInputValidation: true);
         else if (value is not null && shape.Scalar?.EnumText is { } names && !names.IsUsual(value))
             WriteEnum(value, names, contract);
@@ -111,7 +112,8 @@ internal sealed class PlainWriter(
     private void WriteProperties(object owner, Shape shape, JsonSerializerOptions options)
     {
         trailer.NoteAbsent(shape.Construction.Hidden);
-        foreach (var (property, declared, contract, members) in Properties.GetValue(shape, PropertiesOf))
+        foreach (var (property, name, declared, contract, members)
+            in Properties.GetValue(shape, PropertiesOf))
         {
             // No reader uses them, and a getter such as "NextId => ++_last" would change the state.
             var isGetOnly = property is { Set: null, AssociatedParameter: null };
@@ -142,7 +144,6 @@ internal sealed class PlainWriter(
                 : ColonOf(members, owner, shape);
             if (!colon.IsEmpty)
             {
-                var name = JsonSerializer.SerializeToUtf8Bytes(property.Name);
                 json.WriteRawValue([.. name, .. colon, .. BytesOf(value, declared, contract)], true);
                 continue;
             }
@@ -192,6 +193,7 @@ internal sealed class PlainWriter(
         where TKey : notnull
     {
         var (scalar, declared) = (shape.Catalog.Of(typeof(TKey)).Scalar, shape.Catalog.Of(typeof(TValue)));
+        var known = EnumJson.Of(shape.Catalog.Of(typeof(TKey)))?.KeyTexts;
         var pairs = ((IEnumerable<KeyValuePair<TKey, TValue>>)all).Select(at => (NameOf(at.Key), at.Value));
         if (role == ValueRole.State) pairs = pairs.OrderBy(one => one.Item1, StringComparer.Ordinal);
         foreach (var (name, value) in pairs)
@@ -201,7 +203,9 @@ internal sealed class PlainWriter(
         }
 
         string NameOf(TKey key) => scalar is { IsPlainText: true } ? scalar.Format(key)
-            : scalar?.EnumText is { } names ? TextOf(key, names, Converted) : Converted(key);
+            : scalar?.EnumText is { } names ? TextOf(key, names, Known) : Converted(key);
+
+        string Known(object key) => known!.Find(key) ?? known.Add(key, Converted(key));
 
         // System.Text.Json only converts any other key within a dictionary.
         string Converted(object key) => JsonSerializer.SerializeToNode(
@@ -211,7 +215,8 @@ internal sealed class PlainWriter(
 
     private byte[] BytesOf(object? value, Shape shape, JsonTypeInfo contract)
     {
-        if (value is null or string or int) return JsonSerializer.SerializeToUtf8Bytes(value, contract);
+        if (value is null or string or int or bool)
+            return JsonSerializer.SerializeToUtf8Bytes(value, contract);
 
         var (buffer, levels) = (new ArrayBufferWriter<byte>(), json.Options.MaxDepth - json.CurrentDepth);
         if (levels == 0) throw new JsonException("The value is nested too deeply.");
@@ -239,9 +244,11 @@ internal sealed class PlainWriter(
     private static Property[] PropertiesOf(Shape shape) =>
     [
         .. shape.Contract!.Properties.Where(one => one.Get is not null).Select(one => new Property(
-            one, shape.Catalog.Of(one.PropertyType, one), shape.Catalog.ContractOf(one, shape.Contract),
+            one, JsonSerializer.SerializeToUtf8Bytes(one.Name), shape.Catalog.Of(one.PropertyType, one),
+            shape.Catalog.ContractOf(one, shape.Contract),
             Array.FindAll(shape.Members, member => member.Json?.Name == one.Name))),
     ];
 
-    private sealed record Property(JsonPropertyInfo Json, Shape Shape, JsonTypeInfo Contract, Slot[] Members);
+    private sealed record Property(
+        JsonPropertyInfo Json, byte[] QuotedName, Shape Shape, JsonTypeInfo Contract, Slot[] Members);
 }

@@ -262,20 +262,15 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
     private List<object?> ReadPairs(Type key, Type type, IDictionary? target)
     {
         var (pairs, shape) = (new List<object?>(), root.Catalog.Of(type));
-        var pair = typeof(KeyValuePair<,>).MakeGenericType(key, type).GetConstructor([key, type])!;
-        var scalar = root.Catalog.Of(key).Scalar;
-        var single = typeof(Dictionary<,>).MakeGenericType(key, typeof(int));
+        var pair = PlainScalars.PairOf(key, type);
+        var keys = root.Catalog.Of(key);
         while (_json.TokenType == JsonTokenType.PropertyName)
         {
-            // System.Text.Json only converts any other key within a dictionary.
-            var text = ReadText();
-            var name = scalar is { IsPlainText: true } ? scalar.Read(text, reading.Rules)
-                : ((IDictionary)JsonSerializer.Deserialize(
-                    $"{{{JsonSerializer.Serialize(text)}:0}}", single, root.Catalog.LenientFor(key))!)
-                    .Keys.Cast<object>().Single();
-            scalar?.EnumText?.Check(text, name, reading.Rules);
-            target?.Remove(name);   // A stored key replaces one that the constructor has added.
-            pairs.Add(pair.Invoke([name, ReadValue(shape, type)]));
+            var name = PlainScalars.ReadKey(ReadText(), keys, reading.Rules);
+
+            // A stored key replaces one that the constructor has added.
+            if (target is { Count: > 0 }) target.Remove(name);
+            pairs.Add(pair(name, ReadValue(shape, type)));
         }
 
         return pairs;
@@ -285,15 +280,22 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
     {
         if (HasPresentRules && shape.Scalar is { IsBase64: true } bytes && HasSpace) return ReadScalar(bytes);
 
-        var contract = shape.Converter ?? shape.Catalog.LenientFor(shape.Type).GetTypeInfo(shape.Type);
-        var value = JsonSerializer.Deserialize(ref _json, contract);
-        if (_json.TokenType == JsonTokenType.String)
-            shape.Scalar?.EnumText?.Check(_json.GetString()!, value!, reading.Rules);
+        var known = _json.TokenType == JsonTokenType.String ? EnumJson.Of(shape)?.Values : null;
+        var text = known is null ? null : _json.GetString()!;
+        var value = known?.Find(text!) ?? JsonSerializer.Deserialize(ref _json, shape.LenientContract);
+        if (known is not null) shape.Scalar!.EnumText!.Check(text!, known.Add(text!, value!), reading.Rules);
         _json.Read();
         return value;
     }
 
-    private object ReadScalar(Scalar scalar) => scalar.Read(ReadText(), reading.Rules);
+    private object ReadScalar(Scalar scalar)
+    {
+        if (PlainScalars.TryRead(in _json, scalar.Type) is not { } usual)
+            return scalar.Read(ReadText(), reading.Rules);
+
+        _json.Read();
+        return usual;
+    }
 
     private object? ReadConstant(Shape shape)
     {

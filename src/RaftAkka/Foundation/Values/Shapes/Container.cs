@@ -69,6 +69,12 @@ internal sealed record Container(Type Type, Type Item, bool IsOrdered)
             return collection;
         }
 
+        if (array.Rank == 1)
+        {
+            for (var at = 0; at < items.Count; at++) array.SetValue(items[at], at);
+            return array;
+        }
+
         var place = new int[array.Rank];
         foreach (var item in items)
         {

@@ -89,6 +89,9 @@ internal sealed class Shape
     /// <summary>What System.Text.Json knows of the type; null if it rejects the type.</summary>
     public JsonTypeInfo? Contract => field ??= Catalog.ContractOf(Type);
 
+    /// <summary>The contract that reads a value, and an enum by its number or its name.</summary>
+    public JsonTypeInfo LenientContract => field ??= Converter ?? Catalog.LenientFor(Type).GetTypeInfo(Type);
+
     /// <summary>Makes an option of F#, which plain JSON stores as its value; otherwise null.</summary>
     public MethodInfo? Some { get; }
 
