@@ -12,6 +12,7 @@ const string Usage = """
       application [ROUNDS]      three copies of a web service, beside stock Akka on PostgreSQL (default: 3)
       start [ROUNDS]            that service's start with an embedded node, and without storage (default: 5)
                                 both need the variable WALLETS to run a precompiled build
+      serializer [ROUNDS]       the CPU time of typed values, beside Akka's JSON (default: 7 rounds)
       recovery [ACTORS] [DIR]   time and memory while actors of ten events recover (default: 1000000)
       size [MB] [DIRECTORY]     a cluster with MB of events (default: 20000) beside one with a tenth of that
       fill MB DIRECTORY         only fills those two clusters, for a later 'size' in the same directory
@@ -45,6 +46,9 @@ switch (args)
         return 0;
     case ["start", ..] when args.Length <= 2 && Number(1, 5) is > 0 and var rounds:
         await ApplicationRun.RunStartsAsync(rounds);
+        return 0;
+    case ["serializer", ..] when args.Length <= 2 && Number(1, 7) is > 0 and var rounds:
+        SerializerRun.Run(rounds);
         return 0;
     case ["recovery", ..] when args.Length <= 3 && Number(1, 1_000_000) is > 0 and var actors:
         await RecoveryRun.RunAsync(actors, args.ElementAtOrDefault(2));
