@@ -12,7 +12,7 @@ internal enum MemberKind { Int32, Int64, Text, Color, List, Array }
 internal enum ClassStyle { Positional, Settable, PrivateFields }
 
 /// <summary>A class, member or enum value. Its id stays, and an attribute may keep its name.</summary>
-internal record VersionedName(int Id, string Name, string? Kept = null)
+internal sealed record VersionedName(int Id, string Name, string? Kept = null)
 {
     public string Stored => Kept ?? Name;
 }
