@@ -28,7 +28,7 @@ internal sealed class ViewDisk(string folder, Func<IRaftServer?> server)
 {
     private const long AllowanceBytesMax = 64 * 1024 * 1024;
 
-    /// <summary>Whether SQLite's temporary files, such as the copy that VACUUM makes, take its space.</summary>
+    /// <summary>Whether SQLite's temporary files, such as the copy of a VACUUM, take its space.</summary>
     public bool HasTemporaryFiles => !OperatingSystem.IsLinux() || Has(
         Environment.GetEnvironmentVariable("SQLITE_TMPDIR") ?? Environment.GetEnvironmentVariable("TMPDIR")
         ?? "/var/tmp");

@@ -35,7 +35,9 @@ internal sealed class FileBounds(ViewFile file, ViewDisk disk)
     private bool MustEmptyLog(ViewSpace space)
     {
         var bytes = file.LogBytes;
-        if (bytes <= FileConnection.LogBytesKept) (_logBytesMax, _wait) = (FileConnection.LogBytesKept, WaitMin);
+        if (bytes <= FileConnection.LogBytesKept)
+            (_logBytesMax, _wait) = (FileConnection.LogBytesKept, WaitMin);
+
         return bytes > _logBytesMax || (bytes > 0 && space.Bytes < 0 && bytes >= space.Allowance);
     }
 

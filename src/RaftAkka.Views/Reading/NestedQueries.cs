@@ -28,11 +28,13 @@ internal sealed class NestedQueries : IDbContextOptionsExtension
     private sealed class QueryContexts(
         QueryContextDependencies core, RelationalQueryContextDependencies relational) : IQueryContextFactory
     {
-        public QueryContext Create() => new RelationalQueryContext(
-            core,
-            (relational.RelationalConnection.DbConnection as QueryConnection)?.FindOtherForQuery() is { } other
-                ? relational with { RelationalConnection = other }
-                : relational);
+        public QueryContext Create()
+        {
+            var own = relational.RelationalConnection.DbConnection as QueryConnection;
+            var other = own?.FindOtherForQuery();
+            var chosen = other is null ? relational : relational with { RelationalConnection = other };
+            return new RelationalQueryContext(core, chosen);
+        }
     }
 
     private sealed class ExtensionInfo(NestedQueries extension) : DbContextOptionsExtensionInfo(extension)

@@ -45,8 +45,8 @@ public sealed class ViewPurgeTests : IDisposable
         await copy.Journal.PurgeAsync().WaitAsync(Within.Deadline);
 
         await using var ledger = copy.Open();
-        var searches = tables.Select(table => $"{table.Name} WHERE Name MATCH 'ann'");
-        foreach (var sql in searches.Append("Homes WHERE West = 5").Select(from => $"SELECT rowid FROM {from}"))
+        var searches = tables.Select(table => $"SELECT rowid FROM {table.Name} WHERE Name MATCH 'ann'");
+        foreach (var sql in searches.Append("SELECT Id FROM Homes WHERE West = 5"))
             Assert.Equal([1], await ledger.Database.SqlQueryRaw<int>(sql).ToListAsync());
         await copy.DisposeAsync();
         var bytes = await File.ReadAllTextAsync(Assert.Single(copy.Files), Encoding.Latin1);
@@ -100,7 +100,8 @@ public sealed class ViewPurgeTests : IDisposable
         Assert.Equal("a=1", await second.ShowAsync());
         Assert.Empty(second.Handler.Seen);
         await Within.Eventually(
-            "only the original lacks the purge", () => JournalOf(second).PurgeViewsAsync(TimeSpan.Zero, default),
+            "only the original lacks the purge",
+            () => JournalOf(second).PurgeViewsAsync(TimeSpan.Zero, default),
             problems => problems is [var only] && only.Contains(original, StringComparison.Ordinal));
     }
 

@@ -125,7 +125,8 @@ public sealed class ViewQueryTests : IAsyncLifetime, IDisposable
         };
 
         Assert.Equal("b=2", await ledger.ShowAsync());
-        Assert.True(await _copy.Open().Database.CanConnectAsync());
+        await using var unopened = _copy.Open();
+        Assert.True(await unopened.Database.CanConnectAsync());
     }
 
     public Task InitializeAsync() => Task.CompletedTask;
