@@ -26,7 +26,8 @@ internal sealed class SharedIdCheck(ViewPlan plan, ViewFolder folder)
             && await FindPlaceAsync(stop).ConfigureAwait(false) is { } known && known != place)
         {
             _hasMoved = !_hasReported && WasAt(known);
-            if (!_hasMoved) folder.TakeNewId();
+            if (_hasMoved) folder.Origin.Record(known);
+            else folder.TakeNewId();
         }
 
         folder.Origin.Record(place);
@@ -37,7 +38,7 @@ internal sealed class SharedIdCheck(ViewPlan plan, ViewFolder folder)
     // A folder of 0.4.0 has not recorded its places. A container gets a new name, but keeps its paths.
     private bool WasAt(string place) => folder.Origin.HasPlaces
         ? folder.Origin.HasBeenAt(place)
-        : place.EndsWith($":{plan.Folder}", StringComparison.Ordinal);
+        : !folder.HasFiles || place.EndsWith($":{plan.Folder}", StringComparison.Ordinal);
 
     private async Task<string?> FindPlaceAsync(CancellationToken stop)
     {
