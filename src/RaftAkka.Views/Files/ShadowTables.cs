@@ -15,7 +15,7 @@ internal static class ShadowTables
         foreach (var (name, table) in tables.Where(pair => pair.Value.IsVirtual))
         {
             bool Has(string shadow) => tables.ContainsKey($"{name}_{shadow}");
-            var quoted = $"\"{name.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+            var quoted = SqliteText.Quote(name);
             if (Has("segdir") || (Has("idx") && Has("data")))
                 ClearFullText(connection, quoted, hasOwnText: Has("content"));
             else if (Has("node") && Has("parent"))

@@ -173,6 +173,27 @@ internal sealed class ViewFile : IDisposable
         return _connection.Run("PRAGMA wal_checkpoint(TRUNCATE)") is 0L;
     }
 
+    /// <summary>Copies the present state into a new file, which has no write-ahead log yet.</summary>
+    public ViewFile CopyTo(string path, ContextSource contexts)
+    {
+        // A start must not find an unfinished copy.
+        var draft = $"{path}.new";
+        try
+        {
+            // A backup copies whole pages, so it needs no collation.
+            var text = new SqliteConnectionStringBuilder { DataSource = draft, Pooling = false };
+            using (var target = new SqliteConnection(text.ConnectionString))
+                _connection.BackupDatabase(target);
+            File.Move(draft, path);
+        }
+        finally
+        {
+            File.Delete(draft);
+        }
+
+        return Using(contexts, path, SqliteOpenMode.ReadWrite, _ => { });
+    }
+
     public void Dispose()
     {
         Shared.Retire();

@@ -14,6 +14,12 @@ internal sealed class FileBounds(ViewFile file, ViewDisk disk)
     private long _logBytesMax = FileConnection.LogBytesKept;
     private TimeSpan _wait = WaitMin;
 
+    /// <summary>
+    /// Whether the view should go on in a copy of the file. That frees the log when readers never all end, as
+    /// when each one waits for a later query, which waits for the next batch.
+    /// </summary>
+    public bool NeedsCopy { get; set; }
+
     /// <summary>Call it before each batch.</summary>
     /// <exception cref="IOException">The write-ahead log would grow into the reserve.</exception>
     public async Task ApplyAsync()
@@ -48,6 +54,9 @@ internal sealed class FileBounds(ViewFile file, ViewDisk disk)
             throw new IOException(
                 "Its write-ahead log cannot grow, because the rest of the disk is reserved, and cannot start "
                 + "over while a query or a transaction is open. End that, or give the disk more space");
+
+        NeedsCopy = file.IsBuilt && file.Bytes < space.Bytes
+            && file.LogBytes > Math.Max(file.Bytes, 2 * FileConnection.LogBytesKept);
 
         // Other queries wait meanwhile, so one long reader must not make the view try at each batch.
         _logBytesMax = 2 * file.LogBytes;

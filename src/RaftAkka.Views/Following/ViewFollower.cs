@@ -43,8 +43,8 @@ internal sealed class ViewFollower(
     public bool HasMetErase { get; private set; }
 
     /// <summary>After an exception, a further call continues.</summary>
-    /// <returns>Why the file is invalid.</returns>
-    public async Task<string> RunAsync(CancellationToken stop)
+    /// <returns>Why the file is invalid; null if the view should go on in a copy of it.</returns>
+    public async Task<string?> RunAsync(CancellationToken stop)
     {
         try
         {
@@ -53,6 +53,11 @@ internal sealed class ViewFollower(
                 if (!File.Exists(file.Path)) return "it is gone";
                 if (gate.IsDamaged) return "a query has found it damaged";
                 if (_batches.Fault is { } violation) return violation;
+                if (_bounds.NeedsCopy)
+                {
+                    _bounds.NeedsCopy = false;
+                    return null;
+                }
 
                 var page = await ReadAsync(stop).ConfigureAwait(false);
                 var items = Page.ReadItems(page.Items)
@@ -124,6 +129,8 @@ internal sealed class ViewFollower(
         while (items.Count > 0)
         {
             await _bounds.ApplyAsync().ConfigureAwait(false);
+            if (_bounds.NeedsCopy) return false;
+
             var count = await _batches.TakeAsync(items, stop).ConfigureAwait(false);
             if (count == 0) return false;
 

@@ -55,7 +55,12 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
             try
             {
                 _follower ??= await StartFileAsync(stop).ConfigureAwait(false);
-                var fault = await _follower.RunAsync(stop).ConfigureAwait(false);
+                if (await _follower.RunAsync(stop).ConfigureAwait(false) is not { } fault)
+                {
+                    await OwnThread.RunAsync(ContinueInCopy).ConfigureAwait(false);
+                    continue;
+                }
+
                 _followsErase = _follower.HasMetErase;
                 Discard(fault);
             }
@@ -91,8 +96,33 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         await OwnThread.RunAsync(() => _file = TryOpen(folder, stop)).ConfigureAwait(false);
         _file ??= await CreateAsync(folder, stop).ConfigureAwait(false);
         progress.Restart(_file.Position.Offset);
-        var cleaner = new FolderCleaner(plan, folder, _file, progress) { Dropped = _dropped };
-        return new ViewFollower(plan, cleaner, _file, gate, progress)
+        return Follow(folder, _file);
+    }
+
+    // The readers end on the former file. The next follower deletes it, with its write-ahead log.
+    private void ContinueInCopy()
+    {
+        var folder = _reporter.Folder!;
+        var copy = _file!.CopyTo(folder.NewFile(plan.Layout), plan.Contexts);
+        DropFile();
+        _file = copy;
+        _follower = Follow(folder, copy);
+        gate.Open(copy.Shared, reached: -1);
+    }
+
+    private void DropFile()
+    {
+        gate.Close();
+        _file?.Dispose();
+        if (_file is not null) _dropped.Add(_file.Shared);
+        _dropped.RemoveAll(dropped => !dropped.IsOpen);
+        _file = null;
+    }
+
+    private ViewFollower Follow(ViewFolder folder, ViewFile file)
+    {
+        var cleaner = new FolderCleaner(plan, folder, file, progress) { Dropped = _dropped };
+        return new ViewFollower(plan, cleaner, file, gate, progress)
         {
             OnValidPage = () => _allowsDeletes.TrySetResult(),
             OnProgress = () => _errors = 0,
@@ -172,12 +202,8 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         plan.Log.Warning(
             "The view {0} drops its file, and builds another: {1}.",
             plan.Name, ProjectionText.Line(fault, bytesMax: 800).TrimEnd('.'));
-        gate.Close();
+        DropFile();
         progress.Restart(offset: 0);
-        _file?.Dispose();
-        if (_file is not null) _dropped.Add(_file.Shared);
-        _dropped.RemoveAll(dropped => !dropped.IsOpen);
-        _file = null;
         _follower = null;
         _mayReuseFile = false;
     }

@@ -44,6 +44,26 @@ public sealed class ViewDiskTests
         await reader.DisposeAsync();
     }
 
+    [Fact]
+    public async Task A_reader_that_outlasts_the_waits_keeps_its_file_and_the_view_goes_on_in_a_copy()
+    {
+        using var folder = new TempFolder();
+        await using var copy = Start(folder["journal"], folder["views"], "REPLACE");
+        await copy.ShowAsync();
+        var first = Assert.Single(copy.Files);
+        await using var reader = await BeginReadingAsync(copy);
+
+        foreach (var size in (int[])[17 * KiB, 20 * KiB, 1])
+        {
+            await copy.BookAsync("a", size);
+            await copy.ShowAsync();
+        }
+
+        await Within.Eventually("the former log is deleted", () => !File.Exists($"{first}-wal"));
+        Assert.Equal(("", "a=37889"), (await reader.ShowAsync(), await copy.ShowAsync()));
+        Assert.Equal(3, copy.Handler.Seen.Count);
+    }
+
     [SkippableFact]
     public async Task Neither_rows_nor_a_purge_take_the_space_that_the_journal_needs()
     {
