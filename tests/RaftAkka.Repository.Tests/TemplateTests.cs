@@ -132,6 +132,9 @@ public sealed class TemplateTests(PackedFeed feed)
             async () => await http.GetStringAsync("customers/Änne") == """{"paidOrders":1,"spent":2}""");
 
         Assert.Equal(HttpStatusCode.NoContent, (await http.DeleteAsync("customers/Änne")).StatusCode);
+
+        Assert.Equal(HttpStatusCode.NotFound, (await http.GetAsync("orders/0")).StatusCode);
+        Assert.Equal("""{"paidOrders":0,"spent":0}""", await http.GetStringAsync("customers/Änne"));
     }
 
     private static Dictionary<string, string> VersionsIn(string folder) =>

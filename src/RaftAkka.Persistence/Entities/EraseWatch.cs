@@ -64,7 +64,9 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
     /// <summary>Restarts the entity of an id that was just erased, without waiting for the poll.</summary>
     public async Task RestartAsync(string id, TimeSpan timeout, CancellationToken token)
     {
-        if (!system.Settings.HasCluster) return;
+        // Without a cluster, only the region of a test has entities.
+        lock (_changing)
+            if (!system.Settings.HasCluster && _entities.IsEmpty) return;
 
         var name = Encoding.UTF8.GetBytes(id);
         var erasedAt = (await journal().GapsAsync(token, name).ConfigureAwait(false)).ErasedAt;

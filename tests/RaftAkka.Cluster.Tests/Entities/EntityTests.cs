@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Persistence;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence;
 using RaftAkka.Testing;
 
 namespace RaftAkka.Cluster.Tests.Entities;
@@ -21,6 +22,19 @@ public sealed class EntityTests(Notepads notepads)
 
         Assert.Equal("1 2 3 4 5 6 7 8 9 10 11 12", await notepads.ReadAsync("diary"));
         Assert.Equal("2", await notepads.AskAsync(new Notepad.CountReplayed("diary")));
+    }
+
+    [Fact]
+    public async Task An_erase_empties_an_entity_of_a_test_region_and_answers_no_earlier_command()
+    {
+        var caller = notepads.CreateTestProbe();
+        caller.Send(notepads.Region, new Notepad.Note("secret", "old"));
+        await caller.ExpectMsgAsync("old");
+
+        await RaftPersistence.Get(notepads.Sys).EraseAsync("notepad-secret");
+
+        caller.Send(notepads.Region, new Notepad.Note("secret", "new"));
+        await caller.ExpectMsgAsync("new");
     }
 
     [Fact]

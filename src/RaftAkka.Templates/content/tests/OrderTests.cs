@@ -97,6 +97,7 @@ public sealed class OrderTests : JournalTest
         await RaftPersistence.Get(Sys).EraseAsync(Order.IdPrefix + "apples");
         await _kit.RunViewAsync("orders");
 
+        Assert.Equal(OrderStatus.Unknown, (await AskAsync(new GetState("apples"))).Status);
         await using var list = lists.CreateDbContext();
         Assert.Equal(["books"], await list.IdsOfCustomerAsync("ann"));
     }
