@@ -14,10 +14,9 @@ internal sealed record ModelFact(string Subject, string Question, string Answer)
 /// </summary>
 internal sealed class ModelFacts
 {
-    // These differ between starts or patches of EF Core, have namespaces, or are about indexes.
+    // These differ between patches of EF Core, have namespaces, or are about indexes.
     private static readonly HashSet<string> Ignored =
     [
-        $"{nameof(IReadOnlyModel)}.get_{nameof(IReadOnlyModel.ModelId)}",
         $"{nameof(IReadOnlyModel)}.{nameof(IReadOnlyModel.GetProductVersion)}",
         $"{nameof(IReadOnlyTypeBase)}.get_{nameof(IReadOnlyTypeBase.Name)}",
         $"{nameof(IReadOnlyTypeBase)}.{nameof(IReadOnlyTypeBase.DisplayName)}",
@@ -69,7 +68,12 @@ internal sealed class ModelFacts
 
     private static bool IsQuestion(MethodInfo method) =>
         method is { IsStatic: false, IsGenericMethod: false } && method.GetParameters() is []
-        && !method.IsDefined(typeof(ObsoleteAttribute)) && !Ignored.Contains(NameOf(method));
+        && !Ignored.Contains(NameOf(method)) && IsSupported(method)
+        && method.DeclaringType!.GetProperties().Where(one => one.GetMethod == method).All(IsSupported);
+
+    // The model's random id is such an internal member.
+    private static bool IsSupported(MemberInfo member) => !member.IsDefined(typeof(ObsoleteAttribute))
+        && !member.IsDefined(typeof(EntityFrameworkInternalAttribute));
 
     private List<ModelFact> AskAll(IReadOnlyModel model)
     {
@@ -81,7 +85,7 @@ internal sealed class ModelFacts
         // The model says which members of its own classes are stored.
         while (_types.TryTakeMentioned(out var type))
             if (!_mapped.Contains(type))
-                facts.Add(new ModelFact(_types.Mention(type), "members", _types.MembersOf(type, _text.Of)));
+                facts.Add(new(TypeShapes.NameOf(type), "members", TypeShapes.MembersOf(type, _text.Of)));
         return facts;
     }
 

@@ -56,7 +56,7 @@ internal sealed class TypeShapes
     /// <summary>The members that a serializer may write, with their attributes.</summary>
     /// <param name="type">A type of the application.</param>
     /// <param name="describe">Describes the arguments of attributes, and the values of an enum.</param>
-    public string MembersOf(Type type, Func<object?, string> describe)
+    public static string MembersOf(Type type, Func<object?, string> describe)
     {
         const BindingFlags Instance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
         var members = type.IsEnum

@@ -3,6 +3,7 @@ using System.Text;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata;
+using Microsoft.Extensions.Caching.Memory;
 using RaftAkka.Views.Files;
 
 namespace RaftAkka.Views.Models;
@@ -43,8 +44,9 @@ internal sealed class ViewModel
     {
         try
         {
-            return new ModelSource(context.GetService<ModelSourceDependencies>())
-                .CreateModel(context, context.GetService<ModelCreationDependencies>(), designTime: true);
+            using var empty = new MemoryCache(new MemoryCacheOptions());
+            return new ModelSource(context.GetService<ModelSourceDependencies>() with { MemoryCache = empty })
+                .GetModel(context, context.GetService<ModelCreationDependencies>(), designTime: true);
         }
         catch (Exception)
         {
