@@ -91,7 +91,7 @@ public sealed class ReleasedDataTests
     }
 
     [Fact]
-    public async Task An_old_file_of_a_view_is_kept()
+    public async Task A_view_of_0_4_0_is_built_again_with_the_same_rows()
     {
         using var fixture = new Fixture("460a43d6", "journal-views");
         var file = Assert.Single(FilesOfViews());
@@ -99,8 +99,8 @@ public sealed class ReleasedDataTests
 
         var view = await fixture.Scenario.Read(cluster);
 
-        // Each build has a file name of its own.
-        Assert.Equal([file], FilesOfViews());
+        // Its fingerprint missed changes of the model, so it proves too little. Each build has its own name.
+        Assert.Contains(FilesOfViews(), other => other != file);
         Assert.Equal(fixture.Told[Library.Rows], view[Library.Rows]);
 
         string[] FilesOfViews() => Directory.GetFiles(fixture.Views, "*.db", SearchOption.AllDirectories);
