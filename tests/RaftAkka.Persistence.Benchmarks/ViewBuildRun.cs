@@ -22,8 +22,15 @@ internal sealed class ViewBuildRun(JournalCluster cluster, string directory)
     private static readonly TimeSpan Long = TimeSpan.FromHours(2);
 
     /// <returns>0 if the batch handler takes a quarter of the CPU time of one for single events.</returns>
-    public static async Task<int> RunBuildsAsync(int events, int pairs) =>
-        await RunAsync(run => run.MeasureBuildsAsync(events / 2, pairs)) >= 4 ? 0 : 1;
+    public static async Task<int> RunBuildsAsync(int events, int pairs)
+    {
+        object[] life = [new Placed(10), new Paid(10)];
+        Console.WriteLine("Each order is paid at once, so a batch writes its row once:");
+        var prompt = await RunAsync(run => run.MeasureBuildsAsync(events / 2, pairs, [life]));
+        Console.WriteLine("All orders are placed before the first is paid, so each event costs a statement:");
+        var late = await RunAsync(run => run.MeasureBuildsAsync(events / 2, pairs, life.Chunk(1)));
+        return Math.Min(prompt, late) >= 4 ? 0 : 1;
+    }
 
     /// <returns>0 if a start with an added index costs at most twice its <c>CREATE INDEX</c>.</returns>
     public static async Task<int> RunIndexesAsync(int rows, int pairs) =>
@@ -56,11 +63,9 @@ internal sealed class ViewBuildRun(JournalCluster cluster, string directory)
         await command.ExecuteNonQueryAsync();
     }
 
-    // All orders are placed before the first is paid, so each event costs a statement, also in a batch.
-    private async Task<List<double>> MeasureBuildsAsync(int orders, int pairs)
+    private async Task<List<double>> MeasureBuildsAsync(int orders, int pairs, IEnumerable<object[]> writes)
     {
-        await WriteAsync(orders, new Placed(10));
-        await WriteAsync(orders, new Paid(10));
+        foreach (var events in writes) await WriteAsync(orders, events);
         var ratios = new List<double>();
         for (var pair = 0; pair <= pairs; pair++)
         {
@@ -76,7 +81,7 @@ internal sealed class ViewBuildRun(JournalCluster cluster, string directory)
 
     private async Task<List<double>> MeasureIndexesAsync(int rows, int pairs)
     {
-        await WriteAsync(orders: 1, new Populated(rows));
+        await WriteAsync(orders: 1, [new Populated(rows)]);
         var (ratios, paid) = (new List<double>(), rows - (rows / 10));
         for (var pair = 0; pair <= pairs; pair++)
         {
@@ -114,14 +119,14 @@ internal sealed class ViewBuildRun(JournalCluster cluster, string directory)
         return found == paid ? cost : throw new InvalidOperationException($"{found} of {paid} are paid");
     }
 
-    private async Task WriteAsync(int orders, object stored)
+    private async Task WriteAsync(int orders, object[] events)
     {
         await using var writer = Application.OnRaft(cluster.Seeds);
         var limit = new ParallelOptions { MaxDegreeOfParallelism = 200 };
         await Parallel.ForAsync(0, orders, limit, async (number, token) =>
         {
             var actor = writer.System.ActorOf(Props.Create<Depositor>($"order-{number}"));
-            await actor.Ask<bool>(new[] { stored }, Long, token);
+            await actor.Ask<bool>(events, Long, token);
             await actor.GracefulStop(Long);
         });
     }
