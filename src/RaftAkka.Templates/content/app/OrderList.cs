@@ -42,15 +42,33 @@ public sealed class OrderList(DbContextOptions<OrderList> options) : DbContext(o
 }
 
 /// <summary>Every copy runs this for every event, so it must do nothing but change rows.</summary>
-public sealed class OrderListHandler : IErasingViewHandler<OrderList>
+public sealed class OrderListHandler : IBatchViewHandler<OrderList>, IErasingViewHandler<OrderList>
 {
-    public async Task HandleAsync(EventEnvelope envelope, OrderList list, CancellationToken token)
+    /// <summary>One query for the rows of many events makes a build several times as fast.</summary>
+    public async Task HandleBatchAsync(
+        IReadOnlyList<EventEnvelope> envelopes, OrderList list, CancellationToken token)
     {
-        var id = envelope.PersistenceId[Order.IdPrefix.Length..];
+        var ids = envelopes.Select(envelope => IdOf(envelope.PersistenceId)).ToList();
+        var orders = await list.Orders.Where(order => EF.Parameter(ids).Contains(order.Id))
+            .ToDictionaryAsync(order => order.Id, token);
+        foreach (var envelope in envelopes) Apply(envelope, orders, list);
+    }
+
+    /// <summary>Without this method, each erase of an order would build the whole list again.</summary>
+    public Task EraseAsync(string persistenceId, OrderList list, CancellationToken token)
+    {
+        var id = IdOf(persistenceId);
+        return list.Orders.Where(order => order.Id == id).ExecuteDeleteAsync(token);
+    }
+
+    private static void Apply(EventEnvelope envelope, Dictionary<string, OrderRow> orders, OrderList list)
+    {
+        var id = IdOf(envelope.PersistenceId);
         switch (envelope.Event)
         {
             case Placed placed:
-                list.Add(new OrderRow
+                // A later event of the same batch finds the new row here.
+                orders[id] = new OrderRow
                 {
                     Id = id,
                     Amount = placed.Amount,
@@ -58,23 +76,17 @@ public sealed class OrderListHandler : IErasingViewHandler<OrderList>
                     Items = placed.Details?.Items.ToArray(),
                     Note = placed.Details?.Note,
                     Offset = ((Sequence)envelope.Offset).Value,
-                });
+                };
+                list.Add(orders[id]);
                 break;
             case Paid:
-                (await FindAsync()).Status = OrderStatus.Paid;
+                orders[id].Status = OrderStatus.Paid;
                 break;
             case Expired:
-                (await FindAsync()).Status = OrderStatus.Expired;
+                orders[id].Status = OrderStatus.Expired;
                 break;
         }
-
-        Task<OrderRow> FindAsync() => list.Orders.SingleAsync(order => order.Id == id, token);
     }
 
-    /// <summary>Without this method, each erase of an order would build the whole list again.</summary>
-    public Task EraseAsync(string persistenceId, OrderList list, CancellationToken token)
-    {
-        var id = persistenceId[Order.IdPrefix.Length..];
-        return list.Orders.Where(order => order.Id == id).ExecuteDeleteAsync(token);
-    }
+    private static string IdOf(string persistenceId) => persistenceId[Order.IdPrefix.Length..];
 }
