@@ -1,6 +1,5 @@
 using Akka.Persistence.Query;
 using Microsoft.EntityFrameworkCore;
-using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Views;
 using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
