@@ -352,7 +352,7 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
 
         public void Dispose() => _folder.Dispose();
 
-        private static object? Mend(UnreadableEvent unreadable) =>
+        private static string? Mend(UnreadableEvent unreadable) =>
             unreadable.PersistenceId != "mended" ? throw unreadable.Error
             : unreadable.SequenceNr == 2 ? "second"
             : null;
