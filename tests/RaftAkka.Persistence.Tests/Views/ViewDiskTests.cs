@@ -116,6 +116,35 @@ public sealed class ViewDiskTests
         Assert.Equal($"a={written * KiB / 2} b=1", await copy.ShowAsync());
     }
 
+    [SkippableFact]
+    public async Task A_new_index_leaves_the_space_that_the_journal_needs_and_keeps_the_rows()
+    {
+        Skip.If(Obstacle.Value is not null, Obstacle.Value);
+        using var disk = SmallDisk.InMemory(megabytes: 32);
+        await using (var first = Copy())
+        {
+            first.Start().Handler.After = (amount, rows) =>
+                rows.Database.ExecuteSqlAsync($"INSERT INTO Sums VALUES ({amount}, zeroblob(3000000))");
+            for (var amount = 1; amount <= 4; amount++)
+            {
+                await first.BookAsync("a", amount);
+                await first.Views.WaitForEndAsync(LedgerCopy.Name);
+            }
+        }
+
+        await using (var indexed = Copy().Start<IndexedLedger, Bookkeeper>())
+        {
+            await indexed.FailsWithAsync("The disk has no space for its new indexes");
+            Assert.Equal(5L, await indexed.Application.WriteAsync("a", new Booked(1)));
+        }
+
+        await using var rolledBack = Copy().Start();
+        await rolledBack.Views.WaitForEndAsync(LedgerCopy.Name);
+        Assert.Single(rolledBack.Handler.Seen);
+
+        LedgerCopy Copy() => new(At(disk.Data), $"{disk.Data}-views");
+    }
+
     private static LedgerCopy Start(string journal, string views, string verb)
     {
         var copy = new LedgerCopy(At(journal), views);
