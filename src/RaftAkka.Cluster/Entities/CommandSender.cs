@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Persistence;
 
 namespace RaftAkka.Cluster.Entities;
 
@@ -15,7 +16,8 @@ internal sealed class CommandSender
     public static CommandSender? Of(object message, IActorRef? sender, IActorRef entity)
     {
         // Akka's own messages are no commands. So two entities never answer each other's failures.
-        var isOfAkka = message.GetType().Namespace?.StartsWith("Akka.", StringComparison.Ordinal) == true;
+        var assembly = message.GetType().Assembly;
+        var isOfAkka = assembly == typeof(Status).Assembly || assembly == typeof(Eventsourced).Assembly;
         return isOfAkka || sender is null or DeadLetterActorRef || sender.IsNobody() || sender.Equals(entity)
             ? null
             : new CommandSender(sender, entity);

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Pattern;
 using Akka.Persistence;
+using Akka.Samples.Notes;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Entities;
 using static RaftAkka.Cluster.Entities.EntityFailure;
@@ -36,6 +37,17 @@ public sealed class EntityFailureTests(Notepads notepads)
     [Fact]
     public Task A_command_without_a_handler_is_rejected() =>
         FailAsync(notepads.AskAsync(new Notepad.Request("plain")), Rejected, "no handler for a Request");
+
+    [Fact]
+    public void Akkas_own_messages_get_no_answer_but_a_command_in_a_namespace_below_Akka_does()
+    {
+        Assert.Null(SenderOf(new Status.Failure(new FormatException())));
+        Assert.Null(SenderOf(RecoveryCompleted.Instance));
+        Assert.NotNull(SenderOf(new SampleCommand()));
+
+        CommandSender? SenderOf(object message) =>
+            CommandSender.Of(message, notepads.TestActor, notepads.Region);
+    }
 
     [Fact]
     public Task A_command_without_an_entity_id_is_rejected() =>
