@@ -2,6 +2,7 @@ using Akka.Pattern;
 using Akka.Persistence;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Erasing;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Entities;
@@ -44,7 +45,7 @@ internal sealed class FailureAnswers(string persistenceId)
         $"{Entity} has thrown {Unwrap(cause).GetType().Name}: {Reason(cause)} "
         + $"The command {(hasWritten ? "may have stored events" : "has stored no event")}. {Useless}");
 
-    public EntityException OfRecovery(Exception cause) => IsOutage(Unwrap(cause))
+    public EntityException OfRecovery(Exception cause) => IsTemporary(Unwrap(cause))
         ? new(EntityFailure.Unavailable, $"{Entity} cannot read its events now: {Reason(cause)} {Repeat}")
         : new(EntityFailure.Faulted, $"{Entity} cannot recover: {Reason(cause)} Nothing was stored.");
 
@@ -58,10 +59,11 @@ internal sealed class FailureAnswers(string persistenceId)
     public EntityException OfStopDuringWrite() =>
         new(EntityFailure.OutcomeUnknown, $"{Entity} has stopped during a write, which may be stored.");
 
-    private static bool IsOutage(Exception cause) => cause switch
+    private static bool IsTemporary(Exception cause) => cause switch
     {
         NotPermittedException or QueryFailedException { IsFinal: true } => false,
         RaftClientException call => call.Kind != FailureKind.Permanent,
+        { InnerException: IdErasedException } => true,
         _ => cause is RecoveryTimedOutException or OpenCircuitException or EventsLostException
             or TimeoutException or OperationCanceledException,
     };

@@ -1,4 +1,5 @@
 using Akka.Persistence;
+using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Snapshots;
 
@@ -69,7 +70,7 @@ internal sealed class EventReplays(
             if (page.Head < to && to != long.MaxValue)
                 throw new InvalidOperationException(
                     $"The id \"{id}\" was erased or lost during its recovery: its highest sequence number "
-                    + $"fell from {to} to {page.Head}. Start the actor again.");
+                    + $"fell from {to} to {page.Head}. Start the actor again.", new IdErasedException());
 
             foreach (var (_, record) in page.ReadItems())
             {

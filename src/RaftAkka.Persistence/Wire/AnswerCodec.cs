@@ -150,7 +150,8 @@ internal static class AnswerCodec
     {
         if (bytes.IsEmpty)
             throw new InvalidOperationException(
-                "The id was erased after this reader had read a part of it. Read it again from its start.");
+                "The id was erased after this reader had read a part of it. Read it again from its start.",
+                new IdErasedException());
 
         var fields = new Unpacker(bytes.Span);
         return new(fields.Number(), fields.Number(), fields.Number(), fields.Number(), fields.RestOf(bytes));

@@ -81,6 +81,15 @@ public sealed class EntityFailureTests(Notepads notepads)
     }
 
     [Fact]
+    public async Task A_command_that_waits_for_a_recovery_which_meets_an_erase_is_safe_to_repeat()
+    {
+        for (var number = 1; number <= 5; number++) await notepads.NoteAsync("overtaken", "old");
+        notepads.Passivate("overtaken");
+
+        await FailAsync(notepads.ReadAsync("overtaken"), Unavailable, "was erased");
+    }
+
+    [Fact]
     public async Task A_write_that_meets_another_writer_is_safe_to_repeat_and_so_is_the_command_behind_it()
     {
         var stale = notepads.Sys.ActorOf(Notepad.Create("twice"));

@@ -3,6 +3,7 @@ using Akka.Cluster.Sharding;
 using Akka.Persistence;
 using RaftAkka.Cluster.Entities;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence;
 
 namespace RaftAkka.Cluster.Tests.Entities;
 
@@ -71,6 +72,14 @@ internal sealed class Notepad : PersistentEntity<string>
     {
         if (IsRecovering) _replayed++;
         return stored is "unappliable" ? throw new FormatException("Unknown.") : $"{state} {stored}".Trim();
+    }
+
+    // The erase comes after the load of the snapshot, and before the first read of events.
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        if (message is LoadSnapshotResult { Snapshot: not null } && PersistenceId == "notepad-overtaken")
+            RaftPersistence.Get(Context.System).EraseAsync(PersistenceId).Wait();
+        return base.AroundReceive(receive, message);
     }
 
     internal record Request(string Id);
