@@ -40,7 +40,7 @@ public sealed class EntityTests(Notepads notepads)
     [Fact]
     public async Task Messages_that_arrive_backwards_and_twice_are_handled_once_and_in_their_order()
     {
-        var messages = await HoldBackAsync(
+        var messages = await notepads.HoldBackAsync(
             "backwards", new Notepad.Pass("ann", "backwards", ["a", "ignore"]),
             new Notepad.Pass("ann", "backwards", ["b", "c"]));
 
@@ -54,7 +54,8 @@ public sealed class EntityTests(Notepads notepads)
     [Fact]
     public async Task A_message_that_overtakes_a_lost_one_brings_that_one_along()
     {
-        var messages = await HoldBackAsync("gap", new Notepad.Pass("bea", "gap", ["a", "ignore", "b"]));
+        var messages = await notepads.HoldBackAsync(
+            "gap", new Notepad.Pass("bea", "gap", ["a", "ignore", "b"]));
 
         notepads.Region.Tell(messages[2]);
         await notepads.Kit.RunRemindersAsync();
@@ -65,7 +66,7 @@ public sealed class EntityTests(Notepads notepads)
     [Fact]
     public async Task A_reminder_that_is_canceled_on_its_way_does_not_reach_the_handler()
     {
-        var held = await HoldBackAsync("late", new Notepad.Plan("late", "due", TimeSpan.Zero));
+        var held = await notepads.HoldBackAsync("late", new Notepad.Plan("late", "due", TimeSpan.Zero));
         await Reminders.CancelAsync(held[0].Recipient, held[0].Key);
 
         notepads.Region.Tell(held[0]);
@@ -112,17 +113,6 @@ public sealed class EntityTests(Notepads notepads)
         Assert.Contains($"the reminder \"job\" of {recipient}", failure.Message, StringComparison.Ordinal);
         Assert.Equal("", await notepads.ReadAsync(recipient.EntityId!));
         Assert.True(await Reminders.CancelAsync(recipient, "job"));
-    }
-
-    // A probe gets the reminders of some commands, in place of the region.
-    private async Task<List<Reminder>> HoldBackAsync(string id, params object[] commands)
-    {
-        var probe = notepads.CreateTestProbe();
-        Reminders.RegisterEntities(Notepad.Region, probe);
-        foreach (var command in commands) await notepads.AskAsync(command);
-        await notepads.Kit.AdvanceAsync(TimeSpan.Zero);
-        Reminders.RegisterEntities(Notepad.Region, notepads.Region);
-        return await Reminders.ListAsync(Recipient.Entity(Notepad.Region, id)).ToListAsync();
     }
 
     private async Task<long?> FindSnapshotAsync(long atMost)

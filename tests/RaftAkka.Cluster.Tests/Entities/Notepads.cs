@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using RaftAkka.Cluster.Entities;
+using RaftAkka.Cluster.Reminders;
 using RaftAkka.TestKit;
 
 namespace RaftAkka.Cluster.Tests.Entities;
@@ -34,6 +35,17 @@ public sealed class Notepads : Akka.TestKit.Xunit2.TestKit
     public Task<string> ReadAsync(string id) => AskAsync(new Notepad.Read(id));
 
     public void Passivate(string id) => TestRegion.Passivate(Region, id);
+
+    /// <summary>A probe gets the reminders of some commands, in place of the region.</summary>
+    public async Task<List<Reminder>> HoldBackAsync(string id, params object[] commands)
+    {
+        var reminders = RaftReminders.Get(Sys);
+        reminders.RegisterEntities(Notepad.Region, CreateTestProbe());
+        foreach (var command in commands) await AskAsync(command);
+        await Kit.AdvanceAsync(TimeSpan.Zero);
+        reminders.RegisterEntities(Notepad.Region, Region);
+        return await reminders.ListAsync(Recipient.Entity(Notepad.Region, id)).ToListAsync();
+    }
 }
 
 [CollectionDefinition(nameof(Notepads))]

@@ -2,6 +2,7 @@ using System.Text;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Pattern;
+using Akka.Persistence;
 using Akka.TestKit;
 using RaftAkka.Cluster.Tests.Reminders;
 using RaftAkka.Persistence;
@@ -89,11 +90,20 @@ public sealed class ErasedEntityTests(ShardingSystem node) : IClassFixture<Shard
         Assert.False(unexpected.HasMessages);
     }
 
-    [Fact]
-    public async Task An_entity_that_recovers_during_the_erase_stops_without_an_answer()
+    // With a snapshot, the erase comes between that and the first read of events.
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public async Task An_entity_that_recovers_during_the_erase_stops_without_an_answer(bool hasSnapshot)
     {
         var writer = node.Sys.ActorOf(WordBook.Props(_id));
         await writer.Ask<string>(new Write("old"), Within.Deadline);
+        if (hasSnapshot)
+        {
+            node.Sys.EventStream.Subscribe(_user, typeof(SaveSnapshotSuccess));
+            writer.Tell(new Save());
+            await _user.ExpectMsgAsync<SaveSnapshotSuccess>();
+        }
+
         var recovery = new Gate();
         StartRegion($"slow{_id}", id => WordBook.Props(id, recovery));
         _user.Send(_region, new ShardingEnvelope(_id, new Identify(null)));

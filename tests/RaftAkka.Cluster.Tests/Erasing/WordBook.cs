@@ -18,6 +18,13 @@ internal sealed class WordBook : ReceivePersistentActor
             recovery?.Pass();
             _words += word;
         });
+        Recover<SnapshotOffer>(offer =>
+        {
+            recovery?.Pass();
+            _words = (string)offer.Snapshot;
+        });
+        Command<Save>(_ => SaveSnapshot(_words));
+        Command<SaveSnapshotSuccess>(Context.System.EventStream.Publish);
         Command<Read>(_ => Sender.Tell(_words));
         Command<Write>(write => Persist(write.Word, word => Sender.Tell(_words += word)));
         Command<Gate>(gate => gate.Pass());
@@ -48,6 +55,8 @@ internal sealed class WordBook : ReceivePersistentActor
         Context.System.EventStream.Publish(new Restarted(PersistenceId));
 
     public sealed record Read;
+
+    public sealed record Save;
 
     public sealed record Write(string Word);
 
