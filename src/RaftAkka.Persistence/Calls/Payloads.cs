@@ -3,6 +3,7 @@ using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Serialization;
+using Newtonsoft.Json.Serialization;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Mending;
 using RaftAkka.Settings;
@@ -51,6 +52,11 @@ internal sealed class Payloads(ExtendedActorSystem system, string? defaultSerial
 
     /// <summary>Null if the application has no typed values.</summary>
     public TypedValueSerializer? TypedValues => field ??= TypedValueSerializer.Of(system);
+
+    /// <summary>What finds the classes for Akka's JSON; null if that goes by their full names.</summary>
+    public ISerializationBinder? JsonBinder =>
+        (system.Serialization.FindSerializerForType(typeof(Payloads), "json") as NewtonSoftJsonSerializer)
+        ?.Settings.SerializationBinder;
 
     public Serializer SerializerOf(Type type) =>
         system.Serialization.FindSerializerForType(type, defaultSerializer);

@@ -1,4 +1,6 @@
+using System.Reflection.Metadata;
 using System.Text.Json;
+using Newtonsoft.Json.Serialization;
 using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Calls;
@@ -51,6 +53,21 @@ internal readonly record struct StoredType(int Serializer, string Name)
             return Type.GetType(Name, throwOnError: false);
         }
         catch (Exception e) when (e is IOException or ArgumentException or BadImageFormatException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The class as which Akka's JSON reads this one, if a binder knows its new name.</summary>
+    public Type? FindRenamedClass(ISerializationBinder? binder)
+    {
+        if (Serializer != Json || binder is null || !TypeName.TryParse(Name, out var parsed)) return null;
+
+        try
+        {
+            return binder.BindToType(parsed.AssemblyName?.Name, parsed.FullName);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
         {
             return null;
         }

@@ -7,6 +7,7 @@ using Akka.Serialization;
 using Akka.Util;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Typed;
+using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Persistence.Handling;
 
@@ -94,7 +95,9 @@ internal sealed class EventTypeFilter(
             return typed.Names.Find(stored.Name) is { } known ? MayBecomeNamed(known) : null;
         if (!NamesClass(stored)) return Manifests.Count == 0 || Manifests.Contains(stored.Name);
 
-        return stored.FindClass() is { } type ? MayBecomeNamed(type) : null;
+        return (stored.FindClass() ?? stored.FindRenamedClass(payloads.JsonBinder)) is { } type
+            ? MayBecomeNamed(type)
+            : null;
     }
 
     private bool IsNamed(Type type)
@@ -113,8 +116,11 @@ internal sealed class EventTypeFilter(
             .Any(own => own.Identifier == stored.Serializer && own is not SerializerWithStringManifest);
 
     // A class that has moved to another namespace or assembly is still meant.
-    private bool HasNameOfNamed(StoredType stored) =>
-        named.Any(type => stored.Name.Split(',', '[')[0].Split('.', '+')[^1] == type.Name);
+    private bool HasNameOfNamed(StoredType stored)
+    {
+        var name = stored.Name.Split(',', '[')[0].Split('.', '+')[^1];
+        return named.Any(type => name == type.Name || name == DerivedTypes.NameOf(type));
+    }
 
     private bool Remember(StoredType stored, bool isWanted)
     {

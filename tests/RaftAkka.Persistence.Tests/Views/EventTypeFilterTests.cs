@@ -9,6 +9,7 @@ using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Mending;
+using RaftAkka.Typed;
 
 namespace RaftAkka.Persistence.Tests.Views;
 
@@ -47,10 +48,7 @@ public sealed class EventTypeFilterTests : IDisposable
     [Fact]
     public void A_type_with_an_adapter_is_read_because_it_may_become_a_named_one()
     {
-        var adapters = EventAdapters.Create(_system, ConfigurationFactory.ParseString($$"""
-            event-adapters.up = "{{typeof(Upcaster).AssemblyQualifiedName}}"
-            event-adapter-bindings { "{{typeof(Derived).AssemblyQualifiedName}}" = up }
-            """));
+        var adapters = UpcasterOf(typeof(Derived));
         var filter =
             new EventTypeFilter([typeof(Booked)], new Payloads(_system, null), adapters, _system.Log);
 
@@ -103,6 +101,25 @@ public sealed class EventTypeFilterTests : IDisposable
             : throw unreadable.Error;
     }
 
+    [Theory]
+    [InlineData(typeof(Reserved))]
+    [InlineData(typeof(Booked))]
+    public void An_unreadable_event_of_a_renamed_class_is_reported_and_hides_no_later_one(Type named)
+    {
+        var typed = new TypedValueOptions(GetType().Assembly) { Includes = type => type == typeof(Reserved) };
+        using var system = (ExtendedActorSystem)ActorSystem.Create(
+            "typed", typed.ToSetup().And(BootstrapSetup.Create().WithConfig(_system.Settings.Config)));
+        var adapters = named == typeof(Reserved)
+            ? EventAdapters.Create(system, Config.Empty)
+            : UpcasterOf(typeof(Reserved));
+        var filter = new EventTypeFilter([named], new Payloads(system, null), adapters, system.Log);
+
+        Assert.Throws<SerializationException>(() => Read(filter, Replace(Former(123), "I123", "Ixyz")));
+        Assert.Equal(new Reserved(1), Read(filter, Former(1)));
+
+        byte[] Former(int amount) => Replace(RecordOf(new Booked(amount)), "Views.Booked", "Views.Former");
+    }
+
     public void Dispose() => _system.Dispose();
 
     private static byte[] Replace(byte[] record, string text, string sameLength)
@@ -121,6 +138,12 @@ public sealed class EventTypeFilterTests : IDisposable
             Manifests = manifests,
         };
 
+    private EventAdapters UpcasterOf(Type stored) =>
+        EventAdapters.Create(_system, ConfigurationFactory.ParseString($$"""
+            event-adapters.up = "{{typeof(Upcaster).AssemblyQualifiedName}}"
+            event-adapter-bindings { "{{stored.AssemblyQualifiedName}}" = up }
+            """));
+
     private byte[] RecordOf(object payload)
     {
         using var record = new Packer();
@@ -132,6 +155,9 @@ public sealed class EventTypeFilterTests : IDisposable
     private record Base;
 
     private sealed record Derived : Base;
+
+    [StoredName("Former")]
+    private sealed record Reserved(int Amount);
 
     private sealed record Opened : IOwn;
 
