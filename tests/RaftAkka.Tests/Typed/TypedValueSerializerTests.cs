@@ -235,6 +235,18 @@ public sealed class TypedValueSerializerTests(TypedSystem typed) : IClassFixture
     }
 
     [Fact]
+    public void The_json_of_a_moved_class_is_not_read_as_a_namesake_that_has_kept_the_stored_name()
+    {
+        const string Moved = "Customers.TypedValueSerializerTests+Namesakes+Created";
+        Type[] both = [typeof(Namesakes.Created), typeof(Namesakes.OfOrder)];
+
+        Assert.Equal(typeof(Namesakes.OfOrder), NamesOf([typeof(Namesakes.OfOrder)]).FindRenamed(Moved));
+        Assert.Null(NamesOf(both).FindRenamed(Moved));
+
+        static ValueNames NamesOf(Type[] types) => new(new(types[0].Assembly) { Includes = types.Contains });
+    }
+
+    [Fact]
     public void Two_types_with_one_name_are_refused_at_the_start()
     {
         var refusal = Assert.Throws<InvalidOperationException>(
@@ -273,6 +285,15 @@ public sealed class TypedValueSerializerTests(TypedSystem typed) : IClassFixture
     {
         [StoredName("Shop.Line")]
         public sealed record Row;
+    }
+
+    private static class Namesakes
+    {
+        [StoredName("CustomerCreated")]
+        public sealed record Created;
+
+        [StoredName("TypedValueSerializerTests.Namesakes.Created")]
+        public sealed record OfOrder;
     }
 
     private static class Misnamed

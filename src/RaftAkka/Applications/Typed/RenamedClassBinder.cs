@@ -51,7 +51,7 @@ internal sealed class RenamedClassBinder(ValueNames names, ISerializationBinder 
         if (!name.IsConstructedGenericType)
         {
             return Type.GetType(name.AssemblyQualifiedName, throwOnError: false)
-                ?? names.FindDefinition(name.FullName.Split('.')[^1].Replace('+', '.'));
+                ?? names.FindRenamed(name.FullName);
         }
 
         var arguments = name.GetGenericArguments().Select(Find).ToArray();

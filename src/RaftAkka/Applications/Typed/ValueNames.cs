@@ -81,8 +81,18 @@ internal sealed class ValueNames
         return Parse(ref rest) is { } parsed && rest.IsEmpty ? _found[name] = parsed : null;
     }
 
-    /// <summary>The application's type with a name such as <c>Placed</c> or <c>Page`1</c>, or null.</summary>
-    public Type? FindDefinition(string name) => _byName.GetValueOrDefault(name);
+    /// <summary>The application's type that once had a full name such as <c>Shop.Order+Page`1</c>.</summary>
+    /// <returns>Null if there is none, or if it may as well be a namesake with another stored name.</returns>
+    public Type? FindRenamed(string fullName)
+    {
+        var name = WithoutNamespace(fullName);
+        return _byName.TryGetValue(name, out var type)
+            && _byType.Keys.All(other => other == type || WithoutNamespace(other.FullName!) != name)
+                ? type
+                : null;
+
+        static string WithoutNamespace(string full) => full.Split('.')[^1].Replace('+', '.');
+    }
 
     // Compilers and LINQ have private classes for sequences, and so have the frozen collections.
     private static Type StoredAs(Type type)
