@@ -85,7 +85,10 @@ public sealed class StoredSamples
 
     private string? ProblemOf(string name, object value, ExtendedActorSystem system)
     {
-        var path = SampleFile.PathOf(_directory, name);
+        // Some file systems tell capitals apart, but the names of samples do not.
+        var stored = SampleFile.NamesIn(_directory)
+            .FirstOrDefault(one => one.Equals(name, StringComparison.OrdinalIgnoreCase));
+        var path = SampleFile.PathOf(_directory, stored ?? name);
         var isNew = !File.Exists(path);
         try
         {

@@ -112,6 +112,16 @@ public sealed class StoredSamplesTests(TypedSystem typed) : IClassFixture<TypedS
         Assert.Throws<ArgumentException>(() => Samples().Add("placed", Placed).Add("Placed", Placed));
     }
 
+    [Fact]
+    public void A_sample_whose_name_has_got_other_capitals_keeps_its_file()
+    {
+        Store("Placed", "Shop.Placed", """{"Amount":31,"Labels":["gift"]}""");
+
+        var problem = Assert.Single(ProblemsOf(Samples().Add("placed", Placed), typeof(Mall.Placed)));
+
+        Assert.StartsWith("placed: Placed.Amount does not read as it was written", problem);
+    }
+
     private StoredSamples Samples() => new(_directory);
 
     private void Store(string name, string manifest, string json) =>
