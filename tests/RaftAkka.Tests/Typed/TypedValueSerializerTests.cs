@@ -192,6 +192,14 @@ public sealed class TypedValueSerializerTests(TypedSystem typed) : IClassFixture
     }
 
     [Fact]
+    public void An_envelope_brings_back_a_text_that_was_cut_within_an_emoji()
+    {
+        object[] halves = ["a😀"[..2], "😀"[0]];
+
+        Assert.All(halves, half => Assert.Equal(half, Copy(new Mall.Box<object>(half)).Value));
+    }
+
+    [Fact]
     public void A_value_that_would_not_come_back_is_refused_by_its_member()
     {
         var cycle = new List<object>();

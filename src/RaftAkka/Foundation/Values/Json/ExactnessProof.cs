@@ -16,7 +16,11 @@ internal sealed class ExactnessProof
     // The shape of an object is null until all its parts have been walked.
     private Dictionary<object, Shape?>? _walked;
 
-    public ExactFormats FormatsOf(object? value, Shape declared) => Walk(value, declared, depth: 0);
+    public ExactFormats FormatsOf(object? value, Shape declared)
+    {
+        Note(declared);   // A scalar alone needs its confirmation, too.
+        return Walk(value, declared, depth: 0);
+    }
 
     /// <summary>Whether a value of each class in the message has come back from this format before.</summary>
     public bool IsConfirmed(ExactFormats format)

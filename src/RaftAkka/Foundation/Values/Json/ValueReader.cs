@@ -338,9 +338,12 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
         return text;
     }
 
-    private T[] ReadNumbers<T>() => JsonSerializer.Deserialize<T[]>(ref _json) is { } numbers && _json.Read()
-        ? numbers
-        : throw new JsonException("The bytes lack a list of numbers.");
+    // Only a message may end with the list. A server of release 0.4.0 could not read such a command.
+    private T[] ReadNumbers<T>() =>
+        JsonSerializer.Deserialize<T[]>(ref _json) is { } numbers
+        && (_json.Read() || reading.Role == ValueRole.Message)
+            ? numbers
+            : throw new JsonException("The bytes lack a list of numbers.");
 
     private readonly object? Remember(string? id, object? value) =>
         id is null || value is null ? value : _objects[id] = value;
