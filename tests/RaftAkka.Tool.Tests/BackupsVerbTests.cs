@@ -1,5 +1,6 @@
 using System.Formats.Tar;
 using System.IO.Compression;
+using System.Text;
 using System.Text.Json;
 using RaftAkka.KeyValue;
 using RaftAkka.Log;
@@ -135,15 +136,22 @@ public sealed class BackupsVerbTests : IDisposable
     public void A_restore_under_another_name_names_its_source() =>
         Assert.Contains("from the backups of cluster shop", Restore("--cluster", "rehearsal").Error);
 
-    [Fact]
-    public void The_leases_of_an_application_are_refused_without_its_journal()
+    [Theory]
+    [InlineData("akka/#journal/shop", "127.0.0.1:1")]
+    [InlineData("akka/#place/0f/", "127.0.0.1:1")]
+    [InlineData("akka/#cluster/shop/", Addresses.Placeholder)]
+    public void The_leases_of_an_application_are_refused_without_its_journal(string key, string address)
     {
+        // A store of the user's own may have that name, and may form an Akka cluster.
         Directory.Delete(Path.Combine(Target, "raft"), recursive: true);
-        Write("leases");
-        Assert.Equal(0, _call.With("backups", "list", Target).Status);   // Any store may have that name.
+        using var target = new FolderTarget(Target);
+        new SampleBackups(target, "leases") { State = [.. "akka/#cluster/shop/"u8] }.WriteAll();
+        Assert.Equal(0, _call.With("backups", "list", Target).Status);
 
-        new SampleBackups(new FolderTarget(Target), "leases") { State = [.. "akka/#journal/shop"u8] }
+        // The last full backup is from after the nodes have released their leases.
+        new SampleBackups(target, "leases") { State = Encoding.UTF8.GetBytes(key), Address = address }
             .WriteAll();
+        new SampleBackups(target, "leases").WriteFull(20);
         Called[] calls =
             [_call.With("backups", "list", Target), _call.With("backups", "check", Target), Restore()];
 

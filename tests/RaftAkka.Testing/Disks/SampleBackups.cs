@@ -23,6 +23,9 @@ internal sealed class SampleBackups(IBackupTarget target, string group = "raft")
     /// <summary>The machine's state in the full backups.</summary>
     public byte[] State { get; init; } = new byte[100_000];
 
+    /// <summary>Where the pieces say that the only member is.</summary>
+    public string Address { get; init; } = "127.0.0.1:1";
+
     public static DateTimeOffset At(int second) =>
         new DateTimeOffset(2026, 3, 1, 12, 0, 0, TimeSpan.Zero).AddSeconds(second);
 
@@ -40,8 +43,7 @@ internal sealed class SampleBackups(IBackupTarget target, string group = "raft")
         foreach (var after in (int[])[0, 10, 20, 30])
         {
             var entries = LogSlice.Of([.. Enumerable.Range(after + 1, 10).Select(Entry)]);
-            var piece =
-                new LogPiece(PieceAfter(after), new LogPosition(Id(after), 0), ["127.0.0.1:1"], entries);
+            var piece = new LogPiece(PieceAfter(after), new LogPosition(Id(after), 0), [Address], entries);
             target.Put(piece.Name.Path, piece.Encode(), default);
         }
 
