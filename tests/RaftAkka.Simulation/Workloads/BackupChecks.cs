@@ -56,17 +56,20 @@ internal sealed class BackupChecks
         // The checks learn of a commit when the entry goes to a machine, so the entries are compared later.
         var piece = LogPiece.Decode(name, _target[path]);
         _pieces.Add(piece);
-
-        // Such a time may be of another server's clock, and all earlier writes precede its entry.
-        bool IsDatedByEntry() => _pieces.SelectMany(one => one.Entries)
-            .Any(entry => entry.Index <= name.Last.Index && entry.Time == name.Time.AddMilliseconds(1));
-        if (_hasSkew && IsDatedByEntry()) return;
-
         var time = Calendar?.TrueTimeOf(name.Time, _world.Loop.Now)
             ?? name.Time - SimulatedClock.Epoch - host.CalendarOffset;
         var due = CommittedBefore(time / host.ClockRate);
-        _world.Violations.Require(name.Last.Index >= due, NothingMissing, $"{name} lacks entry {due}");
+        _world.Violations.Require(
+            name.Last.Index >= due || IsDatedByOtherLeader(name, host), NothingMissing,
+            $"{name} lacks entry {due}");
     }
+
+    // Then the time is of that leader's clock, and the writer's rate does not convert it. The piece is whole
+    // all the same: it reaches the entry, and each write from before the entry's creation has a lower index.
+    private bool IsDatedByOtherLeader(PieceName name, Host writer) =>
+        _hasSkew && _pieces.SelectMany(piece => piece.Entries).Any(entry =>
+            entry.Index <= name.Last.Index && entry.Time == name.Time.AddMilliseconds(1)
+            && _world[_world.Protocol.LeaderOf(entry.Id.Term)!.Value].Host != writer);
 
     /// <summary>Call before a server deletes an object.</summary>
     public void OnDeleting(string path)
