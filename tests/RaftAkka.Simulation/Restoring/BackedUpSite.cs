@@ -133,6 +133,24 @@ internal sealed class BackedUpSite
         }
     }
 
+    /// <summary>After another loss, <c>latest</c> would give the state of the cluster before.</summary>
+    public void AwaitWarningOfNoBackup()
+    {
+        const string warning = "no restorable backup";
+        for (var waits = 0; !Problems(Site).Contains(warning, StringComparison.Ordinal); waits++)
+        {
+            Center.Require(waits < 3, RestorePromises.WarnsOfNoBackup, () => Problems(Site));
+            Center.Wait(Site.Node.BackupLossMax.TotalSeconds);
+        }
+    }
+
+    public void RequireNoProblem(string text)
+    {
+        var problems = Problems(Site);
+        Center.Require(
+            !problems.Contains(text, StringComparison.Ordinal), RestorePromises.NamesTheCure, () => problems);
+    }
+
     private static string Problems(ClusterSite site)
     {
         var tool = new SiteClient(site, "tool");

@@ -8,5 +8,6 @@ internal static class RestorePromises
     public const string StaysUndone = "a write that a restore has left out never comes back";
     public const string OnlyWhatWasMeant = "no cluster starts with the data of another, unless it is told to";
     public const string NamesTheCure = "a refusal says what to do";
+    public const string WarnsOfNoBackup = "a cluster that its target does not know says so in its status";
     public const string TargetIsUntouched = "a second cluster changes nothing in the target";
 }

@@ -81,6 +81,7 @@ internal sealed class TotalLosses(BackedUpSite prod)
         Site.LoseAllVolumes();
         Site.StartAll();
         prod.ComesBack(moment, allowed: DateTimeOffset.MaxValue);
+        prod.AwaitWarningOfNoBackup();
         prod.Target.Fails = (_, _) => false;
     }
 
@@ -92,6 +93,7 @@ internal sealed class TotalLosses(BackedUpSite prod)
         prod.AwaitBackup();
         Site.LoseAllVolumes();
         prod.RestoreByCommand(Center.Dice.Pick(Site.Machines), moment);
+        Site.MarkDelay = TimeSpan.FromSeconds(2);
         var isReadable = Center.Dice.Chance(0.5);
         prod.Target.Fails = (step, _) => !isReadable || step is not (TargetStep.List or TargetStep.Open);
         Site.StartAll();
@@ -100,8 +102,10 @@ internal sealed class TotalLosses(BackedUpSite prod)
         var leads = Center.Await(() => Site.Leader is not null, Center.Dice.Pick([8, 8, 35]));
         Center.Require(!leads, RestorePromises.StaysUndone, () => "it serves before the target knows it");
         prod.AwaitRefusal(Site, "could not note that", RestorePromises.StaysUndone);
+        prod.RequireNoProblem("The target has not answered");   // It has, with its refusal.
         prod.Target.Fails = (_, _) => false;
         prod.ComesBack(moment, allowed: moment);
+        Site.MarkDelay = TimeSpan.Zero;
     }
 
     private void RestoreTo(DateTimeOffset moment, bool isByCommand)

@@ -20,7 +20,7 @@ internal sealed class TargetNotice(ServerContext server, IRestoreSource source)
 
     private Task? _running;
     private TimeSpan? _firstBegun;
-    private TimeSpan _nextDue;
+    private TimeSpan _nextDue;   // While an attempt runs, when it was due.
     private bool _hasEnded;
 
     /// <summary>Why the target has no note yet, in sentences; null at first.</summary>
@@ -35,14 +35,14 @@ internal sealed class TargetNotice(ServerContext server, IRestoreSource source)
     /// <summary>Call regularly once the first election could begin.</summary>
     public void Advance(Configuration founders)
     {
-        _firstBegun ??= server.Now;
+        if (_firstBegun is null) _firstBegun = _nextDue = server.Now;
         if (server.Now < _nextDue) return;
 
         _running ??= source.MarkRestoredAsync(
             server.State.Restored!, [.. founders.Members.Select(member => member.Address)]);
         if (_running.IsCompletedSuccessfully) _hasEnded = true;
         else if (_running.Exception?.InnerException is { } failure) OnFailed(failure);
-        else if (server.Now - _firstBegun > SilentAfter) Report("The target has not answered.");
+        else if (server.Now - _nextDue > SilentAfter) Report("The target has not answered.");
     }
 
     private void OnFailed(Exception failure)
