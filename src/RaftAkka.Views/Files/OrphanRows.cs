@@ -5,11 +5,12 @@ namespace RaftAkka.Views.Files;
 /// <summary>
 /// The rows of a build whose foreign keys have no parent, because the parent's events are erased. The build
 /// keeps them, so that their later events find them. At its end, they meet the delete rule of their foreign
-/// key, as they did on the copies that had the parent when it was erased.
+/// key, as they did on the copies that had the parent when it was erased. They meet it earlier if a new
+/// parent has their key, because a copy whose build has ended before that parent no longer has them.
 /// </summary>
 internal sealed class OrphanRows(SqliteConnection connection)
 {
-    // The table has no rows. It tells the next start that the build has orphans to remove.
+    // It tells the next start that the build has orphans, and names the table of each one removed so far.
     private const string Mark = "__RaftAkkaOrphans";
 
     /// <summary>Whether the file's transactions may leave orphans.</summary>
@@ -24,35 +25,40 @@ internal sealed class OrphanRows(SqliteConnection connection)
 
     public void Allow()
     {
-        connection.Run($"CREATE TABLE {Mark} (Unused)");
+        using var transaction = connection.BeginTransaction();
+        connection.Run($"CREATE TABLE {Mark} (Name)");
+        foreach (var (number, key) in ForeignKey.AllOf(connection).Index())
+            connection.Run(
+                $"CREATE TRIGGER {Mark}{number} BEFORE INSERT ON {SqliteText.Quote(key.Parent)} "
+                + $"WHEN NOT EXISTS ({key.ParentWithNewKey}) BEGIN {Removal(key, key.HasNewParent)}; END");
+        transaction.Commit();
         AreAllowed = true;
     }
 
     /// <summary>Deletes the orphans, or clears their optional foreign keys, and allows no more.</summary>
     /// <returns>The number of such rows in each table that had some.</returns>
-    public Dictionary<string, long> Remove()
+    public List<(string Table, long Count)> Remove()
     {
-        var counts = new Dictionary<string, long>();
-        if (!AreAllowed) return counts;
+        if (!AreAllowed) return [];
 
         using var transaction = connection.BeginTransaction();
         Defer(connection);
-        var keys = connection.Rows(
-            "SELECT DISTINCT t.name, k.id FROM sqlite_master t, pragma_foreign_key_list(t.name) k "
-            + "WHERE t.type = 'table' AND t.name NOT IN (SELECT name FROM pragma_table_list WHERE wr)",
-            row => (Table: row.GetString(0), Id: row.GetInt64(1)));
+        var keys = ForeignKey.AllOf(connection);
 
         // A deleted orphan can leave orphans of its own.
         long before;
         do
         {
-            before = counts.Values.Sum();
-            foreach (var (table, id) in keys)
-                if (Remove(table, id) is > 0 and var count)
-                    counts[table] = counts.GetValueOrDefault(table) + count;
+            before = CountRemoved();
+            foreach (var key in keys) connection.Run(Removal(key, key.IsViolated));
         }
-        while (counts.Values.Sum() > before);
+        while (CountRemoved() > before);
 
+        var counts = connection.Rows(
+            $"SELECT Name, count(*) FROM {Mark} GROUP BY Name", row => (row.GetString(0), row.GetInt64(1)));
+        var triggers = connection.Rows(
+            $"SELECT name FROM sqlite_master WHERE name GLOB '{Mark}[0-9]*'", row => row.GetString(0));
+        foreach (var trigger in triggers) connection.Run($"DROP TRIGGER {trigger}");
         connection.Run($"DROP TABLE {Mark}");
         Forgive(connection);
         transaction.Commit();
@@ -60,18 +66,9 @@ internal sealed class OrphanRows(SqliteConnection connection)
         return counts;
     }
 
-    private long Remove(string table, long key)
-    {
-        var optional = connection.Rows(
-            "SELECT c.name FROM pragma_foreign_key_list(@p0) k JOIN pragma_table_info(@p0) c "
-            + "ON c.name = k.[from] WHERE k.id = @p1 AND k.on_delete <> 'CASCADE' AND NOT c.[notnull]",
-            row => $"{SqliteText.Quote(row.GetString(0))} = NULL", table, key);
-        var change = optional.Count == 0
-            ? $"DELETE FROM {SqliteText.Quote(table)}"
-            : $"UPDATE {SqliteText.Quote(table)} SET {string.Join(", ", optional)}";
-        connection.Run(
-            $"{change} WHERE _rowid_ IN (SELECT rowid FROM pragma_foreign_key_check(@p0) WHERE fkid = @p1)",
-            table, key);
-        return (long)connection.Run("SELECT changes()")!;
-    }
+    private static string Removal(ForeignKey key, string condition) =>
+        $"INSERT INTO {Mark} SELECT {SqliteText.Literal(key.Table)} FROM {SqliteText.Quote(key.Table)} "
+        + $"WHERE {condition}; {key.DeleteRule} WHERE {condition}";
+
+    private long CountRemoved() => (long)connection.Run($"SELECT count(*) FROM {Mark}")!;
 }

@@ -29,6 +29,8 @@ internal static class SqliteText
 
     public static string Quote(string name) => $"\"{name.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 
+    public static string Literal(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
+
     private static SqliteCommand Command(this SqliteConnection connection, string sql, object[] values)
     {
         var command = connection.CreateCommand();

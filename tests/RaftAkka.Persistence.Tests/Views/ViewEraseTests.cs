@@ -33,6 +33,21 @@ public sealed class ViewEraseTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_parent_that_comes_after_its_orphans_has_none_of_them_on_any_copy()
+    {
+        var running = Start<ErasingClerk>("running");
+        await WriteOrdersAsync();
+        await ShowAsync(running);
+        await _copy.Journal.EraseAsync("ann");
+        await _copy.Application.WriteAsync("ann", "joined");
+        await _copy.Application.WriteAsync("3", new Ordered("ann", Referrer: "ann"));
+
+        const string Left = "2:bob::paid 3:ann:ann:open, 2 lines";
+        Assert.Equal(Left, await ShowAsync(running));
+        Assert.Equal(Left, await ShowAsync(Start<ErasingClerk>("new")));
+    }
+
+    [Fact]
     public async Task A_missing_parent_is_a_mistake_of_the_handler_until_the_journal_has_had_an_erase()
     {
         await WriteOrdersAsync();

@@ -1,0 +1,39 @@
+using Microsoft.Data.Sqlite;
+using RaftAkka.Views.Files;
+
+namespace RaftAkka.Persistence.Tests.Views;
+
+/// <summary>The orphans of a build, with keys that only a handler's own SQL creates.</summary>
+public sealed class OrphanRowsTests
+{
+    [Fact]
+    public void A_new_parent_gets_no_orphans_and_a_repeated_one_keeps_its_rows()
+    {
+        using var file = new SqliteConnection("Data Source=:memory:");
+        file.Open();
+        file.Run("""
+            CREATE TABLE Shops (Town, Nr, PRIMARY KEY (Town, Nr));
+            CREATE TABLE "Ann's" (Id, Town NOT NULL, Nr NOT NULL, FOREIGN KEY (Town, Nr) REFERENCES shops);
+            CREATE TABLE Staff (Id INTEGER PRIMARY KEY, Boss REFERENCES Staff (id));
+            CREATE TABLE Unused (Id REFERENCES Missing (Id))
+            """);
+        new OrphanRows(file).Allow();
+        using (var transaction = file.BeginTransaction())
+        {
+            OrphanRows.Defer(file);
+            file.Run("""
+                INSERT INTO Shops VALUES ('Oslo', 1);
+                INSERT INTO "Ann's" VALUES ('kept', 'Oslo', 1), ('early', 'Oslo', 2), ('lost', 'Oslo', 3);
+                INSERT OR IGNORE INTO Shops VALUES ('Oslo', 1), ('Oslo', 2);
+                INSERT INTO Staff VALUES (1, 2), (2, 2), (3, 2)
+                """);
+            OrphanRows.Forgive(file);
+            transaction.Commit();
+        }
+
+        Assert.Equal([("Ann's", 2L), ("Staff", 1L)], new OrphanRows(file).Remove());
+        Assert.Equal("kept", file.Run("SELECT group_concat(Id) FROM \"Ann's\""));
+        Assert.Equal("2,3", file.Run("SELECT group_concat(Id) FROM Staff WHERE Boss = 2"));
+        Assert.Null(file.Run("SELECT name FROM sqlite_master WHERE name GLOB '__RaftAkka*'"));
+    }
+}
