@@ -1,5 +1,6 @@
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Views.Files;
 using RaftAkka.Views.Models;
@@ -59,8 +60,8 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
     }
 
     // It has no logger, which would get each statement of a build.
-    public TContext NewWriter(string connectionString, ConnectionSetup setup) =>
-        Factory.Value(services, [NewOptions().UseSqlite(connectionString).AddInterceptors(setup).Options]);
+    public TContext NewWriter(string connectionString, IInterceptor[] interceptors) => Factory.Value(
+        services, [NewOptions().UseSqlite(connectionString).AddInterceptors(interceptors).Options]);
 
     public IDbContextFactory<TContext> ForQueries(QuerySource source, ViewGate gate)
     {

@@ -1,10 +1,11 @@
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace RaftAkka.Views.Files;
 
-/// <summary>Creates the application's context with a connection string, and the setup for it.</summary>
-internal delegate DbContext ContextSource(string connectionString, ConnectionSetup setup);
+/// <summary>Creates the application's context with a connection string and the view's interceptors.</summary>
+internal delegate DbContext ContextSource(string connectionString, IInterceptor[] interceptors);
 
 /// <summary>
 /// An open connection that can write a view's file, with the application's context that has opened it. So it
@@ -27,7 +28,8 @@ internal sealed class FileConnection : IDisposable
     public DbContext Context { get; }
 
     /// <summary>Opens a connection without a pool.</summary>
-    public static FileConnection Open(ContextSource contexts, string path, SqliteOpenMode mode)
+    public static FileConnection Open(
+        ContextSource contexts, string path, SqliteOpenMode mode, params IInterceptor[] interceptors)
     {
         var text = new SqliteConnectionStringBuilder { DataSource = path, Mode = mode, Pooling = false }
             .ConnectionString;
@@ -36,7 +38,8 @@ internal sealed class FileConnection : IDisposable
         try
         {
             // EF Core asks for another connection to see whether the file exists.
-            context = contexts(text, new((_, asked) => asked == text ? sqlite : new SqliteConnection(asked)));
+            var setup = new ConnectionSetup((_, asked) => asked == text ? sqlite : new(asked));
+            context = contexts(text, [setup, .. interceptors]);
 
             // An interceptor may have only the synchronous or only the asynchronous method. The connection
             // remembers the collations and functions of its first opening.

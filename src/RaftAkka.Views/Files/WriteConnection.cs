@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Runtime.ExceptionServices;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using SQLitePCL;
@@ -16,10 +15,10 @@ internal sealed class WriteConnection : IDisposable
     private const long PagesMax = uint.MaxValue - 1;
 
     private readonly Lock _lock = new();
+    private readonly LocalFailures _failures = new();
     private readonly ViewFile _file;
     private readonly sqlite3 _handle;
     private DbTransaction? _transaction;
-    private Exception? _localFailure;
     private volatile bool _mayCommit;
     private volatile Thread? _fencer;
     private bool _isDisposed;
@@ -27,10 +26,9 @@ internal sealed class WriteConnection : IDisposable
     public WriteConnection(ViewFile file, ContextSource contexts)
     {
         _file = file;
-        var own = FileConnection.Open(contexts, file.Path, SqliteOpenMode.ReadWrite);
+        var own = FileConnection.Open(contexts, file.Path, SqliteOpenMode.ReadWrite, _failures);
         (Connection, Rows) = (own.Sqlite, own.Context);
-        Rows.SaveChangesFailed += (_, failed) =>
-            _localFailure ??= SqliteText.IsOfThisMachine(failed.Exception) ? failed.Exception : null;
+        Rows.SaveChangesFailed += (_, failed) => _failures.OnFailure(failed.Exception);
         Connection.Run("PRAGMA cache_size = -16384");
         _handle = Connection.Handle!;
         file.Shared.Add(_handle);
@@ -61,9 +59,7 @@ internal sealed class WriteConnection : IDisposable
     {
         using var transaction = _transaction ?? Begin();
         _transaction = null;
-
-        // A handler that catches a failed save to get past a bad event would also lose rows to a full disk.
-        if (_localFailure is not null) ExceptionDispatchInfo.Throw(_localFailure.GetBaseException());
+        _failures.ThrowIfAny();
         if (transaction.Connection is null)
             throw new InvalidOperationException(
                 "The handler has ended the view's transaction, so its events were not stored. Let it neither "

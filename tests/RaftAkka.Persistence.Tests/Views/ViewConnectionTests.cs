@@ -60,6 +60,25 @@ public sealed class ViewConnectionTests : IDisposable
     }
 
     [Fact]
+    public async Task A_handler_that_catches_the_errors_of_its_own_SQL_loses_no_row_to_a_full_disk()
+    {
+        await using var copy = Copy();
+        copy.Handler.After = async (_, rows) =>
+        {
+            if (copy.Handler.Handlers == 1)
+                await rows.Database.ExecuteSqlRawAsync("PRAGMA max_page_count = 1");
+
+            // SQLite rolls back only this statement, because it has several rows.
+            await Record.ExceptionAsync(() => rows.Database.ExecuteSqlRawAsync(
+                "INSERT INTO Sums VALUES ('b', 2), (hex(zeroblob(50000)), 0)"));
+            await rows.Sums.Where(sum => sum.Total == 0).ExecuteDeleteAsync();
+        };
+        await copy.BookAsync("a", 1);
+
+        Assert.Equal("a=1 b=2", await copy.Start().ShowAsync());
+    }
+
+    [Fact]
     public async Task Queries_give_the_same_answers_under_every_culture()
     {
         await using var copy = Copy();
