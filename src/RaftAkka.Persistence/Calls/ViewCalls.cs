@@ -62,7 +62,11 @@ internal static class ViewCalls
         var through = begun.Marks.PurgeThrough;
         var watch = new RemovedCopyWatch(removed ?? [], TimeProvider.System);
         var missing = await AwaitCopiesAsync(client, through, watch, timeout, token).ConfigureAwait(false);
-        missing.RemoveAll(copy => HasNothingErased(copy, begun));
+        if (missing.Count > 0)
+        {
+            var gaps = await client.GapsAsync(token).ConfigureAwait(false);
+            missing.RemoveAll(copy => HasNothingErased(copy, begun, gaps));
+        }
 
         // A copy that has missed a notice would have to build its view again.
         if (missing.Count == 0)
@@ -71,10 +75,12 @@ internal static class ViewCalls
     }
 
     // A stopped copy, such as that of an embedded journal under the tool, has confirmed an earlier purge that
-    // followed the last erase. Without its hold, an erase of its ids has left no notice.
-    private static bool HasNothingErased(ListedCopy copy, ViewListing listing) =>
+    // followed the last erase. Without its hold, an erase of its ids has left no notice. Neither has an
+    // erase of an id that a restore or a recovery has lost.
+    private static bool HasNothingErased(ListedCopy copy, ViewListing listing, Gaps gaps) =>
         copy.Report is { Failure: "", PurgedThrough: > 0 } report
         && report.PurgedThrough >= listing.Marks.LastErase
+        && gaps.All.All(gap => report.PurgedThrough >= gap.Resumed)
         && listing.Holds.Exists(hold => Encoding.UTF8.GetString(hold.Name) == copy.View
             && report.Selection.Span.SequenceEqual(hold.Selection.Encode()));
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.EntityFrameworkCore;
+using RaftAkka.Operations;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Tests.Tool;
 using RaftAkka.Testing;
@@ -145,6 +146,28 @@ public sealed class ViewPurgeTests : IDisposable
         }
 
         await tool.LinesAsync("purge");
+    }
+
+    [Fact]
+    public async Task A_confirmation_from_a_backup_does_not_count_after_its_restore()
+    {
+        await using (var first = Copy().Start())
+        {
+            await first.BookAsync("a", 1);
+            await first.ShowAsync();
+            await first.Journal.PurgeAsync().WaitAsync(Within.Deadline);
+            var address = (await first.Application.Client.StatusAsync()).Servers[0].Address;
+            await first.Application.Client.BackupAsync(address, _folder["backup"]);
+            await first.BookAsync(Secret, 2);
+            await first.ShowAsync();
+        }
+
+        Restoration.Run(_folder["backup"], _folder["restored"], new("restored"), new("n1"));
+        await using var copy =
+            new LedgerCopy($"{At(_folder["restored"])}cluster-id = restored", _folder["views"]);
+        await copy.Journal.EraseAsync(Secret);
+
+        Assert.Single(await JournalOf(copy).PurgeViewsAsync(TimeSpan.Zero, default));
     }
 
     public void Dispose() => _folder.Dispose();
