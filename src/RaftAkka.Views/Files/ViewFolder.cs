@@ -89,9 +89,13 @@ internal sealed class ViewFolder : IDisposable
         Path.Combine(FullPath, $"{layout.FileStem}-{RandomName()}.db");
 
     /// <summary>Deletes the files of one release, with SQLite's files beside them.</summary>
-    public void Delete(FileLayout layout)
+    public void Delete(FileLayout layout) => Delete($"{layout.FileStem}-*.db");
+
+    /// <summary>Deletes a file of this folder, with SQLite's files beside it.</summary>
+    /// <param name="path">Its path, or a pattern for its name.</param>
+    public void Delete(string path)
     {
-        foreach (var file in Directory.GetFiles(FullPath, $"{layout.FileStem}-*.db*")) File.Delete(file);
+        foreach (var file in Directory.GetFiles(FullPath, $"{Path.GetFileName(path)}*")) File.Delete(file);
     }
 
     /// <summary>Deletes the files of all other builds and releases.</summary>

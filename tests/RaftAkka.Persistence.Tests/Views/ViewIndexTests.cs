@@ -45,6 +45,27 @@ public sealed class ViewIndexTests : IDisposable
     }
 
     [Fact]
+    public async Task An_invalid_file_frees_its_space_before_the_build_also_after_a_new_unique_index()
+    {
+        await using (var first = Copy().Start())
+        {
+            await first.BookAsync("a", 1);
+            await first.BookAsync("b", 2);
+            await first.ShowAsync();
+        }
+
+        await using var unique = Copy().Start<UniqueLedger, Bookkeeper>();
+        await unique.ShowAsync();
+        var former = Assert.Single(unique.Files);
+        unique.Handler.After = (_, _) => throw new FormatException("the build does not end");
+
+        await unique.Journal.EraseAsync("a");
+
+        await unique.FailsWithAsync("the build does not end");
+        Assert.NotEqual(former, Assert.Single(unique.Files));
+    }
+
+    [Fact]
     public void A_kill_within_an_index_keeps_the_rows_and_the_finished_indexes()
     {
         var (path, image) = (_folder["file.db"], _folder["image.db"]);
