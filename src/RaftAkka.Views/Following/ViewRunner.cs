@@ -222,7 +222,8 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         else progress.OnAnswer(progress.LastOffset);
 
         // No purge needs to wait for a copy that has nothing.
-        if (_file is null && _reporter.Folder is { HasFiles: false }) progress.OnPurged(long.MaxValue);
+        if (_file is null && _reporter.Folder is { HasFiles: false } && !_dropped.Exists(file => file.IsOpen))
+            progress.OnPurged(long.MaxValue);
         if (progress.SetFailure($"It cannot run, and waits: {ProjectionText.Of(error)}."))
             plan.Log.Error(
                 ProjectionText.ForLog(error), "The view {0} cannot run, and waits: {1}",
