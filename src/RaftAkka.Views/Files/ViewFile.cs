@@ -101,6 +101,12 @@ internal sealed class ViewFile : IDisposable
                 var changed = $"SELECT name, sql FROM {Schema} EXCEPT SELECT name, sql FROM sqlite_master";
                 if (connection.Run(changed) is { } name)
                     throw new InvalidDataException($"its table or index {name} is changed or missing");
+
+                // A release or a culture can change a collation, and an index would then hide rows. Only the
+                // slower check looks each row up.
+                if (connection.Run("SELECT 1 FROM sqlite_master WHERE sql LIKE '%COLLATE%'") is not null
+                    && connection.Run("PRAGMA integrity_check(1)") is not "ok" and var misfit)
+                    throw new InvalidDataException($"it does not fit the present collations: {misfit}");
             });
         }
         catch (SqliteException e) when (e.SqliteErrorCode == GenericError || SqliteText.IsDamage(e))

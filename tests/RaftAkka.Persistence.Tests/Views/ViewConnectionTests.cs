@@ -36,6 +36,23 @@ public sealed class ViewConnectionTests : IDisposable
     }
 
     [Fact]
+    public async Task A_collation_that_sorts_differently_after_a_restart_hides_no_row()
+    {
+        string[] ids = ["a", "b", "c", "d"];
+        await using (var first = Copy().Start<SortedLedger, Bookkeeper>())
+        {
+            foreach (var id in ids) await first.BookAsync(id, 1);
+            await first.Views.WaitForEndAsync(LedgerCopy.Name);
+        }
+
+        SortedLedger.Direction = -1;
+        await using var copy = Copy().Start<SortedLedger, Bookkeeper>();
+
+        await using var ledger = copy.Open();
+        foreach (var id in ids) Assert.NotNull(await ledger.Sums.FindAsync(id));
+    }
+
+    [Fact]
     public async Task A_failed_save_leaves_none_of_its_rows_and_a_caught_full_disk_loses_no_event()
     {
         await using var copy = Copy();
@@ -140,6 +157,19 @@ public sealed class ViewConnectionTests : IDisposable
             .ToTable(table => table.HasCheckConstraint(
                 "Known", "Id REGEXP '^[a-z]+$' AND created() AND opened() AND opened_async()"))
             .Property(sum => sum.Id).UseCollation("NOCASE");
+    }
+
+    /// <summary>Its model stays the same when its collation changes. Only one test uses it.</summary>
+    internal sealed class SortedLedger : SumBook
+    {
+        public SortedLedger(DbContextOptions<SortedLedger> options)
+            : base(options) => ((SqliteConnection)Database.GetDbConnection())
+                .CreateCollation("OURS", (left, right) => Direction * string.CompareOrdinal(left, right));
+
+        public static int Direction { get; set; } = 1;
+
+        protected override void OnModelCreating(ModelBuilder modelBuilder) =>
+            modelBuilder.Entity<Sum>().Property(sum => sum.Id).UseCollation("OURS");
     }
 
     private sealed class Functions : DbConnectionInterceptor
