@@ -197,7 +197,9 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         catch (Exception e)
         {
             throw new SerializationException(
-                $"Snapshot {header.SequenceNr} of \"{id}\" cannot be deserialized: {e.Message}", e);
+                $"Snapshot {header.SequenceNr} of \"{id}\" cannot be deserialized: {e.Message} Deploy a "
+                + "release that reads it. If the id has all its events, its actor can instead recover with "
+                + "SnapshotSelectionCriteria.None.", e);
         }
     }
 }
