@@ -177,7 +177,7 @@ public sealed class ErasedEntityTests(ShardingSystem node) : IClassFixture<Shard
     private async Task EraseAsToolAsync() =>
         await Journal.Client.EraseAsync(Encoding.UTF8.GetBytes(_id), default);
 
-    // The entity's thread is blocked, so the test goes on as soon as the restart is on its way.
+    // The entity's thread is blocked, so the test continues as soon as the restart is on its way.
     private async Task EraseWithoutWaitingAsync()
     {
         await EraseAsToolAsync();
