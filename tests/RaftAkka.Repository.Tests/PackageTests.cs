@@ -47,7 +47,7 @@ public sealed partial class PackageTests(PackedFeed feed)
         var file = XDocument.Load(Repository.PathOf("src", project, $"{project}.csproj"));
         var referenced = file.Descendants("PackageReference").Where(reference => reference.Attribute("PrivateAssets") is null)
             .Select(reference => reference.Attribute("Include")!.Value)
-            .Concat(file.Descendants("ProjectReference")
+            .Concat(file.Descendants("ProjectReference").Where(reference => reference.Attribute("PrivateAssets") is null)
                 .Select(reference => Path.GetFileNameWithoutExtension(reference.Attribute("Include")!.Value)));
 
         // A tool contains what it needs.
