@@ -52,8 +52,8 @@ internal sealed class OperatedShop : IDisposable
     }
 
     /// <summary>Waits until both groups have that many voters, and no change is under way.</summary>
-    public Task AwaitVotersAsync(int count) => Within.Eventually(
-        $"both groups have {count} voters", () => Tool.RunAsync("member", "list"),
+    public Task AwaitVotersAsync(int count, JournalTool? tool = null) => Within.Eventually(
+        $"both groups have {count} voters", () => (tool ?? Tool).RunAsync("member", "list"),
         listed => listed.Out.Split(" voter ").Length == (2 * count) + 1
             && !listed.Out.Contains("in progress", StringComparison.Ordinal));
 

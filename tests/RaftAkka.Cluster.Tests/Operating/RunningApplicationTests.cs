@@ -159,6 +159,9 @@ public sealed class RunningApplicationTests : IAsyncLifetime, IDisposable
         await tool.LinesAsync("member", "add", "--no-wait", _shop.IdOf(1), _shop.Addresses[1]);
         _shop.Servers = 2;
         await _shop.StartAsync(1);
+
+        // The leader refuses another change while it promotes the new server.
+        await _shop.AwaitVotersAsync(2, tool);
         await tool.LinesAsync("member", "add", _shop.IdOf(1), _shop.Addresses[1]);
         var moved = await _shop.MakeLeaderAsync(1, tool);
 
