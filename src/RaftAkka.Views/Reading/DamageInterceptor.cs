@@ -9,7 +9,7 @@ namespace RaftAkka.Views.Reading;
 /// Tells a view that a query has met damage. An application's interceptors are added to this one, whereas its
 /// <c>LogTo</c> would replace ours.
 /// </summary>
-internal sealed class DamageInterceptor(ViewGate gate) : DbCommandInterceptor, IDbConnectionInterceptor
+internal sealed class DamageInterceptor(ViewGate gate) : FailureInterceptor, IDbConnectionInterceptor
 {
     public void ConnectionFailed(DbConnection connection, ConnectionErrorEventData eventData) =>
         OnFailure(eventData.Exception);
@@ -17,16 +17,6 @@ internal sealed class DamageInterceptor(ViewGate gate) : DbCommandInterceptor, I
     public Task ConnectionFailedAsync(
         DbConnection connection, ConnectionErrorEventData eventData,
         CancellationToken cancellationToken = default)
-    {
-        OnFailure(eventData.Exception);
-        return Task.CompletedTask;
-    }
-
-    public override void CommandFailed(DbCommand command, CommandErrorEventData eventData) =>
-        OnFailure(eventData.Exception);
-
-    public override Task CommandFailedAsync(
-        DbCommand command, CommandErrorEventData eventData, CancellationToken cancellationToken = default)
     {
         OnFailure(eventData.Exception);
         return Task.CompletedTask;
@@ -44,7 +34,7 @@ internal sealed class DamageInterceptor(ViewGate gate) : DbCommandInterceptor, I
         DbCommand command, DataReaderClosingEventData eventData, InterceptionResult result) =>
         new(DataReaderClosing(command, eventData, result));
 
-    private void OnFailure(Exception error)
+    public override void OnFailure(Exception error)
     {
         if (SqliteText.IsDamage(error)) gate.OnDamage();
     }
