@@ -8,7 +8,7 @@ namespace RaftAkka.Views.Files;
 /// <param name="Bytes">The free space without the reserve; negative if the disk has less.</param>
 /// <param name="Allowance">
 /// The part of the reserve that a view may use. When the journal fills the disk, it lets a view take the last
-/// events and a purge, so that queries go on.
+/// events and a purge, so that queries still work.
 /// </param>
 internal readonly record struct ViewSpace(long Bytes, long Allowance)
 {

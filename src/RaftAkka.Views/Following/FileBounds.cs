@@ -15,7 +15,7 @@ internal sealed class FileBounds(ViewFile file, ViewDisk disk)
     private TimeSpan _wait = WaitMin;
 
     /// <summary>
-    /// Whether the view should go on in a copy of the file. That frees the log when readers never all end, as
+    /// Whether the view should move to a copy of the file. That frees the log when readers never all end, as
     /// when each one waits for a later query, which waits for the next batch.
     /// </summary>
     public bool NeedsCopy { get; set; }

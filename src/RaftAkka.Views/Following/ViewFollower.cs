@@ -43,7 +43,7 @@ internal sealed class ViewFollower(
     public bool HasMetErase { get; private set; }
 
     /// <summary>After an exception, a further call continues.</summary>
-    /// <returns>Why the file is invalid; null if the view should go on in a copy of it.</returns>
+    /// <returns>Why the file is invalid; null if the view should move to a copy of it.</returns>
     public async Task<string?> RunAsync(CancellationToken stop)
     {
         try

@@ -27,7 +27,7 @@ public sealed class ViewDiskTests
         {
             await copy.BookAsync("a", 2 * KiB);
 
-            // While the view waits for its readers, they go on to take turns.
+            // While the view waits for its readers, they keep taking turns.
             var stored = copy.Views.WaitForEndAsync(LedgerCopy.Name);
             do
             {
