@@ -2,11 +2,11 @@ namespace RaftAkka.Persistence.Json;
 
 /// <summary>
 /// The bytes that may be read back although their shapes are known. That also finds a constructor or a
-/// setter that refuses one value, and takes about a hundredth of a core. It is thread-safe.
+/// setter that refuses one value, and each byte more slows the writes. It is thread-safe.
 /// </summary>
 internal sealed class ReadBackBudget(TimeProvider clock)
 {
-    public const int BytesPerSecond = 64 * 1024;
+    public const int BytesPerSecond = 16 * 1024;
 
     private readonly Lock _lock = new();
     private long _second = -1;
