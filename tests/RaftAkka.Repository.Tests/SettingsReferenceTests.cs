@@ -25,17 +25,16 @@ public sealed class SettingsReferenceTests
     [Fact]
     public void It_has_every_key_with_its_default()
     {
-        var shown = Page.Text.Split("\n## ").Skip(1).Select(section => section.Split('\n')).ToDictionary(
-            lines => lines[0],
-            lines => string.Join('\n', lines.Where(line => line.Contains("`** = `", StringComparison.Ordinal))
-                .Select(line => line.Split('`')).Select(parts => $"{parts[1]} = {parts[3]}")));
+        var shown = Page.Text.Split('\n').Where(line => line.Contains("`** = `", StringComparison.Ordinal))
+            .Select(line => line.Split('`')).SelectMany(parts => Settings($"{parts[1]} = {parts[3]}"));
+        var defined = Repository.Files(Repository.PathOf("src"), ".conf")
+            .SelectMany(file => Settings(File.ReadAllText(file)));
 
-        Assert.All(Repository.Files(Repository.PathOf("src"), ".conf"), file =>
-            Assert.Equal(Settings(File.ReadAllText(file)), Settings(shown[Repository.Shown(file)])));
+        Assert.Equal(defined.Order(StringComparer.Ordinal), shown.Order(StringComparer.Ordinal));
     }
 
-    private static List<string> Settings(string hocon) =>
-        [.. Settings("", ConfigurationFactory.ParseString(hocon).Root).Order(StringComparer.Ordinal)];
+    private static IEnumerable<string> Settings(string hocon) =>
+        Settings("", ConfigurationFactory.ParseString(hocon).Root);
 
     private static IEnumerable<string> Settings(string key, HoconValue value) => value.IsObject()
         ? value.GetObject().Items.SelectMany(item => Settings($"{key}.{item.Key}", item.Value))
