@@ -176,6 +176,14 @@ public sealed partial class DocumentationTests : IDisposable
             .Select(row => FolderTests.NamespaceOf($"RaftAkka/{row[0].Trim('`')}")["RaftAkka.".Length..])
             .Order(StringComparer.Ordinal));
 
+    [Theory, InlineData("Persistence"), InlineData("Cluster"), InlineData("Views")]
+    public void The_table_of_the_journals_folders_has_every_folder(string project) => Assert.Equal(
+        FolderTests.Plan($"RaftAkka.{project}").Select(line => line.Folder).Where(folder => folder != ".")
+            .Order(StringComparer.Ordinal),
+        MarkdownPage.Read("docs/internals/architecture.md").Rows("project", "folders", "contents")
+            .Where(row => row[0] == project).SelectMany(row => row[1].Split(", "))
+            .Select(folder => folder.Trim('`')).Order(StringComparer.Ordinal));
+
     [Fact]
     public void The_table_of_test_projects_has_every_project() => Assert.Equal(
         Repository.Files(Repository.PathOf("tests"), ".csproj")
