@@ -239,17 +239,16 @@ public sealed class CallerRunsDispatcherTests() : Akka.TestKit.Xunit2.TestKit(
         Sys.EventStream.Subscribe(TestActor, typeof(Error));
         var (own, soon) = (Sys.Dispatchers.Lookup("own"), Sys.Dispatchers.Lookup("soon"));
 
+        // The thread ends when it has no work, so its first job brings the second.
         own.Schedule(() =>
         {
+            own.Schedule(() => Tells(Thread.CurrentThread.IsThreadPoolThread ? "pool" : "own"));
             soon.Schedule(() => Tells("next"));
             throw new InvalidOperationException("broken on purpose");
         });
-        own.Schedule(() => Tells("own"));
 
         ExpectMsg<Error>(WaitMax);
-        var thread = ExpectMsg<Thread>(WaitMax);
-        Assert.False(thread.IsThreadPoolThread);
-        Assert.Same(thread, ExpectMsg<Thread>(WaitMax));
+        Assert.Same(ExpectMsg<Thread>(WaitMax), ExpectMsg<Thread>(WaitMax));
         Assert.Equal(["next", "own"], _story);
     }
 
