@@ -36,6 +36,23 @@ public sealed class BackupReportTests
             "3600 s after this server's clock", $"{Assert.Single(_health.Problems(knowsLeader: true))}");
     }
 
+    // Otherwise a stop after a forced recovery takes the lost entries for its own, and does not wait.
+    [Fact]
+    public void A_new_history_with_a_shorter_log_is_what_the_target_has()
+    {
+        _sample.Piece(0, 1);
+        _sample.Full(1);
+        var old = _sample.Piece(1, 9);
+        _health.OnListed(_sample.Catalogue, First.Founding, names: 4);
+        Assert.True(_health.IsLatestRestorable);
+
+        var first = _sample.Piece(5, 5) with { History = old.History with { Number = 2 } };
+        _health.OnShipped(first, after: first.Last.Index);
+
+        Assert.Equal(first.Last.Index, _health.StoredThrough);
+        Assert.False(_health.IsLatestRestorable);
+    }
+
     [Fact]
     public async Task A_stop_that_is_cut_short_is_logged()
     {

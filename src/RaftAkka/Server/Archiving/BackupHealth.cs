@@ -40,10 +40,10 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
 
     /// <summary>Whether <c>latest</c> restores all of the log that the target is known to have.</summary>
     public bool IsLatestRestorable =>
-        _known is { Reach: { IsLatest: true } reach } known && reach.Piece.Last.Index >= known.StoredThrough;
+        _known is { Reach: { IsLatest: true } reach } known && !Follows(known.Stored, reach.Piece);
 
     /// <summary>The last entry that the target is known to have, whether it is restorable or not.</summary>
-    public LogIndex StoredThrough => _known.StoredThrough;
+    public LogIndex StoredThrough => _known.Stored?.Last.Index ?? LogIndex.Zero;
 
     /// <summary>Why <c>latest</c> has been refused for some time; null if it works, or never has.</summary>
     public string? RefusalOfLatest => _known.Refusal is { IsLasting: true } refusal ? refusal.Text : null;
@@ -151,11 +151,14 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
                 next = next with { Reach = reach.With(piece) };
             if (next.Reach?.Piece != _known.Reach?.Piece)
                 next = next with { AdvancedAt = clock.MonotonicClock };
-            if (stored?.Last.Index > next.StoredThrough)
-                next = next with { StoredThrough = stored.Last.Index };
-            _known = next;
+            _known = Follows(stored, next.Stored) ? next with { Stored = stored } : next;
         }
     }
+
+    // After a forced recovery, the log of the new history may be shorter than that of the one before.
+    private static bool Follows(PieceName? piece, PieceName? other) =>
+        piece is not null && (other is null || piece.Last.Index > other.Last.Index
+            || piece.History.Number > other.History.Number);
 
     private sealed record Refusal(string Text, TimeSpan Since, bool IsLasting);
 
@@ -167,7 +170,7 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
 
         public (PieceName Piece, LogIndex After)? Shipped { get; init; }
 
-        public LogIndex StoredThrough { get; init; }
+        public PieceName? Stored { get; init; }
 
         public Refusal? Refusal { get; init; }
 
