@@ -16,9 +16,10 @@ internal sealed class BackupStory
     /// <param name="target">The target of all servers; null for a new one.</param>
     /// <param name="founding">The cluster's founding id; null for <see cref="Founding"/>.</param>
     /// <param name="settings">Changes the servers' settings.</param>
+    /// <param name="servers">The number of servers.</param>
     public BackupStory(
         MemoryTarget? target = null, FoundingId? founding = null,
-        Func<RaftNodeSettings, RaftNodeSettings>? settings = null)
+        Func<RaftNodeSettings, RaftNodeSettings>? settings = null, int servers = 3)
     {
         Target = target ?? new MemoryTarget();
         var usual = new WorldSettings
@@ -27,7 +28,7 @@ internal sealed class BackupStory
             BackupTarget = server => OwnTargets.GetValueOrDefault(server.Name, Target),
         };
         var node = usual.Node with { BackupLossMax = Story.Second };
-        Story = new Story(servers: 3, node: settings?.Invoke(node) ?? node, usual: usual);
+        Story = new Story(servers, node: settings?.Invoke(node) ?? node, usual: usual);
         Checks = new BackupChecks(World, Target);
     }
 

@@ -20,7 +20,8 @@ internal sealed class BackupStop(ArchivingContext context, ILogArchive archive) 
     /// </summary>
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(8);
 
-    private static readonly TimeSpan FullBackupLimit = TimeSpan.FromSeconds(6);
+    // The rest is for the last piece, which is small, because the shipper hurries all the time.
+    private static readonly TimeSpan FullBackupLimit = TimeSpan.FromSeconds(7.5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly List<IActorRef> _waiting = [];
@@ -33,7 +34,9 @@ internal sealed class BackupStop(ArchivingContext context, ILogArchive archive) 
     {
         Serving,
 
-        /// <summary>A log restores nothing without a full backup, which needs a majority.</summary>
+        /// <summary>
+        /// A log restores nothing without a full backup. That needs a majority, and so does a new history.
+        /// </summary>
         AwaitingFullBackup,
 
         /// <summary>The server acknowledges no more writes, and the shipper stores the last ones.</summary>
@@ -78,7 +81,11 @@ internal sealed class BackupStop(ArchivingContext context, ILogArchive archive) 
         if (state.KnowsLeader) _leaderSeen = Now;
         var mayCome = state.Commit.Index > LogIndex.Zero && Now - _began < FullBackupLimit
             && Now - _leaderSeen < 2 * context.Settings.ElectionTimeoutMax;
-        if (mayCome && context.Health is { IsLatestRestorable: false, IsShutOut: false })
+
+        // A leader that does not write yet may find that its log does not continue the latest history.
+        var health = context.Health;
+        var mayBeNeeded = !health.IsLatestRestorable || (state.Leads is not null && !health.IsWriter);
+        if (mayCome && mayBeNeeded && !health.IsShutOut)
         {
             HurryAndPoll();
             return;

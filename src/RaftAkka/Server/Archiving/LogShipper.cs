@@ -32,6 +32,10 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
     private const int ReadBytesMax = 256 * 1024;
     private const int PieceBytesMax = 4 * 1024 * 1024;
 
+    // For how many intervals between pieces a history must be silent before this server writes after it.
+    private const double OwnWatch = 1.5;
+    private const double PredecessorsWatch = 2.5;
+
     private readonly TargetSuccession _succession = new(context);
     private Tenure _tenure = new Tenure.Following();
     private RoundStep _step = new RoundStep.Resting();
@@ -226,7 +230,7 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
     // this cluster may be a copy of an idle one, whose log is the same.
     private void Continue(Round round, BackupHistory head, LogPiece last)
     {
-        if (!(_firstTerm <= last.End.Id.Term || HasEnded(head, pieces: 1.5))) return;
+        if (!(_firstTerm <= last.End.Id.Term || HasEnded(head, OwnWatch))) return;
 
         var times = new PieceTimes(last.End.Id.Term, last.Name.Time, last.Entries);
         Write(round, new PieceWriter(context, head.Id, last.End, times));
@@ -251,7 +255,8 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
         var (state, head) = (round.State, target.Head);
         if (head is not null && head.Id != lost)
         {
-            if (!HasEnded(head, pieces: 2.5)) return;
+            // A history of this cluster gets the same watch as for its continuation, which a stop can await.
+            if (!HasEnded(head, target.Piece is null ? PredecessorsWatch : OwnWatch)) return;
             if (target.Piece is { } last) _succession.RefuseFork(state, last);
         }
 
