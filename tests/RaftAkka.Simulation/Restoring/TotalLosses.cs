@@ -102,7 +102,7 @@ internal sealed class TotalLosses(BackedUpSite prod)
         var leads = Center.Await(() => Site.Leader is not null, Center.Dice.Pick([8, 8, 35]));
         Center.Require(!leads, RestorePromises.StaysUndone, () => "it serves before the target knows it");
         prod.AwaitRefusal(Site, "could not note that", RestorePromises.StaysUndone);
-        prod.RequireNoProblem("The target has not answered");   // It has, with its refusal.
+        prod.RequireNoProblem("has not answered");   // The target has refused, and no peer was asked.
         prod.Target.Fails = (_, _) => false;
         prod.ComesBack(moment, allowed: moment);
         Site.MarkDelay = TimeSpan.Zero;

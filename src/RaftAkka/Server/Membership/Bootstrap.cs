@@ -11,7 +11,10 @@ namespace RaftAkka.Server.Membership;
 /// Bootstrap of a new cluster: the servers compare their lists of members before they elect the first leader,
 /// whose list becomes the first entry of the log.
 /// </summary>
-internal sealed class Bootstrap(ServerContext server, Members members)
+/// <param name="server">The server.</param>
+/// <param name="members">Its members.</param>
+/// <param name="mayCampaign">Whether the server asks the others for votes, and so can expect answers.</param>
+internal sealed class Bootstrap(ServerContext server, Members members, Func<bool> mayCampaign)
 {
     private readonly BootstrapWait _wait = new();
 
@@ -54,9 +57,10 @@ internal sealed class Bootstrap(ServerContext server, Members members)
     /// <summary>Logs a warning if the new cluster has been waiting for servers for some time.</summary>
     public void WarnIfDue()
     {
-        if (IsAwaited && _wait.Warning(OtherVoters, server.Now) is { } warning) server.Events.AwaitsBootstrap(warning);
+        if (IsAwaited && mayCampaign() && _wait.Warning(OtherVoters, server.Now) is { } warning)
+            server.Events.AwaitsBootstrap(warning);
     }
 
     /// <summary>The servers for which the new cluster waits, and why; null if there are none.</summary>
-    public string? Problem => IsAwaited ? _wait.Problem(OtherVoters, server.Now) : null;
+    public string? Problem => IsAwaited && mayCampaign() ? _wait.Problem(OtherVoters, server.Now) : null;
 }

@@ -46,7 +46,7 @@ internal sealed class RoleContext
         Snapshots =
             new SnapshotKeeper(server, Members, Log, applier, new OwnReplica(server, applier), archive);
         Scrub = new ScrubFindings(server, Members, Applier, Snapshots);
-        var bootstrap = new Bootstrap(server, Members);
+        var bootstrap = new Bootstrap(server, Members, () => Starter.Decision.MayCampaign);
         Elections = new Elections(server, Members, bootstrap, Starter, VoteLease, Disk, Snapshots);
     }
 
