@@ -56,7 +56,11 @@ public sealed partial class DocumentationTests : IDisposable
 
         Assert.All(MarkdownPage.Read(page).Blocks("hocon"), shown =>
         {
-            File.WriteAllText(file, $"include \"node1.conf\"\n{shown}");
+            // A list of servers excludes members. With an own address, its example hosts are not looked up.
+            var basis = shown.Contains("\n  servers = ", StringComparison.Ordinal)
+                ? """raft { cluster-id = demo, address = "127.0.0.1:4051", data-directory = data }"""
+                : "include \"node1.conf\"";
+            File.WriteAllText(file, $"{basis}\n{shown}");
             Assert.NotNull(RaftConfigFile.Load(file).NodeSettings());
             Assert.All(SettingOfAkka().Matches(shown), key => Assert.True(
                 ReferenceConfig.Default.HasPath(key.Value), $"{page}: reference.conf has no {key.Value}"));
