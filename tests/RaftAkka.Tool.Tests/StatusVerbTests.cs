@@ -68,13 +68,23 @@ public sealed class StatusVerbTests
             leader n1, term 3, 2 of 3 servers answer
             SERVER  ADDRESS         ROLE         TERM  LEADER  LAST  COMMIT  APPLIED  LAG  DISK     VERSION
             n1      127.0.0.1:4051  leader       3     n1      9     9       9        0    healthy  0.1.0
-            n2      127.0.0.1:4052  follower     3     n1      7     6       6        2    -        -
+            n2      127.0.0.1:4052  follower     3     n1      7     6       6        3    -        -
             n10     127.0.0.1:4053  unreachable  -     -       -     -       -        -    -        -
             failures tolerated: unknown
             n10: It did not answer within 2 s.
 
             """, called.Out);
         Assert.Equal(0, called.Status);
+    }
+
+    [Theory]
+    [InlineData(9, 2, 7), InlineData(5, 5, 4), InlineData(12, 12, 0)]
+    public void A_server_lags_by_the_entries_that_it_has_not_applied(long last, long applied, long lag)
+    {
+        var state = Follower.State! with { LastIndex = last, CommitIndex = last, AppliedIndex = applied };
+        var follower = Follower with { State = state };
+
+        Assert.Equal(lag, new ClusterReport("n1", 3, true, [Leader, follower]).LagOf(follower));
     }
 
     [Fact]

@@ -101,7 +101,9 @@ internal sealed class ClusterHistory(ClusterId name, ServerId? observer)
             CommitIndex = status.CommitIndex.Value,
             AppliedIndex = status.AppliedIndex.Value,
             SnapshotIndex = status.SnapshotIndex.Value,
-            Lag = leader is null ? null : long.Max(0, leader.LastIndex.Value - status.LastIndex.Value),
+            Lag = leader is null ? null : ClusterReport.Lag(
+                (leader.LastIndex.Value, leader.CommitIndex.Value),
+                (status.LastIndex.Value, status.AppliedIndex.Value)),
             SnapshotPercent = leader?.Progress.FirstOrDefault(progress => progress.Server == id).SnapshotPercent,
             Disk = status.Disk,
             Healing = ClusterReport.NameOf(status.Healing),

@@ -53,7 +53,7 @@ internal sealed record ServerPicture(string Id, string Address, MemberRole Membe
 
     public long? SnapshotIndex { get; init; }
 
-    /// <summary>How many entries of the leader's log the server does not have; null without a leader.</summary>
+    /// <summary>The entries that the server lacks or has not applied; null without a leader.</summary>
     public long? Lag { get; init; }
 
     /// <summary>How much the server has of the snapshot that the leader sends it, in percent; null if it is sent none.</summary>

@@ -79,10 +79,17 @@ internal sealed record ClusterReport(
     public string? LastFullBackup =>
         Servers.FirstOrDefault(server => server.Id == Leader)?.State?.LastFullBackup;
 
-    /// <summary>How many entries of the leader's log a server does not have; null if there is no leader.</summary>
+    /// <summary>
+    /// How many entries of the leader's log a server does not have, or how many committed ones it has not
+    /// applied, whichever is more.
+    /// </summary>
+    public static long Lag((long Last, long Commit) leader, (long Last, long Applied) server) =>
+        long.Max(0, long.Max(leader.Last - server.Last, leader.Commit - server.Applied));
+
+    /// <summary>A server's <see cref="Lag"/>; null if there is no leader.</summary>
     public long? LagOf(ServerReport server) =>
         server.State is { } state && Servers.FirstOrDefault(other => other.Id == Leader && Leader is not null)?.State is { } leader
-            ? long.Max(0, leader.LastIndex - state.LastIndex)
+            ? Lag((leader.LastIndex, leader.CommitIndex), (state.LastIndex, state.AppliedIndex))
             : null;
 
     private static ServerState State(ServerStatus status) => new(

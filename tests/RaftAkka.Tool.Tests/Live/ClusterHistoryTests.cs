@@ -114,6 +114,16 @@ public sealed class ClusterHistoryTests
     }
 
     [Fact]
+    public void A_server_that_stores_entries_without_applying_them_lags()
+    {
+        var cluster = Observed.Cluster(commit: 100, term: 3, "n1", "n2");
+
+        var picture = See(cluster.With("n2", n2 => n2 with { AppliedIndex = new(70) }));
+
+        Assert.Equal([0L, 30L], picture.Servers.Select(server => server.Lag!.Value));
+    }
+
+    [Fact]
     public void Only_the_last_ten_minutes_and_fifty_changes_are_kept()
     {
         SeeTerms(through: 1000);
