@@ -31,8 +31,8 @@ public interface IStorageEngine : IDisposable
 public interface IWorkingCopy : IStateWriter, IDisposable
 {
     /// <summary>
-    /// Whether a new checkpoint would free much space, because old ones keep deleted data. The server asks
-    /// after each run of entries, so it must be cheap.
+    /// Whether a new checkpoint would free much space, because old ones keep deleted data, or spare the next
+    /// start much work. The server asks after each run of entries, so it must be cheap.
     /// </summary>
     bool WantsCheckpoint { get; }
 

@@ -229,6 +229,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
                 snapshots.OnApplied(applier.OnApplied(applied), applied.WantsSnapshot);
                 applier.Dispatch();
                 return true;
+            case BacklogMeasured measured: OnBacklog(measured); return true;
             case MachineSuspended suspended: applier.OnSuspended(suspended); return true;
             case ClientsNotServed clients: applier.OnNotServed(clients); return true;
             case DigestComputed computed: _context.Replica.OnComputed(computed); return true;
@@ -277,6 +278,13 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
             case RoleTimer or SelfTick or ChunkReceived or SessionEvent or SessionConfirmed or SnapshotMeasured: return true;
             default: return false;
         }
+    }
+
+    private void OnBacklog(BacklogMeasured measured)
+    {
+        _context.Applier.Backlog.OnMeasured(measured.Backlog);
+        _context.Snapshots.OnApplied(bytes: 0, measured.WantsSnapshot);
+        _context.Applier.Dispatch();
     }
 
     /// <summary>Requests of clients, operators and the node to a server that does not lead.</summary>

@@ -28,6 +28,8 @@ internal sealed class ServerReading(RoleContext context, Func<Role> role, Backup
             AppliedIndex = context.Applier.AppliedIndex.Value,
             Sessions = context.Applier.Sessions.Count,
             SnapshotBytes = context.Snapshots.Newest?.TotalBytes ?? 0,
+            BacklogPercent = context.Applier.Backlog.Latest.Percent,
+            SlowsWrites = current.WriteRate?.IsLimited ?? false,
             HasDiverged = context.Replica.HasDiverged,
             ComparedIndex = context.Replica.ComparedIndex.Value,
             Usage = managed?.Usage,

@@ -84,6 +84,7 @@ internal static class ServerReports
         .. MembershipProblems(context),
         .. context.Doubt.Problems,
         .. role.Problems,
+        .. BacklogProblems(context, role),
         .. role.FollowerProblems.Select(ProblemCode.Follower.Notice),
         .. backups?.Problems(knowsLeader: context.Server.View.Current.Leader is not null) ?? [],
         .. FailuresLeft(context, role),
@@ -99,6 +100,12 @@ internal static class ServerReports
         if (context.Snapshots.SpaceProblem is { } space) yield return ProblemCode.DiskSpace.Degraded(space);
         if (context.Server.Capacity.Problem is { } store) yield return ProblemCode.Memory.Degraded(store);
         if (context.Replica.Difference is { } difference) yield return ProblemCode.Divergence.Degraded(difference);
+    }
+
+    private static IEnumerable<Problem> BacklogProblems(RoleContext context, Role role)
+    {
+        if (context.Applier.Backlog.Problem is { } own) yield return ProblemCode.Backlog.Degraded(own);
+        if (role.WriteRate?.Problem is { } slowed) yield return ProblemCode.Backlog.Degraded(slowed);
     }
 
     private static IEnumerable<Problem> MembershipProblems(RoleContext context)

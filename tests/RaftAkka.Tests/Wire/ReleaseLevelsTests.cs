@@ -40,6 +40,16 @@ public sealed class ReleaseLevelsTests
     }
 
     [Fact]
+    public void A_backlog_is_a_last_field_that_older_releases_skip_and_do_not_send()
+    {
+        var older = WireMessages.Golden.OfType<AppendAccepted>().Single();
+        var behind = older with { Backlog = 150 };
+
+        Assert.Equal([.. _serializer.ToBinary(older), 0x80, 0x01, 0x96, 0x01], _serializer.ToBinary(behind));
+        Assert.Equal((0, 150), (Sent(older).Backlog, Sent(behind).Backlog));
+    }
+
+    [Fact]
     public void Only_this_release_sends_an_outline()
     {
         var append = WireMessages.Golden.OfType<AppendEntries>().Single();

@@ -87,6 +87,12 @@ public sealed record AppendAccepted(
     /// <summary>The new data that the follower's disk takes after <see cref="Applied"/>.</summary>
     internal DiskRoom Room { get; init; }
 
+    /// <summary>
+    /// The follower's <see cref="Engines.StorageBacklog.Percent"/>. 0 below <see
+    /// cref="Rules.BacklogRule.SlowFrom"/>, and before 0.5.0.
+    /// </summary>
+    internal int Backlog { get; init; }
+
     /// <summary>How the follower's state compares with that of the other servers.</summary>
     internal ReplicaState Replica { get; init; }
 

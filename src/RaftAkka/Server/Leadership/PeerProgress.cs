@@ -50,6 +50,9 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
     /// <summary>The follower's memory for its state machine; null until it accepts an append.</summary>
     public long? Capacity => Report?.Capacity;
 
+    /// <inheritdoc cref="AppendAccepted.Backlog"/>
+    public int Backlog => Report?.Backlog ?? 0;
+
     /// <summary>How the follower's state compares with that of the other servers.</summary>
     public ReplicaState Replica => Report?.Replica ?? ReplicaState.Unknown;
 

@@ -9,7 +9,7 @@ namespace RaftAkka.Server.Leadership;
 
 /// <summary>
 /// Decides when a leader transfers leadership on its own: to a voter with a working disk or state machine if its
-/// own fails, and to a voter with a higher priority.
+/// own fails, to one without a backlog if its own is severe, and to a voter with a higher priority.
 /// </summary>
 internal sealed class TransferPolicy(
     ServerContext server, Members members, Followers followers, DiskMonitor disk, Applier applier, LeadershipTransfer transfer)
@@ -42,6 +42,13 @@ internal sealed class TransferPolicy(
 
             // Without a successor, nobody could answer clients earlier.
             return TryTransfer(follower => follower.Applied >= needed, "state machine does not apply entries") || !WithholdsSnapshot();
+        }
+
+        if (applier.Backlog.HindersLeading)
+        {
+            var needed = _appliedBySuccessor ??= server.State.CommitIndex;
+            TryTransfer(one => one.Backlog == 0 && one.Applied >= needed, "storage is far behind");
+            return true;
         }
 
         _appliedBySuccessor = null;
@@ -119,6 +126,7 @@ internal sealed class TransferPolicy(
             if (member.Priority <= own) return;
             if (!member.IsVoter || !followers.TryFind(member.Id, out var follower)) continue;
             if (!transfer.IsHeard(follower) || follower.Match < server.State.CommitIndex) continue;
+            if (follower.Backlog > 0) continue;
 
             if (_lastPreference is not null && _failedPreferences < PauseDoublingsMax) _failedPreferences++;
             _lastPreference = server.Now;

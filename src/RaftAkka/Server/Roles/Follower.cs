@@ -144,6 +144,7 @@ internal sealed class Follower : Role
             Need = Context.Replica.Need,
             Capacity = Server.Capacity.Own,
             Room = Context.Snapshots.MeasureRoom(),
+            Backlog = Context.Applier.Backlog.SlowingPercent,
             Release = Server.Rules.Release,
             FeatureLevel = Server.Parts.FeatureLevel,
             IsSpare = Server.Settings.IsSpare,

@@ -26,6 +26,7 @@ internal sealed class Leader : Role
     private readonly Replicator _replicator;
     private readonly ProposalQueue _proposals;
     private readonly MachineUpkeep _upkeep;
+    private readonly Admission _admission;
     private readonly LeaderReads _reads;
     private readonly MembershipChanges _changes;
     private readonly LeadershipTransfer _transfer;
@@ -58,6 +59,8 @@ internal sealed class Leader : Role
         var verifications = new VerifyRequests(server, _followers, context.Replica, comparisons, repairs, Stream);
         _upkeep = new MachineUpkeep(
             sessions, memoryLimit, new FeatureGate(server, _followers, context.Applier), diskGate);
+        var rate = new WriteRate(server, members, _followers, context.Applier.Backlog);
+        _admission = new Admission(server, _upkeep, _proposals, rate);
         _healing = new LeaderHealing(
             new Autopilot(server, members, _followers, _changes), rollbacks, comparisons, verifications);
     }
@@ -81,6 +84,8 @@ internal sealed class Leader : Role
 
     public override Autopilot Autopilot => _healing.Autopilot;
 
+    public override WriteRate WriteRate => _admission.Rate;
+
     public override FailureTolerance Tolerance { get; }
 
     // A client's upload that fills this server's link makes it lose the followers' packets, too.
@@ -97,11 +102,12 @@ internal sealed class Leader : Role
             ? Members.Current.WithDisks(_ballot.DiskOf).WithFounding(State.Restored?.FoundingFrom(random) ?? random)
             : null;
         _replicator.Append(FirstEntries.Of(Server, Members, founders, Context.Applier.EarlierEnd));
+        _admission.Beat();
     }
 
     public override void Leave()
     {
-        _proposals.RefuseAll();
+        _admission.RefuseAll();
         _changes.Abandon();
         _healing.Verifications.Stop();
         foreach (var follower in _followers.All) _installs.End(follower);
@@ -113,7 +119,7 @@ internal sealed class Leader : Role
     {
         switch (message)
         {
-            case Propose propose: OnPropose(propose); break;
+            case Propose propose: _admission.OnPropose(propose, Sender); break;
             case SelfTick tick when tick == _proposals.FlushTick: OnFlush(); break;
             case AppendAccepted accepted: OnAppendAccepted(accepted); break;
             case AppendRejected rejected: OnAppendRejected(rejected); break;
@@ -176,16 +182,6 @@ internal sealed class Leader : Role
     {
         _healing.Verifications.Stream?.OnFilesDeclined(follower);
         if (follower.Mode == PeerMode.Installing) _installs.Begin(follower);
-    }
-
-    private void OnPropose(Propose propose)
-    {
-        if (!_upkeep.Features.Admits(propose, Sender)) return;
-
-        var busy = propose.IsUrgent ? _proposals.UrgentBusyReason : _proposals.BusyReason;
-        if (busy is { } why) Server.Refuse(Sender, propose.Batch, RefusalReason.Busy, why);
-        else if (_upkeep.Disks.Admits(propose, Sender))
-            _proposals.Add(new Proposal(Sender, propose.Batch, propose.Kind, propose.Payload) { Trace = propose.Trace });
     }
 
     private void OnFlush()
@@ -330,6 +326,7 @@ internal sealed class Leader : Role
 
         _reads.RenewRound();
         _upkeep.Beat();
+        _admission.Beat();
         _healing.CompareStates();
         Tolerance.Beat();
         _replicator.SendDueHeartbeats();

@@ -46,6 +46,9 @@ internal abstract class Role(RoleContext context)
     /// <summary>How many failures the cluster can take; null unless the server leads.</summary>
     public virtual FailureTolerance? Tolerance => null;
 
+    /// <summary>How fast commands are admitted; null unless the server leads.</summary>
+    public virtual WriteRate? WriteRate => null;
+
     /// <summary>The snapshots that are being sent to followers.</summary>
     public virtual IReadOnlyCollection<EntryId> SnapshotsInUse => [];
 

@@ -22,11 +22,18 @@ internal sealed class MachineHealth(Func<TimeSpan> now, TimeSpan timeout)
     /// <summary>The additional time that the state machine gets, because it may be waiting for a slow disk.</summary>
     public TimeSpan Allowance { get; set; }
 
-    /// <summary>Whether the state machine hangs, restores a snapshot, or is suspended.</summary>
-    public bool IsImpaired => Suspension is not null || _restoring > 0 || IsHanging;
+    /// <summary>Whether a follower has long applied nothing, because of its storage's backlog.</summary>
+    public bool IsPaused { get; set; }
+
+    /// <summary>Whether the state machine hangs, restores a snapshot, or is suspended or paused.</summary>
+    public bool IsImpaired => Suspension is not null || _restoring > 0 || IsHanging || IsPaused;
 
     /// <summary>The state machine's problem, for the operator; null if there is none.</summary>
-    public string? Problem => Suspension ?? (IsHanging && _restoring == 0 ? ServerProblems.MachineHangs(timeout) : null);
+    public string? Problem => Suspension ?? (
+        _restoring > 0 ? null
+        : IsPaused ? ServerProblems.MachineIsPaused
+        : IsHanging ? ServerProblems.MachineHangs(timeout)
+        : null);
 
     private bool IsHanging => now() - _waitingSince >= timeout + Allowance;
 

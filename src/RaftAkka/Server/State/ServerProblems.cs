@@ -1,4 +1,6 @@
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
+using RaftAkka.Protocol.Rules;
 
 namespace RaftAkka.Server.State;
 
@@ -7,6 +9,10 @@ internal static class ServerProblems
 {
     public const string Removed =
         "It was removed from the cluster. Stop it. Its data can be deleted.";
+
+    public const string MachineIsPaused =
+        "It applies no entries until flushes and compaction have reduced the backlog of its storage. It "
+        + "stores entries and votes, and leaves reads to the other servers.";
 
     private const string ByHand = "Unless it heals by itself, remove it, and add it under a new server id with an empty directory.";
 
@@ -32,6 +38,15 @@ internal static class ServerProblems
     public static string MachineHangs(TimeSpan timeout) =>
         $"Its state machine hangs or is slow: it has applied nothing for {timeout.TotalSeconds} s, although entries are waiting. "
         + "If it leads, a server whose state machine works takes over. Check what the commands and queries do.";
+
+    public static string StorageIsBehind(StorageBacklog backlog) =>
+        $"Its storage is behind: {backlog.Facts}, which is a backlog of {backlog.Percent} %. This ends by "
+        + "itself when the disk catches up. If it lasts, check the speed and the free space of its disk, and "
+        + "its CPU, or write less.";
+
+    public static string WritesAreSlowed(ServerBacklog cause, long bytesPerSecond) =>
+        $"It slows writes to {bytesPerSecond / 1024} KiB a second, because the storage of {cause.Server} has "
+        + $"a backlog of {cause.Percent} %. Reads continue. See what {cause.Server} reports of its storage.";
 
     public static string MachineIsSuspended(string reason) =>
         $"Its state machine is suspended: {reason} Until then, the server stores entries and votes, but applies nothing and "

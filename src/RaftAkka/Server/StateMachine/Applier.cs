@@ -40,6 +40,9 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
     /// <summary>The entries whose proposers are waiting for an answer.</summary>
     public AwaitedEntries Awaited { get; } = new();
 
+    /// <summary>The work that the applied entries have left to the storage.</summary>
+    public BacklogMonitor Backlog { get; } = new(server);
+
     /// <summary>Passes committed entries to the machine, up to the limit.</summary>
     public void Dispatch()
     {
@@ -47,7 +50,8 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
         server.Times.OnCommitted(committed);
         if (server.MachineHealth.Divergence is not null) return;
 
-        while (DispatchedIndex < committed && _dispatchedBytes < DispatchedBytesMax && _read is null)
+        while (DispatchedIndex < committed && _dispatchedBytes < DispatchedBytesMax && _read is null
+            && !Backlog.PausesApplying)
         {
             var through = _capture is null ? committed : LogIndex.Min(committed, _capture.Ask.Index);
             if (log.TryRead(DispatchedIndex.Next, through, SliceBytesMax) is { } entries)

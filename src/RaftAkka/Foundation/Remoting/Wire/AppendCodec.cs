@@ -35,6 +35,7 @@ internal static class AppendCodec
     private const int Room = 8;
     private const int RoomWithSpare = 9;
     private const int WantsCommits = 15;
+    private const int Backlog = 16;
 
     public static byte[] Encode(AppendEntries message)
     {
@@ -131,7 +132,7 @@ internal static class AppendCodec
             + NumberFieldBytes(message.Room.Bytes) + NumberFieldBytes(message.Room.WithSpare)
             + NumberFieldBytes((long)message.Need) + NumberFieldBytes(message.WantsCommits ? 1 : 0)
             + NumberFieldBytes(message.Capacity) + NumberFieldBytes((long)message.Replica)
-            + NumberFieldBytes((long)message.Fitness));
+            + NumberFieldBytes((long)message.Fitness) + NumberFieldBytes(Backlog, message.Backlog));
 
         var writer = new ProtoWriter(bytes);
         writer.StartBytes(Header, headerBytes);
@@ -150,6 +151,7 @@ internal static class AppendCodec
         writer.NumberField(Level, message.FeatureLevel);
         writer.NumberField(Capacity, message.Capacity);
         writer.NumberField(WantsCommits, message.WantsCommits ? 1 : 0);
+        writer.NumberField(Backlog, message.Backlog);
         writer.Finish();
         return bytes;
     }
@@ -161,7 +163,7 @@ internal static class AppendCodec
         long matched = 0, round = 0, capacity = 0, lease = 0, applied = 0, replica = 0, room = 0, spare = 0;
         ulong level = 0, release = 0, isSpare = 0, need = 0, wantsCommits = 0;
 
-        ulong fitness = 0;
+        ulong fitness = 0, backlog = 0;
         var reader = new ProtoReader(manifest, bytes);
         while (reader.Next(out var tag))
         {
@@ -178,6 +180,7 @@ internal static class AppendCodec
                 case RoomWithSpare << 3 | ProtoReader.Varint: spare = (long)reader.ReadVarint(); break;
                 case Need << 3 | ProtoReader.Varint: need = reader.ReadVarint(); break;
                 case WantsCommits << 3 | ProtoReader.Varint: wantsCommits = reader.ReadVarint(); break;
+                case Backlog << 3 | ProtoReader.Varint: backlog = reader.ReadVarint(); break;
                 case IsSpare << 3 | ProtoReader.Varint: isSpare = reader.ReadVarint(); break;
                 case Release << 3 | ProtoReader.Varint: release = reader.ReadVarint(); break;
                 case Level << 3 | ProtoReader.Varint: level = reader.ReadVarint(); break;
@@ -198,6 +201,7 @@ internal static class AppendCodec
             Need = Fields.Known((RepairNeed)byte.CreateSaturating(need), RepairNeed.None),
             IsSpare = isSpare != 0,
             Fitness = Fields.Known((Fitness)byte.CreateSaturating(fitness), Fitness.StoresNothing),
+            Backlog = int.CreateSaturating(backlog),
             WantsCommits = wantsCommits != 0,
             Room = new(Fields.Number(manifest, "the room", room), Fields.Number(manifest, "the room", spare)),
         };

@@ -32,6 +32,10 @@ internal ref struct ProtoWriter(Span<byte> destination)
 
     public static int NumberFieldBytes(long value) => value == 0 ? 0 : 1 + VarintBytes((ulong)value);
 
+    /// <summary>For a field above 15, whose tag takes more than the one byte that the others count.</summary>
+    public static int NumberFieldBytes(int field, long value) =>
+        value == 0 ? 0 : VarintBytes((ulong)field << 3) + VarintBytes((ulong)value);
+
     public static int BytesFieldBytes(int length) => length == 0 ? 0 : NestedFieldBytes(length);
 
     public static int TextFieldBytes(string text) => BytesFieldBytes(Encoding.UTF8.GetByteCount(text));
@@ -104,7 +108,6 @@ internal ref struct ProtoWriter(Span<byte> destination)
         return at;
     }
 
-    // The messages only have field numbers up to 15, whose tags take one byte.
     private void Tag(int field, int wireType) => Varint((uint)(field << 3 | wireType));
 
     private void Varint(ulong value)

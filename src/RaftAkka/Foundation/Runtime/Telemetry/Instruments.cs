@@ -77,6 +77,7 @@ internal static class Instruments
         Observe(
             "raft.disk.free", "By", "The free space of the file system with the server's data.",
             sample => sample.DataDirectory is { } directory ? DiskSpace.FreeBytesIn(directory) : null);
+        ObserveBacklog();
         Observe(
             "raft.backup.age", "s", "The age of the last restorable moment that the server knows of.",
             sample => sample.BackupAge);
@@ -100,6 +101,17 @@ internal static class Instruments
         ObserveMany("raft.queue.size", "By", "Bytes of entries that wait for the disk or for the commit.", sample => sample.Queues);
         ObserveMany(
             "raft.queue.limit", "By", "The size from which on the server refuses commands as busy.", sample => sample.QueueLimits);
+    }
+
+    private static void ObserveBacklog()
+    {
+        Observe(
+            "raft.storage.backlog", "%",
+            "Flushes and compaction that the state on disk waits for. From 100 on, writes may be slowed.",
+            sample => sample.BacklogPercent);
+        Observe(
+            "raft.writes.slowed", "{state}", "1 if the server leads and slows writes for a backlog, else 0.",
+            sample => sample.SlowsWrites ? 1 : 0);
     }
 
     // Each collection also starts the counters, because a collector may start later than the server.

@@ -58,6 +58,11 @@ internal enum LogId
     TornWriteRemoved = 507, // The server removed an incomplete record from the end of its log.
     DirectoryProblem = 508, // The server found a problem in its data directory, and continues.
     DiskFilling = 509, // The disk of a journal's server is nearly full, so new events are refused.
+    StorageBehind = 510, // Flushes or compaction of the state on disk have been behind for 2 s.
+    StorageCaughtUp = 511, // That backlog has ended.
+    WritesSlowed = 512, // The leader has slowed writes for 2 s. The line names the server with the backlog.
+    WritesAtFullSpeed = 513, // The leader no longer slows writes.
+    ApplyingPaused = 514, // A follower's backlog is so large that it applies no entries.
 
     ControlFileDamaged = 520, // The server replaced the damaged control file of its log.
     LogInDoubt = 521, // The log may lack acknowledged entries, so an election may need all voters.

@@ -5,6 +5,7 @@ internal readonly record struct ProblemCode(string Name)
 {
     public static readonly ProblemCode Disk = new("disk");
     public static readonly ProblemCode DiskSpace = new("disk-space");
+    public static readonly ProblemCode Backlog = new("backlog");
     public static readonly ProblemCode Memory = new("memory");
     public static readonly ProblemCode Machine = new("state-machine");
     public static readonly ProblemCode Snapshot = new("snapshot");

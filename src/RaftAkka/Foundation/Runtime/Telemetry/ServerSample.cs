@@ -19,6 +19,10 @@ internal sealed record ServerSample
 
     public required long SnapshotBytes { get; init; }
 
+    public int BacklogPercent { get; init; }
+
+    public bool SlowsWrites { get; init; }
+
     public required bool HasDiverged { get; init; }
 
     public required long ComparedIndex { get; init; }

@@ -31,6 +31,7 @@ internal sealed class MachineActor : UntypedActor
     private readonly SnapshotTaker _taker;
     private readonly SnapshotLoader _loader;
     private readonly DigestCaptures _digests;
+    private readonly BacklogReporter _backlog;
 
     public MachineActor(Func<MachineFeatures> create, MachineSnapshots snapshots, IMachineExecutor executor)
     {
@@ -47,6 +48,7 @@ internal sealed class MachineActor : UntypedActor
         _taker = new SnapshotTaker(features.Machine, _applier, snapshots, NewFailureLog(), _gate, _disk);
         _loader = new SnapshotLoader(features.Machine, _applier, snapshots, _gate, Context, _disk);
         _digests = new DigestCaptures(features.Machine, _disk ?? features.Digest, Context);
+        _backlog = new BacklogReporter(_disk, Context.System.Scheduler, Self);
         features.TypeWarnings?.LogTo(Context.GetLogger(), $"{snapshots.Server}");
     }
 
@@ -63,6 +65,7 @@ internal sealed class MachineActor : UntypedActor
     {
         _subscriptions.Stop();
         _sweeper.Stop();
+        _backlog.Stop();
     }
 
     // An exception from the machine stops this actor, and its supervisors log it.
@@ -82,7 +85,7 @@ internal sealed class MachineActor : UntypedActor
     {
         switch (message)
         {
-            case RestoreEnded ended: _loader.OnEnded(ended); break;
+            case RestoreEnded ended: OnRestoreEnded(ended); break;
             case MachineGate.WorkEnded ended: _gate.OnWorkEnded(ended); break;
             case CheckpointEnded: _gate.Open(); break;
             case MachineGate.Resume: _gate.OnResume(Handle); break;
@@ -103,6 +106,7 @@ internal sealed class MachineActor : UntypedActor
             case AnswersSent: OnAnswersSent(); break;
             case ViewReads.ReadEnded ended: _views.OnReadEnded(ended); break;
             case ViewSweeper.Due: _sweeper.OnDue(); break;
+            case BacklogReporter.Due: _backlog.Measure(); break;
             case LeaderKnown leader: _subscriptions.OnLeaderKnown(leader.IsKnown); break;
             case EndPolls: _subscriptions.AnswerAll(); break;
             case Subscriptions.AskPolls: _subscriptions.OnAskPolls(); break;
@@ -111,7 +115,7 @@ internal sealed class MachineActor : UntypedActor
             case SessionEvent activity: OnSessionEvent(activity, from); break;
             case CaptureSnapshot: OnCaptureSnapshot(from); break;
             case StateFlushed flushed: _taker.OnFlushed(flushed); break;
-            case SnapshotWritten or SnapshotNotWritten: _taker.OnEnded(message); break;
+            case SnapshotWritten or SnapshotNotWritten: OnSnapshotEnded(message); break;
             case RestoreSnapshot restore: OnRestoreSnapshot(restore, from); break;
             case CaptureDigest capture: OnCaptureDigest(capture, from); break;
             case DigestComputed computed: OnDigestComputed(computed); break;
@@ -147,6 +151,7 @@ internal sealed class MachineActor : UntypedActor
 
     private void OnStateChanged(IActorRef server)
     {
+        _backlog.OnApplied(server);
         if (_applier.IsSuspended) Refuse([.. _subscriptions.GiveUp(), .. _views.GiveUp()], server);
         else _subscriptions.AskWoken();
     }
@@ -174,6 +179,12 @@ internal sealed class MachineActor : UntypedActor
 
     private void OnCaptureSnapshot(IActorRef server) => _digests.WhenSnapshotIsFree(() => _taker.Take(server));
 
+    private void OnSnapshotEnded(object outcome)
+    {
+        _taker.OnEnded(outcome);
+        _backlog.Measure();
+    }
+
     private void OnCaptureDigest(CaptureDigest capture, IActorRef server) =>
         _digests.Begin(capture.Ask, server, _applier.IsSuspended ? null : _applier.Last.Index, _taker.IsTaking);
 
@@ -195,6 +206,13 @@ internal sealed class MachineActor : UntypedActor
         _subscriptions.AnswerAll();
         Refuse([.. _subscriptions.GiveUp(), .. _views.GiveUp()], server);
         _loader.Begin(restore.Snapshot, server);
+        _backlog.OnRestoring(server);
+    }
+
+    private void OnRestoreEnded(RestoreEnded ended)
+    {
+        _loader.OnEnded(ended);
+        _backlog.Measure();
     }
 
     private void OnSessionEvent(SessionEvent activity, IActorRef leader)

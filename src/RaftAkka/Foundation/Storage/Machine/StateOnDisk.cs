@@ -33,6 +33,16 @@ internal sealed class StateOnDisk(
 
     public string? DigestFormat => ownDigest?.DigestFormat ?? $"sorted keys {StatePairs.Version}";
 
+    /// <summary>Null without a state, or if its engine tells none.</summary>
+    public StorageBacklog? Backlog => (storage.Copy as IBacklogged)?.Backlog;
+
+    /// <inheritdoc cref="Backlog"/>
+    public BacklogMeasured? MeasureBacklog()
+    {
+        lock (InUse)
+            return storage.Copy is IBacklogged copy ? new(copy.MeasureBacklog(), Copy.WantsCheckpoint) : null;
+    }
+
     /// <summary>Starts without a snapshot.</summary>
     public void OpenEmpty()
     {
