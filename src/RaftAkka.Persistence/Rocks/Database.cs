@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Runtime.InteropServices;
 using RaftAkka.Platform;
 using RaftAkka.Protocol.Engines;
@@ -42,6 +43,14 @@ internal sealed unsafe class Database : IDisposable
 
     public long TableBytes => Property("rocksdb.live-sst-files-size");
 
+    public PendingWork PendingWork => new(
+        NumberInText("rocksdb.num-files-at-level0"), Property("rocksdb.estimate-pending-compaction-bytes"),
+        Property("rocksdb.cur-size-all-mem-tables"));
+
+    /// <summary>Whether a flush or a compaction runs, or is due.</summary>
+    public bool HasBackgroundWork => Property("rocksdb.num-immutable-mem-table") > 0
+        || Property("rocksdb.compaction-pending") > 0 || Property("rocksdb.num-running-compactions") > 0;
+
     /// <summary>The free space of its disk; the maximum if the system does not tell.</summary>
     public long FreeBytes => DiskSpace.FreeBytesIn(Location) ?? long.MaxValue;
 
@@ -79,6 +88,17 @@ internal sealed unsafe class Database : IDisposable
     {
         rocksdb_delete_range_cf(
             Handle, _library.WithoutWal, _family, from, from.Length, before, before.Length, out var error);
+        StorageErrors.Check(error, "write to", Location);
+    }
+
+    /// <summary>
+    /// Does what RocksDB only does for a write: it starts the flush of a full memtable, and reports that a
+    /// flush or a compaction has failed.
+    /// </summary>
+    public void WriteNothing()
+    {
+        using var batch = new RocksHandle(rocksdb_writebatch_create(), rocksdb_writebatch_destroy);
+        rocksdb_write(Handle, _library.WithoutWal, batch, out var error);
         StorageErrors.Check(error, "write to", Location);
     }
 
@@ -183,6 +203,16 @@ internal sealed unsafe class Database : IDisposable
 
         rocksdb_livefiles_storage_info_destroy(files);
         return list;
+    }
+
+    private long NumberInText(string property)
+    {
+        var value = rocksdb_property_value(Handle, property);
+        var text = Marshal.PtrToStringUTF8(value);
+        rocksdb_free(value);
+        return long.Parse(
+            text ?? throw new InvalidOperationException($"RocksDB has no property {property}"),
+            CultureInfo.InvariantCulture);
     }
 
     private long Property(string name) => rocksdb_property_int(Handle, name, out var value) == 0

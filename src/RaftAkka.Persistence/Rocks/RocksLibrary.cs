@@ -14,6 +14,11 @@ internal sealed class RocksLibrary
     /// <summary>The size at which a table ends.</summary>
     public const int TableBytes = 64 * 1024 * 1024;
 
+    /// <summary>The size at which a memtable is flushed.</summary>
+    public const int MemtableBytes = 32 * 1024 * 1024;
+
+    private const int Never = 1_000_000;
+
     // Dirty pages go to the disk in such steps. One large sync would delay the syncs of the Raft log.
     private const int SyncBytes = 1024 * 1024;
 
@@ -23,9 +28,15 @@ internal sealed class RocksLibrary
     [
         "create_if_missing=true",
 
+        // RocksDB never delays or stops a write, because reads would wait behind it. The servers limit the
+        // backlog instead: see PendingWork.
+        $"level0_slowdown_writes_trigger={Never}", $"level0_stop_writes_trigger={Never}",
+        "soft_pending_compaction_bytes_limit=0", "hard_pending_compaction_bytes_limit=0",
+        $"max_write_buffer_number={Never}",
+
         // Memory: three memtables for each working copy, and one cache that also holds indexes and filters.
         // Those are partitioned, so a read needs only small parts of them.
-        "write_buffer_size=32M", "max_write_buffer_number=3",
+        $"write_buffer_size={MemtableBytes}",
         """
         block_based_table_factory={
           block_cache={capacity=64M;num_shard_bits=2;high_pri_pool_ratio=0.5};block_size=8K;format_version=6;
@@ -38,8 +49,8 @@ internal sealed class RocksLibrary
         $"max_open_files={Math.Min(1024, LibC.OpenFilesMax() / 16)}", "table_cache_numshardbits=2",
         "skip_stats_update_on_db_open=true", "max_file_opening_threads=1",
 
-        // One thread flushes and one compacts. Reads get slower for a long time before writes have to wait.
-        "max_background_jobs=2", "level0_slowdown_writes_trigger=40", "level0_stop_writes_trigger=60",
+        // One thread flushes and one compacts.
+        "max_background_jobs=2",
         $"target_file_size_base={TableBytes}", "compression=kLZ4Compression", $"bytes_per_sync={SyncBytes}",
 
         // A flushed table has all kinds of keys, so it overlaps the whole next level, which is therefore

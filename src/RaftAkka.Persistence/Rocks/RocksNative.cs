@@ -37,6 +37,9 @@ internal static unsafe partial class RocksNative
     [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int rocksdb_property_int(RocksHandle db, string name, out long value);
 
+    [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial nint rocksdb_property_value(RocksHandle db, string name);
+
     [LibraryImport(Library)]
     public static partial nint rocksdb_get_default_column_family_handle(RocksHandle db);
 

@@ -1,16 +1,20 @@
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
+using RaftAkka.Protocol.Rules;
 using RaftAkka.Snapshots;
 
 namespace RaftAkka.Persistence.Rocks;
 
 /// <summary>A database in a <see cref="WorkFolder"/>, which is deleted when the database closes.</summary>
-internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath
+internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath, IBacklogged
 {
     // Only a read tells the size of a deleted value. After so many deletes without a checkpoint, one in
     // SampleEvery is read. That is a prime, so it does not keep meeting the same key of each record.
     private const int MeasuredDeletesMax = 1024;
     private const int SampleEvery = 17;
+
+    // A memtable ends after 1,000 deleted ranges, and takes about 1 MiB even then.
+    private const int BytesOfDeletedRange = 1024;
 
     private readonly CheckpointStore _checkpoints;
     private readonly Lock _closing = new();
@@ -19,6 +23,7 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath
     private RocksReader _reader;
     private PutBatch _puts;
     private SpaceReclaimer _reclaimer;
+    private BacklogMeter _backlog;
     private RocksPurge? _purge;
     private long _deletes;
     private volatile bool _isDisposed;
@@ -27,6 +32,7 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath
         Database database, WorkFolder folder, CheckpointStore checkpoints, long deletedBytes)
     {
         (_database, _folder, _checkpoints) = (database, folder, checkpoints);
+        _backlog = new BacklogMeter(database);
         _reclaimer = new SpaceReclaimer(
             database, deletedBytes, checkpoints.List().TakeLast(2).Select(checkpoints.TableBytes));
         _reader = new RocksReader(database, isFrozen: false);
@@ -36,7 +42,9 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath
     /// <summary>Creates another working copy, of a checkpoint.</summary>
     public required Func<LogIndex, RocksWorkingCopy> Open { get; init; }
 
-    public bool WantsCheckpoint => _reclaimer.WantsCheckpoint;
+    public bool WantsCheckpoint => _reclaimer.WantsCheckpoint || _backlog.WantsCheckpoint;
+
+    public StorageBacklog Backlog => _backlog.Latest;
 
     public Whereabouts Whereabouts => _folder.Whereabouts;
 
@@ -56,6 +64,7 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
         _puts.Put(key, value);
+        _backlog.OnWritten(key.Length + value.Length);
     }
 
     public void Delete(ReadOnlySpan<byte> key)
@@ -65,6 +74,7 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath
         var bytes = weight == 0 ? 0 : key.Length + _reader.FindLength(key) ?? 0;
         _database.Delete(key);
         _reclaimer.OnDeleted((long)weight * bytes);
+        _backlog.OnWritten(key.Length);
     }
 
     public void DeleteRange(ReadOnlySpan<byte> from, ReadOnlySpan<byte> before)
@@ -75,6 +85,17 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath
         var bytes = _database.EstimateBytes(from, before);
         _database.DeleteRange(from, before);
         _reclaimer.OnDeleted(bytes);
+        _backlog.OnWritten(from.Length + before.Length + BytesOfDeletedRange);
+    }
+
+    public StorageBacklog MeasureBacklog()
+    {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+
+        // The server may have paused, and would otherwise wait for work that has failed, or never begins.
+        if (Backlog.Percent >= BacklogRule.PauseFrom) _database.WriteNothing();
+        _backlog.Measure();
+        return Backlog;
     }
 
     public IStateView OpenView()
@@ -101,7 +122,9 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath
         WritePuts();
         _database.Flush();
         var (deleted, isCompacted) = (_reclaimer.DeletedBytes, _purge?.IsCompacted ?? false);
+        var work = _database.PendingWork;
         var files = _database.WithFiles(live => _checkpoints.Add(index, _folder, live, deleted));
+        _backlog.OnCheckpoint(work);
         _reclaimer.OnCheckpoint(files.Where(CheckpointContents.IsTable).Sum(file => file.Bytes));
         _deletes = 0;
         if (isCompacted) _purge!.OnCheckpoint(index, Reopen);
@@ -134,8 +157,8 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath
 
             var next = Open(checkpoint);
             Close();
-            (_database, _folder, _reader, _puts, _reclaimer) =
-                (next._database, next._folder, next._reader, next._puts, next._reclaimer);
+            (_database, _folder, _reader, _puts, _reclaimer, _backlog) =
+                (next._database, next._folder, next._reader, next._puts, next._reclaimer, next._backlog);
         }
     }
 
