@@ -1,4 +1,4 @@
-# Three copies of the application Shop, as 'dotnet new raftakka' makes it. Push its image, and name that below:
+# Three instances of the application Shop, as 'dotnet new raftakka' makes it. Push its image, and name that below:
 #   dotnet publish app -t:PublishContainer -p:ContainerRegistry=REGISTRY -p:ContainerRepository=shop
 
 apiVersion: v1
@@ -19,7 +19,7 @@ data:
   # Set it to s3://BUCKET/PREFIX, and give the pods access to that bucket. Empty means no backups.
   backup-target: ""
 ---
-# Gives each copy a name. The copies need each other's names before they are ready.
+# Gives each instance a name. The instances need each other's names before they are ready.
 # Akka.Remote takes a free port, so a network policy must allow all ports between them, unless you call WithRemoting.
 apiVersion: v1
 kind: Service
@@ -33,7 +33,7 @@ spec:
   ports:
     - { name: raft, port: 4051 }
 ---
-# Sends your users' requests to the copies that are ready.
+# Sends your users' requests to the instances that are ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -114,7 +114,7 @@ spec:
         app: shop
     spec:
       # A stop usually takes under 10 s. Raise this if you raise stop-delay or the host's ShutdownTimeout.
-      # No preStop hook is needed: a copy serves for 5 s after SIGTERM (akka.raft-cluster.stop-delay).
+      # No preStop hook is needed: an instance serves for 5 s after SIGTERM (akka.raft-cluster.stop-delay).
       terminationGracePeriodSeconds: 90
       securityContext:
         runAsNonRoot: true
@@ -152,7 +152,7 @@ spec:
           ports:
             - { name: raft, containerPort: 4051 }
             - { name: http, containerPort: 8080 }
-          # Without a request for the processor, busy neighbours could starve a copy until its leases end.
+          # Without a request for the processor, busy neighbours could starve an instance until its leases end.
           resources:
             requests: { cpu: 500m, memory: 2Gi }
             limits: { memory: 2Gi }
@@ -168,7 +168,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 3
             failureThreshold: 6
-          # It notices a stop within the 5 s. A degraded copy answers 200, so it holds no rollout back.
+          # It notices a stop within the 5 s. A degraded instance answers 200, so it holds no rollout back.
           readinessProbe:
             httpGet: { path: /ready, port: http }
             periodSeconds: 1

@@ -36,7 +36,7 @@ public sealed record OrderState(OrderStatus Status, int Amount)
 
 public enum OrderStatus { Unknown, Open, Paid, Expired }
 
-/// <summary>An order that expires unless it is paid in time. It runs on one copy at a time.</summary>
+/// <summary>An order that expires unless it is paid in time. It runs on one instance at a time.</summary>
 public sealed class Order : PersistentEntity<OrderState>
 {
     // The region is the plural of the prefix, so an erase of an order also finds its reminders.
@@ -59,7 +59,7 @@ public sealed class Order : PersistentEntity<OrderState>
         Reminded<string>(_ => Store(new Expired()));
     }
 
-    /// <summary>Finds a command's shard. All copies must have the same number of shards.</summary>
+    /// <summary>Finds a command's shard. All instances must have the same number of shards.</summary>
     public static IMessageExtractor Extractor { get; } =
         HashCodeMessageExtractor.Create(maxNumberOfShards: 30, message => (message as OrderCommand)?.Id);
 

@@ -6,7 +6,7 @@ using static Shop.HttpErrors;
 
 namespace Shop;
 
-/// <summary>The HTTP routes. Any copy takes any request, and a repeated request changes nothing.</summary>
+/// <summary>The HTTP routes. Any instance takes any request, and a repetition changes nothing.</summary>
 public static class OrderApi
 {
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(10);

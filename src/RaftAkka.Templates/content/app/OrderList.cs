@@ -20,14 +20,14 @@ public sealed class OrderRow
     public long Offset { get; init; }
 }
 
-/// <summary>A view: each copy builds these tables from the events, in a SQLite file of its own.</summary>
+/// <summary>A view: each instance builds these tables from the events, in a SQLite file of its own.</summary>
 public sealed class OrderList(DbContextOptions<OrderList> options) : DbContext(options)
 {
     public const int PageSize = 10;
 
     public DbSet<OrderRow> Orders => Set<OrderRow>();
 
-    /// <summary>The first page is 0. A query sees every acknowledged write of every copy.</summary>
+    /// <summary>The first page is 0. A query sees every acknowledged write of every instance.</summary>
     public async Task<(OrderRow[] Rows, bool HasOlder)> NewestAsync(OrderStatus? status, int page)
     {
         var rows = await Orders
@@ -41,7 +41,7 @@ public sealed class OrderList(DbContextOptions<OrderList> options) : DbContext(o
         Orders.Where(order => order.Customer == customer).Select(order => order.Id).ToListAsync();
 }
 
-/// <summary>Every copy runs this for every event, so it must do nothing but change rows.</summary>
+/// <summary>Every instance runs this for every event, so it must do nothing but change rows.</summary>
 public sealed class OrderListHandler : IBatchViewHandler<OrderList>, IErasingViewHandler<OrderList>
 {
     /// <summary>One query for the rows of many events makes a build several times as fast.</summary>

@@ -15,7 +15,7 @@ using Shop;
 var builder = WebApplication.CreateBuilder(args);
 
 // This section has the RaftClusterOptions, such as Servers and BackupTarget.
-// Without Servers, this copy is a cluster of its own, for development.
+// Without Servers, this instance is a cluster of its own, for development.
 var cluster = builder.Configuration.GetSection("RaftCluster");
 var viewDirectory = Path.Combine(cluster["DataDirectory"] ?? "", "views");
 var payWithin = builder.Configuration.GetValue<TimeSpan?>("PayWithin") ?? throw new InvalidOperationException(
@@ -26,7 +26,7 @@ builder.Services.AddAkka("shop", akka => akka
     .WithTypedValues(typeof(Order).Assembly)   // Each stored value reaches its member, or is refused by name.
     .WithRaftCluster(cluster, options =>
     {
-        // Without a directory, this copy would only be a client of the others.
+        // Without a directory, this instance would only be a client of the others.
         if (options.DataDirectory is "")
             throw new InvalidOperationException("The setting RaftCluster:DataDirectory is missing.");
     })

@@ -2,7 +2,7 @@ var builder = DistributedApplication.CreateBuilder(args);
 
 string[] servers = ["127.0.0.1:4061", "127.0.0.1:4062", "127.0.0.1:4063"];
 
-// No copy waits for another: at the first start, none is ready before all three run.
+// No instance waits for another: at the first start, none is ready before all three run.
 for (var number = 1; number <= servers.Length; number++)
     builder.AddProject<Projects.App>($"copy{number}", launchProfileName: null)
         .WithHttpEndpoint(port: 5000 + number)
