@@ -1,5 +1,6 @@
 using RaftAkka.Client.Connections;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Sessions;
 using RaftAkka.Wire;
 
@@ -10,6 +11,7 @@ internal sealed class BatchPacker(OpenCalls calls)
 {
     private readonly List<Command> _buffer = [];
     private int _resultBytes;   // The average of the latest answer to queries.
+    private (long Bytes, int Count) _arrived;   // The results in the parts of the next one.
 
     /// <summary>Whether the waiting calls fill a batch.</summary>
     public bool HasFullBatch(Connection to, WaitingCalls waiting, ClientCallKind kind)
@@ -84,22 +86,22 @@ internal sealed class BatchPacker(OpenCalls calls)
     public void ExpectLargeResults() => _resultBytes = IStateMachine.ResultBytesMax;
 
     /// <summary>Learns from an answer to queries how large the next answers will be.</summary>
-    public void OnQueryResults(IReadOnlyList<CommandResult> results)
+    public void OnQueryResults(BatchResults part)
     {
-        if (results.Count == 0) return;
+        foreach (var result in part.Results) _arrived.Bytes += result.Result.Length;
+        _arrived.Count += part.Results.Count;
+        if (part.Continues || _arrived.Count == 0) return;
 
-        var bytes = 0L;
-        foreach (var result in results) bytes += result.Result.Length;
-        _resultBytes = (int)(bytes / results.Count);
+        _resultBytes = (int)(_arrived.Bytes / _arrived.Count);
+        _arrived = default;
     }
 
     private static bool HasNumber(OutgoingBatch batch) =>
         batch.Session is not { } session || (batch.IsUrgent ? session.HasReserve : session.HasRoom);
 
-    // The answer should be about as large as a batch, if its results are as large as the latest ones. .NET puts much
-    // larger answers on the large object heap, on both sides, and only a full collection frees them.
+    // Expects results that are as large as the latest ones.
     private int CallsMax(Connection to, ClientCallKind kind) => kind == ClientCallKind.Query
-        ? Math.Max(1, to.BatchBytes / (_resultBytes + CommandBatch.CommandHeaderBytes))
+        ? Math.Max(1, to.AnswerBytes / (_resultBytes + CommandBatch.CommandHeaderBytes))
         : int.MaxValue;
 
     private void RefuseTooLarge(ClientCall call, Connection to)

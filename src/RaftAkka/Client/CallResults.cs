@@ -20,7 +20,7 @@ internal sealed class CallResults(
     /// <param name="from">The sender.</param>
     public void Take(OutgoingBatch batch, BatchResults results, IActorRef from)
     {
-        var isLatest = batch.OnAnswered(results.Batch);
+        var isLatest = !results.Continues && batch.OnAnswered(results.Batch);
         var withoutResult = batch.OpenCalls;
         List<ClientCall>? notApplied = null;
         var completed = new CompletionBatch(Math.Min(batch.OpenCalls, results.Results.Count));
@@ -37,7 +37,7 @@ internal sealed class CallResults(
 
         if (notApplied is not null) batch.Successors.InsertRange(0, notApplied);
         if (batch.OpenCalls == 0) batches.Remove(batch);
-        else Retry(batch, isLatest, withoutResult > 0);
+        else if (!results.Continues) Retry(batch, isLatest, withoutResult > 0);
         context.ScheduleFlush();
     }
 

@@ -125,9 +125,10 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
     /// <summary>Finds the batch to which results belong; false for a duplicate.</summary>
     public bool TryTake(BatchResults results, [System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out OutgoingBatch? batch)
     {
-        if (!_tries.Remove(results.Batch, out batch)) return false;
+        if (!_tries.TryGetValue(results.Batch, out batch)) return false;
 
-        if (batch.Kind == ClientCallKind.Query) _packer.OnQueryResults(results.Results);
+        if (!results.Continues) _tries.Remove(results.Batch);
+        if (batch.Kind == ClientCallKind.Query) _packer.OnQueryResults(results);
         return true;
     }
 
@@ -231,13 +232,16 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
         var number = context.NextRequest();
         var head = batch.Kind == ClientCallKind.Command
             ? BatchHead.OfCommands(number, TraceParentOf(batch), batch.IsUrgent)
-            : BatchHead.OfQueries(number, batch.Consistency);
+            : BatchHead.OfQueries(number, batch.Consistency, to.AnswerPartBytes);
         if (batch.Payload.IsEmpty) batch.Payload = _packer.Encode(batch, head);
 
         _tries.Add(number, batch);
         batch.OnSent(number, context.Now);
         to.Tell(batch.Kind == ClientCallKind.Command
             ? new SendCommands(number, batch.Payload) { TraceParent = head.TraceParent, IsUrgent = batch.IsUrgent }
-            : new SendQueries(number, batch.Payload, batch.Consistency));
+            : new SendQueries(number, batch.Payload, batch.Consistency)
+            {
+                AnswerPartBytes = to.AnswerPartBytes,
+            });
     }
 }

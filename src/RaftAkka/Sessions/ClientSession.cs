@@ -115,7 +115,7 @@ internal sealed class ClientSession : UntypedActor
         _view = Visible(arrived.View);
         _clientRef.Tell(new ClientConnected(_settings.Server, _view, _settings.BatchBytesMax, _settings.BatchesInFlightMax)
         {
-            ReportsProgress = true, InProgress = _inFlight.Numbers,
+            ReportsProgress = true, SplitsAnswers = true, InProgress = _inFlight.Numbers,
         });
     }
 
@@ -239,8 +239,12 @@ internal sealed class ClientSession : UntypedActor
     {
         if (!_inFlight.TryEnd(answered.Batch, out var request)) return;   // A duplicate answer.
 
-        // The machine limits the size of an answer.
-        request.From.Tell(new BatchResults(answered.Batch, _unsent.Count(answered, request.From)), Self);
+        // The machine limits the size of an answer. All of it counts until its last part is serialized.
+        var parts = ResultFrames.Split(answered.Results, request.AnswerPartBytes);
+        for (var at = 0; at < parts.Count - 1; at++)
+            request.From.Tell(new BatchResults(answered.Batch, parts[at]) { Continues = true }, Self);
+        var last = _unsent.Count(answered with { Results = parts[^1] }, request.From);
+        request.From.Tell(new BatchResults(answered.Batch, last), Self);
         _telemetry.OnDone(request.Observed);
     }
 
@@ -318,16 +322,15 @@ internal sealed class ClientSession : UntypedActor
         return false;
     }
 
-    private void Begin(long batch, int bytes, ObservedRequest? observed, bool isRegistration = false, bool isLongPoll = false) =>
-        _inFlight.Begin(
-            batch, new OpenRequest(Sender, observed, _client.Host, bytes) { IsRegistration = isRegistration, IsLongPoll = isLongPoll });
-
     private void Propose(long batch, EntryKind kind, ReadOnlyMemory<byte> payload, string traceParent = "", bool isUrgent = false)
     {
         // The answer goes to the sender of this request, so that it also arrives if the client has
         // reconnected with another reference since.
         var observed = _telemetry.OnReceived(kind == EntryKind.OpenSession ? "registration" : "commands", traceParent);
-        Begin(batch, payload.Length, observed, kind == EntryKind.OpenSession);
+        _inFlight.Begin(batch, new OpenRequest(Sender, observed, _client.Host, payload.Length)
+        {
+            IsRegistration = kind == EntryKind.OpenSession,
+        });
         _server.Tell(new Propose(batch, kind, payload) { Trace = observed?.Trace, IsUrgent = isUrgent }, Self);
     }
 
@@ -335,7 +338,10 @@ internal sealed class ClientSession : UntypedActor
     {
         // The duration of a poll says nothing about the server.
         var observed = queries.IsLongPoll ? null : _telemetry.OnReceived("queries");
-        Begin(queries.Batch, queries.Payload.Length, observed, isLongPoll: queries.IsLongPoll);
+        _inFlight.Begin(queries.Batch, new OpenRequest(Sender, observed, _client.Host, queries.Payload.Length)
+        {
+            IsLongPoll = queries.IsLongPoll, AnswerPartBytes = queries.AnswerPartBytes,
+        });
         _server.Tell(new ValidatedQueries(queries), Self);
     }
 

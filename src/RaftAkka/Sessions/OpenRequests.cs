@@ -15,6 +15,9 @@ internal sealed record OpenRequest(IActorRef From, ObservedRequest? Observed, Cl
 
     /// <summary>Whether it waits until there is something new.</summary>
     public bool IsLongPoll { get; init; }
+
+    /// <summary>The size of the messages that answer its queries, in bytes; 0 for one message.</summary>
+    public int AnswerPartBytes { get; init; }
 }
 
 /// <summary>

@@ -43,7 +43,8 @@ public sealed class BatchPackerTests
         CallQueries(10);
         var leader = _client.Accept(N1, batchBytesMax: 10_000);
 
-        _packer.OnQueryResults([new CommandResult(new SequenceNumber(1), CommandStatus.Done, new byte[4000])]);
+        _packer.OnQueryResults(
+            new BatchResults(1, [new(new SequenceNumber(1), CommandStatus.Done, new byte[4000])]));
 
         Assert.Equal(2, Pack(leader, _client.Parts.Calls.Queries, session: null).Calls.Count);
     }

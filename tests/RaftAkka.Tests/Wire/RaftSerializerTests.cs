@@ -146,9 +146,17 @@ public sealed class RaftSerializerTests
         Assert.Equal([7, 300], Decoded(connected with { InProgress = [7, 300] }).InProgress);
         Assert.Equal([7, 300], Decoded(reply).InProgress);
         Assert.Equal("full", Decoded(reply with { Obstacle = "full" }).Obstacle);
+    }
 
-        T Decoded<T>(T message) where T : notnull =>
-            (T)_serializer.FromBinary(_serializer.ToBinary(message), _serializer.Manifest(message));
+    [Fact]
+    public void The_fields_of_split_answers_are_decoded()
+    {
+        var connected = WireMessages.Golden.OfType<ClientConnected>().Single() with { SplitsAnswers = true };
+        var queries = new SendQueries(1, new byte[3]) { AnswerPartBytes = 61_440 };
+
+        Assert.True(Decoded(connected).SplitsAnswers);
+        Assert.Equal(61_440, Decoded(queries).AnswerPartBytes);
+        Assert.True(Decoded(new BatchResults(1, []) { Continues = true }).Continues);
     }
 
     [Fact]
@@ -264,4 +272,7 @@ public sealed class RaftSerializerTests
     private static Type Type(string name) => WireMessages.Types.Single(type => type.Name == name);
 
     private static string Hex(byte[] bytes) => Convert.ToHexStringLower(bytes);
+
+    private T Decoded<T>(T message) where T : notnull =>
+        (T)_serializer.FromBinary(_serializer.ToBinary(message), _serializer.Manifest(message));
 }

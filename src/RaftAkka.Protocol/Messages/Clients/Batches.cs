@@ -70,6 +70,12 @@ public sealed record SendQueries(
     /// query is then the only one that is answered.
     /// </summary>
     public bool IsLongPoll { get; init; }
+
+    /// <summary>
+    /// The size of the messages into which the server splits the answer, in bytes. A larger result travels
+    /// alone. 0 asks for one message, as clients before 0.5.0 need it.
+    /// </summary>
+    internal int AnswerPartBytes { get; init; }
 }
 
 /// <summary>The results of a batch.</summary>
@@ -78,7 +84,11 @@ public sealed record SendQueries(
 /// The results of the commands or queries, in order. The client repeats those without a result.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BatchResults(long Batch, IReadOnlyList<CommandResult> Results) : IClientReply;
+public sealed record BatchResults(long Batch, IReadOnlyList<CommandResult> Results) : IClientReply
+{
+    /// <summary>Whether another part follows: see <see cref="SendQueries.AnswerPartBytes"/>.</summary>
+    internal bool Continues { get; init; }
+}
 
 /// <summary>The server has refused a request, or its outcome is unknown.</summary>
 /// <param name="Batch">The number of the request.</param>

@@ -61,6 +61,9 @@ public sealed record ClientConnected(
     /// <summary>Whether the server fills <see cref="KeepAliveReply.InProgress"/>, which older releases do not.</summary>
     internal bool ReportsProgress { get; init; }
 
+    /// <summary>Whether the server knows <see cref="SendQueries.AnswerPartBytes"/>, as of 0.5.0.</summary>
+    internal bool SplitsAnswers { get; init; }
+
     /// <summary>As <see cref="KeepAliveReply.InProgress"/>. A client that returns does not send these again.</summary>
     internal IReadOnlyList<long> InProgress { get; init; } = [];
 }

@@ -11,8 +11,12 @@ namespace RaftAkka.Client.Connections;
 /// <param name="connected">The server's answer.</param>
 internal sealed class Connection(ClientContext context, IActorRef session, ClientConnected connected)
 {
+    // Half of what a server puts into one answer, because the sizes of results are only estimated.
+    private const int SplitAnswerBytes = 512 * 1024;
+
     private readonly TimeSpan _accepted = context.Now;
     private readonly bool _reportsProgress = connected.ReportsProgress;
+    private readonly bool _splitsAnswers = connected.SplitsAnswers;
     private TimeSpan _leaderSince;
     private TimeSpan _lastSent = context.Now;
     private TimeSpan _lastRenewed;
@@ -35,6 +39,16 @@ internal sealed class Connection(ClientContext context, IActorRef session, Clien
 
     /// <summary>The size of the client's batches for this server, in bytes. A single larger command may exceed it.</summary>
     public int BatchBytes => Math.Min(context.Settings.BatchBytesMax, PayloadBytesMax);
+
+    /// <summary>The size of the messages that answer queries, in bytes; 0 for one message.</summary>
+    public int AnswerPartBytes => _splitsAnswers ? BatchBytes : 0;
+
+    /// <summary>The size that the whole answer to a batch of queries should have, in bytes.</summary>
+    /// <remarks>
+    /// One message should be no larger than a batch: .NET puts much larger ones on the large object heap,
+    /// and only a full collection frees them. On a busy link, long answers would delay commands' results.
+    /// </remarks>
+    public int AnswerBytes => _splitsAnswers && !IsBusy ? Math.Max(BatchBytes, SplitAnswerBytes) : BatchBytes;
 
     /// <summary>
     /// The maximum number of unanswered batches of one kind. One request of the server's limit is reserved for a

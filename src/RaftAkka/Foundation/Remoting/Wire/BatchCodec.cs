@@ -17,7 +17,9 @@ internal static class BatchCodec
     private const int Consistency = BatchHead.ConsistencyField;
     private const int TraceParent = BatchHead.TraceParentField;
     private const int Flag = BatchHead.FlagField;
+    private const int AnswerPartBytes = BatchHead.AnswerPartBytesField;
     private const int Payload = BatchHead.PayloadField;
+    private const int Continues = 2;
     private const int Results = 15;
     private const int Sequence = 1;
     private const int Status = 2;
@@ -33,17 +35,18 @@ internal static class BatchCodec
     // The payload is not checked here. The client's session checks it, and can report mistakes.
     public static SendCommands DecodeCommands(ReadOnlyMemory<byte> bytes)
     {
-        var (batch, _, payload, trace, urgent) = Decode(Manifests.SendCommands, bytes);
-        return new SendCommands(batch, payload) { TraceParent = trace, IsUrgent = urgent != 0 };
+        var (head, payload) = Decode(Manifests.SendCommands, bytes);
+        return new SendCommands(head.Batch, payload) { TraceParent = head.TraceParent, IsUrgent = head.Flag };
     }
 
     public static SendQueries DecodeQueries(ReadOnlyMemory<byte> bytes)
     {
-        var (batch, consistency, payload, _, longPoll) = Decode(Manifests.SendQueries, bytes);
-        return new SendQueries(
-            batch, payload, Fields.Consistency(Manifests.SendQueries, "the consistency", consistency))
+        var (head, payload) = Decode(Manifests.SendQueries, bytes);
+        var consistency = Fields.Consistency(Manifests.SendQueries, "the consistency", head.Consistency);
+        return new SendQueries(head.Batch, payload, consistency)
         {
-            IsLongPoll = longPoll != 0,
+            IsLongPoll = head.Flag,
+            AnswerPartBytes = (int)Math.Clamp(head.AnswerPartBytes, 0, int.MaxValue),
         };
     }
 
@@ -58,14 +61,18 @@ internal static class BatchCodec
 
     public static long SizeOf(BatchResults message)
     {
-        long size = NumberFieldBytes(message.Batch);
-        foreach (var result in message.Results) size += NestedFieldBytes(Bytes(result));
+        long size = NumberFieldBytes(message.Batch) + NumberFieldBytes(message.Continues ? 1 : 0);
+        foreach (var result in message.Results) size += SizeOf(result);
         return size;
     }
+
+    /// <summary>The bytes that one result adds to its message.</summary>
+    public static int SizeOf(in CommandResult result) => NestedFieldBytes(Bytes(result));
 
     public static void Write(ref ProtoWriter writer, BatchResults message)
     {
         writer.NumberField(Batch, message.Batch);
+        writer.NumberField(Continues, message.Continues ? 1 : 0);
         foreach (var result in message.Results)
         {
             writer.StartBytes(Results, Bytes(result));
@@ -80,7 +87,7 @@ internal static class BatchCodec
     public static BatchResults DecodeResults(ReadOnlyMemory<byte> bytes)
     {
         const string manifest = Manifests.BatchResults;
-        var batch = 0L;
+        var (batch, continues) = (0L, false);
         var results = new CommandResult[CountResults(bytes)];
         var filled = 0;
         var reader = new ProtoReader(manifest, bytes);
@@ -89,18 +96,22 @@ internal static class BatchCodec
             switch (tag)
             {
                 case Batch << 3 | ProtoReader.Varint: batch = (long)reader.ReadVarint(); break;
+                case Continues << 3 | ProtoReader.Varint: continues = reader.ReadVarint() != 0; break;
                 case Results << 3 | ProtoReader.Bytes: results[filled++] = ReadResult(reader.ReadBytes()); break;
                 default: reader.Skip(tag); break;
             }
         }
 
-        return new BatchResults(Fields.Number(manifest, "the batch", batch), results);
+        return new BatchResults(Fields.Number(manifest, "the batch", batch), results)
+        {
+            Continues = continues,
+        };
     }
 
-    private static (long Batch, long Consistency, ReadOnlyMemory<byte> Payload, string TraceParent, long Flag) Decode(
+    private static (BatchHead Head, ReadOnlyMemory<byte> Payload) Decode(
         string manifest, ReadOnlyMemory<byte> bytes)
     {
-        long batch = 0, consistency = 0, flag = 0;
+        long batch = 0, consistency = 0, flag = 0, partBytes = 0;
         var payload = ReadOnlyMemory<byte>.Empty;
         var trace = "";
         var reader = new ProtoReader(manifest, bytes);
@@ -112,12 +123,14 @@ internal static class BatchCodec
                 case Consistency << 3 | ProtoReader.Varint: consistency = (long)reader.ReadVarint(); break;
                 case TraceParent << 3 | ProtoReader.Bytes: trace = ReadText(manifest, reader.ReadBytes()); break;
                 case Flag << 3 | ProtoReader.Varint: flag = (long)reader.ReadVarint(); break;
+                case AnswerPartBytes << 3 | ProtoReader.Varint: partBytes = (long)reader.ReadVarint(); break;
                 case Payload << 3 | ProtoReader.Bytes: payload = reader.ReadBytes(); break;
                 default: reader.Skip(tag); break;
             }
         }
 
-        return (Fields.Number(manifest, "the batch", batch), consistency, payload, trace, flag);
+        var number = Fields.Number(manifest, "the batch", batch);
+        return (new BatchHead(number, consistency, trace, flag != 0, partBytes), payload);
     }
 
     private static string ReadText(string manifest, ReadOnlyMemory<byte> bytes) =>

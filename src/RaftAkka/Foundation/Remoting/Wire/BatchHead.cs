@@ -13,12 +13,15 @@ namespace RaftAkka.Wire;
 /// <param name="Consistency">What the answers of queries promise; 0 for commands.</param>
 /// <param name="TraceParent">The trace of commands; empty for none.</param>
 /// <param name="Flag">Whether commands are urgent, or whether a query is a long poll.</param>
-internal readonly record struct BatchHead(long Batch, long Consistency, string TraceParent, bool Flag)
+/// <param name="AnswerPartBytes">The size of the messages that answer queries; 0 for one message.</param>
+internal readonly record struct BatchHead(
+    long Batch, long Consistency, string TraceParent, bool Flag, long AnswerPartBytes = 0)
 {
     public const int BatchField = 1;
     public const int ConsistencyField = 2;
     public const int TraceParentField = 3;
     public const int FlagField = 4;
+    public const int AnswerPartBytesField = 5;
     public const int PayloadField = 15;
 
     // Enough for all numbers and a W3C traceparent.
@@ -27,14 +30,15 @@ internal readonly record struct BatchHead(long Batch, long Consistency, string T
     public static BatchHead OfCommands(long batch, string traceParent, bool isUrgent) =>
         new(batch, Consistency: 0, traceParent, isUrgent);
 
-    public static BatchHead OfQueries(long batch, ReadConsistency consistency, bool isLongPoll = false) =>
-        new(batch, (long)consistency, TraceParent: "", isLongPoll);
+    public static BatchHead OfQueries(
+        long batch, ReadConsistency consistency, int answerPartBytes, bool isLongPoll = false) =>
+        new(batch, (long)consistency, TraceParent: "", isLongPoll, answerPartBytes);
 
     public static BatchHead Of(SendCommands message) =>
         OfCommands(message.Batch, message.TraceParent, message.IsUrgent);
 
     public static BatchHead Of(SendQueries message) =>
-        OfQueries(message.Batch, message.Consistency, message.IsLongPoll);
+        OfQueries(message.Batch, message.Consistency, message.AnswerPartBytes, message.IsLongPoll);
 
     /// <summary>The size of the message with this head and a payload.</summary>
     public long SizeWith(int payloadBytes) => (long)BytesBefore(payloadBytes) + payloadBytes;
@@ -84,7 +88,8 @@ internal readonly record struct BatchHead(long Batch, long Consistency, string T
 
     private int BytesBefore(int payloadBytes) =>
         NumberFieldBytes(Batch) + NumberFieldBytes(Consistency) + TextFieldBytes(TraceParent)
-        + NumberFieldBytes(Flag ? 1 : 0) + BytesFieldBytes(payloadBytes) - payloadBytes;
+        + NumberFieldBytes(Flag ? 1 : 0) + NumberFieldBytes(AnswerPartBytes)
+        + BytesFieldBytes(payloadBytes) - payloadBytes;
 
     private void Write(Span<byte> head, int payloadBytes)
     {
@@ -99,6 +104,7 @@ internal readonly record struct BatchHead(long Batch, long Consistency, string T
         writer.NumberField(ConsistencyField, Consistency);
         writer.TextField(TraceParentField, TraceParent);
         writer.NumberField(FlagField, Flag ? 1 : 0);
+        writer.NumberField(AnswerPartBytesField, AnswerPartBytes);
         if (payloadBytes > 0) writer.StartBytes(PayloadField, payloadBytes);
     }
 }

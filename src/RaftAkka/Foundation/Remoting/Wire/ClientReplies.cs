@@ -14,6 +14,7 @@ internal static class ClientReplies
         BatchBytesMax = message.BatchBytesMax,
         BatchesInFlightMax = message.BatchesInFlightMax,
         ReportsProgress = message.ReportsProgress,
+        SplitsAnswers = message.SplitsAnswers,
         InProgress = { message.InProgress },
     };
 
@@ -24,6 +25,7 @@ internal static class ClientReplies
         Fields.Count(manifest, "the number of batches", proto.BatchesInFlightMax))
     {
         ReportsProgress = proto.ReportsProgress,
+        SplitsAnswers = proto.SplitsAnswers,
         InProgress = proto.InProgress.Count == 0 ? [] : proto.InProgress,
     };
 
