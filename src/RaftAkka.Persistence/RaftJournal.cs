@@ -14,6 +14,7 @@ public sealed class RaftJournal : AsyncWriteJournal
     private readonly JournalConnection _connection;
     private readonly EventWriter _writer;
     private readonly EventReplays _replays;
+    private readonly DirectWrites? _directWrites;
 
     /// <summary>Starts the journal's client and server, unless they run already.</summary>
     /// <param name="config">The plugin's section.</param>
@@ -28,6 +29,7 @@ public sealed class RaftJournal : AsyncWriteJournal
         var encoder = new EventEncoder(payloads, () => DateTimeOffset.UtcNow);
         _writer = new EventWriter(() => _connection.Client, encoder);
         _replays = new EventReplays(() => _connection.Client, payloads, _writer, _connection.Skipped);
+        _directWrites = DirectWrites.TryCreate(config, _writer, AdaptToJournal);
     }
 
     /// <inheritdoc/>
@@ -54,7 +56,10 @@ public sealed class RaftJournal : AsyncWriteJournal
     protected override bool AroundReceive(Receive receive, object message)
     {
         var plain = WrittenReminders.Detach(message);
-        return ActorHistory.Receive(plain, Sender, () => base.AroundReceive(receive, plain));
+        if (_directWrites is null || plain is not WriteMessages writes) return PassToAkka(receive, plain);
+
+        _directWrites.Receive(writes, Self);
+        return true;
     }
 
     /// <inheritdoc/>
@@ -66,4 +71,7 @@ public sealed class RaftJournal : AsyncWriteJournal
     protected override Task DeleteMessagesToAsync(
         string persistenceId, long toSequenceNr, CancellationToken cancellationToken) =>
         _writer.DeleteAsync(persistenceId, toSequenceNr, cancellationToken);
+
+    private bool PassToAkka(Receive receive, object message) =>
+        ActorHistory.Receive(message, Sender, () => base.AroundReceive(receive, message));
 }

@@ -121,10 +121,15 @@ internal sealed class ActorHistory(string id)
 
     /// <summary>The history of the actor whose request this is; null for other requests.</summary>
     public static ActorHistory? Of(JournalClient journal, ReadOnlySpan<byte> id) =>
-        Caller.Value is { } history && (history._journal ?? journal) == journal
-            && id.SequenceEqual(history._name)
-            ? history
-            : null;
+        Caller.Value?.IfAbout(journal, id);
+
+    /// <summary>The history of an actor's latest recovery; null if it has had none.</summary>
+    public static ActorHistory? OfActor(IActorRef? actor) =>
+        actor is not null && ByActor.TryGetValue(actor, out var history) ? history : null;
+
+    /// <summary>This history, unless it is that of another journal or id.</summary>
+    public ActorHistory? IfAbout(JournalClient journal, ReadOnlySpan<byte> id) =>
+        (_journal ?? journal) == journal && id.SequenceEqual(_name) ? this : null;
 
     /// <summary>The <see cref="ActorCommand.KnownOffset"/>; null before the recovery's first page.</summary>
     public long? Offset
@@ -172,23 +177,33 @@ internal sealed class ActorHistory(string id)
     /// <exception cref="WriterConflictException">The actor knows of events that are lost.</exception>
     public async Task<JournalReply> ExecuteAsync(ActorCommand command, CancellationToken token)
     {
-        while (true)
-        {
-            var offset = Offset!.Value;
-            if (_doubtsSnapshot && command is DeleteEvents or RemoveSnapshots)
-                await CheckSnapshotAsync().ConfigureAwait(false);
-            var reply = await _journal!.SendAsync(command with { KnownOffset = offset }, token)
-                .ConfigureAwait(false);
-            if (reply is HistoryLost lost) await RequireSameEventsAsync(offset, lost).ConfigureAwait(false);
-            lock (_changing)
-            {
-                if (reply is Done) OnStored(command);
-                if (reply is not HistoryChanged changed) return reply;
+        var stamped = command with { KnownOffset = Offset!.Value };
+        if (_doubtsSnapshot && command is DeleteEvents or RemoveSnapshots)
+            await CheckSnapshotAsync().ConfigureAwait(false);
+        var reply = await _journal!.SendAsync(stamped, this, token).ConfigureAwait(false);
+        return await SettleAsync(stamped, reply, token).ConfigureAwait(false);
+    }
 
-                // Unless another call of the actor has settled it meanwhile.
-                if (_offset == offset) Accept(changed);
-            }
+    /// <summary>
+    /// Learns from the reply to a command that had the actor's <see cref="Offset"/>. Sends the command again
+    /// if the history has changed, but still has all that the actor knows.
+    /// </summary>
+    /// <exception cref="WriterConflictException">The actor knows of events that are lost.</exception>
+    public async ValueTask<JournalReply> SettleAsync(
+        ActorCommand sent, JournalReply reply, CancellationToken token)
+    {
+        var offset = sent.KnownOffset!.Value;
+        if (reply is HistoryLost lost) await RequireSameEventsAsync(offset, lost).ConfigureAwait(false);
+        lock (_changing)
+        {
+            if (reply is Done) OnStored(sent);
+            if (reply is not HistoryChanged changed) return reply;
+
+            // Unless another call of the actor has settled it meanwhile.
+            if (_offset == offset) Accept(changed);
         }
+
+        return await ExecuteAsync(sent, token).ConfigureAwait(false);
     }
 
     // An actor that began in the lost time may know an id that was erased and begun anew. The events that

@@ -29,15 +29,20 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         await Task.WhenAll(deletes).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
+    /// <summary>Writes on behalf of the actor whose message the plugin is handling.</summary>
+    public Task<IImmutableList<Exception?>?> WriteAsync(
+        IEnumerable<AtomicWrite> writes, CancellationToken token) =>
+        WriteAsync([.. writes], ActorHistory.Current, token);
+
     /// <summary>Serializes the events before it returns. Call it from one thread at a time.</summary>
     /// <returns>Null, or for each write the reason for its rejection or null.</returns>
     public Task<IImmutableList<Exception?>?> WriteAsync(
-        IEnumerable<AtomicWrite> writes, CancellationToken token)
+        List<AtomicWrite> writes, ActorHistory? sender, CancellationToken token)
     {
-        var (commands, rejections) = Encode([.. writes]);
+        var (commands, rejections) = Encode(writes);
         return IsForOneId(commands)
-            ? SendAsync(commands, rejections, token)
-            : SendForEachIdAsync(commands, rejections, token);
+            ? SendAsync(commands, rejections, sender, token)
+            : SendForEachIdAsync(commands, rejections, sender, token);
     }
 
     public async Task DeleteAsync(string id, long to, CancellationToken token)
@@ -79,16 +84,17 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
     }
 
     private async Task<IImmutableList<Exception?>?> SendForEachIdAsync(
-        List<WriteCommand> commands, Exception?[]? rejections, CancellationToken token)
+        List<WriteCommand> commands, Exception?[]? rejections, ActorHistory? sender, CancellationToken token)
     {
         var ids = commands.GroupBy(command => command.Id);
-        await Task.WhenAll(ids.Select(ofId => SendAsync([.. ofId], rejections, token))).ConfigureAwait(false);
+        await Task.WhenAll(ids.Select(ofId => SendAsync([.. ofId], rejections, sender, token)))
+            .ConfigureAwait(false);
         return rejections?.ToImmutableList();
     }
 
     // One after the other, so that a failed command leaves no hole before a later one.
     private async Task<IImmutableList<Exception?>?> SendAsync(
-        List<WriteCommand> commands, Exception?[]? rejections, CancellationToken token)
+        List<WriteCommand> commands, Exception?[]? rejections, ActorHistory? sender, CancellationToken token)
     {
         using var turn = _writes.Take(commands[0].Id);
         await turn.Begun.ConfigureAwait(false);
@@ -98,8 +104,15 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
             foreach (var command in commands)
             {
                 var journal = client();
-                var request = Stamp(command, journal);
-                var reply = await journal.ExecuteAsync(request, token).ConfigureAwait(false);
+                var actor = sender?.IfAbout(journal, command.Request.Id.Span);
+                var request = Stamp(command, actor);
+                await journal.PrepareAsync(request, actor, token).ConfigureAwait(false);
+                var sent = journal.SubmitAsync(request, token);
+                await ((Task)sent).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                var reply = journal.ReplyTo(request, sent);
+                if (request.KnownOffset is not null)
+                    reply = await actor!.SettleAsync(request, reply, token).ConfigureAwait(false);
+
                 if (reply is WriterConflict conflict)
                     throw new WriterConflictException(command.Id, request.Known, conflict.Highest);
 
@@ -118,12 +131,12 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
     }
 
     // After a rejected event, the write skips a number, and must fail if another writer has used that.
-    private WriteEvents Stamp(WriteCommand command, JournalClient journal)
+    private WriteEvents Stamp(WriteCommand command, ActorHistory? actor)
     {
         var request = command.Request;
-        var known =
-            Math.Min(request.Known, ActorHistory.Of(journal, request.Id.Span)?.Known ?? long.MaxValue);
-        return request with { Known = known, Required = Math.Min(_stored.Of(command.Id), known) };
+        var known = Math.Min(request.Known, actor?.Known ?? long.MaxValue);
+        var required = Math.Min(_stored.Of(command.Id), known);
+        return request with { Known = known, Required = required, KnownOffset = actor?.Offset };
     }
 
     private (List<WriteCommand> Commands, Exception?[]? Rejections) Encode(List<AtomicWrite> writes)

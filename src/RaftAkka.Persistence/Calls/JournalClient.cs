@@ -34,10 +34,13 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
 
     /// <param name="command">The request.</param>
     /// <param name="token">Only ends an unsent call: the next call of an id must see the outcome.</param>
-    public Task<JournalReply> ExecuteAsync(JournalCommand command, CancellationToken token) =>
-        command is ActorCommand own && ActorHistory.Of(this, own.Id.Span) is { Offset: not null } actor
-            ? actor.ExecuteAsync(own, token)
-            : SendAsync(command, token);
+    public Task<JournalReply> ExecuteAsync(JournalCommand command, CancellationToken token)
+    {
+        if (command is not ActorCommand own) return SendAsync(command, actor: null, token);
+
+        var actor = ActorHistory.Of(this, own.Id.Span);
+        return actor?.Offset is null ? SendAsync(own, actor, token) : actor.ExecuteAsync(own, token);
+    }
 
     /// <exception cref="EventsLostException">The query has a position that the journal has lost.</exception>
     public Task<TAnswer> QueryAsync<TAnswer>(JournalQuery<TAnswer> query, CancellationToken token) =>
@@ -108,7 +111,7 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
     {
         try
         {
-            await SendAsync(new AdoptRules(), token).ConfigureAwait(false);
+            await SendAsync(new AdoptRules(), actor: null, token).ConfigureAwait(false);
             _hasStrictRules = true;
             return true;
         }
@@ -124,14 +127,14 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
         }
     }
 
-    private bool NeedsStrictRules(JournalCommand command) => command switch
+    private static bool NeedsStrictRules(JournalCommand command, ActorHistory? actor) => command switch
     {
         ContinueErasing => true,
 
         // The source, or a client of 0.3.0, may have left a snapshot that is ahead of its id's events.
         EndImport => true,
         StoreOffset store => store.Effects.Any(effect => effect is EmitEvent),
-        WriteEvents write => ActorHistory.Of(this, write.Id.Span)?.MayHaveSkippedSnapshot == true,
+        WriteEvents => actor?.MayHaveSkippedSnapshot == true,
 
         ChangeReminders change => ReminderEdit.ReadAll(change.Edits.Span).Exists(edit => edit.Schedules),
         _ => false,
@@ -147,20 +150,39 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
     }
 
     /// <summary>Sends a command as it is, without what its actor knows.</summary>
-    public async Task<JournalReply> SendAsync(JournalCommand command, CancellationToken token)
+    /// <remarks>
+    /// The <see cref="EventWriter"/> takes these steps itself, which saves each write a suspended method.
+    /// </remarks>
+    public async Task<JournalReply> SendAsync(
+        JournalCommand command, ActorHistory? actor, CancellationToken token)
+    {
+        await PrepareAsync(command, actor, token).ConfigureAwait(false);
+        var sent = SubmitAsync(command, token);
+        await ((Task)sent).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return ReplyTo(command, sent);
+    }
+
+    /// <summary>Ends when a command may be submitted, which is usually at once.</summary>
+    public async Task PrepareAsync(JournalCommand command, ActorHistory? actor, CancellationToken token)
     {
         if (command is DeleteEvents) await Deletes.WaitAsync(token).ConfigureAwait(false);
-        if (!_hasStrictRules && NeedsStrictRules(command))
+        if (!_hasStrictRules && NeedsStrictRules(command, actor))
             await AdoptRulesAsync(token).ConfigureAwait(false);
+    }
 
+    /// <summary>Submits a prepared command. Always pass the ended task to <see cref="ReplyTo"/>.</summary>
+    public Task<ReadOnlyMemory<byte>> SubmitAsync(JournalCommand command, CancellationToken token)
+    {
         var bytes = command.Encode();
-        var isLarge = bytes.Length > LargeBytes;
-        if (isLarge) await _largePlaces.WaitAsync(token).ConfigureAwait(false);
+        return bytes.Length > LargeBytes ? QueueLargeAsync(bytes, token) : QueueAsync(bytes, token);
+    }
+
+    /// <summary>Returns the reply of a submitted command that has ended, or throws its failure.</summary>
+    public JournalReply ReplyTo(JournalCommand command, Task<ReadOnlyMemory<byte>> ended)
+    {
         try
         {
-            Task<ReadOnlyMemory<byte>> sent;
-            using (Writes.Enter()) sent = raft.ExecuteAsync(bytes, null, token);
-            var reply = ReplyCodec.Decode(command, await sent.ConfigureAwait(false));
+            var reply = ReplyCodec.Decode(command, ended.GetAwaiter().GetResult());
 
             // A restore may have brought the old rules back. It ends all claims, and outdates all actors.
             if (reply is HistoryLost or SlicesClaimed) _hasStrictRules = false;
@@ -179,7 +201,31 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
         finally
         {
             ReadAhead.Drop(command.Scope.Span);
-            if (isLarge) _largePlaces.Release();
+        }
+    }
+
+    private async Task<ReadOnlyMemory<byte>> QueueLargeAsync(byte[] command, CancellationToken token)
+    {
+        await _largePlaces.WaitAsync(token).ConfigureAwait(false);
+        try
+        {
+            return await QueueAsync(command, token).ConfigureAwait(false);
+        }
+        finally
+        {
+            _largePlaces.Release();
+        }
+    }
+
+    private Task<ReadOnlyMemory<byte>> QueueAsync(byte[] command, CancellationToken token)
+    {
+        try
+        {
+            using (Writes.Enter()) return raft.ExecuteAsync(command, null, token);
+        }
+        catch (Exception e)
+        {
+            return Task.FromException<ReadOnlyMemory<byte>>(e);
         }
     }
 
