@@ -1,13 +1,18 @@
+using System.Diagnostics;
+
 namespace RaftAkka.Views.Reading;
 
 /// <summary>
-/// Lets a synchronous query wait without taking a thread from the pool. The view, the journal's client, its
-/// sockets and its server all run there, and the pool replaces only a few blocked threads a second. So each
-/// wait raises the pool's minimum by one while it lasts. .NET refuses that if the application's runtime
-/// configuration fixes the minimum.
+/// Lets a synchronous query wait without taking a thread from the pool. The answer needs the pool: the
+/// application's handler runs there, and so do TLS and the state machine of the journal's server. And the
+/// pool replaces only a few blocked threads a second. So each wait raises the pool's minimum while it lasts.
+/// Where a project has fixed that minimum, <c>RaftAkka.Views.targets</c> has the same effect.
 /// </summary>
 internal static class BlockedThreads
 {
+    private const string ThreadsWithoutDelay =
+        "System.Threading.ThreadPool.Blocking.ThreadsToAddWithoutDelay_ProcCountFactor";
+
     private static readonly Lock Changing = new();
 
     private static int _blocked;
@@ -20,19 +25,46 @@ internal static class BlockedThreads
     /// <exception cref="TimeoutException">The time has passed.</exception>
     public static T Wait<T>(Task<T> task, TimeSpan timeout)
     {
-        var blocksPool = !task.IsCompleted && Thread.CurrentThread.IsThreadPoolThread;
-        if (blocksPool) Count(1);
+        if (task.IsCompleted || !Thread.CurrentThread.IsThreadPoolThread)
+            return task.Wait(timeout) ? task.Result : throw new TimeoutException();
+
+        var isReplaced = Count(1) || AppContext.GetData(ThreadsWithoutDelay) is not null;
         try
         {
-            return task.Wait(timeout) ? task.Result : throw new TimeoutException();
+            var hasEnded = isReplaced ? WaitBehindBacklog(task, timeout) : task.Wait(timeout);
+            return hasEnded ? task.Result : throw new TimeoutException();
         }
         finally
         {
-            if (blocksPool) Count(-1);
+            Count(-1);
         }
     }
 
-    private static void Count(int change)
+    // In a burst, the view's work is in the pool's queue behind thousands of queries, which each need a new
+    // thread first. So a slow query stops its clock until the pool has started the work that is queued by
+    // then. It gives up if no more queries begin to wait, because the pool is then stuck for another reason.
+    private static bool WaitBehindBacklog(Task task, TimeSpan timeout)
+    {
+        if (task.Wait(timeout / 10)) return true;
+
+        var rest = timeout - (timeout / 10);
+        var backlogEnd = Task.Factory.StartNew(
+            Stopwatch.GetTimestamp, CancellationToken.None, TaskCreationOptions.PreferFairness,
+            TaskScheduler.Default);
+        for (var left = rest; left > TimeSpan.Zero;)
+        {
+            var before = Volatile.Read(ref _blocked);
+            if (task.Wait(left)) return true;
+
+            if (backlogEnd.IsCompleted) left = rest - Stopwatch.GetElapsedTime(backlogEnd.Result);
+            else if (Volatile.Read(ref _blocked) <= before) break;
+        }
+
+        return false;
+    }
+
+    // Returns whether the pool has taken the new minimum.
+    private static bool Count(int change)
     {
         lock (Changing)
         {
@@ -43,6 +75,7 @@ internal static class BlockedThreads
             _blocked += change;
             var wanted = Math.Min(_chosen + _blocked, max);
             _left = ThreadPool.SetMinThreads(wanted, portsMin) ? wanted : min;
+            return _left == wanted;
         }
     }
 }
