@@ -121,6 +121,7 @@ internal sealed class ViewVerbs(ToolConsole console)
                 + "ones. Nothing was removed. If the application no longer has the view, add --last.");
 
         await ExecuteAsync(run, new RemoveView(key, hold.Selection.Encode()));
+        await run.Journal.MarkCopiesWithoutHoldAsync(run.Stop);
         await run.Journal.ReleaseEventsAsync(run.Stop);
         var copies = listing.Copies.Where(copy => own.Count == 1 && copy.View == name);
         string[] folders = [.. copies.Select(copy => copy.Report.Place)];

@@ -18,6 +18,9 @@ internal static class ViewCalls
 {
     private const int PauseMillisecondsMax = 500;
 
+    private const string HoldIsRemoved =
+        "This report is on behalf of a stopped copy whose events 'views remove' has freed.";
+
     public static async Task<ViewListing> ListViewsAsync(this JournalClient client, CancellationToken token)
     {
         var listing = new ViewListing([], [], new ViewMarks(0, 0, 0));
@@ -32,6 +35,23 @@ internal static class ViewCalls
                 else if (key.StartsWith(ViewKeys.Copies)) listing.Copies.Add(CopyOf(key, value));
                 else listing = listing with { Marks = ViewMarks.Decode(value) };
             query = new ListViews(pairs[^1].Key);
+        }
+    }
+
+    /// <summary>
+    /// Marks the reports of the copies whose hold is removed, so that no purge excuses them. Without the
+    /// hold, an erase of their ids leaves no notice, and a new hold looks like the former one. Call it after
+    /// a removal and before a registration, because either can be interrupted, or be done by 0.4.0.
+    /// </summary>
+    public static async Task MarkCopiesWithoutHoldAsync(this JournalClient client, CancellationToken token)
+    {
+        var listing = await client.ListViewsAsync(token).ConfigureAwait(false);
+        foreach (var copy in listing.Copies.Where(one => MayBeExcused(one) && !HasHold(one, listing)))
+        {
+            var mark = new ReportCopy(
+                Encoding.UTF8.GetBytes(copy.View), Encoding.UTF8.GetBytes(copy.Id),
+                copy.Report with { Failure = HoldIsRemoved }, HasNewFolder: false);
+            await client.ExecuteAsync(mark, token).ConfigureAwait(false);
         }
     }
 
@@ -78,11 +98,15 @@ internal static class ViewCalls
     // followed the last erase. Without its hold, an erase of its ids has left no notice. Neither has an
     // erase of an id that a restore or a recovery has lost.
     private static bool HasNothingErased(ListedCopy copy, ViewListing listing, Gaps gaps) =>
-        copy.Report is { Failure: "", PurgedThrough: > 0 } report
-        && report.PurgedThrough >= listing.Marks.LastErase
-        && gaps.All.All(gap => report.PurgedThrough >= gap.Resumed)
-        && listing.Holds.Exists(hold => Encoding.UTF8.GetString(hold.Name) == copy.View
-            && report.Selection.Span.SequenceEqual(hold.Selection.Encode()));
+        MayBeExcused(copy) && HasHold(copy, listing)
+        && copy.Report.PurgedThrough >= listing.Marks.LastErase
+        && gaps.All.All(gap => copy.Report.PurgedThrough >= gap.Resumed);
+
+    private static bool MayBeExcused(ListedCopy copy) => copy.Report is { Failure: "", PurgedThrough: > 0 };
+
+    private static bool HasHold(ListedCopy copy, ViewListing listing) =>
+        listing.Holds.Exists(hold => Encoding.UTF8.GetString(hold.Name) == copy.View
+            && copy.Report.Selection.Span.SequenceEqual(hold.Selection.Encode()));
 
     private static async Task<List<ListedCopy>> AwaitCopiesAsync(
         JournalClient client, long through, RemovedCopyWatch watch, TimeSpan timeout, CancellationToken token)

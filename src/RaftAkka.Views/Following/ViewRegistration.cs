@@ -31,6 +31,7 @@ internal static class ViewRegistration
                     + "you will not go back to it, free them with 'raftakka-journal views remove'.",
                     plan.Name, other.Selection);
 
+        await plan.Journal().MarkCopiesWithoutHoldAsync(stop).ConfigureAwait(false);
         var register = new RegisterView(plan.Key, plan.Selection.Encode(), Random.Shared.NextInt64());
         return await plan.Journal().ExecuteAsync(register, stop).ConfigureAwait(false) switch
         {

@@ -3,6 +3,7 @@ using Microsoft.EntityFrameworkCore;
 using RaftAkka.Operations;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Tests.Tool;
+using RaftAkka.Persistence.Views;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
@@ -168,6 +169,26 @@ public sealed class ViewPurgeTests : IDisposable
         await copy.Journal.EraseAsync(Secret);
 
         Assert.Single(await JournalOf(copy).PurgeViewsAsync(TimeSpan.Zero, default));
+    }
+
+    [Fact]
+    public async Task A_stopped_copy_is_not_excused_after_an_erase_while_its_events_were_removed()
+    {
+        var former = LedgerCopy.Options with { IdPrefixes = [Secret] };
+        await using var copy = Copy();
+        await copy.BookAsync(Secret, 1);
+        var (journal, name) = (JournalOf(copy), Encoding.UTF8.GetBytes(LedgerCopy.Name));
+        var next = former with { IdPrefixes = ["other"] };
+        await journal.ExecuteAsync(new RegisterView(name, next.Selection.Encode(), Token: 1), default);
+
+        // A removal would leave this report, but only after a minute of silence.
+        var report = new CopyReport("elsewhere", former.Selection.Encode()) { Offset = 1, PurgedThrough = 1 };
+        await journal.ExecuteAsync(new ReportCopy(name, "stopped"u8.ToArray(), report, false), default);
+        await copy.Journal.EraseAsync(Secret);
+        await copy.Start(former).ShowAsync();
+
+        var problems = await journal.PurgeViewsAsync(TimeSpan.Zero, default);
+        Assert.Contains(problems, problem => problem.Contains("at elsewhere", StringComparison.Ordinal));
     }
 
     public void Dispose() => _folder.Dispose();
