@@ -1,4 +1,5 @@
 using Microsoft.Data.Sqlite;
+using SQLitePCL;
 
 namespace RaftAkka.Views.Files;
 
@@ -22,6 +23,19 @@ internal sealed class OrphanRows(SqliteConnection connection)
 
     /// <summary>SQLite forgets the deferred violations, so the transaction can commit with them.</summary>
     public static void Forgive(SqliteConnection writer) => writer.Run("PRAGMA defer_foreign_keys = OFF");
+
+    /// <summary>Whether a foreign key may have caused an error.</summary>
+    public bool IsViolation(Exception error) =>
+        (error.GetBaseException() as SqliteException)?.SqliteExtendedErrorCode switch
+        {
+            raw.SQLITE_CONSTRAINT_FOREIGNKEY => true,
+
+            // A key with RESTRICT fails with the same code as a trigger of the handler.
+            raw.SQLITE_CONSTRAINT_TRIGGER => connection.Run(
+                "SELECT 1 FROM sqlite_master t JOIN pragma_foreign_key_list(t.name) k "
+                + "WHERE t.type = 'table' AND 'RESTRICT' IN (k.on_delete, k.on_update)") is not null,
+            _ => false,
+        };
 
     public void Allow()
     {

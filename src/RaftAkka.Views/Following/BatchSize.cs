@@ -36,5 +36,8 @@ internal sealed class BatchSize(HandlerLimits limits)
         if (time < TimeLimit / 4) _events = Math.Min(2 * _events, EventsMax);
     }
 
+    /// <summary>No event has failed, so the next calls keep their size.</summary>
+    public void OnOutOfOrder(PendingEvent last) => _singlyThrough = last.Offset;
+
     public void OnFailed(PendingEvent last) => (_singlyThrough, _events) = (last.Offset, 2);
 }

@@ -1,6 +1,4 @@
-using Microsoft.Data.Sqlite;
 using RaftAkka.Persistence.Formats;
-using SQLitePCL;
 
 namespace RaftAkka.Views.Following;
 
@@ -10,11 +8,6 @@ namespace RaftAkka.Views.Following;
 /// </summary>
 internal static class MissingParents
 {
-    // A key with ON DELETE RESTRICT fails with the code of a trigger.
-    public static bool IsViolation(Exception error) =>
-        error.GetBaseException() is SqliteException { SqliteErrorCode: raw.SQLITE_CONSTRAINT } refusal
-        && refusal.Message.Contains("FOREIGN KEY constraint failed", StringComparison.Ordinal);
-
     /// <summary>Whether the view may lack events that the journal once had.</summary>
     public static async Task<bool> AreExpectedAsync(ViewPlan plan, CancellationToken stop)
     {

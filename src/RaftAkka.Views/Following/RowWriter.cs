@@ -66,8 +66,7 @@ internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(pl
         {
             List<EventEnvelope> envelopes = [.. events.SelectMany(EnvelopesOf)];
             if (envelopes.Count > 0)
-                await ChangeAsync(() => calls.HandleBatchAsync!(envelopes, rows, token), token)
-                    .ConfigureAwait(false);
+                await ChangeAsync(() => HandleTogetherAsync(envelopes, token), token).ConfigureAwait(false);
         }
         else if (!EraseNotices.IsNotice(pending.Record.Span))
         {
@@ -88,6 +87,15 @@ internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(pl
 
     private IEnumerable<EventEnvelope> EnvelopesOf(PendingEvent pending) =>
         PartsOf(pending).Where(envelope => plan.Types.Includes(envelope.Event));
+
+    private async Task HandleTogetherAsync(List<EventEnvelope> envelopes, CancellationToken token)
+    {
+        var (rows, calls) = (_parts!.Rows, _parts.Calls);
+        using var order = new ParentOrder(rows);
+        using var events = new TimeKinds(envelopes, rows);
+        await calls.HandleBatchAsync!(events, rows, token).ConfigureAwait(false);
+        order.Require();
+    }
 
     private async Task ChangeAsync(Func<Task> change, CancellationToken token)
     {

@@ -20,6 +20,7 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
     private readonly EventAttempts _attempts = new(plan);
     private readonly BatchSize _size = new(plan.Limits);
     private RowWriter? _writer;
+    private bool _hasWarnedOfOrder;
 
     // The event that has failed or run long, until the file is past it.
     private long? _stuckAt;
@@ -116,21 +117,40 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
         }
 
         call.Close();
-        var outcome = call.Failure is { Error: var error }
+        if (call.Failure?.Error is BatchOrderException disorder) OnOutOfOrder(events, disorder);
+        else OnBatchFailed(events, call.Failure?.Error);
+        await RetireAsync().ConfigureAwait(false);
+        return 0;
+    }
+
+    // A handler may do that within each event, where it is no mistake. So one warning is enough.
+    private void OnOutOfOrder(ArraySegment<PendingEvent> events, BatchOrderException disorder)
+    {
+        _size.OnOutOfOrder(events[^1]);
+        if (_hasWarnedOfOrder) return;
+
+        _hasWarnedOfOrder = true;
+        plan.Log.Warning(
+            "The view {0} repeats the batch from offset {1} to {2} one event at a time, because {3}. It does "
+            + "so with each such batch, which slows a build down.",
+            plan.Name, events[0].Offset, events[^1].Offset, disorder.Message);
+    }
+
+    private void OnBatchFailed(ArraySegment<PendingEvent> events, Exception? error)
+    {
+        var outcome = error is not null
             ? $"has failed: {ProjectionText.Of(CauseOf(error)).TrimEnd('.')}"
             : $"has not ended within {_size.TimeLimit:c}";
         plan.Log.Warning(
             "The view {0} handles the events from offset {1} to {2} one at a time, because their batch {3}.",
             plan.Name, events[0].Offset, events[^1].Offset, outcome);
         _size.OnFailed(events[^1]);
-        await RetireAsync().ConfigureAwait(false);
-        return 0;
     }
 
     // A built file does not take orphans itself, so that its rows stay those of a new build.
     private async Task<bool> PassesAsync(EventFailure failure, CancellationToken stop)
     {
-        if (file.Orphans.AreAllowed || !MissingParents.IsViolation(failure.Error)
+        if (file.Orphans.AreAllowed || !file.Orphans.IsViolation(failure.Error)
             || !await MissingParents.AreExpectedAsync(plan, stop).ConfigureAwait(false))
             return false;
 

@@ -36,4 +36,25 @@ public sealed class OrphanRowsTests
         Assert.Equal("2,3", file.Run("SELECT group_concat(Id) FROM Staff WHERE Boss = 2"));
         Assert.Null(file.Run("SELECT name FROM sqlite_master WHERE name GLOB '__RaftAkka*'"));
     }
+
+    [Theory]
+    [InlineData("", "INSERT INTO Staff VALUES (2)", true), InlineData("", "DELETE FROM Shops", true)]
+    [InlineData("ON DELETE RESTRICT", "DELETE FROM Shops", true)]
+    [InlineData("", "INSERT INTO Shops VALUES (1)", false)]
+    [InlineData("", "UPDATE Staff SET Shop = 1", false)]
+    public void The_code_of_an_error_tells_a_foreign_key(string rule, string sql, bool isViolation)
+    {
+        using var file = new SqliteConnection("Data Source=:memory:");
+        file.Open();
+        file.Run($"""
+            CREATE TABLE Shops (Id PRIMARY KEY); CREATE TABLE Staff (Shop REFERENCES Shops {rule});
+            CREATE TRIGGER Own AFTER UPDATE ON Staff
+                BEGIN SELECT RAISE(ABORT, 'FOREIGN KEY constraint failed'); END;
+            INSERT INTO Shops VALUES (1); INSERT INTO Staff VALUES (1)
+            """);
+
+        var error = Assert.Throws<SqliteException>(() => file.Run(sql));
+
+        Assert.Equal(isViolation, new OrphanRows(file).IsViolation(error));
+    }
 }
