@@ -63,6 +63,7 @@ public sealed class RaftViews : IExtension
         List<string> mistakes = [.. Mistakes(name, directory, options), .. contexts.Mistakes()];
         SettingRules.Require($"The view '{MessageText.Line(name)}'", mistakes);
         contexts.CompleteModel();
+        var culture = contexts.ChooseCulture();
 
         var plugin = options.JournalPluginId;
         var connection = JournalConnection.Of(_system, plugin);
@@ -83,7 +84,8 @@ public sealed class RaftViews : IExtension
             AcceptsGaps = options.AcceptsGaps,
             Folder = Path.GetFullPath(folder),
             Disk = new ViewDisk(Path.GetFullPath(folder), () => connection.Server),
-            Layout = contexts.LayoutOf(options),
+            Layout = contexts.LayoutOf(options, culture),
+            Culture = culture,
             Journal = () => connection.Client,
             CopyIdNow = stored => CopyOwner.IdFor(stored, connection.Server),
             Contexts = contexts.NewWriter,
@@ -97,7 +99,7 @@ public sealed class RaftViews : IExtension
         view.Start(_system);
         var timeout = options.QueryTimeout;
         return contexts.ForQueries(
-            new QuerySource(name, (stale, mode) => view.WaitAsync(stale, timeout, mode)), view.Gate);
+            new QuerySource(name, culture, (stale, mode) => view.WaitAsync(stale, timeout, mode)), view.Gate);
     }
 
     /// <summary>Waits until this copy's file has all events that the journal has now.</summary>

@@ -40,9 +40,13 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
     }
 
     /// <summary>Call it after <see cref="Mistakes"/> has found none.</summary>
-    public FileLayout LayoutOf(ViewOptions options) => _model!.LayoutWith(
+    public ViewCulture ChooseCulture() => new(_model!.HasOwnConverters);
+
+    /// <inheritdoc cref="ChooseCulture"/>
+    public FileLayout LayoutOf(ViewOptions options, ViewCulture culture) => _model!.LayoutWith(
     [
         $"{FileFormat} {options.Version} {options.AcceptsGaps}",
+        culture.Description,
         Convert.ToHexString(options.Selection.Encode()),
         .. options.EventTypes.Select(type => $"{type}").Distinct().Order(StringComparer.Ordinal),
         .. options.EventManifests.Select(name => $"manifest {name}").Distinct().Order(StringComparer.Ordinal),

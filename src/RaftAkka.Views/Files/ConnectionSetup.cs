@@ -17,6 +17,8 @@ namespace RaftAkka.Views.Files;
 internal sealed class ConnectionSetup(Func<DbContext, string?, SqliteConnection> create)
     : DbConnectionInterceptor
 {
+    public const string DecimalCollation = "EF_DECIMAL";
+
     public override InterceptionResult<DbConnection> ConnectionCreating(
         ConnectionCreatingEventData eventData, InterceptionResult<DbConnection> result)
     {
@@ -24,7 +26,7 @@ internal sealed class ConnectionSetup(Func<DbContext, string?, SqliteConnection>
         AddProviderFunctions(connection, eventData.Context!);
 
         // EF Core's own two follow the thread's culture.
-        connection.CreateCollation("EF_DECIMAL", CompareDecimals);
+        connection.CreateCollation(DecimalCollation, CompareDecimals);
         connection.CreateFunction<string?, string?, bool?>("regexp", IsMatch, isDeterministic: true);
         return InterceptionResult<DbConnection>.SuppressWithResult(connection);
     }

@@ -1,6 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
-
 namespace RaftAkka.Views.Files;
 
 /// <summary>One index of a model, or of a file.</summary>
@@ -25,21 +22,6 @@ internal sealed record ViewIndex
 }
 
 /// <summary>What one release needs of a view's file.</summary>
-/// <param name="Fingerprint">Stands for all that decides the rows, apart from events and indexes.</param>
+/// <param name="Fingerprint">Stands for all that decides the rows, apart from the events.</param>
 /// <param name="Indexes">The indexes of its model.</param>
-internal sealed record FileLayout(string Fingerprint, IReadOnlyList<ViewIndex> Indexes)
-{
-    /// <summary>
-    /// Begins the names of the files that this release creates. If the former rows violate a new unique
-    /// index, the new file thus gets another name, and the former one stays for a rollback.
-    /// </summary>
-    public string FileStem
-    {
-        get
-        {
-            var constraints = Indexes.Select(index => index.Constraint).Order(StringComparer.Ordinal);
-            var hash = SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(constraints)));
-            return Fingerprint + Convert.ToHexStringLower(hash, 0, 4);
-        }
-    }
-}
+internal sealed record FileLayout(string Fingerprint, IReadOnlyList<ViewIndex> Indexes);

@@ -31,19 +31,14 @@ internal sealed class IndexChange
     /// <summary>The names of the indexes that are created, changed or dropped.</summary>
     public IReadOnlyList<string> Names => [.. _added.Concat(_dropped).Select(index => index.Name).Distinct()];
 
-    /// <returns>Why the file's rows do not suit the indexes; null if it has them now.</returns>
+    /// <returns>Why the file cannot get the indexes; null if it has them now.</returns>
     public string? Apply(CancellationToken stop)
     {
-        // A handler may have relied on it to ignore or replace rows, which a new build would have.
-        var lifted = _dropped.Find(
-            old => old.Constraint is not null && !_wanted.Any(index => index.Constraint == old.Constraint));
-        if (lifted is not null) return $"its rows were written under the unique index {lifted.Name}";
-
         raw.sqlite3_progress_handler(
             _connection.Handle, StepsPerLook, _ => stop.IsCancellationRequested ? 1 : 0, null);
         try
         {
-            // If the rows violate a unique index, the file stays as the former release needs it.
+            // A unique index can only have got another name, and the file is never without it.
             Replace(_dropped, _added.FindAll(index => index.Constraint is not null));
             foreach (var index in _added.Where(index => index.Constraint is null)) Replace([], [index]);
             return null;

@@ -123,7 +123,7 @@ internal sealed class ViewFile : IDisposable
     }
 
     /// <summary>Gives the file a model's indexes. It announces the names of those that change.</summary>
-    /// <returns>Why the rows do not suit them; null if the file has them now.</returns>
+    /// <returns>Why it cannot get them; null if the file has them now.</returns>
     /// <exception cref="IOException">They would take the disk's reserve.</exception>
     public string? ChangeIndexes(
         IReadOnlyList<ViewIndex> indexes, ViewDisk disk, Action<string> announce, CancellationToken stop)

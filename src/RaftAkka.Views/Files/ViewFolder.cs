@@ -78,24 +78,16 @@ internal sealed class ViewFolder : IDisposable
     public void RecordPurge(long through) =>
         File.WriteAllText(Path.Combine(FullPath, PurgeName), $"{through}");
 
-    /// <summary>The files with a layout's fingerprint, beginning with the one that has its stem.</summary>
-    public IReadOnlyList<string> FindFiles(FileLayout layout) =>
-    [
-        .. Directory.GetFiles(FullPath, $"{layout.FileStem}-*.db")
-            .Union(Directory.GetFiles(FullPath, $"{layout.Fingerprint}*-*.db")),
-    ];
+    public string[] FindFiles(FileLayout layout) =>
+        Directory.GetFiles(FullPath, $"{layout.Fingerprint}-*.db");
 
     public string NewFile(FileLayout layout) =>
-        Path.Combine(FullPath, $"{layout.FileStem}-{RandomName()}.db");
+        Path.Combine(FullPath, $"{layout.Fingerprint}-{RandomName()}.db");
 
     /// <summary>Deletes the files of one release, with SQLite's files beside them.</summary>
-    public void Delete(FileLayout layout) => Delete($"{layout.FileStem}-*.db");
-
-    /// <summary>Deletes a file of this folder, with SQLite's files beside it.</summary>
-    /// <param name="path">Its path, or a pattern for its name.</param>
-    public void Delete(string path)
+    public void Delete(FileLayout layout)
     {
-        foreach (var file in Directory.GetFiles(FullPath, $"{Path.GetFileName(path)}*")) File.Delete(file);
+        foreach (var file in Directory.GetFiles(FullPath, $"{layout.Fingerprint}-*.db*")) File.Delete(file);
     }
 
     /// <summary>Deletes the files of all other builds and releases.</summary>

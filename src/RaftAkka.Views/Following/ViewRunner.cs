@@ -21,7 +21,6 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
     private readonly List<SharedFile> _dropped = [];
     private ViewFile? _file;
     private ViewFollower? _follower;
-    private string? _invalidPath;
     private bool _mayReuseFile = true;
     private bool _followsErase;
     private int _errors;
@@ -38,6 +37,7 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
     /// <summary>Ends without an exception, when the token is canceled and the folder is free.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
+        plan.Culture.Enter();
         var reporting = _reporter.RunAsync(stop);
         await KeepFileAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _allowsDeletes.TrySetCanceled(stop);
@@ -174,9 +174,6 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
     {
         _mayReuseFile = false;
         folder.Delete(plan.Layout);
-
-        // A file that has got a unique index still has the name of the release that created it.
-        if (_invalidPath is not null) folder.Delete(_invalidPath);
         progress.OnAsking();
         var hold = await ViewRegistration.RegisterAsync(plan, stop).ConfigureAwait(false);
         progress.OnAnswer(lastOffset: 0);
@@ -206,7 +203,6 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         plan.Log.Warning(
             "The view {0} drops its file, and builds another: {1}.",
             plan.Name, ProjectionText.Line(fault, bytesMax: 800).TrimEnd('.'));
-        _invalidPath = _file?.Path ?? _invalidPath;
         DropFile();
         progress.Restart(offset: 0);
         _follower = null;

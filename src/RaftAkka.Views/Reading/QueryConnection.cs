@@ -64,10 +64,18 @@ internal sealed class QueryConnection(QuerySource source, DbContext context, Fun
     public override SqliteTransaction BeginTransaction(IsolationLevel isolationLevel, bool deferred) =>
         BeginAsync(isolationLevel, deferred, WaitMode.Blocking).GetAwaiter().GetResult();
 
+    // The other overload calls this one. Decimals ignore the culture, and need not pay for a change of it.
+    public override void CreateCollation<T>(string name, T state, Func<T, string, string, int>? comparison)
+    {
+        var needsCulture = comparison is not null && name != ConnectionSetup.DecimalCollation;
+        base.CreateCollation(name, state, needsCulture ? source.Culture.Pin(comparison!) : comparison);
+    }
+
     public void OnOpeningByContext() => _contextOpens = true;
 
     public void OnCreatedByContext(QueryCommand command)
     {
+        command.StaysOnConnection = true;
         if (State == ConnectionState.Closed) _opener = command;
     }
 
@@ -101,6 +109,11 @@ internal sealed class QueryConnection(QuerySource source, DbContext context, Fun
         inner._outer = _outer ?? context;
         return inner.FindOtherForQuery() ?? other;
     }
+
+    /// <summary>The same for a plain command, as of Dapper.</summary>
+    /// <returns>Also null within a wrapper, which hides whether a command is EF Core's.</returns>
+    public IRelationalConnection? FindOtherForCommand() =>
+        IsReading && context.Database.GetDbConnection() == this ? FindOtherForQuery() : null;
 
     protected override async ValueTask<DbTransaction> BeginDbTransactionAsync(
         IsolationLevel isolationLevel, CancellationToken cancellationToken) =>

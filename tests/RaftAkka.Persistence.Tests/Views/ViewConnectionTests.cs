@@ -132,7 +132,45 @@ public sealed class ViewConnectionTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task A_handler_and_a_collation_do_not_get_the_culture_of_their_machine_or_request()
+    {
+        await using var copy = Copy();
+        copy.Handler.After = (_, rows) => rows.AddRangeAsync(new Sum { Id = $"{1.5}" }, new Sum { Id = "2" });
+        CultureInfo.CurrentCulture = WithComma();
+
+        await copy.Start<NumericLedger, Bookkeeper>().BookAsync("3", 1);
+
+        Assert.Equal("1.5=0 2=0 3=1", await copy.ShowAsync());
+        await using var ledger = copy.Open();
+        Assert.NotNull(await ledger.Sums.FindAsync("1.5"));
+        Assert.NotNull(await ledger.Sums.FindAsync("2"));
+    }
+
+    [Fact]
+    public async Task A_converter_reads_what_it_has_written_under_the_culture_of_each_start()
+    {
+        await using (var first = Copy().Start<ConvertingLedger, Bookkeeper>())
+        {
+            await first.BookAsync("a", 15);
+            await first.ShowAsync();
+        }
+
+        CultureInfo.CurrentCulture = WithComma();
+        await using var copy = Copy().Start<ConvertingLedger, Bookkeeper>();
+
+        await using var ledger = copy.Open();
+        Assert.Equal(15, (await ledger.Sums.SingleAsync()).Total);
+    }
+
     public void Dispose() => _folder.Dispose();
+
+    private static CultureInfo WithComma()
+    {
+        var culture = (CultureInfo)CultureInfo.InvariantCulture.Clone();
+        culture.NumberFormat = new() { NumberDecimalSeparator = ",", NumberGroupSeparator = "." };
+        return culture;
+    }
 
     private LedgerCopy Copy() => new(At(_folder["journal"]), _folder["views"]);
 
@@ -170,6 +208,25 @@ public sealed class ViewConnectionTests : IDisposable
 
         protected override void OnModelCreating(ModelBuilder modelBuilder) =>
             modelBuilder.Entity<Sum>().Property(sum => sum.Id).UseCollation("OURS");
+    }
+
+    internal sealed class NumericLedger : SumBook
+    {
+        public NumericLedger(DbContextOptions<NumericLedger> options)
+            : base(options) => ((SqliteConnection)Database.GetDbConnection())
+                .CreateCollation("NUMBERS", (left, right) => Parse(left).CompareTo(Parse(right)));
+
+        public static double Parse(string text) => double.Parse(text, CultureInfo.CurrentCulture);
+
+        protected override void OnModelCreating(ModelBuilder modelBuilder) =>
+            modelBuilder.Entity<Sum>().Property(sum => sum.Id).UseCollation("NUMBERS");
+    }
+
+    internal sealed class ConvertingLedger(DbContextOptions<ConvertingLedger> options) : SumBook(options)
+    {
+        protected override void OnModelCreating(ModelBuilder modelBuilder) =>
+            modelBuilder.Entity<Sum>().Property(sum => sum.Total)
+                .HasConversion(total => $"{total / 10.0}", text => (long)(NumericLedger.Parse(text) * 10));
     }
 
     private sealed class Functions : DbConnectionInterceptor

@@ -12,57 +12,29 @@ public sealed class ViewIndexTests : IDisposable
     private readonly TempFolder _folder = new();
 
     [Fact]
-    public async Task A_new_index_keeps_the_rows_and_a_violated_one_names_its_event_and_spares_the_file()
+    public async Task A_new_index_keeps_the_rows_but_a_unique_one_is_checked_against_all_events()
     {
         await using (var first = Copy().Start())
         {
             await first.BookAsync("a", 1);
-            await first.BookAsync("b", 2);
+            await first.BookAsync("b", 1, 1);
             await first.ShowAsync();
         }
 
-        await using (var unique = Copy().Start<UniqueLedger, Bookkeeper>())
+        await using (var indexed = Copy().Start<IndexedLedger, Bookkeeper>())
         {
-            Assert.Equal("a=1 b=2", await unique.ShowAsync());
-            Assert.Empty(unique.Handler.Seen);
-            Assert.Equal(["IX_Sums_Total"], IndexesOf(Assert.Single(unique.Files)));
+            Assert.Equal("a=1 b=2", await indexed.ShowAsync());
+            Assert.Empty(indexed.Handler.Seen);
+            Assert.Equal(["IX_Sums_Total"], IndexesOf(Assert.Single(indexed.Files)));
         }
 
-        // The handler may have relied on the unique index.
-        await using (var plain = Copy().Start<IndexedLedger, Bookkeeper>())
-        {
-            await plain.BookAsync("c", 2);
-            Assert.Equal("a=1 b=2 c=2", await plain.ShowAsync());
-            Assert.Equal(3, plain.Handler.Seen.Count);
-        }
-
+        // The present totals differ, but they were equal for one event.
         await using (var violated = Copy().Start<UniqueLedger, Bookkeeper>())
-            await violated.FailsWithAsync("event 1 of \"c\" at offset 3: SqliteException");
+            await violated.FailsWithAsync("event 1 of \"b\" at offset 2: SqliteException");
 
         await using var rolledBack = Copy().Start();
-        Assert.Equal("a=1 b=2 c=2", await rolledBack.ShowAsync());
+        Assert.Equal("a=1 b=2", await rolledBack.ShowAsync());
         Assert.Empty(rolledBack.Handler.Seen);
-    }
-
-    [Fact]
-    public async Task An_invalid_file_frees_its_space_before_the_build_also_after_a_new_unique_index()
-    {
-        await using (var first = Copy().Start())
-        {
-            await first.BookAsync("a", 1);
-            await first.BookAsync("b", 2);
-            await first.ShowAsync();
-        }
-
-        await using var unique = Copy().Start<UniqueLedger, Bookkeeper>();
-        await unique.ShowAsync();
-        var former = Assert.Single(unique.Files);
-        unique.Handler.After = (_, _) => throw new FormatException("the build does not end");
-
-        await unique.Journal.EraseAsync("a");
-
-        await unique.FailsWithAsync("the build does not end");
-        Assert.NotEqual(former, Assert.Single(unique.Files));
     }
 
     [Fact]

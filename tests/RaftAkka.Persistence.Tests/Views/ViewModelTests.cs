@@ -20,13 +20,14 @@ public sealed class ViewModelTests
     public static string FingerprintOfAllFeatures() => FingerprintOf(Depot.With([.. Depot.Features.Keys]));
 
     [Fact]
-    public void Each_feature_changes_the_fingerprint_but_no_index_does()
+    public void Each_feature_changes_the_fingerprint_but_an_index_only_if_it_is_unique()
     {
         var plain = FingerprintOf(Depot.With());
 
-        Assert.DoesNotContain(Depot.RowFeatures.Keys, feature => FingerprintOf(Depot.With(feature)) == plain);
-        Assert.Equal(
-            plain, FingerprintOf(Depot.With([.. Depot.IndexFeatures.Keys, .. Depot.UniqueFeatures.Keys])));
+        Assert.DoesNotContain(
+            Depot.Features.Keys.Except(Depot.IndexFeatures.Keys),
+            feature => FingerprintOf(Depot.With(feature)) == plain);
+        Assert.Equal(plain, FingerprintOf(Depot.With([.. Depot.IndexFeatures.Keys])));
     }
 
     [Fact]
@@ -80,6 +81,7 @@ public sealed class ViewModelTests
     [InlineData("hex(randomblob(4))", true), InlineData("own(time())", true)]
     [InlineData("datetime('2020-01-01')", false), InlineData("unixepoch('2020-01-01')", false)]
     [InlineData("'random'", false), InlineData("'now'", false), InlineData("own(1)", false)]
+    [InlineData("Own (b(RANDOM()))", true), InlineData("CAST(1 AS TEXT)", false), InlineData("1 +", false)]
     public void SQLite_tells_which_default_has_a_clock_or_chance(string sql, bool varies) =>
         Assert.Equal(varies, SqlDefaults.Varies(sql));
 

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using RaftAkka.Testing;
@@ -89,6 +90,29 @@ public sealed class ViewQueryTests : IAsyncLifetime, IDisposable
             using (ledger.AllowStaleReads()) Assert.Equal(total++, ledger.Sums.Sum(sum => sum.Total));
             release.SetResult();
         }
+    }
+
+    [Fact]
+    public async Task A_plain_command_beside_an_open_reader_sees_later_writes()
+    {
+        await _copy.Start().BookAsync("a", 1);
+        await _copy.BookAsync("b", 1);
+        await using var ledger = _copy.Open();
+        await ledger.Database.OpenConnectionAsync();
+        var connection = (SqliteConnection)ledger.Database.GetDbConnection();
+        await using var outer = connection.CreateCommand();
+        outer.CommandText = "SELECT Total FROM Sums";
+        await using var inner = connection.CreateCommand();
+        inner.CommandText = $"{Total} WHERE Id = @id";
+        inner.Parameters.AddWithValue("@id", "a");
+        await using var reader = await outer.ExecuteReaderAsync();
+
+        Assert.Equal(2L, await BookAndAsync(inner.ExecuteScalarAsync));
+        Assert.Equal(3L, await BookAndAsync(() => Task.FromResult(inner.ExecuteScalar())));
+
+        Assert.Equal([1, 1], reader.Cast<DbDataRecord>().Select(row => row.GetInt64(0)));
+        await reader.CloseAsync();
+        Assert.Equal(4L, await BookAndAsync(inner.ExecuteScalarAsync));
     }
 
     [Fact]
