@@ -21,6 +21,9 @@ internal readonly record struct EntityRecipient(string ShardType, string EntityI
                 yield return new(PluralOf(persistenceId[..at]), persistenceId[(at + 1)..]);
     }
 
+    /// <summary>Whether a persistence id may be this entity's under any naming, as <c>Order|42</c>.</summary>
+    public bool MayHave(string persistenceId) => persistenceId.Contains(EntityId, StringComparison.Ordinal);
+
     public override string ToString() => $"{ShardType}/{EntityId}";
 
     private static string PluralOf(string noun) => noun switch

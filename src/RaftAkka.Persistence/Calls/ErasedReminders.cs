@@ -15,15 +15,21 @@ internal sealed class ErasedReminders(JournalClient client, byte[] id)
     // So many fit a command, even with the longest names.
     private const int CancelsMax = 500;
 
+    private readonly string _text = Encoding.UTF8.GetString(id);
+
     public async Task CancelAsync(CancellationToken token)
     {
-        var text = Encoding.UTF8.GetString(id);
-        await CancelAsync(text, otherOwners: [], token).ConfigureAwait(false);
-        foreach (var entity in EntityRecipient.Of(text))
+        // Otherwise the recipient may only share its name with a mistyped id.
+        if (await ListAsync(_text, token).AnyAsync(token).ConfigureAwait(false)
+            && await HasStoredAsync(id, token).ConfigureAwait(false))
+            await CancelAsync(_text, token).ConfigureAwait(false);
+
+        foreach (var entity in EntityRecipient.Of(_text))
         {
             try
             {
-                await CancelAsync(entity.ToString(), entity.LiteralIds, token).ConfigureAwait(false);
+                if (await HasRemindersOfIdAsync(entity, token).ConfigureAwait(false))
+                    await CancelAsync(entity.ToString(), token).ConfigureAwait(false);
             }
             catch (NotPermittedException)
             {
@@ -32,24 +38,36 @@ internal sealed class ErasedReminders(JournalClient client, byte[] id)
         }
     }
 
-    private async Task CancelAsync(string recipient, string[] otherOwners, CancellationToken token)
+    // A canceled reminder cannot be brought back, so any sign that the entity has another id spares them all.
+    private async Task<bool> HasRemindersOfIdAsync(EntityRecipient entity, CancellationToken token)
     {
-        if (Encoding.UTF8.GetByteCount(recipient) > JournalLimits.ReminderNameBytesMax) return;
-
-        var prefix = new StoredReminder(recipient, Key: "").Name();
-        var pending = client.ListRemindersAsync(prefix, long.MaxValue, token);
-        await foreach (var some in pending.Chunk(CancelsMax).ConfigureAwait(false))
+        var hasAny = false;
+        await foreach (var reminder in ListAsync(entity.ToString(), token).ConfigureAwait(false))
         {
-            // Otherwise the recipient may only share its name with a mistyped id.
-            if (!await HasStoredAsync(id, token).ConfigureAwait(false)) return;
-            if (await HasAnyStoredAsync(otherOwners, token).ConfigureAwait(false)) return;
+            if (reminder.Writer is { } writer && writer != _text && entity.MayHave(writer)) return false;
 
+            hasAny = true;
+        }
+
+        return hasAny && await HasStoredAsync(id, token).ConfigureAwait(false)
+            && !await HasAnyStoredAsync(entity.LiteralIds, token).ConfigureAwait(false);
+    }
+
+    private async Task CancelAsync(string recipient, CancellationToken token)
+    {
+        await foreach (var some in ListAsync(recipient, token).Chunk(CancelsMax).ConfigureAwait(false))
+        {
             var cancels =
                 some.Select(one => new ReminderEdit(ReminderAction.Cancel, new(one.Recipient, one.Key)));
             var command = new ChangeReminders(ReminderEdit.Encode(cancels));
             await client.ExecuteAsync(command, token).ConfigureAwait(false);
         }
     }
+
+    private IAsyncEnumerable<StoredReminder> ListAsync(string recipient, CancellationToken token) =>
+        Encoding.UTF8.GetByteCount(recipient) > JournalLimits.ReminderNameBytesMax
+            ? AsyncEnumerable.Empty<StoredReminder>()
+            : client.ListRemindersAsync(new StoredReminder(recipient, Key: "").Name(), long.MaxValue, token);
 
     private async Task<bool> HasAnyStoredAsync(string[] ids, CancellationToken token)
     {

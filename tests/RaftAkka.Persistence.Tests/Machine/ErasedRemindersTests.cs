@@ -61,6 +61,37 @@ public sealed class ErasedRemindersTests : IDisposable
         Assert.Equal(["orders/42"], await RecipientsAsync());
     }
 
+    // The entity has got a new persistence id, and its earlier one is erased.
+    [Theory]
+    [InlineData("order-v2-42", 2)]
+    [InlineData("order-42-v2", 2)]
+    [InlineData("Order|42", 2)]
+    [InlineData("42", 2)]
+    [InlineData("customer-ann", 0)]
+    public async Task They_all_stay_if_another_id_that_may_be_the_entitys_has_scheduled_one(
+        string writer, int left)
+    {
+        Store("order-42", "orders/42");
+        var deadline = Due("orders/42", "own", DateTimeOffset.UnixEpoch);
+        _journal.Apply(With(WriteOf(writer, 0, (1, 1, [])), deadline));
+
+        await _journal.Client.EraseAsync(Name("order-42"), default);
+
+        Assert.Equal(left, (await RecipientsAsync()).Count);
+    }
+
+    [Fact]
+    public async Task They_all_go_if_the_id_has_scheduled_one_itself()
+    {
+        Store("order-42", "orders/42");
+        var deadline = Due("orders/42", "own", DateTimeOffset.UnixEpoch);
+        _journal.Apply(With(WriteOf("order-42", 1, (2, 1, [])), deadline));
+
+        await _journal.Client.EraseAsync(Name("order-42"), default);
+
+        Assert.Empty(await RecipientsAsync());
+    }
+
     [Fact]
     public async Task They_stay_if_the_id_has_never_existed()
     {
