@@ -33,6 +33,20 @@ public sealed class EraseTests : IDisposable
         Assert.Null(await _journal.Client.EraseAsync(Name("a"), default));
     }
 
+    // A snapshot with a number, but without events, belongs to an actor of another journal.
+    [Theory]
+    [InlineData(0, true), InlineData(7, false)]
+    public async Task An_id_without_events_leaves_a_mark_unless_another_journal_counts(
+        long number, bool hasMark)
+    {
+        _journal.Apply(new StoreSnapshot(Name("a"), number, 0, default));
+
+        Assert.True((await _journal.Client.EraseAsync(Name("a"), default))!.HasRemovedId);
+
+        Assert.Equal(hasMark, (await _journal.Client.GapsAsync(default, Name("a"))).ErasedAt > 0);
+        Assert.IsType<Done>(_journal.Apply(new StoreSnapshot(Name("a"), number, 0, default)));
+    }
+
     [Fact]
     public async Task An_interrupted_erase_hides_the_whole_id_and_later_steps_spare_its_successor()
     {
