@@ -1,3 +1,4 @@
+using System.Runtime.Serialization;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
@@ -5,6 +6,7 @@ using System.Text.Json.Serialization;
 using System.Text.Unicode;
 using Akka.Actor;
 using Akka.Serialization;
+using RaftAkka.Typed;
 
 namespace RaftAkka.TestKit;
 
@@ -15,6 +17,9 @@ namespace RaftAkka.TestKit;
 internal sealed record SampleFile(int Serializer, string Manifest, string? Text = null, byte[]? Bytes = null)
 {
     private const string Extension = ".json";
+
+    // The test of a plain state machine lacks that assembly.
+    private const string MenderClass = "RaftAkka.Persistence.Calls.SampleMender, RaftAkka.Persistence";
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerOptions.Strict)
     {
@@ -62,11 +67,28 @@ internal sealed record SampleFile(int Serializer, string Manifest, string? Text 
         ?? throw new JsonException("It holds null.");
 
     public object? Read(ExtendedActorSystem system) =>
-        system.Serialization.Deserialize(Bytes ?? Encoding.UTF8.GetBytes(Text ?? ""), Serializer, Manifest);
+        system.Serialization.Deserialize(Content(), Serializer, Manifest);
+
+    /// <summary>Reads the file as the journal reads an event.</summary>
+    /// <returns>Null if the system's event mender returns no event.</returns>
+    public object? ReadOrMend(string name, ExtendedActorSystem system)
+    {
+        try
+        {
+            return Read(system) ?? throw new SerializationException("The serializer returns null.");
+        }
+        catch (Exception e) when (e is not OutOfMemoryException && Type.GetType(MenderClass) is { } type)
+        {
+            var mender = (ISampleMender)Activator.CreateInstance(type)!;
+            return mender.Mend(system, name, Serializer, Manifest, Content(), e);
+        }
+    }
 
     public void Save(string path)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         File.WriteAllText(path, JsonSerializer.Serialize(this, Json) + "\n");
     }
+
+    private byte[] Content() => Bytes ?? Encoding.UTF8.GetBytes(Text ?? "");
 }

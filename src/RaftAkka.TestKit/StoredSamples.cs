@@ -47,7 +47,10 @@ public sealed class StoredSamples
     /// Reads each file, and compares all fields with those of its value. For a new sample it writes the file,
     /// and fails this once, so that a build does not pass with a file that was never committed.
     /// </summary>
-    /// <param name="system">An actor system with the application's serializers.</param>
+    /// <param name="system">
+    /// An actor system with the application's serializers and its event mender. The mender gets an unreadable
+    /// file as event 1 of an id with the sample's name. A file for which it returns null needs no value.
+    /// </param>
     /// <param name="storedTypes">
     /// The types of events, snapshots and reminders. Each of their classes needs a sample. Subtypes are
     /// found in the assemblies of these types and of the samples.
@@ -66,9 +69,11 @@ public sealed class StoredSamples
         List<string> problems =
         [
             .. _values.Select(sample => ProblemOf(sample.Key, sample.Value, extended)).OfType<string>(),
-            .. SampleFile.NamesIn(_directory).Where(name => !_values.ContainsKey(name)).Select(name =>
-                $"{name}: the file has no value in the test. Add its value. Delete the file only if no "
-                + "journal or backup has such data."),
+            .. SampleFile.NamesIn(_directory)
+                .Where(name => !_values.ContainsKey(name) && !IsDropped(name, extended))
+                .Select(name =>
+                    $"{name}: the file has no value in the test. Add its value. Delete the file only if no "
+                    + "journal or backup has such data."),
             .. ClassesOf(storedTypes).Where(type => !HasSample(type)).Select(type =>
                 $"{type.Display()} has no sample. Add one, and run the test."),
         ];
@@ -93,7 +98,13 @@ public sealed class StoredSamples
         try
         {
             var file = isNew ? SampleFile.Of(value, system) : SampleFile.Load(path);
-            var read = file.Read(system);
+            var read = isNew ? file.Read(system) : file.ReadOrMend(name, system);
+            if (read is null && !isNew)
+            {
+                return $"{name}: the event mender returns no event for the file. If that is right, keep the "
+                    + "file, and remove its value from the test.";
+            }
+
             if (DifferenceOf(value, read, system) is { } member)
             {
                 return $"{name}: {member} does not read as it was written. Expected {value}, but read "
@@ -109,6 +120,18 @@ public sealed class StoredSamples
         {
             var failure = isNew ? "the value cannot be stored" : "the file cannot be read";
             return $"{name}: {failure}: {e.Message}";
+        }
+    }
+
+    private bool IsDropped(string name, ExtendedActorSystem system)
+    {
+        try
+        {
+            return SampleFile.Load(SampleFile.PathOf(_directory, name)).ReadOrMend(name, system) is null;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return false;
         }
     }
 
