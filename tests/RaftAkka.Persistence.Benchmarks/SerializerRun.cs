@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+using System.Text.Json.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
 using RaftAkka.Typed;
@@ -8,8 +10,9 @@ namespace RaftAkka.Persistence.Benchmarks;
 internal static class SerializerRun
 {
     private const int Items = 10_000;
+    private const int ThreadCpuClock = 3;
 
-    private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(150);
+    private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(50);
 
     private enum Stage { Open, Paid, Shipped }
 
@@ -24,7 +27,7 @@ internal static class SerializerRun
         using var json = (ExtendedActorSystem)ActorSystem.Create("json", quiet);
         List<(string Row, bool IsTyped, Action Work)> turns =
         [
-            .. from sample in Samples()
+            .. from sample in Samples().Concat(LongCollections())
                from isWrite in (bool[])[true, false]
                from system in (ExtendedActorSystem[])[typed, json]
                select (
@@ -50,9 +53,38 @@ internal static class SerializerRun
         yield return (
             "an event with seven members and a list",
             new Placed(Guid.NewGuid(), "Ann Smith", time, Stage.Paid, [.. lines[..3]], true, Note: null));
+        yield return ("an event with JSON callbacks", new Greeted { Name = "Ann Smith", Count = 3 });
         yield return ("a snapshot of 10,000 records", new Catalog(lines.ToDictionary(line => line.Item)));
         yield return ("a snapshot of 10,000 mutable objects", HallOf(hasCycles: false));
         yield return ("the same, each with a reference to its parent", HallOf(hasCycles: true));
+    }
+
+    private static IEnumerable<(string Name, object Value)> LongCollections()
+    {
+        var (random, start) = (new Random(1), new DateTime(2026, 1, 1, 12, 0, 0, DateTimeKind.Utc));
+
+        yield return ListOf("doubles with all digits", _ => random.NextDouble() * 100);
+        yield return ListOf("doubles with two decimals", at => at / 100.0);
+        yield return ListOf("doubles with exponents", _ => random.NextDouble() / 1e12);
+        yield return ListOf("longs", _ => random.NextInt64());
+        yield return ListOf("shorts", at => (short)at);
+        yield return ListOf("decimals", at => at / 100m);
+        yield return ListOf("booleans", at => at % 3 == 0);
+        yield return ListOf("enums", at => (Stage)(at % 3));
+        yield return ListOf("ids", _ => Guid.NewGuid());
+        yield return ListOf("times", at => start.AddSeconds(at));
+        yield return ListOf("times with offsets", at => new DateTimeOffset(start.AddSeconds(at)));
+        yield return ListOf("texts", at => $"guest-{at}");
+        yield return ListOf("objects with JSON callbacks", at => new Greeted { Name = $"guest-{at}" });
+        yield return DictionaryOf("texts", at => $"guest-{at}");
+        yield return DictionaryOf<object>("texts and numbers as objects", at => at % 2 == 0 ? $"a{at}" : at);
+
+        static (string, object) ListOf<T>(string name, Func<int, T> item) =>
+            ($"a list of 10,000 {name}", new Box<List<T>>([.. Enumerable.Range(0, Items).Select(item)]));
+
+        static (string, object) DictionaryOf<T>(string name, Func<int, T> item) => (
+            $"a dictionary of 10,000 {name}",
+            new Box<Dictionary<string, T>>(Enumerable.Range(0, Items).ToDictionary(at => $"key-{at}", item)));
     }
 
     private static Hall HallOf(bool hasCycles)
@@ -79,14 +111,26 @@ internal static class SerializerRun
             (Serialization.ManifestFor(serializer, value), serialization.Serialize(value));
     }
 
-    // The time of the whole process includes the garbage collector's.
     private static double MicrosecondsOf(Action work)
     {
-        var (start, count) = (Environment.CpuUsage.TotalTime, 0L);
-        for (var batch = 1; Environment.CpuUsage.TotalTime - start < Turn; batch += 1 + (batch / 2))
+        var (start, count) = (ThreadTime(), 0L);
+        for (var batch = 1; ThreadTime() - start < Turn; batch += 1 + (batch / 2))
             for (var at = 0; at < batch; at++, count++) work();
-        return (Environment.CpuUsage.TotalTime - start).TotalMicroseconds / count;
+        return (ThreadTime() - start).TotalMicroseconds / count;
     }
+
+    // It includes the garbage collections that this thread causes, but not the compiler or other processes.
+    private static TimeSpan ThreadTime() => GetClockTime(ThreadCpuClock, out var time) == 0
+        ? TimeSpan.FromSeconds(time.Seconds, microseconds: time.Nanoseconds / 1000)
+        : throw new PlatformNotSupportedException("This benchmark needs the thread clock of Linux.");
+
+    [DllImport("libc", EntryPoint = "clock_gettime")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int GetClockTime(int clock, out ClockTime time);
+
+    private readonly record struct ClockTime(long Seconds, long Nanoseconds);
+
+    private sealed record Box<T>(T Value);
 
     private sealed record Deposited(int Amount);
 
@@ -99,6 +143,15 @@ internal static class SerializerRun
         string? Note);
 
     private sealed record Catalog(Dictionary<string, Line> Lines);
+
+    private sealed class Greeted : IJsonOnDeserialized
+    {
+        public string Name { get; set; } = "";
+
+        public int Count { get; set; }
+
+        public void OnDeserialized() => ArgumentException.ThrowIfNullOrEmpty(Name);
+    }
 
     private sealed class Hall
     {

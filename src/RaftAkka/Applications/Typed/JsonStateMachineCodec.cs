@@ -141,8 +141,11 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
             var json = _plain.Write(value, type, role, strictness);
             if (json.Length > checkedMax) return (json, true);
 
+            // No release reads a message with System.Text.Json alone.
+            if (role == ValueRole.Message) return (json, IsSame(ReadBack(json)));
+
             var copy = _plain.ReadAsReleased(json, type, role);
-            if (IsSame(copy) && IsSame(StoredValue.Of(json, role).ReadBack(shape, type, role))) return (json, true);
+            if (IsSame(copy) && IsSame(ReadBack(json))) return (json, true);
 
             return role != ValueRole.State || ValueDiff.AreSame(value, copy, shape) ? (json, false) : default;
         }
@@ -150,6 +153,9 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
         {
             return default;   // Plain JSON cannot hold the value. If its fields cannot, that error says why.
         }
+
+        object? ReadBack(ReadOnlySequence<byte> json) =>
+            StoredValue.Of(json, role).ReadBack(shape, type, role);
 
         bool IsSame(object? read) => new ValueDiff(role, isPlain: true).Find(value, read, shape) is null;
     }

@@ -22,12 +22,17 @@ internal sealed class TextConverter<T>(Func<T, string> format, Func<string, T> p
 /// <summary>
 /// Stores a member of type <c>object</c>, such as the message in an envelope, as a typed value of its own:
 /// <c>{"$type":manifest,"$value":text}</c>. The value is in a string, because it may not be JSON.
+/// A number, text or time is <c>{"$type":manifest,"$text":text}</c> instead, which costs a tenth of that.
 /// </summary>
 internal sealed class ObjectConverter(TypedValueSerializer serializer)
     : JsonConverter<object>, IExactConverter
 {
     // Each level tries several formats before it gives up, so a cycle must end early.
     private const int DepthMax = 4;
+
+    private static readonly JsonEncodedText TypeName = JsonEncodedText.Encode(FieldFormat.Type);
+    private static readonly JsonEncodedText ValueName = JsonEncodedText.Encode(FieldFormat.Value);
+    private static readonly JsonEncodedText TextName = JsonEncodedText.Encode("$text");
 
     [ThreadStatic]
     private static int _depth;
@@ -41,22 +46,34 @@ internal sealed class ObjectConverter(TypedValueSerializer serializer)
 
     public override object Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
-        var (manifest, text) = (TextOf(ref reader, FieldFormat.Type), TextOf(ref reader, FieldFormat.Value));
         reader.Read();
-        return serializer.FromBinary(Encoding.UTF8.GetBytes(text), manifest);
+        var manifest = TextOf(ref reader, TypeName);
+        reader.Read();
+        var value = IsAt(in reader, TextName)
+            ? ReadScalar(ref reader, manifest)
+            : serializer.FromBinary(Encoding.UTF8.GetBytes(TextOf(ref reader, ValueName)), manifest);
+        reader.Read();
+        return value;
     }
 
     public override void Write(Utf8JsonWriter writer, object value, JsonSerializerOptions options)
     {
-        if (LossOf(value) is { } loss) throw new NotSupportedException(loss.Describe(typeof(object)));
+        if (_depth == DepthMax || serializer.Names.Of(value.GetType()) is not { } type)
+            throw new NotSupportedException(LossOf(value)!.Describe(typeof(object)));
 
+        writer.WriteStartObject();
+        writer.WriteString(TypeName, type.Name);
+        if (ExactTextOf(value) is { } text) writer.WriteString(TextName, text);
+        else writer.WriteString(ValueName, BytesOf(value));
+        writer.WriteEndObject();
+    }
+
+    private byte[] BytesOf(object value)
+    {
         _depth++;
         try
         {
-            writer.WriteStartObject();
-            writer.WriteString(FieldFormat.Type, serializer.Manifest(value));
-            writer.WriteString(FieldFormat.Value, serializer.ToBinary(value));
-            writer.WriteEndObject();
+            return serializer.ToBinary(value);
         }
         finally
         {
@@ -64,9 +81,31 @@ internal sealed class ObjectConverter(TypedValueSerializer serializer)
         }
     }
 
-    private static string TextOf(ref Utf8JsonReader reader, string name) =>
-        reader.Read() && reader.TokenType == JsonTokenType.PropertyName && reader.ValueTextEquals(name)
-        && reader.Read() && reader.TokenType == JsonTokenType.String
+    private object ReadScalar(ref Utf8JsonReader reader, string manifest)
+    {
+        if (serializer.Names.Find(manifest) is not { } type || ScalarOf(type) is not { } scalar
+            || !reader.Read() || reader.TokenType != JsonTokenType.String)
+            throw new JsonException($"The stored value is no {manifest}.");
+
+        return ScalarReader.For(type)?.TryRead(in reader)
+            ?? scalar.Read(reader.GetString()!, ReadRules.Present);
+    }
+
+    // Only a read shows whether a local time comes back.
+    private static string? ExactTextOf(object value) =>
+        value is not DateTime { Kind: DateTimeKind.Local }
+        && ScalarOf(value.GetType())?.Format(value) is { } text && FieldFormat.IsUnicode(text)
+            ? text
+            : null;
+
+    private static Scalar? ScalarOf(Type type) =>
+        !type.IsEnum && Scalar.Of(type) is { IsPlainText: true } scalar ? scalar : null;
+
+    private static bool IsAt(in Utf8JsonReader reader, JsonEncodedText name) =>
+        reader.TokenType == JsonTokenType.PropertyName && reader.ValueTextEquals(name.EncodedUtf8Bytes);
+
+    private static string TextOf(ref Utf8JsonReader reader, JsonEncodedText name) =>
+        IsAt(in reader, name) && reader.Read() && reader.TokenType == JsonTokenType.String
             ? reader.GetString()!
             : throw new JsonException("The stored value has no type, which a member of type object needs.");
 }

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Text.Json;
 using RaftAkka.Typed.Shapes;
 
@@ -116,6 +117,9 @@ internal sealed class ExactnessProof
         // The declared type decides whether plain JSON has a list, or an object with keys.
         var inPlain = Note(declared);
         var formats = comparer is null ? inPlain.Formats : inPlain.Formats & ExactFormats.Fields;
+        if (inPlain.Key is { } key && all is IDictionary map)
+            return formats & OfPairs(map, key, shape, depth);
+
         foreach (var item in shape.ItemsOf(all))
         {
             formats &= inPlain.Key is null
@@ -124,6 +128,15 @@ internal sealed class ExactnessProof
             if (formats == ExactFormats.None) break;
         }
 
+        return formats;
+    }
+
+    // To box each pair and read its fields would cost more than to write it.
+    private ExactFormats OfPairs(IDictionary map, Slot key, Shape shape, int depth)
+    {
+        var (formats, values) = (ExactFormats.Both, shape.Item.Members.Single(half => half != key).Shape);
+        for (var pairs = map.GetEnumerator(); formats != ExactFormats.None && pairs.MoveNext();)
+            formats &= Walk(pairs.Key, key.Shape, depth + 1) & Walk(pairs.Value, values, depth + 1);
         return formats;
     }
 

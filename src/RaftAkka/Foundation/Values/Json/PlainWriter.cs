@@ -51,6 +51,8 @@ internal sealed class PlainWriter(
             json.WriteRawValue($"\"{time.Format(value)}\"", skipInputValidation: true);
         else if (value is not null && shape.Scalar?.EnumText is { } names && !names.IsUsual(value))
             WriteEnum(value, names, contract);
+        else if (value is not null && shape.ExactConverter is JsonConverter<object> ofObjects)
+            ofObjects.Write(json, value, contract.Options);
         else if (value is null || shape.Scalar is not null || shape.IsLeftToJson
             || (shape.Some is not null && value.Equals(shape.Type.Zero())))
             JsonSerializer.Serialize(json, value, contract);

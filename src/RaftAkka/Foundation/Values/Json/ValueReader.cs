@@ -72,7 +72,7 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
         RuntimeHelpers.EnsureSufficientExecutionStack();
         if (_isPlain && _json.TokenType == JsonTokenType.StartArray
             && declared.Contract?.Kind == JsonTypeInfoKind.Enumerable)
-            return ReadPlain(declared, kept);
+            return (kept is null ? TryReadScalars(declared) : null) ?? ReadPlain(declared, kept);
 
         Expect(JsonTokenType.StartObject);
         var value = HasIds && Take(FieldFormat.Reference) ? ReadReference(declared)
@@ -81,6 +81,12 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
         Expect(JsonTokenType.EndObject);
         return value;
     }
+
+    private object? TryReadScalars(Shape list) =>
+        list is { Container: not null, Item.Scalar.Type: var item } && list.Container.Item == item
+            && list.Contract is { OnDeserializing: null, OnDeserialized: null }
+            ? ScalarReader.For(item)?.TryReadAll(ref _json, list.Type)
+            : null;
 
     private object ReadReference(Shape declared)
     {
@@ -262,11 +268,13 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
     private List<object?> ReadPairs(Type key, Type type, IDictionary? target)
     {
         var (pairs, shape) = (new List<object?>(), root.Catalog.Of(type));
-        var pair = PlainScalars.PairOf(key, type);
+        var pair = PlainPairs.PairOf(key, type);
         var keys = root.Catalog.Of(key);
         while (_json.TokenType == JsonTokenType.PropertyName)
         {
-            var name = PlainScalars.ReadKey(ReadText(), keys, reading.Rules);
+            var name = keys.Scalar is { IsPlainText: true } scalar
+                ? ReadScalar(scalar)
+                : PlainPairs.ReadKey(ReadText(), keys, reading.Rules);
 
             // A stored key replaces one that the constructor has added.
             if (target is { Count: > 0 }) target.Remove(name);
@@ -280,17 +288,26 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
     {
         if (HasPresentRules && shape.Scalar is { IsBase64: true } bytes && HasSpace) return ReadScalar(bytes);
 
-        var known = _json.TokenType == JsonTokenType.String ? EnumJson.Of(shape)?.Values : null;
-        var text = known is null ? null : _json.GetString()!;
-        var value = known?.Find(text!) ?? JsonSerializer.Deserialize(ref _json, shape.LenientContract);
-        if (known is not null) shape.Scalar!.EnumText!.Check(text!, known.Add(text!, value!), reading.Rules);
+        if (_json.TokenType == JsonTokenType.StartObject && shape.ExactConverter is JsonConverter<object> own)
+        {
+            var held = own.Read(ref _json, shape.Type, root.Catalog.Options!);
+            Expect(JsonTokenType.EndObject);
+            return held;
+        }
+
+        var names = _json.TokenType == JsonTokenType.String ? EnumJson.Of(shape)?.Values : null;
+        var text = names is null ? null : _json.GetString()!;
+        var known = names?.Find(text!);
+        var value = known ?? JsonSerializer.Deserialize(ref _json, shape.LenientContract);
+        if (text is not null)
+            shape.Scalar!.EnumText!.Check(text, known ?? names!.Add(text, value!), reading.Rules);
         _json.Read();
         return value;
     }
 
     private object ReadScalar(Scalar scalar)
     {
-        if (PlainScalars.TryRead(in _json, scalar.Type) is not { } usual)
+        if (ScalarReader.For(scalar.Type)?.TryRead(in _json) is not { } usual)
             return scalar.Read(ReadText(), reading.Rules);
 
         _json.Read();
