@@ -1,6 +1,7 @@
 using Akka.Persistence.Journal;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Typed;
 
 namespace RaftAkka.Cluster.Capturing;
 
@@ -16,7 +17,9 @@ internal static class HugePayloads
         // An application's serializer may compress it.
         var length = (payload as string)?.Length ?? (payload as byte[])?.Length;
         return length > JournalLimits.WriteBytesMax
-            && payloads.SerializerOf(payload.GetType()).GetType().Namespace?.Split('.')[0] == nameof(Akka)
+            && payloads.SerializerOf(payload.GetType()) is var serializer
+            && (serializer is TypedValueSerializer
+                || serializer.GetType().Namespace?.Split('.')[0] == nameof(Akka))
                 ? length
                 : null;
     }

@@ -2,13 +2,15 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
 using RaftAkka.Persistence.Json;
+using RaftAkka.Typed;
 
 namespace RaftAkka.Persistence.Calls;
 
 /// <summary>
 /// Reads an event, a snapshot or a reminder's message before it is stored. Akka's JSON writes many values
 /// that it cannot read, such as a collection expression in a member whose type is an interface. Only a read
-/// that has failed refuses a value. All members are thread-safe.
+/// that has failed refuses a value, or one that changes it in an application with typed values. All members
+/// are thread-safe.
 /// </summary>
 /// <param name="system">The application's actor system.</param>
 /// <param name="isOn">The journal's <see cref="Setting"/>.</param>
@@ -19,6 +21,7 @@ internal sealed class ReadBackCheck(ExtendedActorSystem system, bool isOn, TimeP
 
     private readonly ReadBackBudget _budget = new(clock);
     private readonly JsonShapes _shapes = new();
+    private readonly Lazy<LeftoverTypes?> _leftovers = new(() => LeftoverTypes.Of(system));
 
     /// <summary>Reads Akka's JSON: all of it within the budget, and beyond that each new shape.</summary>
     /// <exception cref="SerializationException">The message names the member and the cure.</exception>
@@ -26,13 +29,13 @@ internal sealed class ReadBackCheck(ExtendedActorSystem system, bool isOn, TimeP
     {
         if (!isOn || value is null || AsJson(serializer) is null) return;
 
-        var isInBudget = _budget.TrySpend(bytes.Length);
-        if (!isInBudget && _shapes.Knows(value.GetType(), bytes)) return;
+        var isAlwaysRead = _leftovers.Value?.Has(value.GetType()) == true || _budget.TrySpend(bytes.Length);
+        if (!isAlwaysRead && _shapes.Knows(value.GetType(), bytes)) return;
 
         try
         {
             Copy(serializer, value, bytes);
-            if (!isInBudget) _shapes.Learn(value.GetType(), bytes);
+            if (!isAlwaysRead) _shapes.Learn(value.GetType(), bytes);
         }
         catch (Exception e) when (e.GetBaseException() is OutOfMemoryException)
         {
@@ -57,7 +60,10 @@ internal sealed class ReadBackCheck(ExtendedActorSystem system, bool isOn, TimeP
             throw JsonReadBack.Explain(json, value.GetType(), bytes, e);
         }
 
-        if (isOn && json is not null && copy is not null) JsonReadBack.RequireElements(json, bytes, copy);
+        if (!isOn || json is null) return copy;
+
+        if (copy is not null) JsonReadBack.RequireElements(json, bytes, copy);
+        _leftovers.Value?.RequireSame(value, copy);
         return copy;
     }
 

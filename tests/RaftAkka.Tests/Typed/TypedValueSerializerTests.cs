@@ -6,6 +6,7 @@ using System.Text.Json.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
 using RaftAkka.Typed;
+using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Tests.Typed;
 
@@ -95,6 +96,10 @@ public sealed class TypedValueSerializerTests(TypedSystem typed) : IClassFixture
         { new Dictionary<int, Mall.Size[]> { [1] = [Mall.Size.Large] }, "Dictionary<Int32,Shop.Size[]>" },
         { new[] { Mall.Size.Small }.ToFrozenSet(), "FrozenSet<Shop.Size>" },
         { Tuple.Create(1, new Mall.Line("a")), "Tuple<Int32,Shop.Line>" },
+        { new List<object> { (short)1, new Mall.Line("a") }, "List<Object>" },
+        { new Dictionary<string, object> { ["a"] = Guid.AllBitsSet }, "Dictionary<String,Object>" },
+        { (IReadOnlyList<string>)["gift"], "IEnumerable<String>" },
+        { DayOfWeek.Monday, "DayOfWeek" },
         { (IReadOnlyList<Mall.Line>)[new("a")], "IEnumerable<Shop.Line>" },
         { Enumerable.Range(1, 2).Select(number => new Mall.Line($"{number}")), "IEnumerable<Shop.Line>" },
     };
@@ -112,7 +117,7 @@ public sealed class TypedValueSerializerTests(TypedSystem typed) : IClassFixture
     {
         object[] others =
         [
-            "text", 1, DayOfWeek.Monday, new List<string>(), new Mall.Legacy(1), new Mall.Refused(),
+            new object(), new List<AsRecord<int>>(), new Mall.Legacy(1), new Mall.Refused(),
             new Status.Success(new Mall.Line("a")), Akka.Util.Option<Mall.Line>.None, new AsRecord<int>(1),
             new { Line = new Mall.Line("a") },
         ];
@@ -192,6 +197,21 @@ public sealed class TypedValueSerializerTests(TypedSystem typed) : IClassFixture
     }
 
     [Fact]
+    public void A_scalar_in_an_envelope_keeps_all_its_digits()
+    {
+        var time = new DateTime(1L << 59);
+        object[] scalars =
+        [
+            1.50m, -0.0, float.NaN, ulong.MaxValue, Int128.MinValue, (Half)0.1, '"', "007", true, time,
+            time.ToLocalTime(), time.ToUniversalTime(), new DateTimeOffset(time, TimeSpan.FromHours(2)),
+            DateOnly.MaxValue, TimeOnly.MaxValue, TimeSpan.MinValue,
+        ];
+
+        Assert.All(scalars, scalar => Assert.True(
+            Scalar.Of(scalar.GetType())!.AreSame(scalar, Copy(new Mall.Box<object>(scalar)).Value)));
+    }
+
+    [Fact]
     public void An_envelope_brings_back_a_text_that_was_cut_within_an_emoji()
     {
         object[] halves = ["a😀"[..2], "😀"[0]];
@@ -223,6 +243,9 @@ public sealed class TypedValueSerializerTests(TypedSystem typed) : IClassFixture
     [InlineData("Shop.Line", "null", "The bytes hold null")]
     [InlineData("Shop.Line", "{", "cannot hold the stored 'Shop.Line'")]
     [InlineData("Shop.Box<Object>", """{"Value":1}""", "has no type")]
+    [InlineData("Shop.Box<Object>", """{"Value":{"$type":"Int32","$text":"1.5"}}""", "is no Int32")]
+    [InlineData("Shop.Box<Object>", """{"Value":{"$type":"Shop.Line","$text":""}}""", "is no Shop.Line")]
+    [InlineData("Shop.Box<Object>", """{"Value":{"$type":"Int32","$text":"1","a":1}}""", "EndObject")]
     public void Bytes_that_no_present_class_holds_are_refused(string manifest, string json, string named) =>
         IsRefused(named, () => Read<object>(json + Trips.End, manifest));
 

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Akka.Actor;
 using RaftAkka.Typed.Json;
 using RaftAkka.Typed.Shapes;
 
@@ -11,6 +12,10 @@ internal sealed class TextConverter<T>(Func<T, string> format, Func<string, T> p
     : JsonConverter<T>, IExactConverter
 {
     public Loss? LossOf(object value) => null;
+
+    // A reference to an actor that has stopped comes back as an unequal one with the same path.
+    public bool AreSame(object original, object copy) =>
+        original is IActorRef actor ? actor.Path.Equals(((IActorRef)copy).Path) : original.Equals(copy);
 
     public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         parse(reader.GetString()!);

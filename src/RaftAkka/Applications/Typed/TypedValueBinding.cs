@@ -29,8 +29,17 @@ internal sealed class TypedValueBinding(ValueNames names) : TypeDelegator(typeof
     }
 
     public override bool IsAssignableFrom([NotNullWhen(true)] Type? c) =>
-        c is not null && names.IsOfApplication(c)
-        && !OtherKeys(_system!).Any(key => key != typeof(object) && key.IsAssignableFrom(c));
+        c is not null && (names.IsOfApplication(c) || (names.IsOfDotNet(c) && FallsBackToJson(_system!)))
+        && !HasOtherKey(c);
+
+    /// <summary>Whether Akka, a library or the application has bound a type or one of its bases.</summary>
+    public bool HasOtherKey(Type type) =>
+        OtherKeys(_system!).Any(key => key != typeof(object) && key.IsAssignableFrom(type));
+
+    // Akka's JSON changes many values of .NET, such as an id in a List<object>, or the order of a stack. An
+    // application that has bound object to another serializer has chosen that one for them.
+    private static bool FallsBackToJson(ExtendedActorSystem system) =>
+        system.Serialization.FindSerializerForType(typeof(object)) is NewtonSoftJsonSerializer;
 
     // Extensions add bindings to the settings while the system runs.
     private IEnumerable<Type> OtherKeys(ExtendedActorSystem system)

@@ -11,8 +11,8 @@ namespace RaftAkka.Typed;
 /// then comes back exactly, also in another version of the application, or is refused by its member's name.
 /// </summary>
 /// <remarks>
-/// The serializer takes the classes, structs and enums of the assemblies, and the collections, arrays and
-/// tuples that hold them. Exceptions, and types that are bound to another serializer, stay with theirs.
+/// The serializer takes the classes, structs and enums of the assemblies, the scalars of .NET, and the
+/// collections, arrays and tuples of both. Exceptions, and types with a binding, keep their serializer.
 /// </remarks>
 public sealed class TypedValueOptions
 {

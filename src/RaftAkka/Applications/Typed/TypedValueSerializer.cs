@@ -53,6 +53,11 @@ internal sealed class TypedValueSerializer : SerializerWithStringManifest
 
     public Shape ShapeOf(object value) => _codec.ShapeOf(NameOf(value).Type);
 
+    /// <summary>The path of the first field in which a copy differs; null if there is none.</summary>
+    public string? DifferenceOf(object value, object? copy) =>
+        copy?.GetType() != value.GetType() ? value.GetType().Display()
+        : ValueDiff.Between(value, copy, _codec.ShapeOf(value.GetType()))?.PathFrom(value.GetType());
+
     public override string Manifest(object o) => NameOf(o).Name;
 
     public override byte[] ToBinary(object obj)

@@ -51,6 +51,9 @@ internal sealed class ValueNames
             && Common.Value.ContainsValue(DefinitionOf(type)));
     }
 
+    /// <summary>Whether a type is a scalar, collection or tuple of .NET that has a name.</summary>
+    public bool IsOfDotNet(Type type) => StoredAs(type).IsOfDotNet() && Of(type) is not null;
+
     /// <returns>Null if the type or one of its arguments has no name.</returns>
     public NamedType? Of(Type type) => _named.GetOrAdd(
         type, static (one, names) => StoredAs(one) is var stored && names.NameOf(stored) is { } name

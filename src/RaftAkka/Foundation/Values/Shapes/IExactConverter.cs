@@ -8,4 +8,7 @@ internal interface IExactConverter
 {
     /// <summary>Why the converter cannot write a value; null if it can.</summary>
     Loss? LossOf(object value);
+
+    /// <summary>Whether a copy that another serializer has made stands for its original.</summary>
+    bool AreSame(object original, object copy) => original.Equals(copy);
 }

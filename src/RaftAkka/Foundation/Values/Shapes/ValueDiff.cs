@@ -129,7 +129,7 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
 
     // A member of type object holds a value with a shape of its own.
     private Loss? InExact(object original, object copy, Shape shape) =>
-        original.Equals(copy) ? null
+        shape.ExactConverter!.AreSame(original, copy) ? null
         : shape.Type == typeof(object) && original.GetType() == copy.GetType()
             && original.GetType() != shape.Type
             ? Find(original, copy, shape.Catalog.Of(original.GetType()))
