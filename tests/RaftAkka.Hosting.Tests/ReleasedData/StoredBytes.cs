@@ -19,6 +19,7 @@ internal sealed class StoredBytes
     // Segments, snapshots, keys on disk and pieces of a log begin with 8 letters and their version.
     private const int MagicBytes = 8;
     private const int RecordVersionOffset = 25;
+    private const int TypedSerializerId = 4713;
 
     private readonly Fixture _fixture;
     private readonly IStateMachine _machine;
@@ -86,9 +87,11 @@ internal sealed class StoredBytes
 
     public IEnumerable<int> Envelopes => TypedCommands.Select(command => (int)command[1]);
 
-    // Version 1 is plain JSON. Later ones begin with '#' and their number.
-    public IEnumerable<int> TypedValues => TypedCommands.Select(
-        command => command[Envelope.HeaderBytes..] is [(byte)'#', var digit, ..] ? digit - '0' : 1);
+    public IEnumerable<int> TypedValues =>
+        TypedCommands.Select(command => VersionOfTypedValue(command.AsSpan(Envelope.HeaderBytes)));
+
+    public IEnumerable<int> TypedEvents => ValuesOfJournal('O').Select(TypedValueIn).OfType<byte[]>()
+        .Select(value => VersionOfTypedValue(value));
 
     private IEnumerable<byte[]> Commands => _log.Where(entry => entry.Kind == EntryKind.Commands)
         .SelectMany(entry => CommandBatch.TryDecode(entry.Payload, out var batch) ? batch.Commands : [])
@@ -99,6 +102,24 @@ internal sealed class StoredBytes
 
     private static int VersionAfterMagic(byte[] bytes) =>
         BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(MagicBytes));
+
+    // Version 1 is plain JSON. Later ones begin with '#' and their number.
+    private static int VersionOfTypedValue(ReadOnlySpan<byte> value) =>
+        value is [(byte)'#', var digit, ..] ? digit - '0' : 1;
+
+    private static byte[]? TypedValueIn(byte[] record)
+    {
+        // The format, the timestamp, the writer and the adapter's manifest.
+        var fields = new Unpacker(EventFields.OfRecord(record, out _).Content);
+        fields.Number();
+        fields.Number();
+        fields.Bytes();
+        fields.Bytes();
+        if (fields.SignedNumber() != TypedSerializerId) return null;
+
+        fields.Bytes();   // The stored name.
+        return fields.Rest.ToArray();
+    }
 
     private static byte[] BytesOf(Stream section)
     {

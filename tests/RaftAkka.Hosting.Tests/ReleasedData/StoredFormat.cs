@@ -48,5 +48,8 @@ internal sealed record StoredFormat(
         new("file of a view", ["ViewContexts`1"], bytes => bytes.ViewFiles, Views),
         new("typed envelope", ["Envelope"], bytes => bytes.Envelopes, Typed),
         new("typed values", [], bytes => bytes.TypedValues, Typed, "0fb5db39/typed-fields"),
+        new(
+            "typed values as events", [], bytes => bytes.TypedEvents,
+            FormatSamples.TypedJournal, FormatSamples.TypedJournal),
     ];
 }

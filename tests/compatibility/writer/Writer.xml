@@ -11,6 +11,7 @@
     <DefineConstants Condition="'$(ReleaseName)' == '70fefb1'">RELEASE_70FEFB1</DefineConstants>
     <DefineConstants Condition="'$(ReleaseName)' == '0fb5db39'">RELEASE_0FB5DB39</DefineConstants>
     <DefineConstants Condition="'$(ReleaseName)' == 'd949f0fb'">RELEASE_D949F0FB</DefineConstants>
+    <DefineConstants Condition="'$(ReleaseName)' == '460a43d6'">RELEASE_460A43D6</DefineConstants>
     <IsEarly Condition="'$(ReleaseName)' == 'aed9852' Or '$(ReleaseName)' == '70fefb1'">true</IsEarly>
     <HasViews Condition="'$(IsEarly)' != 'true' And '$(ReleaseName)' != '0fb5db39' And '$(ReleaseName)' != 'd949f0fb'">true</HasViews>
   </PropertyGroup>
@@ -21,6 +22,7 @@
     <Compile Remove="Since0fb5db39/**" Condition="'$(IsEarly)' == 'true'" />
     <Compile Remove="SinceD949f0fb/**" Condition="'$(IsEarly)' == 'true' Or '$(ReleaseName)' == '0fb5db39'" />
     <Compile Remove="Since460a43d6/**" Condition="'$(HasViews)' != 'true'" />
+    <Compile Remove="SinceTypedEvents/**" Condition="'$(HasViews)' != 'true' Or '$(ReleaseName)' == '460a43d6'" />
     <ProjectReference Include="$(ReleaseSources)/src/RaftAkka.Views/RaftAkka.Views.csproj"
                       Condition="'$(HasViews)' == 'true'" />
   </ItemGroup>

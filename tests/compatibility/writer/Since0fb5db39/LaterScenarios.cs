@@ -27,6 +27,9 @@ internal static class LaterScenarios
 #if !RELEASE_0FB5DB39 && !RELEASE_D949F0FB
         .. TargetScenarios.All,
 #endif
+#if !RELEASE_0FB5DB39 && !RELEASE_D949F0FB && !RELEASE_460A43D6
+        TypedShop.Scenario,
+#endif
     ];
 
     // The log has a skip of revisions and a memory limit, and the final backup has that limit in its state.

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Configuration;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Cluster.Reminders;
@@ -7,20 +8,13 @@ using RaftAkka.Persistence;
 namespace RaftAkka.Compatibility;
 
 /// <summary>An actor system that is a client of a journal. It never repeats a reminder.</summary>
-internal sealed class JournalApplication(LoopbackCluster cluster) : IAsyncDisposable
+internal sealed class JournalApplication(LoopbackCluster cluster, ActorSystemSetup? setup = null)
+    : IAsyncDisposable
 {
     public static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(1);
 
-    public ActorSystem System { get; } = ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""
-        akka.loglevel = ERROR
-        akka.raft-reminders { min-backoff = 1 h, max-backoff = 2 h }
-        akka.persistence {
-          journal.plugin = "akka.persistence.journal.raft"
-          snapshot-store.plugin = "akka.persistence.snapshot-store.raft"
-          journal.raft.cluster-id = "{{cluster.Name}}"
-          journal.raft.client.seeds = ["{{cluster.AddressOf(cluster.Servers[0])}}"]
-        }
-        """).WithFallback(RaftPersistence.DefaultConfiguration()));
+    public ActorSystem System { get; } = ActorSystem.Create(
+        "shop", (setup ?? ActorSystemSetup.Empty).And(BootstrapSetup.Create().WithConfig(ConfigOf(cluster))));
 
     public RaftReminders Reminders => RaftReminders.Get(System);
 
@@ -60,4 +54,15 @@ internal sealed class JournalApplication(LoopbackCluster cluster) : IAsyncDispos
     }
 
     public async ValueTask DisposeAsync() => await System.Terminate();
+
+    private static Config ConfigOf(LoopbackCluster cluster) => ConfigurationFactory.ParseString($$"""
+        akka.loglevel = ERROR
+        akka.raft-reminders { min-backoff = 1 h, max-backoff = 2 h }
+        akka.persistence {
+          journal.plugin = "akka.persistence.journal.raft"
+          snapshot-store.plugin = "akka.persistence.snapshot-store.raft"
+          journal.raft.cluster-id = "{{cluster.Name}}"
+          journal.raft.client.seeds = ["{{cluster.AddressOf(cluster.Servers[0])}}"]
+        }
+        """).WithFallback(RaftPersistence.DefaultConfiguration());
 }

@@ -1,4 +1,5 @@
 using Akka;
+using Akka.Actor.Setup;
 using Akka.Persistence.Query;
 using Akka.Streams;
 using Akka.Streams.Dsl;
@@ -17,9 +18,11 @@ internal sealed class ShopView(JournalApplication application)
     private RaftReadJournal Queries =>
         application.System.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier);
 
-    public static async Task<ClientView> ReadAsync(LoopbackCluster cluster)
+    public static Task<ClientView> ReadAsync(LoopbackCluster cluster) => ReadAsync(cluster, setup: null);
+
+    public static async Task<ClientView> ReadAsync(LoopbackCluster cluster, ActorSystemSetup? setup)
     {
-        await using var application = new JournalApplication(cluster);
+        await using var application = new JournalApplication(cluster, setup);
         var shop = new ShopView(application);
         await shop.AddEventsAsync();
         await shop.AddRecoveriesAsync();
