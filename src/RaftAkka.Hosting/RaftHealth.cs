@@ -37,7 +37,7 @@ public static class RaftHealth
     /// <summary>Finds the servers that a check is about.</summary>
     private abstract class ServersCheck(IServiceProvider provider, string group) : IHealthCheck
     {
-        protected const string OnlyClient = "This copy is a client, and hosts no server.";
+        protected const string OnlyClient = "This instance is a client, and hosts no server.";
 
         public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken)
         {

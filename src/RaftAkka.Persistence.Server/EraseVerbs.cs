@@ -47,7 +47,7 @@ internal static class EraseVerbs
                     : $"Purged {server}."),
                 run.Stop);
             console.Error.WriteLine(
-                "No server's files have deleted data now. Backups, exports, copies of disks and the "
+                "No server's files have deleted data now. Backups, exports, clones of disks and the "
                 + "directories of removed servers are not covered.");
             foreach (var removed in await RemovedCopy.FindAsync(run.Raft, run.Journal, run.Stop))
                 console.Error.WriteLine($"Not covered: {removed}.");

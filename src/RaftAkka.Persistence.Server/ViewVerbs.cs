@@ -77,8 +77,8 @@ internal sealed class ViewVerbs(ToolConsole console)
             throw ToolException.Failed("An import into the journal is unfinished. Nothing was changed.");
         if (reply is ViewInUse)
             throw ToolException.Failed(
-                "A copy has read these events within the last minute, so the view still needs them. Nothing "
-                + "was removed. 'views list' shows that copy.");
+                "An instance has read these events within the last minute, so the view still needs them. "
+                + "Nothing was removed. 'views list' shows that instance.");
     }
 
     private async Task<int> ListAsync(VerbRun run)

@@ -14,7 +14,7 @@ namespace RaftAkka.Views;
 /// <summary>One view from its start until its actor system ends.</summary>
 internal sealed class RunningView(ViewPlan plan)
 {
-    private const string Waiting = "This copy waits for it while another copy can answer.";
+    private const string Waiting = "This instance waits for it while another one can answer.";
 
     // Below the timeout of the journal's circuit breaker, whose error would name no cause.
     private static readonly TimeSpan DeleteTimeout = TimeSpan.FromSeconds(30);
@@ -111,7 +111,7 @@ internal sealed class RunningView(ViewPlan plan)
             "raft.view.lag",
             () => All.Keys.Select(view => view.Status).Select(status =>
                 new Measurement<double>(status.Lag.TotalSeconds, [new("raft.view", status.Name)])),
-            "s", "The age of the oldest event that this copy's file lacks.");
+            "s", "The age of the oldest event that this instance's file lacks.");
         return meter;
     }
 }

@@ -28,9 +28,10 @@ internal static class LoneNode
     {
         if (!IsInDevelopment(system))
             log.Warning(
-                "This node has no list of servers, and its environment is {0}. Each copy that starts like "
-                + "this is a cluster of its own, with its own journal. Give WithRaftCluster or {1}.servers "
-                + "the list, even if it has only this node. For development, set DOTNET_ENVIRONMENT={2}.",
+                "This node has no list of servers, and its environment is {0}. Each instance that starts "
+                + "like this is a cluster of its own, with its own journal. Give WithRaftCluster or "
+                + "{1}.servers the list, even if it has only this node. For development, set "
+                + "DOTNET_ENVIRONMENT={2}.",
                 EnvironmentOf(system), ClusterPlan.Section, Environments.Development);
 
         // These defaults would hide the values of a file.

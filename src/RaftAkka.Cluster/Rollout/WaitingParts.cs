@@ -67,8 +67,8 @@ internal sealed class WaitingParts : IExtension
     }
 
     private static Problem Waits(ClusterPart part, Member lacking) => Rollout.Degraded(
-        $"The {part.Name} waits, because the copy at {lacking.Address} does not have it. It runs when all "
-        + $"copies{WithRole(part)} have it, as after a rollout.");
+        $"The {part.Name} waits, because the instance at {lacking.Address} does not have it. It runs when "
+        + $"all instances{WithRole(part)} have it, as after a rollout.");
 
     private static string WithRole(ClusterPart part) =>
         part.Role is "" ? "" : $" with the role '{part.Role}'";
@@ -82,7 +82,7 @@ internal sealed class WaitingParts : IExtension
             .Order(Member.AgeOrdering).ToList();
         if (members is not [var oldest, ..])
             return part.IsProxy
-                ? Rollout.Degraded($"The {part.Name} waits, because no copy{WithRole(part)} is up.")
+                ? Rollout.Degraded($"The {part.Name} waits, because no instance{WithRole(part)} is up.")
                 : NoCoordinator(part);
         if (_workedWith.GetValueOrDefault(part) == oldest.UniqueAddress) return null;
 

@@ -21,8 +21,9 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
     private const int PauseMillisecondsMax = 1000;
 
     private const string ViewAdvice =
-        " A stopped copy confirms it soon after its next start. Until then, the servers keep the erased ids "
-        + "for it. With an embedded journal, the running application can call RaftPersistence.PurgeAsync.";
+        " A stopped instance confirms it soon after its next start. Until then, the servers keep the erased "
+        + "ids for it. With an embedded journal, the running application can call "
+        + "RaftPersistence.PurgeAsync.";
 
     // How long a server may be silent, or apply no entry.
     private readonly TimeSpan _timeout = ((IOrderingClient)raft).Timeout;

@@ -22,9 +22,9 @@ internal sealed class SqlTarget(SqlLayout journal, SqlLayout snapshots, bool dro
         if (record is RawSnapshot taken) return taken with { Timestamp = new(taken.Timestamp.Ticks) };
         if (record is RawGap gap)
             return dropsMetadata ? null : throw new InvalidDataException(
-                $"The journal has lost events after offset {gap.Survived} in a restore or recovery, and SQL "
-                + "cannot stop a projection that knows of them. Reset each one whose offset is above that "
-                + $"and below {gap.Resumed}, and set DropMetadata.");
+                $"The journal has lost events after offset {gap.Survived} in a restore or forced recovery, "
+                + "and SQL cannot stop a projection that knows of them. Reset each one whose offset is above "
+                + $"that and below {gap.Resumed}, and set DropMetadata.");
         if (record is RawReminder)
             return DropsReminders ? null : throw new InvalidDataException(
                 $"SQL has no table for {record}. Move the reminders to another scheduler, and set "

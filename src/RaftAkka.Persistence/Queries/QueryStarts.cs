@@ -44,8 +44,8 @@ internal sealed class QueryStarts(ILoggingAdapter log)
         HasWarned = true;
         log.Warning(
             "A query starts after event {0} of \"{1}\", which may be newer than an erase, a restore or a "
-            + "recovery. If its reader has that number from before, it skips events: rebuild it. Further "
-            + "queries of this kind are not logged.",
+            + "forced recovery. If its reader has that number from before, it skips events: rebuild it. "
+            + "Further queries of this kind are not logged.",
             after, Encoding.UTF8.GetString(id));
     }
 

@@ -44,8 +44,9 @@ internal static class InspectionText
         null => null,
         var (offset, index) when index == report.Last.Index => $"last offset {offset}",
         var (offset, index) when index < report.Base.Index =>
-            $"last offset {offset} at entry {index}, before its log; a recovery may give out offsets twice",
-        var (offset, index) => $"last offset {offset} at entry {index}; a recovery moves later events",
+            $"last offset {offset} at entry {index}, before its log; "
+                + "a forced recovery may give out offsets twice",
+        var (offset, index) => $"last offset {offset} at entry {index}; a forced recovery moves later events",
     };
 
     // A log begins with a term. Without a term, the damage is before everything else in the log.

@@ -41,10 +41,11 @@ internal static class RecoverVerb
         var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
         var verb = new Verb(
             "recover",
-            "Only for a cluster that has permanently lost a majority of its servers: turns one surviving server "
-                + "into a cluster of its own. Writes that the lost servers acknowledged and that this server does "
+            "A forced recovery, only for a cluster that has permanently lost a majority of its servers: "
+                + "turns one surviving server into a cluster of its own. "
+                + "Writes that the lost servers acknowledged and that this server does "
                 + $"not have are lost. So choose the server with the highest last index ('{program} inspect'), and "
-                + "copy its directory first. The command shows the consequences and asks for confirmation before it "
+                + "clone its directory first. The command shows the consequences and asks for confirmation before it "
                 + "changes anything. Then start the server, and add others with new ids and empty data directories. "
                 + "The lost servers count as removed, and are told so if they come back. If a majority may still "
                 + "come back, wait for it instead. Exit status 0: done; 1: the data is damaged, or a disk error; 2: "

@@ -61,7 +61,7 @@ internal sealed class FolderCleaner(ViewPlan plan, ViewFolder folder, ViewFile f
         if (Dropped.Any(dropped => dropped.IsOpen))
             throw new IOException(
                 "A connection still has a former file open. Close the contexts that stay open, or restart "
-                + "this copy");
+                + "this instance");
 
         if (file.PurgedThrough < through) file.Purge(through, plan.Disk);
         if (isNew) folder.RecordPurge(through);

@@ -116,7 +116,8 @@ internal sealed class ViewFollower(
     private static string? FaultOf(ViewPage page) => page.Verdict switch
     {
         FileVerdict.OtherToken =>
-            "it is of another journal, or from before a restore, a recovery, an import or the view's removal",
+            "it is of another journal, or from before a restore, a forced recovery, an import or the "
+            + "view's removal",
         FileVerdict.OtherEvents => "it has events that the journal does not have",
         FileVerdict.MissedErase => "it has missed an erase that is purged now",
         _ => null,

@@ -9,7 +9,7 @@ namespace RaftAkka.Views.Models;
 /// <param name="again">The same model, created once more.</param>
 internal sealed class InventedValues(IModel model, IModel again)
 {
-    private const string Differs = "would differ from copy to copy";
+    private const string Differs = "would differ between instances";
 
     private readonly ValueText _text = new();
 
@@ -52,7 +52,7 @@ internal sealed class InventedValues(IModel model, IModel again)
             var name = $"{type.ShortName()}.{property.Name}";
             if (property.ValueGenerated != ValueGenerated.Never && property.IsKey()
                 && !property.IsForeignKey() && !type.IsMappedToJson())
-                yield return $"The key {name} is generated, so it could differ from copy to copy. Take it "
+                yield return $"The key {name} is generated, so it could differ between instances. Take it "
                     + "from the event, and mark it with [DatabaseGenerated(DatabaseGeneratedOption.None)].";
             else if (GeneratorVaries(property))
                 yield return $"The value generator of {name} returns another value each time, so the rows "

@@ -42,8 +42,8 @@ internal sealed class QuerySource(
     /// <exception cref="InvalidOperationException">The caller is a view's handler.</exception>
     public ValueTask<SharedFile> WaitAsync(bool allowsStale, WaitMode mode) => InHandler.Value
         ? throw new InvalidOperationException(
-            $"A view's handler queries the view '{name}', whose rows at that moment differ from copy to "
-            + "copy. Use only the context that HandleAsync gets, and inject none.")
+            $"A view's handler queries the view '{name}', whose rows at that moment differ between "
+            + "instances. Use only the context that HandleAsync gets, and inject none.")
         : wait(allowsStale, mode);
 
     private sealed class Allowance(HashSet<Allowance> open) : IDisposable

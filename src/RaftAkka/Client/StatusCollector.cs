@@ -236,7 +236,7 @@ internal sealed class StatusCollector(
     // It may have answered as a seed.
     private MemberStatus ReportWithheld(RosterEntry member)
     {
-        const string problem = "Its address is unknown here: the server that names it may run on a copy, and withholds it.";
+        const string problem = "Its address is unknown here: the server that names it may run on a clone, and withholds it.";
         var status = _answers.All.FirstOrDefault(one => one.Server == member.Server);
         return new MemberStatus(member.Server, status?.Address ?? "", status, status is null ? problem : null)
         {

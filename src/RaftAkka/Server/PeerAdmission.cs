@@ -204,7 +204,7 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
         message is RemovalNotice { Recovery: var recovery } && recovery != RecoveryMark.None
         && !(recovery.IsLaterThan(members.Current.Recovery) && members.Index > LogIndex.Zero
             && members.Current.IsVoter(server.Id))
-            ? $"it concerns the voters from before the recovery of term {recovery.Term}, and this server is none"
+            ? $"it concerns the voters from before the forced recovery of term {recovery.Term}, and this server is none"
             : null;
 
     private string? ProblemOfSnapshot(IPeerMessage message) =>

@@ -53,7 +53,7 @@ public sealed class SharedTargets
         Story.Kills(cluster.Started().IsBackedUp().World.Servers, "to be copied");
         cluster.MoveTo("copy-");
 
-        ChangesNothing(cluster, "at another address than in its log, so it may be a copy");
+        ChangesNothing(cluster, "at another address than in its log, so it may be a clone");
     }
 
     [Fact]

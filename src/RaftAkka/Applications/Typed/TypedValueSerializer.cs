@@ -78,7 +78,8 @@ internal sealed class TypedValueSerializer : SerializerWithStringManifest
     {
         var type = Names.Find(manifest ?? "") ?? throw new SerializationException(
             $"This application has no type with the stored name '{manifest}'. If you have renamed a class, "
-            + "give it [StoredName] with its earlier name. If the class is new, deploy it on this copy.");
+            + "give it [StoredName] with its earlier name. If the class is new, deploy it on this "
+            + "instance.");
         try
         {
             return _codec.Decode(new(bytes), type, new(ValueRole.Message), Warnings.Warn)

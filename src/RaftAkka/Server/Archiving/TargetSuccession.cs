@@ -55,7 +55,7 @@ internal sealed class TargetSuccession(ArchivingContext context)
         if (piece?.AdmitsSuccessorAt(state.Addresses) == false)
             throw new UnusableBackupException(
                 $"It has the backups of the servers at {string.Join(", ", piece.Addresses)}. This cluster "
-                + $"has none of these addresses, so it may be a rehearsal or a copy. {OwnTarget}.");
+                + $"has none of these addresses, so it may be a rehearsal or a clone. {OwnTarget}.");
 
         var isWhole = piece is not null && piece.Name == head.LastPiece && catalogue.Ambiguity is null
             && head.Contradiction is null
@@ -63,8 +63,8 @@ internal sealed class TargetSuccession(ArchivingContext context)
         var own = head.Id.Founding == state.Founding ? piece : null;
         if (own is not null && own.Tokens.IsLaterThan(state.Tokens))
             throw new UnusableBackupException(
-                $"Its history {catalogue.Group}/{head.Id} comes from a recovery that this cluster's log "
-                + $"lacks. So this cluster may have outdated data. {OwnTarget}.");
+                $"Its history {catalogue.Group}/{head.Id} comes from a forced recovery that this cluster's "
+                + $"log lacks. So this cluster may have outdated data. {OwnTarget}.");
         return new TargetEnd(head, own, isWhole);
     }
 
@@ -110,12 +110,12 @@ internal sealed class TargetSuccession(ArchivingContext context)
         var facts = $"Its history {name.Group}/{name.History} ends with entry {name.Last} at "
             + BackupCatalogue.Text(name.Time);
         throw new UnusableBackupException(_isForked
-            ? $"{facts}, which this cluster's log lacks. So it may run on old volumes, or on copies, and "
+            ? $"{facts}, which this cluster's log lacks. So it may run on old volumes, or on clones, and "
                 + "gets no backups there. To keep its state, give it a raft.backup.target of its own. To "
                 + "replace its state by that of the backups, stop all servers, and restore."
             : $"{facts}, which this server has compacted. A cluster with this founding id has lacked that "
                 + "entry, so this one may run on old volumes. If so, give it a raft.backup.target of its "
-                + $"own. If this is the original, stop the copy, and delete the object {note}.");
+                + $"own. If this is the original, stop the clone, and delete the object {note}.");
     }
 
     /// <summary>
@@ -160,7 +160,7 @@ internal sealed class TargetSuccession(ArchivingContext context)
                 + "server.");
         if (state.IsDisplaced)
             throw new UnusableBackupException(
-                "This server is at another address than in its log, so it may be a copy. If it has moved, "
+                "This server is at another address than in its log, so it may be a clone. If it has moved, "
                 + "run 'raftakka member update ID HOST:PORT'.");
         if (state.Founding == FoundingId.None)
             throw new UnusableBackupException(

@@ -35,7 +35,7 @@ internal sealed class JoinAnswers(ServerContext server, Members members, Applica
         {
             var withoutMembers = new JoinAnswer(server.Header, standing, LogIndex.Zero, Configuration.Empty)
             {
-                Obstacle = $"{server.Id} may be a copy; its status says what to do",
+                Obstacle = $"{server.Id} may be a clone; its status says what to do",
             };
             server.Parts.Peers.Answer(from, withoutMembers, server.Self);
             return;

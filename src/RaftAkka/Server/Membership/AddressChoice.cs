@@ -71,7 +71,7 @@ internal sealed class AddressChoice(ServerContext server)
         if (server.Settings.PrefersMembersAddresses)
             return members.Servers.Where(member => AddressOf(member) is null).ToArray() is [_, ..] unlisted
                 ? "This server is at another address than in its log, and its settings lack "
-                    + $"{string.Join(", ", unlisted.Select(member => member.Id))}. It may be a copy, so it "
+                    + $"{string.Join(", ", unlisted.Select(member => member.Id))}. It may be a clone, so it "
                     + "does not pass on their addresses. Write them into raft.members, or remove them with "
                     + "'raftakka member remove'"
                 : null;
@@ -84,7 +84,7 @@ internal sealed class AddressChoice(ServerContext server)
         if (moved.Length == 0) return null;
 
         var effect = IsDisplaced
-            ? "This server may be a copy, so it gives clients and new servers no address from its log"
+            ? "This server may be a clone, so it gives clients and new servers no address from its log"
             : "This server uses the log's address";
         return $"{string.Join("; ", moved)}. {effect}. If a server has moved, run "
             + "'raftakka member update ID HOST:PORT'. If all servers have moved together, set "

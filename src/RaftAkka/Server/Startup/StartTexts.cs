@@ -22,7 +22,7 @@ internal static class StartTexts
     public static string AreForeign(string target, ClusterId source, RaftNodeSettings settings) =>
         $"{target} has the backups of cluster {source}, but this server is of cluster {settings.Cluster}, so "
         + "it restores nothing, and bootstraps no cluster. For a new cluster, set a backup.target of its "
-        + $"own. For a rehearsal or a copy with the data of {source}, set backup.source-cluster = {source}. "
+        + $"own. For a rehearsal or a clone with the data of {source}, set backup.source-cluster = {source}. "
         + $"To replace that cluster, set cluster-id = {source}.";
 
     public static string HasOtherData(string target) =>

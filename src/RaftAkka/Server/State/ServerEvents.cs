@@ -222,9 +222,9 @@ internal sealed class ServerEvents(
             log.Error(
                 LogId.DiskRefused,
                 "{0}: according to {1}, this server's disk ({2}) has lost entries or votes that it had "
-                + "acknowledged: the disk was reset to an earlier state, or two processes run on copies of it. From "
+                + "acknowledged: the disk was reset to an earlier state, or two processes run on clones of it. From "
                 + "now on this server does not vote, and its acknowledgements do not count. To recover, stop it "
-                + "(and its copy), remove it from the cluster, and add it under a new server id with an empty data "
+                + "(and its clone), remove it from the cluster, and add it under a new server id with an empty data "
                 + "directory." + MayHeal, Prefix, refused.Header.Sender, disk);
         else
             log.Error(
@@ -245,8 +245,8 @@ internal sealed class ServerEvents(
         log.Error(
             LogId.DiskRefused,
             "{0}: {1} had acknowledged all entries up to {2}, but now lacks entry {3}: its disk was reset to an earlier "
-            + "state, or two processes run on copies of it. From now on the cluster ignores its acknowledgements. Stop "
-            + "it (and its copy), remove it from the cluster, and add it under a new server id with an empty data "
+            + "state, or two processes run on clones of it. From now on the cluster ignores its acknowledgements. Stop "
+            + "it (and its clone), remove it from the cluster, and add it under a new server id with an empty data "
             + "directory.",
             Prefix, follower, acknowledged, lacks);
 

@@ -72,11 +72,11 @@ internal static class ServerProblems
 
     public static string IsRolledBack(ServerId by) =>
         $"According to {by}, this server's disk has lost acknowledged entries or votes: the disk was reset to an earlier "
-        + "state, or two processes run on copies of it. Its votes and acknowledgements do not count. " + ByHand;
+        + "state, or two processes run on clones of it. Its votes and acknowledgements do not count. " + ByHand;
 
     public static string IsContradicted(ServerId leader, Term term, LogIndex committed) =>
         $"It holds committed writes that the leader {leader} of term {term} contradicts, so it ignores that leader. Keep its "
-        + $"disk: it may have the only copy of writes up to entry {committed}. Stop it, and copy its data directory before it "
+        + $"disk: it may have the only copy of writes up to entry {committed}. Stop it, and clone its data directory before it "
         + "starts again, because a start lets the leader overwrite them. Check whether the other servers' disks were reset to "
         + "an earlier state.";
 
@@ -99,7 +99,7 @@ internal static class ServerProblems
 
     public static string MemberHasCopy(ServerId member, string address) =>
         $"A process at {address} has the id and the disk of {member}, but not its address, so its messages are ignored. "
-        + $"If it runs on a copy of that disk, stop it. If you have moved {member} there, run 'raftakka member update'.";
+        + $"If it runs on a clone of that disk, stop it. If you have moved {member} there, run 'raftakka member update'.";
 
     public static string IsRemoved(ServerId by) =>
         $"It was removed from the cluster, according to {by}. Stop it. Its data can be deleted.";

@@ -25,7 +25,7 @@ public sealed class CopyTests : ServerStory
 
         Assert.Equal(["ann:4053", "sam:4053"], AddressesForClients);
         Assert.DoesNotContain(AnswerToCid().Members.Servers, IsOriginal);
-        Assert.Contains(Status().Problems, problem => problem.Contains("copy", StringComparison.Ordinal));
+        Assert.Contains(Status().Problems, problem => problem.Contains("clone", StringComparison.Ordinal));
     }
 
     [Fact]
