@@ -74,7 +74,8 @@ internal static class Delays
         return passed.Task;
     }
 
-    private static void Report(Exception failure, ILoggingAdapter log)
+    /// <summary>Logs the exception of a timer's action.</summary>
+    public static void Report(Exception failure, ILoggingAdapter log)
     {
         try
         {

@@ -1,0 +1,108 @@
+using Akka.Actor;
+using Akka.Event;
+// The simulator has its own scheduler.
+#pragma warning disable RS0030
+
+namespace RaftAkka.Dispatch;
+
+/// <summary>
+/// Runs a scheduler's timers, and sleeps until the next one is due. A timer runs at the first tick from its
+/// time on, so that close timers share a wake-up.
+/// </summary>
+/// <param name="clock">The clock of the timers' times.</param>
+/// <param name="tick">The time between two ticks.</param>
+/// <param name="log">Gets the exceptions of actions.</param>
+/// <param name="onEnd">Gets the remaining timers after <see cref="Stop"/>, on the timers' thread.</param>
+internal sealed class TimerThread(
+    ITimeProvider clock, TimeSpan tick, ILoggingAdapter log, Action<List<Action>> onEnd)
+{
+    /// <summary>A longer delay has the same effect, and could overflow a timer's time.</summary>
+    public static readonly TimeSpan DelayMax = TimeSpan.FromDays(100 * 365);
+
+    private static readonly TimeSpan SleepMax = TimeSpan.FromHours(1);
+
+    private readonly object _changing = new();
+    private readonly TimerHeap _timers = new();
+    private Thread? _thread;
+    private TimeSpan _sleepsUntil;   // Zero while the thread is awake.
+    private bool _isStopped;
+
+    /// <summary>Whether all actions see the culture and the other async locals of the first caller.</summary>
+    public bool InheritsContext { get; init; }
+
+    /// <exception cref="SchedulerException">The thread was stopped.</exception>
+    public void Add(TimeSpan due, TimeSpan? interval, Action action, ICancelable? cancelable)
+    {
+        lock (_changing)
+        {
+            if (_isStopped) throw new SchedulerException("The actor system has ended, and takes no timer.");
+
+            _thread ??= StartThread();
+            _timers.Add(due, interval, action, cancelable);
+            if (TickFrom(due) >= _sleepsUntil) return;
+
+            _sleepsUntil = TimeSpan.Zero;
+            Monitor.Pulse(_changing);
+        }
+    }
+
+    /// <summary>Lets the running action set its next time, also after <see cref="Stop"/>.</summary>
+    public void Repeat(TimeSpan due, Action action, ICancelable? cancelable)
+    {
+        lock (_changing) _timers.Add(due, interval: null, action, cancelable);
+    }
+
+    /// <summary>Refuses further timers, and waits for the thread's end.</summary>
+    /// <returns>False if an action still runs.</returns>
+    public bool Stop(TimeSpan timeout)
+    {
+        lock (_changing)
+        {
+            _isStopped = true;
+            Monitor.Pulse(_changing);
+        }
+
+        return _thread is null || (Thread.CurrentThread != _thread && _thread.Join(timeout));
+    }
+
+    // Not in the constructor: Akka does not dispose the scheduler of an actor system that it cannot create.
+    private Thread StartThread()
+    {
+        var thread = new Thread(RunTimers) { IsBackground = true, Name = "raft-timers" };
+        if (InheritsContext) thread.Start();
+        else thread.UnsafeStart();
+        return thread;
+    }
+
+    private void RunTimers()
+    {
+        // This thread has no run queue, so an action may wait for the actors that it sends messages to.
+        while (AwaitDue() is { } action) Delays.RunLogged(action, log);
+
+        // Nothing can add a timer any more.
+        onEnd(_timers.TakeAll());
+    }
+
+    private Action? AwaitDue()
+    {
+        lock (_changing)
+        {
+            while (!_isStopped)
+            {
+                var now = clock.HighResMonotonicClock;
+                if (_timers.TakeDue(TickUpTo(now)) is { } action) return action;
+
+                var latest = now + SleepMax;
+                _sleepsUntil = TickFrom(_timers.NextDue() is { } due && due < latest ? due : latest);
+                Monitor.Wait(_changing, (int)Math.Ceiling((_sleepsUntil - now).TotalMilliseconds));
+                _sleepsUntil = TimeSpan.Zero;
+            }
+
+            return null;
+        }
+    }
+
+    private TimeSpan TickUpTo(TimeSpan time) => new(time.Ticks - (time.Ticks % tick.Ticks));
+
+    private TimeSpan TickFrom(TimeSpan time) => TickUpTo(time + tick - new TimeSpan(1));
+}
