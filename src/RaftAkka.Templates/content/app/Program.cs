@@ -21,7 +21,11 @@ var viewDirectory = Path.Combine(cluster["DataDirectory"] ?? "", "views");
 var payWithin = builder.Configuration.GetValue<TimeSpan?>("PayWithin") ?? throw new InvalidOperationException(
     "The setting PayWithin is missing. Start in the folder with appsettings.json, or set --contentRoot.");
 
+// It treats timers as Akka's scheduler does, but sleeps until one is due. Akka's wakes 100 times a second.
+const string Scheduler = "RaftAkka.Dispatch.ApplicationScheduler, RaftAkka";
+
 builder.Services.AddAkka("shop", akka => akka
+    .AddHocon($"akka.scheduler.implementation = \"{Scheduler}\"", HoconAddMode.Append)
     .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLogger<RaftLogger>())
     .WithTypedValues(typeof(Order).Assembly)   // Each stored value reaches its member, or is refused by name.
     .WithRaftCluster(cluster, options =>
