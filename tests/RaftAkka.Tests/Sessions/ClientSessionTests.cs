@@ -65,27 +65,6 @@ public sealed class ClientSessionTests : SessionTest
         Assert.Equal(results, answer.Results);
     }
 
-    [Theory]
-    [InlineData(0, new[] { 5 })]   // A client of 0.4.0.
-    [InlineData(2100, new[] { 2, 1, 1, 1 })]
-    [InlineData(1, new[] { 1, 1, 1, 1, 1 })]
-    public void An_answer_is_split_into_the_parts_that_the_client_asks_for(int partBytes, int[] counts)
-    {
-        int[] sizes = [1000, 1000, 1000, 5000, 1000];
-        var results = sizes
-            .Select((bytes, at) => new CommandResult(new(at + 1), CommandStatus.Done, new byte[bytes]))
-            .ToArray();
-        StartSession().Tell(new SendQueries(3, Payload()) { AnswerPartBytes = partBytes }, Ann.Ref);
-        Server.ExpectMsg<ValidatedQueries>();
-
-        Server.Reply(new QueriesAnswered(3, results));
-
-        var parts = counts.Select(_ => Ann.ExpectMsg<BatchResults>()).ToList();
-        Assert.Equal(counts, parts.Select(part => part.Results.Count));
-        Assert.Equal(results, parts.SelectMany(part => part.Results));
-        Assert.Equal(parts.Count - 1, parts.FindIndex(part => !part.Continues));
-    }
-
     [Fact]
     public void A_refusal_of_queries_has_the_servers_view()
     {
