@@ -37,20 +37,39 @@ public sealed class BackupReportTests
     }
 
     // Otherwise a stop after a forced recovery takes the lost entries for its own, and does not wait.
-    [Fact]
-    public void A_new_history_with_a_shorter_log_is_what_the_target_has()
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_new_history_with_a_shorter_log_is_what_the_target_has(bool endsOlderListing)
     {
         _sample.Piece(0, 1);
         _sample.Full(1);
-        var old = _sample.Piece(1, 9);
-        _health.OnListed(_sample.Catalogue, First.Founding, names: 4);
+        _sample.Piece(1, 9);
+        var listing = _sample.Catalogue;
+        _health.OnListed(listing, First.Founding, names: 4);
         Assert.True(_health.IsLatestRestorable);
 
-        var first = _sample.Piece(5, 5) with { History = old.History with { Number = 2 } };
+        _sample.History = First with { Number = 2, Term = new Term(3) };
+        var first = _sample.Piece(5, 5);
         _health.OnShipped(first, after: first.Last.Index);
+        if (endsOlderListing) _health.OnListed(listing, First.Founding, names: 4);
 
         Assert.Equal(first.Last.Index, _health.StoredThrough);
         Assert.False(_health.IsLatestRestorable);
+    }
+
+    [Theory, InlineData(1), InlineData(4)]
+    public void An_idle_cluster_is_restorable_again_after_its_target_was_emptied(int term)
+    {
+        _sample.History = First with { Number = 3 };
+        _sample.Piece(9, 9);
+        _sample.Full(9);
+        _health.OnListed(_sample.Catalogue, First.Founding, names: 3);
+
+        var emptied = new SampleTarget { History = First with { Term = new Term(term) } };
+        emptied.Piece(9, 9, second: 20);
+        emptied.Full(9, second: 20);
+        _health.OnListed(emptied.Catalogue, First.Founding, names: 3);
+
+        Assert.True(_health.IsLatestRestorable);
     }
 
     [Fact]

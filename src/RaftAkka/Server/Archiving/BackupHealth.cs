@@ -155,10 +155,16 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
         }
     }
 
-    // After a forced recovery, the log of the new history may be shorter than that of the one before.
-    private static bool Follows(PieceName? piece, PieceName? other) =>
-        piece is not null && (other is null || piece.Last.Index > other.Last.Index
-            || piece.History.Number > other.History.Number);
+    private static bool Follows(PieceName? piece, PieceName? other)
+    {
+        if (piece is null || other is null) return piece is not null;
+        if (piece.History == other.History) return piece.Last.Index > other.Last.Index;
+
+        // After a forced recovery, the new history may have the shorter log, and a listing may still end with
+        // the old one. In a target that was emptied, the new history has a lower number, but no lower term.
+        return piece.History.Number > other.History.Number
+            || (piece.History.Term >= other.History.Term && piece.Last.Index >= other.Last.Index);
+    }
 
     private sealed record Refusal(string Text, TimeSpan Since, bool IsLasting);
 
