@@ -117,8 +117,17 @@ internal sealed class LeadershipTransfer(ServerContext server, Members members, 
         server.Now - follower.LastHeard < server.Settings.ElectionTimeoutMin
         && follower.Replica != ReplicaState.Outvoted;
 
-    private ServerId? BestTarget() => TransferRule.Best(
-        members.Current, server.Id, id => followers.TryFind(id, out var follower) && IsHeard(follower) ? follower.Match : null);
+    /// <summary>
+    /// The best of the voters with the smallest backlog. A leader's backlog slows all writes, and a follower
+    /// that has paused does not campaign.
+    /// </summary>
+    /// <param name="works">A further condition for the target.</param>
+    public ServerId? BestTarget(Func<PeerProgress, bool>? works = null) => followers.All.ToArray()
+        .Where(follower => IsHeard(follower) && works?.Invoke(follower) != false)
+        .GroupBy(follower => follower.Backlog).OrderBy(equals => equals.Key)
+        .Select(equals => TransferRule.Best(
+            members.Current, server.Id, id => equals.FirstOrDefault(one => one.Peer == id)?.Match))
+        .FirstOrDefault(target => target is not null);
 
     private sealed class Transfer(ServerId target, TimeSpan since, (IActorRef From, long Id)? request)
     {

@@ -1,5 +1,4 @@
 using RaftAkka.Protocol;
-using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.State;
@@ -61,9 +60,7 @@ internal sealed class TransferPolicy(
     {
         if (!_backoff.IsDue(server.Now)) return true;
 
-        var target = TransferRule.Best(members.Current, server.Id, id =>
-            followers.TryFind(id, out var follower) && transfer.IsHeard(follower) && works(follower) ? follower.Match : null);
-        if (target is not { } named) return false;
+        if (transfer.BestTarget(works) is not { } named) return false;
 
         _backoff.OnAttempt(server.Now);
         server.Events.TransfersAfterFault(named, reason);

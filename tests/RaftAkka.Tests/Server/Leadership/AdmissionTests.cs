@@ -124,6 +124,18 @@ public sealed class AdmissionTests : ServerStory
         Assert.Equal(transfers, Bea.HearsAll().Any(message => message is TimeoutNow));
     }
 
+    // A paused follower has stored every entry, but does not campaign.
+    [Theory, InlineData(200, 0, false), InlineData(0, 200, true)]
+    [InlineData(200, 120, false), InlineData(120, 200, true)]
+    public void A_transfer_without_a_target_goes_to_the_smallest_backlog(int ann, int bea, bool goesToAnn)
+    {
+        LeadsWith(sam: 0, ann, bea);
+
+        Clem.Says(new TransferLeadership(Cluster, Group, 7, null));
+
+        Assert.Contains((goesToAnn ? Ann : Bea).HearsAll(), message => message is TimeoutNow);
+    }
+
     [Fact]
     public void A_leader_applies_whatever_its_tables_are_so_that_reads_continue()
     {
