@@ -283,7 +283,8 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
     private void OnBacklog(BacklogMeasured measured)
     {
         _context.Applier.Backlog.OnMeasured(measured.Backlog);
-        _context.Snapshots.OnApplied(bytes: 0, measured.WantsSnapshot);
+        if (_context.Server.MachineHealth.Suspension is null)
+            _context.Snapshots.OnApplied(bytes: 0, measured.WantsSnapshot);
         _context.Applier.Dispatch();
     }
 

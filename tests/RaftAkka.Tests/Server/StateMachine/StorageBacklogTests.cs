@@ -100,6 +100,19 @@ public sealed class StorageBacklogTests : ServerStory
         Machine.Hears<CaptureSnapshot>();
     }
 
+    // It would refuse, and each refusal counts as a failed snapshot.
+    [Fact]
+    public void A_suspended_machine_is_not_asked_for_that_checkpoint()
+    {
+        FollowsAnn(term: 5, log: [5], commit: 1);
+        MachineApplies();
+        Machine.Says(new MachineSuspended("It is from version 2."));
+
+        Machine.Says(new BacklogMeasured(StorageBacklog.None, WantsSnapshot: true));
+
+        Machine.HearsNothing();
+    }
+
     private void Measures(int percent) =>
         Machine.Says(new BacklogMeasured(new(percent, "tables wait"), WantsSnapshot: false));
 
