@@ -14,7 +14,7 @@ public sealed partial class FolderTests
     private static readonly Dictionary<string, string> Plans = new()
     {
         ["RaftAkka.Protocol"] = """
-            Rules            : Messages.Peers Sessions Membership Entries .
+            Rules            : Messages.Peers Sessions Membership Entries Engines .
             Messages.Clients : Messages.Peers Sessions Membership .
             Messages.Peers   : Membership Entries .
             Sessions         : Entries .
@@ -51,7 +51,7 @@ public sealed partial class FolderTests
                                   Digests Snapshots Peers Settings Log Telemetry Server.Startup
             Server.Startup      : Server.Membership Server.State Backups Log Settings Telemetry
             Server.Leadership   : Server.StateMachine Server.Reads Server.Membership Server.State Server.Messages
-                                  Machine Snapshots Log Dispatch Wire
+                                  Machine Snapshots Log Dispatch Wire Telemetry
             Server.StateMachine : Server.Reads Server.Membership Server.State Machine Digests Snapshots Log Settings
                                   Telemetry
             Server.Reads        : Server.Membership Server.State Machine Settings Dispatch

@@ -2,7 +2,8 @@ namespace RaftAkka.Server.Leadership;
 
 /// <summary>What a leader regularly does for the state machines of its cluster, beside replication.</summary>
 internal sealed record MachineUpkeep(
-    SessionExpiry Sessions, MemoryLimit Memory, FeatureGate Features, DiskGate Disks)
+    SessionExpiry Sessions, MemoryLimit Memory, FeatureGate Features, DiskGate Disks,
+    ProposalAdmission Admission)
 {
     /// <summary>Call with each heartbeat.</summary>
     public void Beat()
@@ -11,5 +12,6 @@ internal sealed record MachineUpkeep(
         Features.Beat();
         Memory.Beat();
         Disks.Beat();
+        Admission.Beat();
     }
 }

@@ -26,7 +26,6 @@ internal sealed class Leader : Role
     private readonly Replicator _replicator;
     private readonly ProposalQueue _proposals;
     private readonly MachineUpkeep _upkeep;
-    private readonly Admission _admission;
     private readonly LeaderReads _reads;
     private readonly MembershipChanges _changes;
     private readonly LeadershipTransfer _transfer;
@@ -57,10 +56,10 @@ internal sealed class Leader : Role
             new(server, context.Applier, context.Snapshots, _proposals, to, _installs.OfferTo(to));
         var repairs = new AutomaticRepairs(server, members, _followers, context.Replica, Stream);
         var verifications = new VerifyRequests(server, _followers, context.Replica, comparisons, repairs, Stream);
-        _upkeep = new MachineUpkeep(
-            sessions, memoryLimit, new FeatureGate(server, _followers, context.Applier), diskGate);
+        var features = new FeatureGate(server, _followers, context.Applier);
         var rate = new WriteRate(server, members, _followers, context.Applier.Backlog);
-        _admission = new Admission(server, _upkeep, _proposals, rate);
+        var admission = new ProposalAdmission(server, features, diskGate, _proposals, rate);
+        _upkeep = new MachineUpkeep(sessions, memoryLimit, features, diskGate, admission);
         _healing = new LeaderHealing(
             new Autopilot(server, members, _followers, _changes), rollbacks, comparisons, verifications);
     }
@@ -84,7 +83,7 @@ internal sealed class Leader : Role
 
     public override Autopilot Autopilot => _healing.Autopilot;
 
-    public override WriteRate WriteRate => _admission.Rate;
+    public override WriteRate WriteRate => _upkeep.Admission.Rate;
 
     public override FailureTolerance Tolerance { get; }
 
@@ -102,12 +101,12 @@ internal sealed class Leader : Role
             ? Members.Current.WithDisks(_ballot.DiskOf).WithFounding(State.Restored?.FoundingFrom(random) ?? random)
             : null;
         _replicator.Append(FirstEntries.Of(Server, Members, founders, Context.Applier.EarlierEnd));
-        _admission.Beat();
+        _upkeep.Admission.Beat();
     }
 
     public override void Leave()
     {
-        _admission.RefuseAll();
+        _upkeep.Admission.RefuseAll();
         _changes.Abandon();
         _healing.Verifications.Stop();
         foreach (var follower in _followers.All) _installs.End(follower);
@@ -119,7 +118,7 @@ internal sealed class Leader : Role
     {
         switch (message)
         {
-            case Propose propose: _admission.OnPropose(propose, Sender); break;
+            case Propose propose: _upkeep.Admission.OnPropose(propose, Sender); break;
             case SelfTick tick when tick == _proposals.FlushTick: OnFlush(); break;
             case AppendAccepted accepted: OnAppendAccepted(accepted); break;
             case AppendRejected rejected: OnAppendRejected(rejected); break;
@@ -326,7 +325,6 @@ internal sealed class Leader : Role
 
         _reads.RenewRound();
         _upkeep.Beat();
-        _admission.Beat();
         _healing.CompareStates();
         Tolerance.Beat();
         _replicator.SendDueHeartbeats();

@@ -6,7 +6,7 @@ using static RaftAkka.Testing.Logs;
 namespace RaftAkka.Tests.Server.Leadership;
 
 /// <summary>A leader whose own storage, or that of its followers, is behind.</summary>
-public sealed class AdmissionTests : ServerStory
+public sealed class ProposalAdmissionTests : ServerStory
 {
     // At this backlog, the rate pays for one large batch in two seconds.
     private const int Severe = 150;

@@ -11,8 +11,8 @@ namespace RaftAkka.Server.Leadership;
 /// <see cref="WriteRate.Limit"/>, commands wait here. Urgent ones and sessions do not, and the leader's own
 /// entries never pass through here.
 /// </summary>
-internal sealed class Admission(
-    ServerContext server, MachineUpkeep upkeep, ProposalQueue proposals, WriteRate rate)
+internal sealed class ProposalAdmission(
+    ServerContext server, FeatureGate features, DiskGate disks, ProposalQueue proposals, WriteRate rate)
 {
     // Small batches have a queue of their own, because one large batch can use up the rate of many seconds.
     // A client that needs an order sends one batch at a time.
@@ -70,11 +70,11 @@ internal sealed class Admission(
 
     private void Admit(Propose propose, IActorRef sender)
     {
-        if (!upkeep.Features.Admits(propose, sender)) return;
+        if (!features.Admits(propose, sender)) return;
 
         var busy = propose.IsUrgent ? proposals.UrgentBusyReason : proposals.BusyReason;
         if (busy is { } why) server.Refuse(sender, propose.Batch, RefusalReason.Busy, why);
-        else if (upkeep.Disks.Admits(propose, sender)) proposals.Add(ProposalOf(propose, sender));
+        else if (disks.Admits(propose, sender)) proposals.Add(ProposalOf(propose, sender));
     }
 
     private static Proposal ProposalOf(Propose propose, IActorRef sender) =>
