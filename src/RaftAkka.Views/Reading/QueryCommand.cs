@@ -33,9 +33,22 @@ internal sealed class QueryCommand : SqliteCommand
             _lastHandle = connection.Handle;
         }
 
-        var reader = base.ExecuteReader(behavior);
-        (Connection as QueryConnection)?.OnReading(reader);
-        return reader;
+        var own = Connection as QueryConnection;
+        try
+        {
+            var reader = base.ExecuteReader(behavior);
+            own?.OnReading(reader);
+            return reader;
+        }
+        catch (SqliteException e)
+            when (e.SqliteErrorCode == raw.SQLITE_ERROR && own?.ReadingOuter is { } outer)
+        {
+            // Only the application's connection has the temporary tables, attached files and functions that
+            // it was given after its opening.
+            _substitute = new Substitute(CopyTo(outer), Opened: null);
+            _substitute.Command._hasWaited = true;
+            return _substitute.Command.ExecuteReader(behavior);
+        }
     }
 
     public override int ExecuteNonQuery()
@@ -96,9 +109,7 @@ internal sealed class QueryCommand : SqliteCommand
     private async Task SubstituteAsync(IRelationalConnection other, WaitMode mode)
     {
         var connection = (QueryConnection)other.DbConnection;
-        var copy = (QueryCommand)connection.CreateCommand();
-        (copy.CommandText, copy.CommandTimeout) = (CommandText, CommandTimeout);
-        copy.Parameters.AddRange(Parameters.Cast<SqliteParameter>());
+        var copy = CopyTo(connection);
         connection.OnCreatedByContext(copy);
         if (mode.IsAsync) await other.OpenAsync(mode.Token).ConfigureAwait(false);
         else other.Open();
@@ -109,12 +120,20 @@ internal sealed class QueryCommand : SqliteCommand
         copy._hasWaited = true;
     }
 
+    private QueryCommand CopyTo(QueryConnection connection)
+    {
+        var copy = (QueryCommand)connection.CreateCommand();
+        (copy.CommandText, copy.CommandTimeout) = (CommandText, CommandTimeout);
+        copy.Parameters.AddRange(Parameters.Cast<SqliteParameter>());
+        return copy;
+    }
+
     private void EndSubstitute()
     {
         _substitute?.Command.Dispose();
-        _substitute?.Connection.Close();
+        _substitute?.Opened?.Close();
         _substitute = null;
     }
 
-    private sealed record Substitute(QueryCommand Command, IRelationalConnection Connection);
+    private sealed record Substitute(QueryCommand Command, IRelationalConnection? Opened);
 }

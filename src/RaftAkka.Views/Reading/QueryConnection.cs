@@ -35,10 +35,13 @@ internal sealed class QueryConnection(QuerySource source, DbContext context, Fun
     // The context for the queries that begin while this connection reads.
     private DbContext? _inner;
 
-    // If this is such an inner connection, the application's context, which may allow stale reads.
-    private DbContext? _outer;
+    // If this is such an inner connection, that of the application's context, which may allow stale reads.
+    private QueryConnection? _outer;
 
-    private bool AllowsStale => QuerySource.AllowsStaleReads(_outer ?? context);
+    /// <summary>If this is an inner connection, the application's own, while that still reads.</summary>
+    public QueryConnection? ReadingOuter => _outer is { IsReading: true } ? _outer : null;
+
+    private bool AllowsStale => _outer?.AllowsStale ?? QuerySource.AllowsStaleReads(context);
 
     private bool IsReading => _readers.Exists(reader => !reader.IsClosed);
 
@@ -106,7 +109,7 @@ internal sealed class QueryConnection(QuerySource source, DbContext context, Fun
         other.CommandTimeout = context.Database.GetCommandTimeout();
         if (other.DbConnection is not QueryConnection inner) return other;
 
-        inner._outer = _outer ?? context;
+        inner._outer = _outer ?? this;
         return inner.FindOtherForQuery() ?? other;
     }
 

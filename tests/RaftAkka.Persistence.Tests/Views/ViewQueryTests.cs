@@ -5,6 +5,7 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Views;
+using RaftAkka.Views.Files;
 using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Views;
@@ -113,6 +114,31 @@ public sealed class ViewQueryTests : IAsyncLifetime, IDisposable
         Assert.Equal([1, 1], reader.Cast<DbDataRecord>().Select(row => row.GetInt64(0)));
         await reader.CloseAsync();
         Assert.Equal(4L, await BookAndAsync(inner.ExecuteScalarAsync));
+    }
+
+    [Theory]
+    [InlineData("SELECT twice(Total) AS Value FROM Sums")]
+    [InlineData("SELECT Value FROM Chosen"), InlineData("SELECT Value FROM other.Numbers")]
+    public async Task A_query_beside_an_open_reader_finds_what_only_its_connection_has(string sql)
+    {
+        await _copy.Start().BookAsync("a", 1);
+        await using var ledger = _copy.Open();
+        await ledger.Database.OpenConnectionAsync();
+        var connection = (SqliteConnection)ledger.Database.GetDbConnection();
+        connection.CreateFunction("twice", (long value) => 2 * value);
+        await using var other = new SqliteConnection($"Data Source={_folder["other.db"]};Pooling=False");
+        await other.OpenAsync();
+        other.Run("CREATE TABLE Numbers AS SELECT 2 AS Value");
+        connection.Run("ATTACH @p0 AS other", other.DataSource);
+        connection.Run("CREATE TEMP TABLE Chosen AS SELECT 2 AS Value");
+        await using var command = connection.CreateCommand();
+        command.CommandText = sql;
+        await using var loop = ledger.Sums.AsAsyncEnumerable().GetAsyncEnumerator();
+        Assert.True(await loop.MoveNextAsync());
+
+        Assert.Equal(2L, await command.ExecuteScalarAsync());
+        Assert.Equal(2L, await ledger.Database.SqlQueryRaw<long>(sql).SingleAsync());
+        Assert.Throws<SqliteException>(() => connection.Run("SELECT 1 FROM Unknown"));
     }
 
     [Fact]
