@@ -63,7 +63,7 @@ public sealed class RaftViews : IExtension
         List<string> mistakes = [.. Mistakes(name, directory, options), .. contexts.Mistakes()];
         SettingRules.Require($"The view '{MessageText.Line(name)}'", mistakes);
         contexts.CompleteModel();
-        var culture = contexts.ChooseCulture();
+        var culture = new ViewCulture();
 
         var plugin = options.JournalPluginId;
         var connection = JournalConnection.Of(_system, plugin);

@@ -40,9 +40,6 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
     }
 
     /// <summary>Call it after <see cref="Mistakes"/> has found none.</summary>
-    public ViewCulture ChooseCulture() => new(_model!.HasOwnConverters);
-
-    /// <inheritdoc cref="ChooseCulture"/>
     public FileLayout LayoutOf(ViewOptions options, ViewCulture culture) => _model!.LayoutWith(
     [
         $"{FileFormat} {options.Version} {options.AcceptsGaps}",

@@ -2,23 +2,14 @@ using System.Globalization;
 
 namespace RaftAkka.Views.Files;
 
-/// <summary>The one culture under which a view's handler and all collations of its file run.</summary>
+/// <summary>
+/// The one culture under which a view's handler and all collations of its file run: that of the view's start.
+/// Under any other, a handler that parses or formats would write other rows than its author expects.
+/// </summary>
 internal sealed class ViewCulture
 {
-    private readonly CultureInfo _formats;
-    private readonly CultureInfo _texts =
-        CultureInfo.DefaultThreadCurrentUICulture ?? CultureInfo.InvariantCulture;
-
-    /// <summary>
-    /// Takes the culture that the application has chosen for its process, which all copies share. The culture
-    /// of a machine or a thread gives way to the invariant one.
-    /// </summary>
-    /// <param name="hasOwnConverters">
-    /// Whether the model has value converters of the application. Queries run those under the machine's
-    /// culture, and would misread a number that the handler has stored under another one.
-    /// </param>
-    public ViewCulture(bool hasOwnConverters) => _formats = CultureInfo.DefaultThreadCurrentCulture
-        ?? (hasOwnConverters ? CultureInfo.CurrentCulture : CultureInfo.InvariantCulture);
+    private readonly CultureInfo _formats = CultureInfo.CurrentCulture;
+    private readonly CultureInfo _texts = CultureInfo.CurrentUICulture;
 
     /// <summary>For the fingerprint. Two machines can give one culture different formats.</summary>
     public string Description =>

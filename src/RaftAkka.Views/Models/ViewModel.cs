@@ -3,7 +3,6 @@ using System.Text;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata;
-using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
 using Microsoft.Extensions.Caching.Memory;
 using RaftAkka.Views.Files;
 
@@ -23,14 +22,10 @@ internal sealed class ViewModel
         _schema = new ModelSchema(context, model);
         _facts = [.. StableFacts(model, again).Order(StringComparer.Ordinal)];
         Mistakes = [.. new InventedValues(model, again).Mistakes(_schema)];
-        HasOwnConverters = model.GetEntityTypes().Any(HasOwnConverter);
     }
 
     /// <summary>Says why copies with this model would differ.</summary>
     public IReadOnlyList<string> Mistakes { get; }
-
-    /// <summary>Whether the application's code converts any stored value.</summary>
-    public bool HasOwnConverters { get; }
 
     /// <param name="settings">All else that decides the rows, apart from the events.</param>
     public FileLayout LayoutWith(IEnumerable<string> settings)
@@ -47,15 +42,6 @@ internal sealed class ViewModel
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', parts)));
         return new FileLayout(Convert.ToHexStringLower(hash, 0, 8), _schema.Indexes);
     }
-
-    private static bool HasOwnConverter(ITypeBase type) =>
-        type.GetComplexProperties().Any(complex => HasOwnConverter(complex.ComplexType))
-        || type.GetProperties().Any(property =>
-            IsOwn(property.GetValueConverter()) || IsOwn(property.GetElementType()?.GetValueConverter()));
-
-    // HasConversion puts the application's expressions into a direct subclass of the untyped converter.
-    private static bool IsOwn(ValueConverter? converter) => converter?.GetType() is { } type
-        && (type.BaseType == typeof(ValueConverter) || type.Assembly != typeof(ValueConverter).Assembly);
 
     private static IModel? TryCreateAgain(DbContext context)
     {

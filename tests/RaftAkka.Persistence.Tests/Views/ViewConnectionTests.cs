@@ -133,17 +133,19 @@ public sealed class ViewConnectionTests : IDisposable
     }
 
     [Fact]
-    public async Task A_handler_and_a_collation_do_not_get_the_culture_of_their_machine_or_request()
+    public async Task A_handler_and_a_collation_keep_the_culture_of_the_start_whatever_a_request_has()
     {
         await using var copy = Copy();
         copy.Handler.After = (_, rows) => rows.AddRangeAsync(new Sum { Id = $"{1.5}" }, new Sum { Id = "2" });
         CultureInfo.CurrentCulture = WithComma();
+        copy.Start<NumericLedger, Bookkeeper>();
+        CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
 
-        await copy.Start<NumericLedger, Bookkeeper>().BookAsync("3", 1);
+        await copy.BookAsync("3", 1);
 
-        Assert.Equal("1.5=0 2=0 3=1", await copy.ShowAsync());
+        Assert.Equal("1,5=0 2=0 3=1", await copy.ShowAsync());
         await using var ledger = copy.Open();
-        Assert.NotNull(await ledger.Sums.FindAsync("1.5"));
+        Assert.NotNull(await ledger.Sums.FindAsync("1,5"));
         Assert.NotNull(await ledger.Sums.FindAsync("2"));
     }
 
