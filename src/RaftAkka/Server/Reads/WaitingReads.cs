@@ -33,6 +33,9 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     public bool WantsCommits =>
         server.Now - _lastPoll < 2 * ILongPolling.TimeMax || server.Parts.Start.HasEndpoint?.Invoke() == true;
 
+    /// <summary>Whether a read waits for entries that were not passed to the machine yet.</summary>
+    public bool WaitsForEntries => _ahead.Count > 0;
+
     /// <summary>
     /// Call when a follower has handled a message of its leader. If it stays behind, it gives up its polls, so
     /// that their clients get the changes from another server.

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using RaftAkka.Dispatch;
+using RaftAkka.Log;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
@@ -7,6 +8,7 @@ using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Protocol.Rules;
 using RaftAkka.Server.Messages;
 using RaftAkka.Server.Reads;
+using RaftAkka.Server.StateMachine;
 using RaftAkka.Snapshots;
 using RaftAkka.Wire;
 
@@ -19,12 +21,14 @@ internal sealed class Follower : Role
 
     private readonly LeaderWatch _watch;
     private readonly FollowerReads _reads;
+    private readonly HeldCommits _held;
     private bool _awaitsSync;
 
     public Follower(RoleContext context, ServerId? leader) : base(context)
     {
         _watch = new LeaderWatch(leader, Server.Now, Timeouts.Draw(), context.VoteLease.Duration);
         _reads = new FollowerReads(Server, context.Reads);
+        _held = new HeldCommits(Server, context.Applier, context.Reads);
     }
 
     /// <inheritdoc cref="PreCandidate.Election"/>
@@ -58,10 +62,17 @@ internal sealed class Follower : Role
         if (_watch.Leader is null) _watch.AwaitElection(Server.Now, Context.Elections.DrawBackoff());
     }
 
-    public override void Leave() => _reads.RefuseAll();
+    public override void Leave()
+    {
+        _held.Release();
+        _reads.RefuseAll();
+    }
 
     public override void Receive(object message)
     {
+        // Any other message may need the state: a read, a snapshot, a digest, an election or the stop.
+        if (message is not (AppendEntries or LogWritten)) _held.Release();
+
         switch (message)
         {
             case AppendEntries append: OnAppendEntries(append); break;
@@ -133,6 +144,7 @@ internal sealed class Follower : Role
                 break;
         }
 
+        _held.OnAppend(append.Entries);
         Context.Reads.OnLeaderCommit(append.LeaderCommit);
     }
 
@@ -173,7 +185,7 @@ internal sealed class Follower : Role
 
         State.Commit(commit);
         Members.OnCommitted();
-        Context.Applier.Dispatch();
+        _held.OnCommitted();
     }
 
     private void OnRequestVote(RequestVote request)
