@@ -21,7 +21,7 @@ internal sealed class CallResults(
     public void Take(OutgoingBatch batch, BatchResults results, IActorRef from)
     {
         var isLatest = !results.Continues && batch.OnAnswered(results.Batch);
-        var withoutResult = batch.OpenCalls;
+        var (wereOpen, withoutResult) = (batch.OpenCalls, batch.OpenCalls);
         List<ClientCall>? notApplied = null;
         var completed = new CompletionBatch(Math.Min(batch.OpenCalls, results.Results.Count));
         try
@@ -36,7 +36,9 @@ internal sealed class CallResults(
         }
 
         if (notApplied is not null) batch.Successors.InsertRange(0, notApplied);
+        var hasAnsweredQueries = batch.Kind == ClientCallKind.Query && batch.OpenCalls < wereOpen;
         if (batch.OpenCalls == 0) batches.Remove(batch);
+        else if (isLatest && hasAnsweredQueries) batches.PackAnew(batch);
         else if (!results.Continues) Retry(batch, isLatest, withoutResult > 0);
         context.ScheduleFlush();
     }

@@ -110,14 +110,25 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
         else Send(to, batch);
     }
 
-    // An answer that exceeds the client's frame breaks the connection, and would do so at each retry.
-    private void Split(OutgoingBatch queries)
+    /// <summary>Lets the open queries of a batch join new batches, before all other queries.</summary>
+    /// <remarks>
+    /// A server ends an answer that gets too large. If the batch were sent again, its queries would get their
+    /// results a few at a time, with a pause before each try.
+    /// </remarks>
+    public void PackAnew(OutgoingBatch queries)
     {
+        queries.Calls.RemoveAll(call => !call.IsOpen);
         foreach (var call in queries.Calls) call.Batch = null;
         calls.WaitingFor(queries.Calls[0]).PutBack(queries.Calls);
         Remove(queries);
-        _packer.ExpectLargeResults();
         context.ScheduleFlush();
+    }
+
+    // An answer that exceeds the client's frame breaks the connection, and would do so at each retry.
+    private void Split(OutgoingBatch queries)
+    {
+        _packer.ExpectLargeResults();
+        PackAnew(queries);
     }
 
     public bool TimesOut(OutgoingBatch batch) => batch.TimesOut(context.Now, context.Settings.ServerTimeout);

@@ -74,10 +74,36 @@ public sealed class SplitAnswerTests : ClientTest
         var (first, _, sent) = AskTwo();
 
         N1.Says(Part(sent, sequence: 2, "two"));
-        Pass(TimeSpan.FromMilliseconds(150));
 
         N1.AnswersDone(N1.ExpectQueries());
         AssertResult("a!", first);
+    }
+
+    [Theory, InlineData(ReadConsistency.Linearizable), InlineData(ReadConsistency.Stale)]
+    public void The_queries_that_a_full_answer_has_left_are_packed_anew_at_once(ReadConsistency consistency)
+    {
+        StartAfterOnePage();
+        var calls = "abcd".Select(name => NewQuery($"{name}", consistency)).ToArray();
+        Together(calls);
+
+        N1.Says(Part(N1.ExpectQueries(), sequence: 1, new string('x', 10 * PageBytes)));
+
+        Sent[] others = [N1.ExpectQueries(), N1.ExpectQueries(), N1.ExpectQueries()];
+        Assert.Equal(["b", "c", "d"], others.SelectMany(sent => sent.Texts));
+        foreach (var sent in others) N1.AnswersDone(sent);
+        AssertResult("d!", calls[3]);
+    }
+
+    [Fact]
+    public void An_answer_without_results_gets_a_pause()
+    {
+        var (_, _, sent) = AskTwo();
+
+        N1.Says(new BatchResults(sent.Number, []));
+        N1.ExpectNothing();
+
+        Pass(TimeSpan.FromMilliseconds(150));
+        Assert.Equal(["a", "b"], N1.ExpectQueries().Texts);
     }
 
     [Fact]
@@ -107,6 +133,9 @@ public sealed class SplitAnswerTests : ClientTest
     private static BatchResults Part(Sent sent, long sequence, string result) =>
         new(sent.Number, [new(new SequenceNumber(sequence), CommandStatus.Done, Bytes(result))]);
 
+    private static ClientCall NewQuery(string text, ReadConsistency consistency = default) =>
+        new(ClientCallKind.Query, Bytes(text), TimeSpan.FromSeconds(10)) { Consistency = consistency };
+
     private void StartAfterOnePage(bool splitsAnswers = true)
     {
         StartClient();
@@ -119,8 +148,7 @@ public sealed class SplitAnswerTests : ClientTest
     private (ClientCall First, ClientCall Second, Sent Sent) AskTwo()
     {
         StartAfterOnePage();
-        var first = new ClientCall(ClientCallKind.Query, Bytes("a"), TimeSpan.FromSeconds(10));
-        var second = new ClientCall(ClientCallKind.Query, Bytes("b"), TimeSpan.FromSeconds(10));
+        var (first, second) = (NewQuery("a"), NewQuery("b"));
         Together(first, second);
         return (first, second, N1.ExpectQueries());
     }
