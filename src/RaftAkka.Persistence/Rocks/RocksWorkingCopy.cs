@@ -92,8 +92,8 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath,
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
 
-        // The server may have paused, and would otherwise wait for work that has failed, or never begins.
-        if (Backlog.Percent >= BacklogRule.PauseFrom) _database.WriteNothing();
+        // A paused or idle server would otherwise wait for work that has failed, or never begins.
+        if (Backlog.Percent >= BacklogRule.SlowFrom) _database.WriteNothing();
         _backlog.Measure();
         return Backlog;
     }

@@ -79,15 +79,15 @@ public sealed class RocksBacklogTests : IDisposable
         await Within.Eventually("the memtables are flushed", () => state.MeasureBacklog().Percent < 10);
     }
 
-    [Fact]
-    public async Task One_value_that_fills_the_memory_is_flushed_without_another_write()
+    [Theory, InlineData(65, false), InlineData(97, true)]
+    public async Task One_value_that_is_a_backlog_is_flushed_without_another_write(int megabytes, bool pauses)
     {
         using var state = Open(_folder.Path).State;
 
-        state.Put(KeyOf(0), new byte[97 * MiB]);
+        state.Put(KeyOf(0), new byte[megabytes * MiB]);
 
-        Assert.True(state.Backlog.IsMemoryFull);
-        await Within.Eventually("the value is flushed", () => !state.MeasureBacklog().IsMemoryFull);
+        Assert.Equal((true, pauses), (state.Backlog.Percent >= 100, state.Backlog.IsMemoryFull));
+        await Within.Eventually("the value is flushed", () => state.MeasureBacklog().Percent < 10);
     }
 
     [SkippableFact]
