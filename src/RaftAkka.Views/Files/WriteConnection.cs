@@ -26,7 +26,8 @@ internal sealed class WriteConnection : IDisposable
     public WriteConnection(ViewFile file, ContextSource contexts)
     {
         _file = file;
-        var own = FileConnection.Open(contexts, file.Path, SqliteOpenMode.ReadWrite, _failures);
+        var own = FileConnection.Open(
+            contexts, file.Path, SqliteOpenMode.ReadWrite, _failures, new SaveCommands());
         (Connection, Rows) = (own.Sqlite, own.Context);
         Rows.SaveChangesFailed += (_, failed) => _failures.OnFailure(failed.Exception);
         Connection.Run("PRAGMA cache_size = -16384");
