@@ -67,9 +67,6 @@ internal sealed class ActorHistory(string id)
     /// <summary>The actor; null until it asks the journal for its events.</summary>
     public IActorRef? Actor { get; private set; }
 
-    /// <summary>Whether an erase restarts the actor. Until then, it may not even save a snapshot.</summary>
-    public bool IsEntity { get; set; }
-
     /// <summary>A snapshot with a later time is another writer's.</summary>
     public long SnapshotTicks { get; private set; } = DateTimeOffset.UtcNow.Ticks;
 
@@ -171,12 +168,8 @@ internal sealed class ActorHistory(string id)
     {
         lock (_changing)
         {
-            // Without events, the actor's state is as old as its snapshot, and an erase may lie in between.
-            var known = page.Head == 0 && Loaded is var (store, offset) && store == journal
-                ? offset
-                : page.LastOffset;
-            if (_journal is null) (_journal, _offset, _highest) = (journal, known, page.Head);
-            if (page.Reached == _highest && page.LastPosition() is { } last) _lastEventOffset = last;
+            if (_journal is null) (_journal, _offset, _highest) = (journal, page.LastOffset, page.Head);
+            if (page.Reached == _highest && page.LastPosition() is { } offset) _lastEventOffset = offset;
         }
     }
 
@@ -228,7 +221,7 @@ internal sealed class ActorHistory(string id)
 
     private void Accept(HistoryChanged changed)
     {
-        if (_highest > changed.Survived || (IsEntity && changed is HistoryErased))
+        if (_highest > changed.Survived)
             throw changed is HistoryErased
                 ? WriterConflictException.AfterErase(_id, _highest)
                 : WriterConflictException.AfterLoss(_id, _highest, changed.Survived);

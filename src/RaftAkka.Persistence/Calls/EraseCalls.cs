@@ -2,10 +2,8 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Erasing;
-using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
-using RaftAkka.Persistence.Snapshots;
 
 namespace RaftAkka.Persistence.Calls;
 
@@ -20,7 +18,6 @@ internal static class EraseCalls
         if (!await client.AdoptRulesAsync(token).ConfigureAwait(false))
             await RequireNoTotalAsync(client, id, token).ConfigureAwait(false);
         await new ErasedReminders(client, id).CancelAsync(token).ConfigureAwait(false);
-        await GiveNumberToSnapshotAsync(client, id, token).ConfigureAwait(false);
         var reply = await client.ExecuteAsync(new EraseId(id), token).ConfigureAwait(false);
         if (reply is not EraseContinues first) return null;
 
@@ -65,27 +62,6 @@ internal static class EraseCalls
         }
 
         return names;
-    }
-
-    // Running entities learn of an erase by its mark, and only an id with a sequence number leaves one. An id
-    // whose snapshot has a number, but which has no events, belongs to an actor of another journal. A mark
-    // would refuse the later snapshots of that id.
-    private static async Task GiveNumberToSnapshotAsync(
-        JournalClient client, byte[] id, CancellationToken token)
-    {
-        if ((await client.ReadAsync(Source.Id, id, 0, 0, token).ConfigureAwait(false)).Head > 0) return;
-
-        var newest = new FindSnapshot(id, new SnapshotRange(From: 0, To: long.MaxValue));
-        if ((await client.QueryAsync(newest, token).ConfigureAwait(false)).Header?.SequenceNr != 0) return;
-
-        try
-        {
-            await client.ExecuteAsync(new AdvanceId(id, To: 1), token).ConfigureAwait(false);
-        }
-        catch (CommandNotAppliedException e) when (e.Kind == FailureKind.Permanent)
-        {
-            return;   // A leader of 0.4.0 refuses it on a full disk, where an erase must still work.
-        }
     }
 
     // The old rules would leave such a total behind, and no purge would notice it.

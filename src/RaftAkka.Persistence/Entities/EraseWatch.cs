@@ -46,7 +46,6 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
             || !_paths.IsWithinEntity(cell))
             return Task.CompletedTask;
 
-        history.IsEntity = true;
         var entity = new RunningEntity(cell, id, history);
         lock (_changing)
         {

@@ -92,7 +92,7 @@ public sealed class JournalMachine :
             StoreSnapshot => new(command.Length, MayUseSpare: true),
             StageChunk chunk => new(Math.Max(command.Length, chunk.RemainingBytes), MayUseSpare: true),
 
-            ProbeWrite or RegisterProjection { Tag.IsEmpty: false } => new(command.Length),
+            AdvanceId or ProbeWrite or RegisterProjection { Tag.IsEmpty: false } => new(command.Length),
             StoreOffset { Effects.Count: > 0 } => new(command.Length),
             ImportEvents import => new(import.Items.Length),
             ImportReminders or ImportProjections or ImportViews => new(command.Length),

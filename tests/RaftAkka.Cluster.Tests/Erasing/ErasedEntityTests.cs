@@ -55,42 +55,6 @@ public sealed class ErasedEntityTests(ShardingSystem node) : IClassFixture<Shard
         Assert.Equal("keptkept", await _region.Ask<string>(other, Within.Deadline));
     }
 
-    [Theory]
-    [InlineData(false), InlineData(true)]
-    public async Task An_entity_with_only_a_snapshot_is_empty_afterwards(bool isByTool)
-    {
-        StartRegion("entity", id => WordBook.Props(id));
-        await KeepAsync("old");
-
-        if (isByTool)
-        {
-            await EraseAsToolAsync();
-            await Within.Eventually("it is empty", () => AskAsync(new Read()), words => words == "");
-        }
-        else Assert.True(await RaftPersistence.Get(node.Sys).EraseAsync(_id));
-
-        Assert.Equal("", await AskAsync(new Read()));
-        await KeepAsync("new");
-        Assert.Equal("new", await StoredAsync());
-    }
-
-    [Fact]
-    public async Task An_entity_with_only_a_snapshot_does_not_save_its_erased_state_again()
-    {
-        StartRegion("entity", id => WordBook.Props(id));
-        await KeepAsync("old");
-        var gate = new Gate();
-        _region.Tell(new ShardingEnvelope(_id, new Keep("late", gate)));
-        await gate.Reached;
-
-        await EraseWithoutWaitingAsync();
-        gate.Open();
-
-        // The store loads a snapshot of an id only after the earlier saves of that id have ended.
-        Assert.Equal("", await AskAsync(new Read()));
-        Assert.Equal("", await StoredAsync());
-    }
-
     [Fact]
     public async Task The_next_state_gets_the_stash_and_the_mailbox_in_their_order()
     {
@@ -128,12 +92,11 @@ public sealed class ErasedEntityTests(ShardingSystem node) : IClassFixture<Shard
 
     // With a snapshot, the erase comes between that and the first read of events.
     [Theory]
-    [InlineData(true, false), InlineData(true, true), InlineData(false, true)]
-    public async Task An_entity_that_recovers_during_the_erase_stops_without_an_answer(
-        bool hasEvent, bool hasSnapshot)
+    [InlineData(false), InlineData(true)]
+    public async Task An_entity_that_recovers_during_the_erase_stops_without_an_answer(bool hasSnapshot)
     {
         var writer = node.Sys.ActorOf(WordBook.Props(_id));
-        if (hasEvent) await writer.Ask<string>(new Write("old"), Within.Deadline);
+        await writer.Ask<string>(new Write("old"), Within.Deadline);
         if (hasSnapshot)
         {
             node.Sys.EventStream.Subscribe(_user, typeof(SaveSnapshotSuccess));
@@ -200,13 +163,6 @@ public sealed class ErasedEntityTests(ShardingSystem node) : IClassFixture<Shard
 
     private Task<string> AskAsync(object command) =>
         _region.Ask<string>(new ShardingEnvelope(_id, command), Within.Deadline);
-
-    private async Task KeepAsync(string word)
-    {
-        node.Sys.EventStream.Subscribe(_user, typeof(SaveSnapshotSuccess));
-        _region.Tell(new ShardingEnvelope(_id, new Keep(word)));
-        await _user.ExpectMsgAsync<SaveSnapshotSuccess>(Within.Deadline);
-    }
 
     private Task<string> StoredAsync() =>
         node.Sys.ActorOf(WordBook.Props(_id)).Ask<string>(new Read(), Within.Deadline);

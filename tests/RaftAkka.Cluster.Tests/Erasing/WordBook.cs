@@ -25,11 +25,6 @@ internal sealed class WordBook : ReceivePersistentActor
         });
         Command<Save>(_ => SaveSnapshot(_words));
         Command<SaveSnapshotSuccess>(Context.System.EventStream.Publish);
-        Command<Keep>(keep =>
-        {
-            keep.Gate?.Pass();
-            SaveSnapshot(_words += keep.Word);
-        });
         Command<Read>(_ => Sender.Tell(_words));
         Command<Write>(write => Persist(write.Word, word => Sender.Tell(_words += word)));
         Command<Gate>(gate => gate.Pass());
@@ -62,9 +57,6 @@ internal sealed class WordBook : ReceivePersistentActor
     public sealed record Read;
 
     public sealed record Save;
-
-    /// <summary>Adds a word with a snapshot, and without an event.</summary>
-    public sealed record Keep(string Word, Gate? Gate = null);
 
     public sealed record Write(string Word);
 

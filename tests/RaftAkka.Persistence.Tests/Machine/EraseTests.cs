@@ -33,18 +33,16 @@ public sealed class EraseTests : IDisposable
         Assert.Null(await _journal.Client.EraseAsync(Name("a"), default));
     }
 
-    // A snapshot with a number, but without events, belongs to an actor of another journal.
+    // Its actor has its events in another journal, and may have saved a snapshot before the first one.
     [Theory]
-    [InlineData(0, true), InlineData(7, false)]
-    public async Task An_id_without_events_leaves_a_mark_unless_another_journal_counts(
-        long number, bool hasMark)
+    [InlineData(0), InlineData(7)]
+    public async Task An_erased_id_without_events_may_store_a_snapshot_with_any_number(long newest)
     {
-        _journal.Apply(new StoreSnapshot(Name("a"), number, 0, default));
+        _journal.Apply(new StoreSnapshot(Name("a"), newest, 0, default));
 
         Assert.True((await _journal.Client.EraseAsync(Name("a"), default))!.HasRemovedId);
 
-        Assert.Equal(hasMark, (await _journal.Client.GapsAsync(default, Name("a"))).ErasedAt > 0);
-        Assert.IsType<Done>(_journal.Apply(new StoreSnapshot(Name("a"), number, 0, default)));
+        Assert.IsType<Done>(_journal.Apply(new StoreSnapshot(Name("a"), 9, 0, default)));
     }
 
     [Fact]
