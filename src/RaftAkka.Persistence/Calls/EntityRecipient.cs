@@ -22,7 +22,21 @@ internal readonly record struct EntityRecipient(string ShardType, string EntityI
     }
 
     /// <summary>Whether a persistence id may be this entity's under any naming, as <c>Order|42</c>.</summary>
-    public bool MayHave(string persistenceId) => persistenceId.Contains(EntityId, StringComparison.Ordinal);
+    /// <remarks>A part of a longer number does not count, so <c>order-1742</c> is never entity 42.</remarks>
+    public bool MayHave(string persistenceId)
+    {
+        for (var (start, end) = (0, EntityId.Length); end <= persistenceId.Length; start++, end++)
+        {
+            if (persistenceId.AsSpan(start..end).SequenceEqual(EntityId)
+                && !SplitsNumber(start) && !SplitsNumber(end))
+                return true;
+        }
+
+        return false;
+
+        bool SplitsNumber(int at) => at > 0 && at < persistenceId.Length
+            && char.IsAsciiDigit(persistenceId[at - 1]) && char.IsAsciiDigit(persistenceId[at]);
+    }
 
     public override string ToString() => $"{ShardType}/{EntityId}";
 

@@ -67,7 +67,11 @@ public sealed class ErasedRemindersTests : IDisposable
     [InlineData("order-42-v2", 2)]
     [InlineData("Order|42", 2)]
     [InlineData("42", 2)]
+    [InlineData("Order42", 2)]
+    [InlineData("shop-142-order-42", 2)]
     [InlineData("customer-ann", 0)]
+    [InlineData("customer-1742", 0)]
+    [InlineData("customer-420", 0)]
     public async Task They_all_stay_if_another_id_that_may_be_the_entitys_has_scheduled_one(
         string writer, int left)
     {
