@@ -76,15 +76,23 @@ internal static class SerializerRun
         yield return ListOf("times with offsets", at => new DateTimeOffset(start.AddSeconds(at)));
         yield return ListOf("texts", at => $"guest-{at}");
         yield return ListOf("objects with JSON callbacks", at => new Greeted { Name = $"guest-{at}" });
-        yield return DictionaryOf("texts", at => $"guest-{at}");
-        yield return DictionaryOf<object>("texts and numbers as objects", at => at % 2 == 0 ? $"a{at}" : at);
+        yield return ListOf("texts and numbers as objects", TextOrNumber);
+        yield return DictionaryOf("texts", KeyOf, at => $"guest-{at}");
+        yield return DictionaryOf("texts and numbers as objects", KeyOf, TextOrNumber);
+        yield return DictionaryOf("numbers by ids", _ => Guid.NewGuid(), at => at);
+        yield return DictionaryOf("numbers by numbers", at => at, at => at);
+
+        static string KeyOf(int at) => $"key-{at}";
+
+        static object TextOrNumber(int at) => at % 2 == 0 ? $"a{at}" : at;
 
         static (string, object) ListOf<T>(string name, Func<int, T> item) =>
             ($"a list of 10,000 {name}", new Box<List<T>>([.. Enumerable.Range(0, Items).Select(item)]));
 
-        static (string, object) DictionaryOf<T>(string name, Func<int, T> item) => (
+        static (string, object) DictionaryOf<TKey, T>(string name, Func<int, TKey> key, Func<int, T> item)
+            where TKey : notnull => (
             $"a dictionary of 10,000 {name}",
-            new Box<Dictionary<string, T>>(Enumerable.Range(0, Items).ToDictionary(at => $"key-{at}", item)));
+            new Box<Dictionary<TKey, T>>(Enumerable.Range(0, Items).ToDictionary(key, item)));
     }
 
     private static Hall HallOf(bool hasCycles)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -42,6 +43,8 @@ internal sealed class ObjectConverter(TypedValueSerializer serializer)
     [ThreadStatic]
     private static int _depth;
 
+    private readonly ConcurrentDictionary<Type, HeldType?> _held = new();
+
     public Loss? LossOf(object value) =>
         _depth == DepthMax
             ? new Loss($"is within {DepthMax} other members of type object. Declare its real type.")
@@ -63,15 +66,22 @@ internal sealed class ObjectConverter(TypedValueSerializer serializer)
 
     public override void Write(Utf8JsonWriter writer, object value, JsonSerializerOptions options)
     {
-        if (_depth == DepthMax || serializer.Names.Of(value.GetType()) is not { } type)
+        if (_depth == DepthMax || HeldTypeOf(value.GetType(), options) is not { } type)
             throw new NotSupportedException(LossOf(value)!.Describe(typeof(object)));
 
         writer.WriteStartObject();
         writer.WriteString(TypeName, type.Name);
-        if (ExactTextOf(value) is { } text) writer.WriteString(TextName, text);
+        if (ExactTextOf(value, type.Scalar) is { } text) writer.WriteString(TextName, text);
         else writer.WriteString(ValueName, BytesOf(value));
         writer.WriteEndObject();
     }
+
+    // To look up and escape these for each item of a collection would cost more than to write the item.
+    private HeldType? HeldTypeOf(Type type, JsonSerializerOptions options) =>
+        _held.TryGetValue(type, out var known) ? known
+        : _held[type] = serializer.Names.Of(type) is { } named
+            ? new HeldType(JsonEncodedText.Encode(named.Name, options.Encoder), ScalarOf(type))
+            : null;
 
     private byte[] BytesOf(object value)
     {
@@ -97,9 +107,9 @@ internal sealed class ObjectConverter(TypedValueSerializer serializer)
     }
 
     // Only a read shows whether a local time comes back.
-    private static string? ExactTextOf(object value) =>
+    private static string? ExactTextOf(object value, Scalar? scalar) =>
         value is not DateTime { Kind: DateTimeKind.Local }
-        && ScalarOf(value.GetType())?.Format(value) is { } text && FieldFormat.IsUnicode(text)
+        && scalar?.Format(value) is { } text && FieldFormat.IsUnicode(text)
             ? text
             : null;
 
@@ -113,4 +123,6 @@ internal sealed class ObjectConverter(TypedValueSerializer serializer)
         IsAt(in reader, name) && reader.Read() && reader.TokenType == JsonTokenType.String
             ? reader.GetString()!
             : throw new JsonException("The stored value has no type, which a member of type object needs.");
+
+    private sealed record HeldType(JsonEncodedText Name, Scalar? Scalar);
 }
