@@ -113,6 +113,22 @@ public sealed class TypedValueSerializerTests(TypedSystem typed) : IClassFixture
     }
 
     [Fact]
+    public void A_system_without_a_fallback_serializer_keeps_its_own_rules_for_dotnet()
+    {
+        var config = BootstrapSetup.Create().WithConfig("""
+            akka { loglevel = OFF, stdout-loglevel = OFF }
+            akka.actor.serialization-bindings { "System.Object" = none }
+            """);
+        var setup = TypedSystem.Within(typeof(Mall)).ToSetup().And(config);
+        using var system = ActorSystem.Create("strict", setup);
+        var all = system.Serialization;
+
+        Assert.IsType<TypedValueSerializer>(all.FindSerializerForType(typeof(Mall.Line)));
+        Assert.Equal(Json, all.FindSerializerForType(typeof(List<int>), "json").Identifier);
+        Assert.Throws<SerializationException>(() => all.FindSerializerForType(typeof(List<long>)));
+    }
+
+    [Fact]
     public void Other_types_and_bound_types_keep_their_serializer()
     {
         object[] others =

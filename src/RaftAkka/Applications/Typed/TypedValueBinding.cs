@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
 
@@ -29,7 +30,8 @@ internal sealed class TypedValueBinding(ValueNames names) : TypeDelegator(typeof
     }
 
     public override bool IsAssignableFrom([NotNullWhen(true)] Type? c) =>
-        c is not null && (names.IsOfApplication(c) || (names.IsOfDotNet(c) && FallsBackToJson(_system!)))
+        c is not null && c != typeof(object)
+        && (names.IsOfApplication(c) || (names.IsOfDotNet(c) && FallsBackToJson(_system!)))
         && !HasOtherKey(c);
 
     /// <summary>Whether Akka, a library or the application has bound a type or one of its bases.</summary>
@@ -38,8 +40,18 @@ internal sealed class TypedValueBinding(ValueNames names) : TypeDelegator(typeof
 
     // Akka's JSON changes many values of .NET, such as an id in a List<object>, or the order of a stack. An
     // application that has bound object to another serializer has chosen that one for them.
-    private static bool FallsBackToJson(ExtendedActorSystem system) =>
-        system.Serialization.FindSerializerForType(typeof(object)) is NewtonSoftJsonSerializer;
+    private static bool FallsBackToJson(ExtendedActorSystem system)
+    {
+        try
+        {
+            // If object has no binding, Akka asks this key about it, too.
+            return system.Serialization.FindSerializerForType(typeof(object)) is NewtonSoftJsonSerializer;
+        }
+        catch (SerializationException)
+        {
+            return false;   // The application has turned the fallback off.
+        }
+    }
 
     // Extensions add bindings to the settings while the system runs.
     private IEnumerable<Type> OtherKeys(ExtendedActorSystem system)
