@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 
@@ -8,6 +9,7 @@ namespace RaftAkka.Views.Files;
 /// EF Core saves each row with a new command, so SQLite would compile the same statement for each. This lends
 /// it one command again and again, which keeps its compiled statement for as long as its text stays the same.
 /// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "The connection disposes its commands.")]
 internal sealed class SaveCommands : DbCommandInterceptor
 {
     private LentCommand? _command;
