@@ -17,19 +17,27 @@ internal sealed class SaveCommands : DbCommandInterceptor
     public override InterceptionResult<DbCommand> CommandCreating(
         CommandCorrelatedEventData eventData, InterceptionResult<DbCommand> result)
     {
-        if (result.HasResult || eventData.CommandSource != CommandSource.SaveChanges) return result;
+        // A connection that the application has wrapped needs its own kind of command.
+        if (result.HasResult || eventData.CommandSource != CommandSource.SaveChanges
+            || eventData.Connection is not SqliteConnection connection)
+            return result;
 
-        if (_command is not { IsIdle: true })
-            _command = new LentCommand((SqliteConnection)eventData.Connection);
-        return InterceptionResult<DbCommand>.SuppressWithResult(_command.Lend());
+        _command ??= new LentCommand(connection);
+        return _command.IsIdle ? InterceptionResult<DbCommand>.SuppressWithResult(_command.Lend()) : result;
     }
+
+    /// <summary>
+    /// Call before the connection closes. EF Core does not give the command back if a value converter throws,
+    /// and SQLite keeps a file open until its last statement is freed.
+    /// </summary>
+    public void Recall() => _command?.Recall();
 
     // EF Core's Dispose gives it back. The connection's, when it closes, frees the statement.
     private sealed class LentCommand(SqliteConnection connection) : SqliteCommand("", connection)
     {
         private bool _isLent;
 
-        public bool IsIdle { get; private set; }
+        public bool IsIdle { get; private set; } = true;
 
         public LentCommand Lend()
         {
@@ -37,6 +45,8 @@ internal sealed class SaveCommands : DbCommandInterceptor
             Parameters.Clear();
             return this;
         }
+
+        public void Recall() => _isLent = false;
 
         protected override void Dispose(bool disposing)
         {

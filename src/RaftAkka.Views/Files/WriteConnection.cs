@@ -16,6 +16,7 @@ internal sealed class WriteConnection : IDisposable
 
     private readonly Lock _lock = new();
     private readonly LocalFailures _failures = new();
+    private readonly SaveCommands _saves = new();
     private readonly ViewFile _file;
     private readonly sqlite3 _handle;
     private DbTransaction? _transaction;
@@ -26,8 +27,7 @@ internal sealed class WriteConnection : IDisposable
     public WriteConnection(ViewFile file, ContextSource contexts)
     {
         _file = file;
-        var own = FileConnection.Open(
-            contexts, file.Path, SqliteOpenMode.ReadWrite, _failures, new SaveCommands());
+        var own = FileConnection.Open(contexts, file.Path, SqliteOpenMode.ReadWrite, _failures, _saves);
         (Connection, Rows) = (own.Sqlite, own.Context);
         Rows.SaveChangesFailed += (_, failed) => _failures.OnFailure(failed.Exception);
         Connection.Run("PRAGMA cache_size = -16384");
@@ -100,6 +100,7 @@ internal sealed class WriteConnection : IDisposable
         {
             _isDisposed = true;
             _fencer = null;
+            _saves.Recall();
             Connection.Dispose();
         }
     }
