@@ -17,6 +17,7 @@ public sealed class KnownBugTests(ITestOutputHelper testOutput)
     // then names a better one.
     private static readonly Dictionary<string, ulong> LikelySeeds = new()
     {
+        ["backup-of-uncommitted"] = 14,   // At seed 3, it first breaks another promise of the backups.
         ["backup-status-trusts-last-piece"] = 6,
         ["client-keeps-term"] = 30,
         ["commit-old-term"] = 3,
