@@ -41,8 +41,8 @@ internal static class RecoverVerb
         var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
         var verb = new Verb(
             "recover",
-            "A forced recovery, only for a cluster that has permanently lost a majority of its servers: "
-                + "turns one surviving server into a cluster of its own. "
+            "Forces a recovery after a majority of the servers is lost for good. "
+                + "It turns one surviving server into a cluster of its own. "
                 + "Writes that the lost servers acknowledged and that this server does "
                 + $"not have are lost. So choose the server with the highest last index ('{program} inspect'), and "
                 + "clone its directory first. The command shows the consequences and asks for confirmation before it "
