@@ -60,16 +60,15 @@ internal sealed class BackupChecks
             ?? name.Time - SimulatedClock.Epoch - host.CalendarOffset;
         var due = CommittedBefore(time / host.ClockRate);
         _world.Violations.Require(
-            name.Last.Index >= due || IsDatedByOtherLeader(name, host), NothingMissing,
+            name.Last.Index >= due || IsDatedByEntry(name), NothingMissing,
             $"{name} lacks entry {due}");
     }
 
-    // Then the time is of that leader's clock, and the writer's rate does not convert it. The piece is whole
-    // all the same: it reaches the entry, and each write from before the entry's creation has a lower index.
-    private bool IsDatedByOtherLeader(PieceName name, Host writer) =>
-        _hasSkew && _pieces.SelectMany(piece => piece.Entries).Any(entry =>
-            entry.Index <= name.Last.Index && entry.Time == name.Time.AddMilliseconds(1)
-            && _world[_world.Protocol.LeaderOf(entry.Id.Term)!.Value].Host != writer);
+    // Then the time is of another clock or from long ago, so the writer's clock does not convert it. The
+    // piece is whole all the same: each write from before the entry's creation has a lower index.
+    private bool IsDatedByEntry(PieceName name) =>
+        HadWrongClock && _pieces.SelectMany(piece => piece.Entries).Any(entry =>
+            entry.Index <= name.Last.Index && entry.Time == name.Time.AddMilliseconds(1));
 
     /// <summary>Call before a server deletes an object.</summary>
     public void OnDeleting(string path)
