@@ -65,6 +65,18 @@ public sealed class BackupStatus
         Assert.True(_cluster.StatusOf(Story.Leader).LastRestorable > sound + Story.Second);
     }
 
+    [Fact]
+    public void A_clock_that_goes_back_in_an_idle_cluster_shows_and_makes_no_earlier_time_restorable()
+    {
+        var first = _cluster.Catalogue.Ranges.First().From;
+
+        Story.Leader.Host!.CalendarOffset = TimeSpan.FromHours(-1);
+        Assert.Equal(FullBackupStage.Verified, Order(id: 1).Stage);
+
+        Assert.Contains("clock was wrong", _cluster.LeadersProblems, StringComparison.Ordinal);
+        Assert.DoesNotContain(_cluster.Catalogue.Ranges, range => range.From < first);
+    }
+
     [Theory, InlineData(-3600), InlineData(-20), InlineData(20), InlineData(3600)]
     public void A_clock_that_dates_entries_but_no_piece_leaves_no_listed_moment_that_is_refused(int seconds)
     {

@@ -19,6 +19,7 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store,
 {
     private IActorRef _shipper = ActorRefs.Nobody;
     private HistoryId? _shippedTo;
+    private DateTimeOffset _shippedAt;
     private Job? _job;
 
     public static Props Props(ArchivingContext context, SnapshotStore store, SnapshotLoan loan) =>
@@ -72,6 +73,7 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store,
         job.Source = store.Export(snapshot);
         job.Name = new FullBackupName(
             context.Settings.Group, job.History, snapshot.Last, BackupName.Truncate(Scheduler.Now));
+        job.IsDatedBack = _shippedAt - job.Name.Time > ClockReadings.Tolerance;
 
         // The open snapshot takes disk space, so it does not wait for ever.
         job.Timer = Scheduler.TellAfter(context.Health.ListingInterval, Self, new LogOverdue(job));
@@ -80,8 +82,12 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store,
 
     private void OnShipped(PieceName piece)
     {
-        if (_job is { Steps: null, Name: { } name } job
-            && piece.Last.Index >= name.Last.Index && piece.Time >= name.Time)
+        _shippedAt = piece.Time;
+        if (_job is not { Steps: null, Name: { } name } job) return;
+
+        if (job.IsDatedBack)
+            End(hasFailed: false);
+        else if (piece.Last.Index >= name.Last.Index && piece.Time >= name.Time)
             Run(job, UploadAndVerify(job, new FullBackupFile(context, name)));
     }
 
@@ -89,7 +95,7 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store,
     // finished, or a slow target and frequent elections would never leave a full backup.
     private void OnShippingEnded()
     {
-        _shippedTo = null;
+        (_shippedTo, _shippedAt) = (null, DateTimeOffset.MinValue);
         context.Health.Forget(BackupJob.FullBackup);
         if (_job is { Name: not null, Steps: null }) End(hasFailed: false);
     }
@@ -197,6 +203,12 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store,
         public CancellationToken Recalled { get; set; }
 
         public FullBackupName? Name { get; set; }
+
+        /// <summary>
+        /// Whether the clock has gone back since the last piece. In an idle log, the name would then precede
+        /// objects that are older. So the backup begins again when the log shows the step.
+        /// </summary>
+        public bool IsDatedBack { get; set; }
 
         public ICancelable? Timer { get; set; }
 

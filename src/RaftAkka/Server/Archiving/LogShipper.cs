@@ -284,7 +284,13 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
     {
         var (round, writer, entries, bytes) = step;
         var reached = entries.Count > 0 ? entries[^1].Index : writer.End.Id.Index;
-        if (reached >= round.Through.Index)
+        var isComplete = reached >= round.Through.Index;
+        if (isComplete && entries.Count == 0 && round.Confirmed is { } time && writer.NeedsEntry(time))
+        {
+            context.Server.Tell(new Propose(Batch: 0, EntryKind.NoOp, Payload: default), ActorRefs.Nobody);
+            EndRoundAndPause(context.PieceInterval / 2);
+        }
+        else if (isComplete)
         {
             Store(step, round.Confirmed);
             if (_tenure is Tenure.Finishing) Finish(round);

@@ -12,7 +12,7 @@ namespace RaftAkka.Server.Archiving;
 internal sealed class PieceTimes
 {
     private ClockTrail _trail;
-    private DateTimeOffset _named;   // The latest time in a name since the last step back.
+    private DateTimeOffset _named;   // The latest time in a name since the last dated entry.
     private DateTimeOffset _last;
     private Term _term;
 
@@ -22,24 +22,30 @@ internal sealed class PieceTimes
     public PieceTimes(Term term, DateTimeOffset time, IEnumerable<LogEntry> entries) =>
         OnStored(term, time, entries);
 
+    /// <summary>
+    /// Whether a piece with a time needs a new entry. Only their times order the pieces of an idle log, so
+    /// without one, a clock that has gone back would seem to have come first.
+    /// </summary>
+    public bool NeedsEntry(DateTimeOffset time) => _named - time > ClockReadings.Tolerance;
+
     /// <summary>The next piece for some entries. Ask again for those that it leaves.</summary>
     /// <param name="entries">The entries after the last piece.</param>
     /// <param name="confirmed">They include all writes before this time; null if that is unknown.</param>
     public (int Count, DateTimeOffset Time) Next(IReadOnlyList<LogEntry> entries, DateTimeOffset? confirmed)
     {
-        var trail = _trail;
+        var (trail, named) = (_trail, _named);
         for (var i = 0; i < entries.Count; i++)
         {
             if (entries[i].Time is not { } time) continue;
             if (trail.StepsBackAtEntry(time))
-                return Before(trail.Latest) > _named ? (i, Before(trail.Latest)) : (i + 1, Before(time));
+                return Before(trail.Latest) > named ? (i, Before(trail.Latest)) : (i + 1, Before(time));
 
-            trail = trail.AfterEntry(time);
+            (trail, named) = (trail.AfterEntry(time), DateTimeOffset.MinValue);
         }
 
         if (confirmed is not { } now) return (entries.Count, TimeOfPart(entries));
 
-        var hidesStep = trail.StepsBackAtPiece(now) && Before(trail.Latest) > _named;
+        var hidesStep = trail.StepsBackAtPiece(now) && Before(trail.Latest) > named;
         return (entries.Count, hidesStep ? Before(trail.Latest) : now);
     }
 
@@ -47,10 +53,7 @@ internal sealed class PieceTimes
     public void OnStored(Term term, DateTimeOffset time, IEnumerable<LogEntry> entries)
     {
         foreach (var created in entries.Select(entry => entry.Time).OfType<DateTimeOffset>())
-        {
-            if (_trail.StepsBackAtEntry(created)) _named = DateTimeOffset.MinValue;
-            _trail = _trail.AfterEntry(created);
-        }
+            (_trail, _named) = (_trail.AfterEntry(created), DateTimeOffset.MinValue);
 
         if (time > _named) _named = time;
         (_trail, _last, _term) = (_trail.AfterPiece(time), time, term);

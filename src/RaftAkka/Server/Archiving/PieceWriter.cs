@@ -36,6 +36,9 @@ internal sealed class PieceWriter(
     /// </summary>
     public bool HasLostItsEnd() => _last is not null && !context.Target.Has(_last.Path, context.Stopping);
 
+    /// <inheritdoc cref="PieceTimes.NeedsEntry"/>
+    public bool NeedsEntry(DateTimeOffset time) => times.NeedsEntry(time);
+
     /// <summary>Keeps earlier entries out of later pieces, so that retention can delete them.</summary>
     public void Seal() => _recent.Clear();
 
