@@ -19,12 +19,15 @@ internal sealed class ClockTimeline
     private readonly List<ClockDoubt> _doubts = [];
     private readonly List<(DateTimeOffset From, DateTimeOffset Until)> _ambiguous = [];
     private readonly HashSet<BackupName> _evidence = [];
+    private readonly Stack<(int Jump, int Back, TimeSpan Step)> _undoneJumps = [];
+    private int? _suspectedReturn;   // A reading that has undone a step, but may be of the fast clock again.
 
     /// <param name="histories">The histories of a group, each after those that it succeeds.</param>
     public ClockTimeline(IEnumerable<BackupHistory> histories)
     {
         _readings = [.. histories.SelectMany(Of)];
         for (var start = 0; start < _readings.Length;) start = ReadStretch(start);
+        DoubtOutagesAsLongAsSteps();
         for (var i = 1; i < _readings.Length; i++)
         {
             if (IsBreak(_readings[i - 1], _readings[i]) || GapBefore(i) < -Tolerance) KeepAround(i);
@@ -76,12 +79,18 @@ internal sealed class ClockTimeline
         var jump = FindJumpBefore(next, start, step);
         var (end, isUndone) = jump is null ? FindEndOfDoubt(next, step) : (next, true);
         var first = jump ?? next;
+        if (jump is not null) _undoneJumps.Push((first, next, step));
         AddStretch(start, first);
 
         var doubted = _readings[first..end];
         _ambiguous.Add((doubted.Min(name => name.Time), doubted.Max(name => name.Time)));
+        KeepAround(end);
 
-        if (jump is null && step <= GapMax) DoubtHiddenJump(start, next, step, isUndone);
+        // The slow clock may have dated the entries after a full backup, and only a piece would show that.
+        while (jump is null && end < _readings.Length && _readings[end] is not PieceName) end++;
+
+        if (jump is null && step <= GapMax && DoubtHiddenJump(start, next, step, isUndone))
+            _suspectedReturn = end;
 
         _doubts.Add(new ClockDoubt(
             _readings[highest], _readings[next], TimeAt(first - 1),
@@ -92,26 +101,59 @@ internal sealed class ClockTimeline
         return end;
     }
 
-    // The earlier clock may have jumped ahead between two readings of one leader, which names do not show.
-    // Then a jump that seems to undo the step may be the fast clock's return.
-    private void DoubtHiddenJump(int start, int back, TimeSpan step, bool isUndone)
+    /// <summary>
+    /// The earlier clock may have jumped ahead between two readings of one leader, which names do not show.
+    /// Then a jump that seems to undo the step may be the fast clock's return.
+    /// </summary>
+    /// <returns>Whether there is room for such a jump.</returns>
+    private bool DoubtHiddenJump(int start, int back, TimeSpan step, bool isUndone)
+    {
+        var fastFrom = start == _suspectedReturn && TimeAt(start) > TimeAt(back)
+            ? TimeAt(start)
+            : FindHiddenJump(start, back, step);
+        if (isUndone && fastFrom is null) return false;
+
+        var from = fastFrom ?? TimeAt(back);
+        if (!isUndone && TimeAt(back) < from) from = TimeAt(back);
+        _ambiguous.Add((from, TimeAt(back) + step));
+        HiddenJumps += step;
+        return fastFrom is not null;
+    }
+
+    /// <returns>The first moment that may lie within the jump; null if no gap is large enough.</returns>
+    private DateTimeOffset? FindHiddenJump(int start, int back, TimeSpan step)
     {
         // A piece that has the time of its last entry is dated early by as long as that took to commit.
         var slack = TimeSpan.FromTicks(
             Math.Clamp(step.Ticks / 2, Tolerance.Ticks, ClockTrail.UploadMax.Ticks));
-        var jump = Enumerable.Range(start + 1, back - start - 1).Cast<int?>()
-            .FirstOrDefault(i => TimeAt(i!.Value) > TimeAt(back) && GapBefore(i.Value) >= step - slack);
-        if (isUndone && jump is null) return;
+        for (var i = start + 1; i < back; i++)
+            if (TimeAt(i) > TimeAt(back) && GapBefore(i) >= step - slack)
+                return LastProvenBefore(i, start).AddMilliseconds(1);
 
-        var from = jump is { } fast ? LastProvenBefore(fast, start).AddMilliseconds(1) : TimeAt(back);
-        if (!isUndone && TimeAt(back) < from) from = TimeAt(back);
-        _ambiguous.Add((from, TimeAt(back) + step));
-        HiddenJumps += step;
+        return null;
     }
 
     // Only a piece proves that no earlier write follows it.
     private DateTimeOffset LastProvenBefore(int i, int start) =>
         (_readings[start..i].LastOrDefault(name => name is PieceName) ?? _readings[start]).Time;
+
+    // A clock that stands still during an outage is slow by its length. If a right clock leads first, the
+    // outage looks like a fast clock's jump. But then another jump follows, which no step back undoes.
+    private void DoubtOutagesAsLongAsSteps()
+    {
+        if (_undoneJumps.Count == 0) return;
+
+        HashSet<BackupName> mayBeRight = [.. _stretches.SelectMany(stretch => stretch)];
+        foreach (var (jump, back, step) in _undoneJumps)
+        {
+            var (end, isUndone) = FindEndOfDoubt(back, step);
+            if (!isUndone || !mayBeRight.Contains(_readings[end])) continue;
+
+            mayBeRight.UnionWith(_readings[jump..back]);
+            _ambiguous.Add((TimeAt(back), TimeAt(end).AddMilliseconds(-1)));
+            KeepAround(end);
+        }
+    }
 
     private void AddStretch(int start, int end)
     {
