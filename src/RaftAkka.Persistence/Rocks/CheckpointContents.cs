@@ -15,11 +15,16 @@ namespace RaftAkka.Persistence.Rocks;
 /// </remarks>
 /// <param name="Files">RocksDB's files, by their names in the checkpoint.</param>
 /// <param name="DeletedBytes">An estimate of the deleted data that the tables still hold.</param>
-internal sealed record CheckpointContents(IReadOnlyList<CheckpointFile> Files, long DeletedBytes)
+/// <param name="HasTwoFamilies">Whether the database has two <see cref="ColumnFamilies"/>.</param>
+internal sealed record CheckpointContents(
+    IReadOnlyList<CheckpointFile> Files, long DeletedBytes, bool HasTwoFamilies)
 {
     public const string Name = "CONTENTS";
 
-    private const string Format = "format-1";
+    private const string OneFamily = "format-1";
+
+    // Releases up to 0.4.0 would read such a database without its second family. They refuse this format.
+    private const string TwoFamilies = "format-2";
 
     public static bool IsTable(CheckpointFile file) => file.Path.EndsWith(".sst", StringComparison.Ordinal);
 
@@ -33,11 +38,13 @@ internal sealed record CheckpointContents(IReadOnlyList<CheckpointFile> Files, l
         var bytes = File.ReadAllBytes(Path.Combine(directory, Name));
         var text = Encoding.UTF8.GetString(bytes);
         if (text.Contains("\nformat-", StringComparison.Ordinal)
-            && !text.Contains($"\n{Format} ", StringComparison.Ordinal))
+            && !text.Contains($"\n{OneFamily} ", StringComparison.Ordinal)
+            && !text.Contains($"\n{TwoFamilies} ", StringComparison.Ordinal))
             throw new IOException($"the file {Name} is damaged, or a later version has written it");
 
         var lines = text.TrimEnd('\n').Split('\n').Skip(1).Select(Parse).ToList();
-        if (lines is not [{ Path: Format } head, .. var files] || files.Count(IsManifest) != 1)
+        if (lines is not [{ Path: OneFamily or TwoFamilies } head, .. var files]
+            || files.Count(IsManifest) != 1)
             throw new DamageException($"the file {Name} is damaged");
 
         foreach (var (name, length) in files)
@@ -51,7 +58,7 @@ internal sealed record CheckpointContents(IReadOnlyList<CheckpointFile> Files, l
                 };
         }
 
-        var contents = new CheckpointContents(files, head.Bytes);
+        var contents = new CheckpointContents(files, head.Bytes, HasTwoFamilies: head.Path == TwoFamilies);
         return contents.Encode(directory).AsSpan().SequenceEqual(bytes)
             ? contents
             : throw new DamageException($"the file {files.Single(IsManifest).Path} or {Name} is damaged");
@@ -60,7 +67,8 @@ internal sealed record CheckpointContents(IReadOnlyList<CheckpointFile> Files, l
     /// <summary>The bytes of the list, for a directory that has the files.</summary>
     public byte[] Encode(string directory)
     {
-        var lines = Encoding.UTF8.GetBytes(string.Concat(Files.Prepend(new(Format, DeletedBytes))
+        var head = new CheckpointFile(HasTwoFamilies ? TwoFamilies : OneFamily, DeletedBytes);
+        var lines = Encoding.UTF8.GetBytes(string.Concat(Files.Prepend(head)
             .Select(file => FormattableString.Invariant($"{file.Path} {file.Bytes}\n"))));
         var manifest = File.ReadAllBytes(Path.Combine(directory, Files.Single(IsManifest).Path));
         var hash = Convert.ToHexStringLower(SHA256.HashData([.. lines, .. manifest]));

@@ -59,13 +59,12 @@ internal sealed class CheckpointStore(string root, Func<string, string, bool> tr
     }
 
     /// <summary>Stores the files of a working copy as a checkpoint, durably and atomically.</summary>
-    public IReadOnlyList<CheckpointFile> Add(
-        LogIndex index, WorkFolder from, IReadOnlyList<CheckpointFile> files, long deletedBytes) =>
+    public IReadOnlyList<CheckpointFile> Add(LogIndex index, WorkFolder from, CheckpointContents live) =>
         StorageErrors.Guard<CheckpointFile[]>("create", PathOf(index), () =>
         {
-            var needed =
-                files.Where(file => CheckpointContents.IsTable(file) || CheckpointContents.IsManifest(file));
-            var contents = new CheckpointContents([.. needed], deletedBytes);
+            var needed = live.Files
+                .Where(file => CheckpointContents.IsTable(file) || CheckpointContents.IsManifest(file));
+            var contents = live with { Files = [.. needed] };
             try
             {
                 var current = Copy(contents.Files, from.Database, from.NextCheckpoint);

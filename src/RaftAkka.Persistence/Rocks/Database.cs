@@ -6,31 +6,29 @@ using static RaftAkka.Persistence.Rocks.RocksNative;
 
 namespace RaftAkka.Persistence.Rocks;
 
-/// <summary>
-/// A RocksDB database with one column family and no write-ahead log. It closes after its last reader.
-/// </summary>
+/// <summary>A RocksDB database without a write-ahead log. It closes after its last reader.</summary>
 internal sealed unsafe class Database : IDisposable
 {
     private const byte InMemtablesAndTables = 3;
 
     private readonly RocksLibrary _library = RocksLibrary.Instance;
-    private readonly RocksHandle _family;
+    private volatile ColumnFamilies _families;
 
-    private Database(string path, nint db, IDisposable? folder)
+    private Database(string path, nint db, ColumnFamilies families, IDisposable? folder)
     {
-        Location = path;
+        (Location, _families) = (path, families);
         Handle = new RocksHandle(db, pointer =>
         {
-            OpenDatabases.Close(pointer);
+            OpenDatabases.Close(pointer, _families.All);
             folder?.Dispose();
         });
-        _family = new RocksHandle(
-            rocksdb_get_default_column_family_handle(Handle), rocksdb_column_family_handle_destroy, Handle);
     }
 
     public string Location { get; }
 
     public RocksHandle Handle { get; }
+
+    public ColumnFamilies Families => _families;
 
     public DeletedRanges DeletedRanges { get; } = new();
 
@@ -41,54 +39,77 @@ internal sealed unsafe class Database : IDisposable
     public long? OldestViewSequence =>
         Property("rocksdb.num-snapshots") == 0 ? null : Property("rocksdb.oldest-snapshot-sequence");
 
-    public long TableBytes => Property("rocksdb.live-sst-files-size");
+    public long TableBytes => SumOf("rocksdb.live-sst-files-size");
 
     public PendingWork PendingWork => new(
-        NumberInText("rocksdb.num-files-at-level0"), Property("rocksdb.estimate-pending-compaction-bytes"),
-        Property("rocksdb.cur-size-all-mem-tables"));
+        MostTablesOfLevel0(), SumOf("rocksdb.estimate-pending-compaction-bytes"),
+        SumOf("rocksdb.cur-size-all-mem-tables"));
 
     /// <summary>Whether a flush or a compaction runs, or is due.</summary>
-    public bool HasBackgroundWork => Property("rocksdb.num-immutable-mem-table") > 0
-        || Property("rocksdb.compaction-pending") > 0 || Property("rocksdb.num-running-compactions") > 0;
+    public bool HasBackgroundWork => SumOf("rocksdb.num-immutable-mem-table") > 0
+        || SumOf("rocksdb.compaction-pending") > 0 || Property("rocksdb.num-running-compactions") > 0;
 
     /// <summary>The free space of its disk; the maximum if the system does not tell.</summary>
     public long FreeBytes => DiskSpace.FreeBytesIn(Location) ?? long.MaxValue;
 
-    /// <summary>Opens or creates a database for writing.</summary>
+    /// <summary>Creates an empty database.</summary>
     /// <param name="path">Its directory.</param>
     /// <param name="folder">Disposed after the database has closed.</param>
-    public static Database Open(string path, IDisposable folder) => new(path, OpenDatabases.Open(path, () =>
+    public static Database Create(string path, IDisposable folder) =>
+        Open(path, range: null, [RocksLibrary.Instance.Options], folder);
+
+    /// <summary>Opens a database for writing.</summary>
+    /// <param name="path">Its directory.</param>
+    /// <param name="folder">Disposed after the database has closed.</param>
+    public static Database Open(string path, IDisposable folder)
     {
-        var db = rocksdb_open(RocksLibrary.Instance.Options, path, out var error);
-        StorageErrors.Check(error, "open", path);
-        return db;
-    }), folder);
+        var (library, range) = (RocksLibrary.Instance, ColumnFamilies.RangeIn(path));
+        nint[] options =
+            range is null ? [library.Options] : [library.FirstOfTwoFamilies, library.SecondFamily];
+        return Open(path, range, options, folder);
+    }
 
     /// <summary>Opens a database without a change to its directory.</summary>
-    public static Database OpenToRead(string path, nint options) => new(path, OpenDatabases.Open(path, () =>
+    public static Database OpenToRead(string path, nint options) =>
+        Open(path, ColumnFamilies.RangeIn(path), [options, options], folder: null);
+
+    /// <summary>Adds the second column family, for a range in which the database has no key.</summary>
+    public void AddFamily(KeyRange range)
     {
-        var db = rocksdb_open_for_read_only(options, path, 0, out var error);
-        StorageErrors.Check(error, "open", path);
-        return db;
-    }), null);
+        using var usage = Handle.Use();
+        var family =
+            rocksdb_create_column_family(Handle, _library.SecondFamily, range.ToString(), out var error);
+        StorageErrors.Check(error, "add a column family to", Location);
+        _families = new ColumnFamilies([_families.Default, family], range);
+
+        var changes = RocksLibrary.ChangesForTwoFamilies;
+        rocksdb_set_options_cf(
+            Handle, _families.Default, changes.Count, [.. changes.Keys], [.. changes.Values], out error);
+        StorageErrors.Check(error, "configure", Location);
+    }
 
     public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        rocksdb_put(Handle, _library.WithoutWal, key, key.Length, value, value.Length, out var error);
+        rocksdb_put_cf(
+            Handle, _library.WithoutWal, _families.Of(key), key, key.Length, value, value.Length,
+            out var error);
         StorageErrors.Check(error, "write to", Location);
     }
 
     public void Delete(ReadOnlySpan<byte> key)
     {
-        rocksdb_delete(Handle, _library.WithoutWal, key, key.Length, out var error);
+        rocksdb_delete_cf(Handle, _library.WithoutWal, _families.Of(key), key, key.Length, out var error);
         StorageErrors.Check(error, "write to", Location);
     }
 
     public void DeleteRange(ReadOnlySpan<byte> from, ReadOnlySpan<byte> before)
     {
-        rocksdb_delete_range_cf(
-            Handle, _library.WithoutWal, _family, from, from.Length, before, before.Length, out var error);
-        StorageErrors.Check(error, "write to", Location);
+        foreach (var family in _families.Within(from, before))
+        {
+            rocksdb_delete_range_cf(
+                Handle, _library.WithoutWal, family, from, from.Length, before, before.Length, out var error);
+            StorageErrors.Check(error, "write to", Location);
+        }
     }
 
     /// <summary>
@@ -109,11 +130,17 @@ internal sealed unsafe class Database : IDisposable
         {
             byte* lower = first, upper = last;
             nint lowerBytes = from.Length, upperBytes = before.Length;
-            rocksdb_approximate_sizes_cf_with_flags(
-                Handle, _family, 1, &lower, lowerBytes, &upper, upperBytes, InMemtablesAndTables,
-                out var bytes, out var error);
-            StorageErrors.Check(error, "read", Location);
-            return bytes;
+            long sum = 0;
+            foreach (var family in _families.Within(from, before))
+            {
+                rocksdb_approximate_sizes_cf_with_flags(
+                    Handle, family, 1, &lower, lowerBytes, &upper, upperBytes, InMemtablesAndTables,
+                    out var bytes, out var error);
+                StorageErrors.Check(error, "read", Location);
+                sum += bytes;
+            }
+
+            return sum;
         }
     }
 
@@ -138,11 +165,17 @@ internal sealed unsafe class Database : IDisposable
         StorageErrors.Check(error, "verify", Location);
     }
 
-    /// <summary>Writes the memtables to durable tables.</summary>
+    /// <summary>
+    /// Writes the memtables to durable tables, one family after the other. So the tables only hold one state
+    /// of all families if nothing is written meanwhile.
+    /// </summary>
     public void Flush()
     {
-        rocksdb_flush(Handle, _library.FlushAtOnce, out var error);
-        StorageErrors.Check(error, "flush", Location);
+        foreach (var family in _families.All)
+        {
+            rocksdb_flush_cf(Handle, _library.FlushAtOnce, family, out var error);
+            StorageErrors.Check(error, "flush", Location);
+        }
     }
 
     /// <summary>Merges all levels into the last, which drops deleted data; by default for all keys.</summary>
@@ -150,8 +183,14 @@ internal sealed unsafe class Database : IDisposable
     public bool TryCompact(ReadOnlySpan<byte> from = default, ReadOnlySpan<byte> to = default)
     {
         var errors = Property("rocksdb.background-errors");
-        if (from.IsEmpty) rocksdb_compact_range(Handle, 0, 0, 0, 0);
-        else rocksdb_compact_range_opt(Handle, _library.RewriteLastLevel, from, from.Length, to, to.Length);
+        foreach (var family in _families.All)
+        {
+            // RocksDB never cleans the second family's last level by itself: see KeepMovedTables.
+            var onlyMerges = from.IsEmpty && family == _families.Default;
+            var options = onlyMerges ? _library.MergeLevels : _library.RewriteLastLevel;
+            rocksdb_compact_range_cf_opt(Handle, family, options, from, from.Length, to, to.Length);
+        }
+
         return Property("rocksdb.background-errors") == errors;
     }
 
@@ -183,10 +222,24 @@ internal sealed unsafe class Database : IDisposable
         }
     }
 
-    public void Dispose()
+    public void Dispose() => Handle.Dispose();
+
+    // The options are those of each family. A database without a folder of its own is only read.
+    private static Database Open(string path, KeyRange? range, nint[] options, IDisposable? folder)
     {
-        _family.Dispose();
-        Handle.Dispose();
+        var names = ColumnFamilies.NamesFor(range);
+        var handles = new nint[names.Length];
+        var opened = OpenDatabases.Open(path, () =>
+        {
+            var db = folder is null
+                ? rocksdb_open_for_read_only_column_families(
+                    options[0], path, names.Length, names, options, handles, 0, out var error)
+                : rocksdb_open_column_families(
+                    options[0], path, names.Length, names, options, handles, out error);
+            StorageErrors.Check(error, "open", path);
+            return db;
+        });
+        return new Database(path, opened, new ColumnFamilies(handles, range), folder);
     }
 
     private List<CheckpointFile> ListFiles()
@@ -205,9 +258,18 @@ internal sealed unsafe class Database : IDisposable
         return list;
     }
 
-    private long NumberInText(string property)
+    // A read only searches the tables of one family.
+    private long MostTablesOfLevel0()
     {
-        var value = rocksdb_property_value(Handle, property);
+        long most = 0;
+        foreach (var family in _families.All)
+            most = Math.Max(most, NumberInText("rocksdb.num-files-at-level0", family));
+        return most;
+    }
+
+    private long NumberInText(string property, nint family)
+    {
+        var value = rocksdb_property_value_cf(Handle, family, property);
         var text = Marshal.PtrToStringUTF8(value);
         rocksdb_free(value);
         return long.Parse(
@@ -215,7 +277,18 @@ internal sealed unsafe class Database : IDisposable
             CultureInfo.InvariantCulture);
     }
 
-    private long Property(string name) => rocksdb_property_int(Handle, name, out var value) == 0
-        ? value
-        : throw new InvalidOperationException($"RocksDB has no property {name}");
+    private long SumOf(string property)
+    {
+        long sum = 0;
+        foreach (var family in _families.All) sum += Property(property, family);
+        return sum;
+    }
+
+    // The default family also has the properties of the whole database.
+    private long Property(string name) => Property(name, _families.Default);
+
+    private long Property(string name, nint family) =>
+        rocksdb_property_int_cf(Handle, family, name, out var value) == 0
+            ? value
+            : throw new InvalidOperationException($"RocksDB has no property {name}");
 }

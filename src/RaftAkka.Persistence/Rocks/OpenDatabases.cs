@@ -43,10 +43,15 @@ internal static class OpenDatabases
     }
 
     /// <summary>Closes a database, unless the process exits.</summary>
-    public static void Close(nint db)
+    public static void Close(nint db, ReadOnlySpan<nint> families)
     {
         Gate.EnterReadLock();
-        if (!_isExiting && All.TryRemove(db, out _)) rocksdb_close(db);
+        if (!_isExiting && All.TryRemove(db, out _))
+        {
+            foreach (var family in families) rocksdb_column_family_handle_destroy(family);
+            rocksdb_close(db);
+        }
+
         Gate.ExitReadLock();
     }
 

@@ -7,7 +7,9 @@ internal sealed class PutBatch(Database database) : IDisposable
 {
     private const int BytesMax = 64 * 1024;
 
-    private readonly RocksHandle _batch = new(rocksdb_writebatch_create(), rocksdb_writebatch_destroy);
+    // A put uses the handle of its column family, so the batch keeps the database open.
+    private readonly RocksHandle _batch =
+        new(rocksdb_writebatch_create(), rocksdb_writebatch_destroy, database.Handle);
 
     // A flush writes the batch from another thread.
     private readonly Lock _lock = new();
@@ -25,7 +27,8 @@ internal sealed class PutBatch(Database database) : IDisposable
                 return;
             }
 
-            rocksdb_writebatch_put(_batch, key, key.Length, value, value.Length);
+            var family = database.Families.Of(key);
+            rocksdb_writebatch_put_cf(_batch, family, key, key.Length, value, value.Length);
             _bytes += bytes;
         }
     }

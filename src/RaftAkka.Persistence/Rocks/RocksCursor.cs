@@ -9,6 +9,7 @@ internal sealed unsafe class RocksCursor : IStateCursor
 {
     private readonly RocksHandle _iterator;
     private readonly Database _database;
+    private readonly bool _isOfWholeState;
     private readonly byte* _bounds;
     private readonly int _fromBytes, _beforeBytes;
     private readonly bool _isDescending;
@@ -19,6 +20,7 @@ internal sealed unsafe class RocksCursor : IStateCursor
     public RocksCursor(Source source, ReadOnlySpan<byte> from, ReadOnlySpan<byte> before, bool descending)
     {
         (_database, _isDescending) = (source.Database, descending);
+        _isOfWholeState = source.IsWholeState;
         (_fromBytes, _beforeBytes) = (from.Length, before.Length);
         if (!before.IsEmpty && from.SequenceCompareTo(before) >= 0) _position = Position.After;
 
@@ -31,9 +33,10 @@ internal sealed unsafe class RocksCursor : IStateCursor
             rocksdb_readoptions_set_iterate_upper_bound(source.Options, bounds + from.Length, before.Length);
 
         // A transfer, backup or digest must not evict what commands and queries need.
-        if (from.IsEmpty && before.IsEmpty) rocksdb_readoptions_set_fill_cache(source.Options, 0);
+        if (_isOfWholeState) rocksdb_readoptions_set_fill_cache(source.Options, 0);
 
-        _iterator = new RocksHandle(rocksdb_create_iterator(source.Db, source.Options), iterator =>
+        var created = rocksdb_create_iterator_cf(source.Db, source.Options, source.Family);
+        _iterator = new RocksHandle(created, iterator =>
         {
             rocksdb_iter_destroy(iterator);
             rocksdb_readoptions_destroy(source.Options);
@@ -68,7 +71,7 @@ internal sealed unsafe class RocksCursor : IStateCursor
             case (Position.OnKey, true): rocksdb_iter_prev(iterator); break;
         }
 
-        var isSlow = DeletedRanges.SkippedByThread - skipped >= DeletedRanges.SkipsMin;
+        var isSlow = !_isOfWholeState && DeletedRanges.SkippedByThread - skipped >= DeletedRanges.SkipsMin;
         if (_position != Position.After && rocksdb_iter_valid(iterator) != 0)
         {
             _key = rocksdb_iter_key(iterator, out _keyBytes);
@@ -99,8 +102,11 @@ internal sealed unsafe class RocksCursor : IStateCursor
 
     /// <summary>What a cursor reads.</summary>
     /// <param name="Db">The database's pointer.</param>
+    /// <param name="Family">The column family.</param>
     /// <param name="Options">New read options, which the cursor destroys.</param>
     /// <param name="Reader">Keeps the database and the options' snapshot.</param>
     /// <param name="Database">The database.</param>
-    public readonly record struct Source(nint Db, nint Options, RocksHandle Reader, Database Database);
+    /// <param name="IsWholeState">Whether the cursor is part of a pass over all keys.</param>
+    public readonly record struct Source(
+        nint Db, nint Family, nint Options, RocksHandle Reader, Database Database, bool IsWholeState);
 }

@@ -35,6 +35,9 @@ public sealed class RocksDbEngine : IStorageEngine, IScrubbable, IFileEngine
         WorkFolder.DeleteUnused(_root);
     }
 
+    /// <summary>The keys that get a column family of their own; null for none.</summary>
+    internal AscendingKeys? Ascending { get; init; }
+
     private CheckpointStore Checkpoints =>
         _isDisposed ? throw new ObjectDisposedException(_root) : _checkpoints;
 
@@ -96,9 +99,15 @@ public sealed class RocksDbEngine : IStorageEngine, IScrubbable, IFileEngine
         try
         {
             var deletedBytes = prepare(folder);
-            database = Database.Open(folder.Database, folder);
+            database = pairs is null
+                ? Database.Open(folder.Database, folder)
+                : Database.Create(folder.Database, folder);
             if (pairs is not null) TableImport.Run(pairs, database, folder.NextTable);
-            return new RocksWorkingCopy(database, folder, checkpoints, deletedBytes) { Open = OpenCopy };
+            return new RocksWorkingCopy(database, folder, checkpoints, deletedBytes)
+            {
+                Open = OpenCopy,
+                Ascending = Ascending,
+            };
         }
         catch
         {

@@ -14,7 +14,7 @@ internal sealed class RocksLibrary
     /// <summary>The size at which a table ends.</summary>
     public const int TableBytes = 64 * 1024 * 1024;
 
-    /// <summary>The size at which a memtable is flushed.</summary>
+    /// <summary>The size at which a memtable is flushed. Two column families get half each.</summary>
     public const int MemtableBytes = 32 * 1024 * 1024;
 
     private const int Never = 1_000_000;
@@ -23,6 +23,10 @@ internal sealed class RocksLibrary
     private const int SyncBytes = 1024 * 1024;
 
     private const byte ForceOptimized = 3;
+
+    // When a view ends, RocksDB would rewrite each table that was moved to the last level, to reset its
+    // sequence numbers. The delay is in seconds.
+    private const string KeepMovedTables = "bottommost_file_compaction_delay=2000000000";
 
     private static readonly string[] Settings =
     [
@@ -88,6 +92,9 @@ internal sealed class RocksLibrary
         const string Uncached = "block_based_table_factory={no_block_cache=true};max_open_files=20;"
             + "table_cache_numshardbits=0;skip_stats_update_on_db_open=true;max_file_opening_threads=1";
         Options = Parse(string.Join(';', Settings));
+        var changes = ChangesForTwoFamilies.Select(change => $"{change.Key}={change.Value}");
+        FirstOfTwoFamilies = Parse(string.Join(';', changes), basis: Options);
+        SecondFamily = Parse(KeepMovedTables, basis: FirstOfTwoFamilies);
         (UncachedReads, DirectReads) = (Parse(Uncached), Parse($"{Uncached};use_direct_reads=true"));
 
         rocksdb_writeoptions_disable_WAL(WithoutWal = rocksdb_writeoptions_create(), 1);
@@ -97,6 +104,7 @@ internal sealed class RocksLibrary
         rocksdb_envoptions_set_bytes_per_sync(TableWriting = rocksdb_envoptions_create(), SyncBytes);
         rocksdb_livefiles_storage_info_options_set_wal_size_for_flush(
             ListWithoutFlush = rocksdb_livefiles_storage_info_options_create(), ulong.MaxValue);
+        MergeLevels = rocksdb_compactoptions_create();
         rocksdb_compactoptions_set_bottommost_level_compaction(
             RewriteLastLevel = rocksdb_compactoptions_create(), ForceOptimized);
     }
@@ -105,7 +113,23 @@ internal sealed class RocksLibrary
     public static RocksLibrary Instance =>
         LazyInitializer.EnsureInitialized(ref _loaded, ref _loading, static () => new RocksLibrary());
 
+    /// <summary>What both column families of a database set differently, if it has two.</summary>
+    public static IReadOnlyDictionary<string, string> ChangesForTwoFamilies { get; } =
+        new Dictionary<string, string>
+        {
+            ["write_buffer_size"] = $"{MemtableBytes / 2}",
+
+            // Without the ascending keys, flushed tables are small, so their number decides.
+            ["level0_file_num_compaction_trigger"] = "8",
+        };
+
     public nint Options { get; }
+
+    /// <summary>With <see cref="ChangesForTwoFamilies"/>, and with the same cache.</summary>
+    public nint FirstOfTwoFamilies { get; }
+
+    /// <summary>The same for the family of <see cref="AscendingKeys"/>.</summary>
+    public nint SecondFamily { get; }
 
     /// <summary>For the scrub, to which a cached block would hide the damage of its file.</summary>
     public nint UncachedReads { get; }
@@ -123,6 +147,9 @@ internal sealed class RocksLibrary
 
     public nint ListWithoutFlush { get; }
 
+    /// <summary>Rewrites only those tables of the last level that overlap others.</summary>
+    public nint MergeLevels { get; }
+
     /// <summary>Otherwise a compaction may just move a table down, with its deleted keys.</summary>
     public nint RewriteLastLevel { get; }
 
@@ -132,10 +159,10 @@ internal sealed class RocksLibrary
     public static RocksHandle CreateOptions() =>
         new(Parse(string.Join(';', Settings)), rocksdb_options_destroy);
 
-    private static nint Parse(string settings)
+    private static nint Parse(string settings, nint? basis = null)
     {
         var options = rocksdb_options_create();
-        rocksdb_get_options_from_string(options, settings, options, out var error);
+        rocksdb_get_options_from_string(basis ?? options, settings, options, out var error);
         StorageErrors.Check(error, "configure", "RocksDB");
         return options;
     }

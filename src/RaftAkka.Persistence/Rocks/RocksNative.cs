@@ -22,11 +22,21 @@ internal static unsafe partial class RocksNative
     public static partial void rocksdb_free(nint memory);
 
     [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
-    public static partial nint rocksdb_open(nint options, string path, out nint error);
+    public static partial nint* rocksdb_list_column_families(
+        nint options, string path, out nint count, out nint error);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_list_column_families_destroy(nint* names, nint count);
 
     [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
-    public static partial nint rocksdb_open_for_read_only(
-        nint options, string path, byte failsOnWal, out nint error);
+    public static partial nint rocksdb_open_column_families(
+        nint options, string path, int count, string[] names, ReadOnlySpan<nint> optionsOfFamilies,
+        Span<nint> families, out nint error);
+
+    [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial nint rocksdb_open_for_read_only_column_families(
+        nint options, string path, int count, string[] names, ReadOnlySpan<nint> optionsOfFamilies,
+        Span<nint> families, byte failsOnWal, out nint error);
 
     [LibraryImport(Library)]
     public static partial void rocksdb_close(nint db);
@@ -35,13 +45,19 @@ internal static unsafe partial class RocksNative
     public static partial void rocksdb_cancel_all_background_work(nint db, byte waits);
 
     [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
-    public static partial int rocksdb_property_int(RocksHandle db, string name, out long value);
+    public static partial int rocksdb_property_int_cf(
+        RocksHandle db, nint family, string name, out long value);
 
     [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
-    public static partial nint rocksdb_property_value(RocksHandle db, string name);
+    public static partial nint rocksdb_property_value_cf(RocksHandle db, nint family, string name);
 
-    [LibraryImport(Library)]
-    public static partial nint rocksdb_get_default_column_family_handle(RocksHandle db);
+    [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial nint rocksdb_create_column_family(
+        RocksHandle db, nint options, string name, out nint error);
+
+    [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial void rocksdb_set_options_cf(
+        RocksHandle db, nint family, int count, string[] names, string[] values, out nint error);
 
     [LibraryImport(Library)]
     public static partial void rocksdb_column_family_handle_destroy(nint family);
@@ -53,16 +69,17 @@ internal static unsafe partial class RocksNative
     public static partial void rocksdb_writeoptions_disable_WAL(nint options, int disables);
 
     [LibraryImport(Library)]
-    public static partial void rocksdb_put(
-        RocksHandle db, nint options, ReadOnlySpan<byte> key, nint keyBytes, ReadOnlySpan<byte> value,
-        nint valueBytes, out nint error);
+    public static partial void rocksdb_put_cf(
+        RocksHandle db, nint options, nint family, ReadOnlySpan<byte> key, nint keyBytes,
+        ReadOnlySpan<byte> value, nint valueBytes, out nint error);
 
     [LibraryImport(Library)]
     public static partial nint rocksdb_writebatch_create();
 
     [LibraryImport(Library)]
-    public static partial void rocksdb_writebatch_put(
-        RocksHandle batch, ReadOnlySpan<byte> key, nint keyBytes, ReadOnlySpan<byte> value, nint valueBytes);
+    public static partial void rocksdb_writebatch_put_cf(
+        RocksHandle batch, nint family, ReadOnlySpan<byte> key, nint keyBytes, ReadOnlySpan<byte> value,
+        nint valueBytes);
 
     [LibraryImport(Library)]
     public static partial void rocksdb_writebatch_clear(RocksHandle batch);
@@ -74,17 +91,17 @@ internal static unsafe partial class RocksNative
     public static partial void rocksdb_write(RocksHandle db, nint options, RocksHandle batch, out nint error);
 
     [LibraryImport(Library)]
-    public static partial void rocksdb_delete(
-        RocksHandle db, nint options, ReadOnlySpan<byte> key, nint keyBytes, out nint error);
+    public static partial void rocksdb_delete_cf(
+        RocksHandle db, nint options, nint family, ReadOnlySpan<byte> key, nint keyBytes, out nint error);
 
     [LibraryImport(Library)]
     public static partial void rocksdb_delete_range_cf(
-        RocksHandle db, nint options, RocksHandle family, ReadOnlySpan<byte> from, nint fromBytes,
+        RocksHandle db, nint options, nint family, ReadOnlySpan<byte> from, nint fromBytes,
         ReadOnlySpan<byte> before, nint beforeBytes, out nint error);
 
     [LibraryImport(Library)]
     public static partial void rocksdb_approximate_sizes_cf_with_flags(
-        RocksHandle db, RocksHandle family, int ranges, byte** from, in nint fromBytes, byte** before,
+        RocksHandle db, nint family, int ranges, byte** from, in nint fromBytes, byte** before,
         in nint beforeBytes, byte flags, out long bytes, out nint error);
 
     [LibraryImport(Library)]
@@ -112,16 +129,12 @@ internal static unsafe partial class RocksNative
     public static partial void rocksdb_verify_checksum(RocksHandle db, out nint error);
 
     [LibraryImport(Library)]
-    public static partial void rocksdb_flush(RocksHandle db, nint options, out nint error);
+    public static partial void rocksdb_flush_cf(RocksHandle db, nint options, nint family, out nint error);
 
     [LibraryImport(Library)]
-    public static partial void rocksdb_compact_range(
-        RocksHandle db, nint from, nint fromBytes, nint to, nint toBytes);
-
-    [LibraryImport(Library)]
-    public static partial void rocksdb_compact_range_opt(
-        RocksHandle db, nint options, ReadOnlySpan<byte> from, nint fromBytes, ReadOnlySpan<byte> to,
-        nint toBytes);
+    public static partial void rocksdb_compact_range_cf_opt(
+        RocksHandle db, nint family, nint options, ReadOnlySpan<byte> from, nint fromBytes,
+        ReadOnlySpan<byte> to, nint toBytes);
 
     [LibraryImport(Library)]
     public static partial nint rocksdb_compactoptions_create();
@@ -171,8 +184,8 @@ internal static unsafe partial class RocksNative
         nint options, byte* key, nint keyBytes);
 
     [LibraryImport(Library)]
-    public static partial nint rocksdb_get_pinned(
-        nint db, nint options, ReadOnlySpan<byte> key, nint keyBytes, out nint error);
+    public static partial nint rocksdb_get_pinned_cf(
+        nint db, nint options, nint family, ReadOnlySpan<byte> key, nint keyBytes, out nint error);
 
     [LibraryImport(Library)]
     public static partial void rocksdb_batched_multi_get_cf(
@@ -186,7 +199,7 @@ internal static unsafe partial class RocksNative
     public static partial void rocksdb_pinnableslice_destroy(nint slice);
 
     [LibraryImport(Library)]
-    public static partial nint rocksdb_create_iterator(nint db, nint options);
+    public static partial nint rocksdb_create_iterator_cf(nint db, nint options, nint family);
 
     [LibraryImport(Library)]
     public static partial void rocksdb_iter_destroy(nint iterator);

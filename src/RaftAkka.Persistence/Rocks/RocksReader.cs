@@ -9,6 +9,7 @@ internal sealed unsafe class RocksReader : IStateView, IBatchReader
     private readonly Database _database;
     private readonly nint _db;
     private readonly nint _snapshot;
+    private readonly ColumnFamilies? _frozenFamilies;
     private readonly RocksHandle _options;
     private volatile bool _isDisposed;
 
@@ -19,8 +20,12 @@ internal sealed unsafe class RocksReader : IStateView, IBatchReader
         using var db = database.Handle.Use();
         (_database, _db) = (database, db.Pointer);
         _snapshot = isFrozen ? rocksdb_create_snapshot(database.Handle) : 0;
+        _frozenFamilies = isFrozen ? database.Families : null;
         _options = new RocksHandle(CreateOptions(), Destroy, database.Handle);
     }
+
+    // A later family may take over the range of keys that are deleted by then, but that a view still sees.
+    private ColumnFamilies Families => _frozenFamilies ?? _database.Families;
 
     public byte[]? Find(ReadOnlySpan<byte> key)
     {
@@ -38,17 +43,22 @@ internal sealed unsafe class RocksReader : IStateView, IBatchReader
         var lengths = stackalloc nint[count];
         var slices = stackalloc nint[count];
         var errors = stackalloc nint[count];
-
-        // The database's own handle ends before its readers do.
-        var family = rocksdb_get_default_column_family_handle(_database.Handle);
         try
         {
             fixed (byte* first = keys)
             {
                 for (var at = 0; at < count; at++) starts[at] = first + (at * bytes);
                 new Span<nint>(lengths, count).Fill(bytes);
-                rocksdb_batched_multi_get_cf(
-                    _db, options.Pointer, family, count, starts, lengths, slices, errors, isSorted: 0);
+                for (int at = 0, end; at < count; at = end)
+                {
+                    // One call reads neighbours of the same family.
+                    var family = Families.Of(keys.Slice(at * bytes, bytes));
+                    end = at + 1;
+                    while (end < count && Families.Of(keys.Slice(end * bytes, bytes)) == family) end++;
+                    rocksdb_batched_multi_get_cf(
+                        _db, options.Pointer, family, end - at, starts + at, lengths + at, slices + at,
+                        errors + at, isSorted: 0);
+                }
             }
 
             for (var at = 0; at < count; at++)
@@ -59,7 +69,6 @@ internal sealed unsafe class RocksReader : IStateView, IBatchReader
         }
         finally
         {
-            rocksdb_column_family_handle_destroy(family);
             for (var at = 0; at < count; at++)
             {
                 if (slices[at] != 0) rocksdb_pinnableslice_destroy(slices[at]);
@@ -79,7 +88,25 @@ internal sealed unsafe class RocksReader : IStateView, IBatchReader
     public IStateCursor Scan(ReadOnlySpan<byte> from, ReadOnlySpan<byte> before, bool descending = false)
     {
         using var usage = Use();
-        return new RocksCursor(new(_db, CreateOptions(), _options, _database), from, before, descending);
+        var (families, isWholeState) = (Families, from.IsEmpty && before.IsEmpty);
+        if (families.Range is not { } range || !range.Overlaps(from, before))
+            return Open(families.Default, from, before);
+
+        // All cursors are created now, because later writes must not change what they return.
+        var startsBelow = from.SequenceCompareTo(range.From) < 0;
+        var endsAbove = before.IsEmpty || before.SequenceCompareTo(range.Before) > 0;
+        var within =
+            Open(families.Of(range.From), startsBelow ? range.From : from, endsAbove ? range.Before : before);
+        if (!startsBelow && !endsAbove) return within;
+
+        List<RocksCursor> parts = [within];
+        if (startsBelow) parts.Insert(0, Open(families.Default, from, range.From));
+        if (endsAbove) parts.Add(Open(families.Default, range.Before, before));
+        if (descending) parts.Reverse();
+        return new CursorChain(parts);
+
+        RocksCursor Open(nint family, ReadOnlySpan<byte> first, ReadOnlySpan<byte> end) =>
+            new(new(_db, family, CreateOptions(), _options, _database, isWholeState), first, end, descending);
     }
 
     public void Dispose()
@@ -116,7 +143,8 @@ internal sealed unsafe class RocksReader : IStateView, IBatchReader
 
         public PinnedValue(RocksReader reader, nint options, ReadOnlySpan<byte> key)
         {
-            _slice = rocksdb_get_pinned(reader._db, options, key, key.Length, out var error);
+            var family = reader.Families.Of(key);
+            _slice = rocksdb_get_pinned_cf(reader._db, options, family, key, key.Length, out var error);
             StorageErrors.Check(error, "read", reader._database.Location);
         }
 

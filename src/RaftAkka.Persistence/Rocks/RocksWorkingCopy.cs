@@ -6,7 +6,7 @@ using RaftAkka.Snapshots;
 namespace RaftAkka.Persistence.Rocks;
 
 /// <summary>A database in a <see cref="WorkFolder"/>, which is deleted when the database closes.</summary>
-internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath, IBacklogged
+internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath, IBacklogged, ILevelledLayout
 {
     // Only a read tells the size of a deleted value. After so many deletes without a checkpoint, one in
     // SampleEvery is read. That is a prime, so it does not keep meeting the same key of each record.
@@ -41,6 +41,9 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath,
 
     /// <summary>Creates another working copy, of a checkpoint.</summary>
     public required Func<LogIndex, RocksWorkingCopy> Open { get; init; }
+
+    /// <summary>The keys that get a column family of their own; null for none.</summary>
+    public AscendingKeys? Ascending { get; init; }
 
     public bool WantsCheckpoint => _reclaimer.WantsCheckpoint || _backlog.WantsCheckpoint;
 
@@ -88,6 +91,16 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath,
         _backlog.OnWritten(from.Length + before.Length + BytesOfDeletedRange);
     }
 
+    public void OnSharedLevel(byte level)
+    {
+        if (Ascending is null || level < Ascending.Level || _database.Families.Range is not null) return;
+
+        // The family begins right after the highest stored key, so no key has to move.
+        var keys = Ascending.Keys;
+        using var stored = Scan(keys.From, keys.Before, descending: true);
+        _database.AddFamily(stored.MoveNext() ? new KeyRange([.. stored.Key, 0], [.. keys.Before]) : keys);
+    }
+
     public StorageBacklog MeasureBacklog()
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
@@ -123,7 +136,9 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath,
         _database.Flush();
         var (deleted, isCompacted) = (_reclaimer.DeletedBytes, _purge?.IsCompacted ?? false);
         var work = _database.PendingWork;
-        var files = _database.WithFiles(live => _checkpoints.Add(index, _folder, live, deleted));
+        var hasTwoFamilies = _database.Families.Range is not null;
+        var files = _database.WithFiles(
+            live => _checkpoints.Add(index, _folder, new CheckpointContents(live, deleted, hasTwoFamilies)));
         _backlog.OnCheckpoint(work);
         _reclaimer.OnCheckpoint(files.Where(CheckpointContents.IsTable).Sum(file => file.Bytes));
         _deletes = 0;

@@ -47,6 +47,9 @@ internal readonly ref struct Keys(Span<byte> buffer)
 
     public static ReadOnlySpan<byte> Importing => "!"u8;
 
+    /// <summary>The range of all keys of <see cref="Offset"/>.</summary>
+    public static (byte[] From, byte[] Before) Events => ([(byte)'O'], [(byte)'P']);
+
     /// <summary>The last number in a key.</summary>
     public static long Position(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadInt64BigEndian(key[^8..]);
 

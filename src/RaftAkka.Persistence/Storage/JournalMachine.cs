@@ -6,6 +6,7 @@ using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Rocks;
 using RaftAkka.Persistence.Snapshots;
+using RaftAkka.Persistence.State;
 using RaftAkka.Persistence.Views;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
@@ -32,13 +33,16 @@ public sealed class JournalMachine :
     IDiskStateMachine, ILongPolling, ICommandValidator, IFeatureLevels, ILossAware, IJournalEnd,
     IGrowingMachine, IBuiltInMachine
 {
+    // This level has no requests. Its servers can open a state whose events have a column family.
+    private const byte LevelOfEventFamily = 3;
+
     private readonly Polls _polls = new();
     private readonly ReminderPolls _reminderPolls = new(AnswerCodec.Encode);
     private readonly ErasePolls _erasePolls = new(AnswerCodec.Encode);
     private JournalState? _state;
 
     /// <inheritdoc/>
-    public byte FeatureLevelMax => RequestFrame.FeatureLevelMax;
+    public byte FeatureLevelMax => Math.Max(RequestFrame.FeatureLevelMax, LevelOfEventFamily);
 
     StateKind IBuiltInMachine.Kind => StateKind.Journal;
 
@@ -52,7 +56,10 @@ public sealed class JournalMachine :
         _state ?? throw new InvalidOperationException("The machine has no state yet.");
 
     /// <inheritdoc/>
-    public IStorageEngine CreateEngine(string directory) => new RocksDbEngine(directory);
+    public IStorageEngine CreateEngine(string directory) => new RocksDbEngine(directory)
+    {
+        Ascending = new(new KeyRange(Keys.Events.From, Keys.Events.Before), LevelOfEventFamily),
+    };
 
     /// <inheritdoc/>
     public void Open(IStateWriter state)

@@ -71,7 +71,10 @@ internal enum FrameKind
 /// </summary>
 internal readonly record struct RequestFrame(FrameKind Kind, Source Source, ReadOnlyMemory<byte> Name)
 {
-    /// <summary>The highest feature level that this version knows.</summary>
+    /// <summary>
+    /// The highest feature level of a request. New requests need level 4, because servers that do not know
+    /// them already report level 3, for the layout of their files.
+    /// </summary>
     public const byte FeatureLevelMax = 2;
 
     private const byte Mark = (byte)'J';

@@ -9,12 +9,13 @@ public sealed class FormatSamples : IDisposable
 {
     public const string ThisBuild = "this-build";
     public const string TypedJournal = $"{ThisBuild}/journal-typed";
+    public const string ViewsJournal = $"{ThisBuild}/journal-views";
 
     private readonly Dictionary<string, Fixture> _written = [];
 
     /// <summary>Between them, these have the latest version of every format that servers write.</summary>
     public static IReadOnlyList<string> OfThisBuild { get; } =
-        [$"{ThisBuild}/target", $"{ThisBuild}/journal-views", $"{ThisBuild}/typed-fields", TypedJournal];
+        [$"{ThisBuild}/target", ViewsJournal, $"{ThisBuild}/typed-fields", TypedJournal];
 
     public static IEnumerable<string> All =>
         StoredFormat.All.SelectMany(format => format.Samples).Concat(OfThisBuild).Distinct();

@@ -62,6 +62,10 @@ internal sealed class StoredBytes
     public IEnumerable<int> SnapshotFiles =>
         [.. VersionsOfFiles("snapshot-*.raft"), .. VersionsOfFiles("*.backup")];
 
+    // The second line begins with "format-" and the version.
+    public IEnumerable<int> Checkpoints =>
+        Files("CONTENTS").Select(file => File.ReadLines(file).ElementAt(1)["format-".Length] - '0');
+
     public IEnumerable<int> Pieces => VersionsOfFiles("log-*.v*");
 
     public IEnumerable<int> StoreStates => _machine is KeyValueMachine ? [_state[0]] : [];

@@ -33,6 +33,9 @@ internal sealed record StoredFormat(
         new("snapshot file", ["SnapshotFileHeader"], bytes => bytes.SnapshotFiles, First, FirstJournal),
         new("keys of a machine on disk", ["StatePairs"], bytes => bytes.KeysOnDisk, FirstJournal),
         new(
+            "checkpoint of RocksDB", [], bytes => bytes.Checkpoints,
+            FirstJournal, FormatSamples.ViewsJournal),
+        new(
             "state of the key-value store", ["StateSnapshot"], bytes => bytes.StoreStates,
             First, Second, "70fefb1/leases", "0fb5db39/leader-commands", Etcd, EtcdUsers),
         new(

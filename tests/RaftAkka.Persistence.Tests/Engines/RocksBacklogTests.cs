@@ -112,7 +112,7 @@ public sealed class RocksBacklogTests : IDisposable
     private static (RocksWorkingCopy State, Database Database) Open(string root)
     {
         var folder = WorkFolder.Create(root);
-        var database = Database.Open(folder.Database, folder);
+        var database = Database.Create(folder.Database, folder);
         var state = new RocksWorkingCopy(database, folder, new(root, HardLinks.TryCreate), deletedBytes: 0)
         {
             Open = _ => throw new NotSupportedException(),

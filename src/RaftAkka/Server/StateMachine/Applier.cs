@@ -167,7 +167,10 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
         _dispatched.Enqueue((DispatchedIndex, entries.RecordBytes));
         _dispatchedBytes += entries.RecordBytes;
         server.MachineHealth.OnDispatched();
-        server.Parts.Machine.Tell(new ApplyEntries(entries, Awaited.TakeThrough(DispatchedIndex)));
+        server.Parts.Machine.Tell(new ApplyEntries(entries, Awaited.TakeThrough(DispatchedIndex))
+        {
+            SharedLevel = server.View.SharedLevels.Feature,
+        });
         CaptureIfDue();
     }
 

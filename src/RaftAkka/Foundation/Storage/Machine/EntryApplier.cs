@@ -95,6 +95,7 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
             var copy = state.Copy;
             try
             {
+                state.OnSharedLevel(apply.SharedLevel);
                 ApplyAndAnswer(apply, ref answered);
                 state.EndBatch(Last);
                 return state.IsImported || copy.WantsCheckpoint;

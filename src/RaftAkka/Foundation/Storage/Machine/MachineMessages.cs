@@ -13,7 +13,12 @@ namespace RaftAkka.Machine;
 /// <param name="Waiters">
 /// The clients' sessions that wait for one of the entries, in the same order. Only a leader has any.
 /// </param>
-internal sealed record ApplyEntries(LogSlice Entries, IReadOnlyList<Waiter> Waiters) : INoSerializationVerificationNeeded;
+internal sealed record ApplyEntries(LogSlice Entries, IReadOnlyList<Waiter> Waiters)
+    : INoSerializationVerificationNeeded
+{
+    /// <summary>The feature level that all members are known to have.</summary>
+    public byte SharedLevel { get; init; }
+}
 
 /// <summary>A client's session that waits for an entry to be applied.</summary>
 internal readonly record struct Waiter(LogIndex Index, IActorRef From, long Batch);

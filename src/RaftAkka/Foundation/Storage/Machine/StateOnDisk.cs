@@ -71,6 +71,20 @@ internal sealed class StateOnDisk(
 
     public void OnCheckpoint(LogIndex index) => IsImported &= index < _loaded;
 
+    /// <inheritdoc cref="ILevelledLayout.OnSharedLevel"/>
+    public void OnSharedLevel(byte level)
+    {
+        try
+        {
+            (Copy as ILevelledLayout)?.OnSharedLevel(level);
+        }
+        catch (StorageException e)
+        {
+            Remember(e);
+            throw;
+        }
+    }
+
     public void EndBatch(EntryId last)
     {
         machine.EndBatch(last);

@@ -1,0 +1,143 @@
+using RaftAkka.Persistence.Rocks;
+using RaftAkka.Persistence.State;
+using RaftAkka.Testing;
+using static RaftAkka.Persistence.Tests.Engines.Pairs;
+
+namespace RaftAkka.Persistence.Tests.Engines;
+
+/// <summary>When a journal's events get their column family, and what becomes of their files.</summary>
+public sealed class EventFamilyTests : IDisposable
+{
+    private const int MiB = 1024 * 1024;
+
+    private readonly RestlessState _state = new();
+
+    private RocksWorkingCopy Copy => _state.Copy;
+
+    public void Dispose() => _state.Dispose();
+
+    [Fact]
+    public void A_checkpoint_has_the_format_of_older_releases_until_all_are_upgraded()
+    {
+        Put("O1", "old");
+        Copy.OnSharedLevel(2);
+        _state.Checkpoint();
+        Assert.Equal("format-1", NewestFormat());
+
+        _state.AllAreUpgraded();
+        Put("O2", "new");
+        _state.Checkpoint();
+        Assert.Equal("format-2", NewestFormat());
+
+        // After a start, the level is unknown.
+        _state.Crash();
+        Copy.OnSharedLevel(0);
+        _state.Checkpoint();
+        Assert.Equal(("format-2", "O1=old O2=new"), (NewestFormat(), Text(Copy)));
+    }
+
+    [Fact]
+    public void A_crash_before_the_next_checkpoint_leaves_no_family()
+    {
+        Put("O1", "old");
+        _state.Checkpoint();
+        _state.AllAreUpgraded();
+        Put("O2", "lost");
+        Copy.Flush();
+
+        _state.Crash();
+
+        Put("O2", "replayed");
+        _state.Checkpoint();
+        Assert.Equal(("format-1", "O1=old O2=replayed"), (NewestFormat(), Text(Copy)));
+    }
+
+    [Fact]
+    public void A_view_keeps_a_key_that_was_deleted_before_the_family_began()
+    {
+        Put("O1", "seen");
+        using var view = Copy.OpenView();
+        Copy.Delete("O1"u8);
+
+        _state.AllAreUpgraded();
+
+        Assert.Equal(("O1=seen", ""), (Text(view), Text(Copy)));
+    }
+
+    [Fact]
+    public async Task Tables_of_events_count_as_backlog_and_reach_the_last_level_without_a_rewrite()
+    {
+        _state.AllAreUpgraded();
+        Repeat.Times(7, FlushOneEvent);
+        var tables = WorkingTables();
+        var ofSevenTables = new PendingWork(Tables: 7, 0, 0).ToBacklog().Percent;
+        Assert.Equal(ofSevenTables, Copy.MeasureBacklog().Percent);
+
+        using (Copy.OpenView())
+        {
+            FlushOneEvent(7);
+            await Within.Eventually(
+                "a table has left level 0", () => Copy.MeasureBacklog().Percent <= ofSevenTables);
+        }
+
+        await Within.Eventually("RocksDB rests", () => !Copy.MeasureBacklog().IsUnsettled);
+        Assert.Superset(tables, WorkingTables());
+    }
+
+    [Fact]
+    public async Task A_purge_removes_deleted_bytes_from_both_families()
+    {
+        // No four bytes occur twice, so compression leaves these as they are.
+        string[] secrets = ["Qz7wKp2Xv9", "Hd6Gs1Nc5f"];
+        Put("O1", secrets[0]);
+        _state.AllAreUpgraded();
+        Put("O2", secrets[1]);
+        Put("O3", "kept");
+        _state.Checkpoint();
+        Copy.DeleteRange("O1"u8, "O3"u8);
+        Assert.All(secrets, secret => Assert.True(IsOnDisk(secret)));
+
+        await _state.PurgeAsync();
+
+        Assert.All(secrets, secret => Assert.False(IsOnDisk(secret)));
+        Assert.Equal(("format-2", "O3=kept"), (NewestFormat(), Text(Copy)));
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task Deleted_events_free_their_disk_space_without_further_writes(bool isRange)
+    {
+        _state.AllAreUpgraded();
+        Repeat.Times(6, offset => Copy.Put(EventAt(offset), NoiseOf(offset, MiB)));
+        _state.Checkpoint();
+
+        if (isRange) Copy.DeleteRange(EventAt(0), EventAt(6));
+        else Repeat.Times(6, offset => Copy.Delete(EventAt(offset)));
+
+        await Within.Eventually("a checkpoint would free the space", () => Copy.WantsCheckpoint);
+    }
+
+    private static byte[] EventAt(int offset) => new Keys(new byte[Keys.ShortBytes]).Offset(offset).ToArray();
+
+    private void Put(string key, string value) => Copy.Put(Bytes(key), Bytes(value));
+
+    private void FlushOneEvent(int offset)
+    {
+        Copy.Put(EventAt(offset), "event"u8);
+        Copy.Flush();
+    }
+
+    private string NewestFormat() =>
+        File.ReadAllLines(Path.Combine(_state.NewestPath, CheckpointContents.Name))[1].Split(' ')[0];
+
+    private HashSet<string> WorkingTables() =>
+        [.. Directory.GetFiles(_state.Root, "*.sst", SearchOption.AllDirectories)];
+
+    // Windows does not open RocksDB's empty lock file.
+    private bool IsOnDisk(string text) => new DirectoryInfo(_state.Root)
+        .EnumerateFiles("*", SearchOption.AllDirectories).Where(file => file.Length > 0).Any(file =>
+        {
+            using var reader = new StreamReader(
+                file.Open(FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
+            return reader.ReadToEnd().Contains(text, StringComparison.Ordinal);
+        });
+}
