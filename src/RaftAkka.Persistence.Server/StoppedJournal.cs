@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Akka.Actor;
+using Akka.Configuration;
 using RaftAkka.Client;
 using RaftAkka.Operations;
 using RaftAkka.Persistence.Calls;
@@ -60,7 +61,7 @@ internal static class StoppedJournal
     private static async Task<int> RunAsync(JournalDirectory directory, Func<RaftClient, Task<int>> use)
     {
         var stored = directory.Identity;
-        using var system = ActorSystem.Create(JournalProgram.Name, $$"""
+        var config = ConfigurationFactory.ParseString($$"""
             akka { loglevel = OFF, stdout-loglevel = OFF }
             {{JournalDefaults.Journal}} {
               data-directory = {{JsonSerializer.Serialize(directory.FullPath)}}
@@ -68,6 +69,8 @@ internal static class StoppedJournal
               group = "{{stored?.Group}}"
             }
             """);
+        var setup = BootstrapSetup.Create().WithConfig(config).And(new OfflineToolSetup());
+        using var system = ActorSystem.Create(JournalProgram.Name, setup);
         try
         {
             return await use(RaftPersistence.Get(system).GetClient());

@@ -176,7 +176,9 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
             SettingWarnings.Log(application, NearbyJournals.Check(
                 GroupPlan.Owner(plugin), directory, GroupPlan.DirectoriesIn(Settings)));
 
-        var host = new GroupNode(application, plan, () => new JournalMachine(), JournalMemory.Share);
+        var isTool = application.Settings.Setup.Get<OfflineToolSetup>().HasValue;
+        var host = new GroupNode(
+            application, plan, () => new JournalMachine { KeepsLayout = isTool }, JournalMemory.Share);
         Func<Exception?>? failure = plan.IsEmbedded ? () => host.Failure : null;
         var gate = NodeRuntime.Of(application).Gate;
         var gated = new GatedClient(host.Client, gate, plan.Client.Settings.Timeout);

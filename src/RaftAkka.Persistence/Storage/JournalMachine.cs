@@ -44,6 +44,9 @@ public sealed class JournalMachine :
     /// <inheritdoc/>
     public byte FeatureLevelMax => Math.Max(RequestFrame.FeatureLevelMax, LevelOfEventFamily);
 
+    /// <summary>Whether a state whose events have no column family yet stays without one.</summary>
+    internal bool KeepsLayout { get; init; }
+
     StateKind IBuiltInMachine.Kind => StateKind.Journal;
 
     long? IJournalEnd.LastOffset => _state?.Counters.LastOffset;
@@ -58,7 +61,9 @@ public sealed class JournalMachine :
     /// <inheritdoc/>
     public IStorageEngine CreateEngine(string directory) => new RocksDbEngine(directory)
     {
-        Ascending = new(new KeyRange(Keys.Events.From, Keys.Events.Before), LevelOfEventFamily),
+        Ascending = KeepsLayout
+            ? null
+            : new(new KeyRange(Keys.Events.From, Keys.Events.Before), LevelOfEventFamily),
     };
 
     /// <inheritdoc/>

@@ -4,6 +4,7 @@ using Akka.Persistence;
 using Akka.Persistence.Journal;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Rocks;
 using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
@@ -48,6 +49,20 @@ public sealed class PurgeTests : IDisposable
         await using var again = Start(At(_folder["n1"]));
         Assert.Equal(["stays", "later"], await again.RecoverAsync("kept"));
         Assert.Equal(["kept"], await again.AllAsync(again.Queries.CurrentPersistenceIds()));
+    }
+
+    [Fact]
+    public async Task The_tool_leaves_a_directory_in_the_layout_that_an_older_application_opens()
+    {
+        var (tool, state) = (new JournalTool("--data", _folder["n1"]), _folder["n1/state"]);
+        await using (var application = Start(At(_folder["n1"]))) await application.WriteAsync(Id, Event);
+        Assert.Empty(Directory.GetDirectories(state, "checkpoint-*"));   // So no file has the new layout.
+
+        await tool.LinesAsync("purge", "--timeout", "1m");
+
+        var checkpoints = Directory.GetDirectories(state, "checkpoint-*");
+        Assert.NotEmpty(checkpoints);
+        Assert.All(checkpoints, path => Assert.False(CheckpointContents.ReadAndCheck(path).HasTwoFamilies));
     }
 
     [Fact]
