@@ -54,7 +54,7 @@ internal sealed class RunningView(ViewPlan plan)
         });
     }
 
-    /// <exception cref="ViewUnavailableException">The time has passed, or the view has stopped.</exception>
+    /// <exception cref="ViewUnavailableException">The query gets no file.</exception>
     public async ValueTask<SharedFile> WaitAsync(bool allowsStale, TimeSpan timeout, WaitMode mode)
     {
         try
@@ -74,6 +74,13 @@ internal sealed class RunningView(ViewPlan plan)
             throw new ViewUnavailableException(
                 $"The view has not reached the journal's end within {timeout:c}, so nothing was read. "
                 + $"{_progress.Describe()} {cure}");
+        }
+        catch (LastThreadException)
+        {
+            throw new ViewUnavailableException(
+                $"The view '{plan.Name}' has refused a synchronous query, so nothing was read. The thread "
+                + "pool is at its maximum, all its other threads wait in such queries, and their answers "
+                + "need this one. Use asynchronous queries, or raise the pool's maximum.");
         }
     }
 

@@ -12,6 +12,8 @@ switch (args)
     case ["fingerprint"]:
         Console.WriteLine(ViewModelTests.FingerprintOfAllFeatures());
         return 0;
+    case ["burst"]:
+        return BlockedThreadsTests.RunBurst();
     default:
         Console.Error.WriteLine("Run this project with 'dotnet test'.");
         return 2;

@@ -2,17 +2,17 @@ using System.Diagnostics;
 
 namespace RaftAkka.Views.Reading;
 
+/// <summary>A wait would block the last thread that the pool may have.</summary>
+internal sealed class LastThreadException : InvalidOperationException;
+
 /// <summary>
-/// Lets a synchronous query wait without taking a thread from the pool. The answer needs the pool: the
-/// application's handler runs there, and so do TLS and the state machine of the journal's server. And the
-/// pool replaces only a few blocked threads a second. So each wait raises the pool's minimum while it lasts.
-/// Where a project has fixed that minimum, <c>RaftAkka.Views.targets</c> has the same effect.
+/// Lets a synchronous query wait without taking a thread from the pool. Raft's server and TLS run there, so
+/// threads of the view's own would not get the answer, and would not keep the server alive. The pool replaces
+/// only a few blocked threads a second, so each wait raises its minimum while it lasts. Where a setting has
+/// fixed that minimum, <c>RaftAkka.Views.targets</c> has the same effect.
 /// </summary>
 internal static class BlockedThreads
 {
-    private const string ThreadsWithoutDelay =
-        "System.Threading.ThreadPool.Blocking.ThreadsToAddWithoutDelay_ProcCountFactor";
-
     private static readonly Lock Changing = new();
 
     private static int _blocked;
@@ -23,16 +23,18 @@ internal static class BlockedThreads
 
     /// <summary>Waits for a task. The timeout needs no other thread.</summary>
     /// <exception cref="TimeoutException">The time has passed.</exception>
+    /// <exception cref="LastThreadException">It has not waited.</exception>
     public static T Wait<T>(Task<T> task, TimeSpan timeout)
     {
         if (task.IsCompleted || !Thread.CurrentThread.IsThreadPoolThread)
             return task.Wait(timeout) ? task.Result : throw new TimeoutException();
 
-        var isReplaced = Count(1) || AppContext.GetData(ThreadsWithoutDelay) is not null;
+        var threadsLeft = Count(1);
         try
         {
-            var hasEnded = isReplaced ? WaitBehindBacklog(task, timeout) : task.Wait(timeout);
-            return hasEnded ? task.Result : throw new TimeoutException();
+            if (threadsLeft <= 0) throw new LastThreadException();
+
+            return WaitBehindBacklog(task, timeout) ? task.Result : throw new TimeoutException();
         }
         finally
         {
@@ -63,8 +65,8 @@ internal static class BlockedThreads
         return false;
     }
 
-    // Returns whether the pool has taken the new minimum.
-    private static bool Count(int change)
+    // Returns how many threads the pool's maximum leaves for other work.
+    private static int Count(int change)
     {
         lock (Changing)
         {
@@ -75,7 +77,7 @@ internal static class BlockedThreads
             _blocked += change;
             var wanted = Math.Min(_chosen + _blocked, max);
             _left = ThreadPool.SetMinThreads(wanted, portsMin) ? wanted : min;
-            return _left == wanted;
+            return max - _blocked;
         }
     }
 }
