@@ -34,21 +34,17 @@ internal sealed class QueryCommand : SqliteCommand
         }
 
         var own = Connection as QueryConnection;
-        try
+        if (own?.ReadingOuter is { } outer && !InnerConnection.TryPrepare(this, outer))
         {
-            var reader = base.ExecuteReader(behavior);
-            own?.OnReading(reader);
-            return reader;
-        }
-        catch (SqliteException e)
-            when (e.SqliteErrorCode == raw.SQLITE_ERROR && own?.ReadingOuter is { } outer)
-        {
-            // Only the application's connection has the temporary tables, attached files and functions that
-            // it was given after its opening.
+            // It sees the state of the open reader there, which is better than no answer.
             _substitute = new Substitute(CopyTo(outer), Opened: null);
             _substitute.Command._hasWaited = true;
             return _substitute.Command.ExecuteReader(behavior);
         }
+
+        var reader = base.ExecuteReader(behavior);
+        own?.OnReading(reader);
+        return reader;
     }
 
     public override int ExecuteNonQuery()

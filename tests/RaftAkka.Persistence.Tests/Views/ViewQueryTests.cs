@@ -142,6 +142,25 @@ public sealed class ViewQueryTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_query_beside_an_open_reader_means_the_same_and_hides_no_error_of_later_rows()
+    {
+        await _copy.Start().BookAsync("a", 1);
+        await using var ledger = _copy.Open();
+        await ledger.Database.OpenConnectionAsync();
+        var connection = (SqliteConnection)ledger.Database.GetDbConnection();
+        connection.Run("PRAGMA case_sensitive_like = ON");
+        await using var loop = ledger.Sums.AsAsyncEnumerable().GetAsyncEnumerator();
+        Assert.True(await loop.MoveNextAsync());
+        await _copy.BookAsync("A", 2);
+
+        Assert.Equal(2L, connection.Run($"{Total} WHERE Id LIKE 'A'"));
+        Assert.Throws<SqliteException>(() => connection.Run("SELECT json(Id) FROM Sums WHERE Total = 2"));
+
+        await ledger.Database.ExecuteSqlRawAsync("CREATE TEMP VIEW sums AS SELECT 7 AS Total");
+        Assert.Equal(7L, connection.Run(Total));
+    }
+
+    [Fact]
     public async Task The_commands_of_a_split_query_see_one_state()
     {
         await _copy.Start<WatchedLedger, Bookkeeper>().BookAsync("a", 1);
