@@ -92,6 +92,7 @@ public sealed class RaftViews : IExtension
             NewHandler = () => NewHandler<TContext>(services, typeof(THandler)),
             CanErase = typeof(THandler).IsAssignableTo(typeof(IErasingViewHandler<TContext>)),
             TakesBatches = typeof(THandler).IsAssignableTo(typeof(IBatchViewHandler<TContext>)),
+            BatchTimeMax = options.BatchTimeMax,
         });
         if (!_started.TryAdd(name, view))
             throw new ArgumentException($"This actor system has started the view '{name}' already.");

@@ -61,6 +61,9 @@ public sealed record ViewOptions
     /// <summary>The path of the journal's section. Default <c>akka.persistence.journal.raft</c>.</summary>
     public string JournalPluginId { get; set; } = RaftPersistence.JournalPluginId;
 
+    // Tests that count on a batch raise it.
+    internal TimeSpan BatchTimeMax { get; init; } = TimeSpan.FromSeconds(8);
+
     internal HandlerLimits Limits => new(MinBackoff, MaxBackoff, HandlerTimeout, MaxLag);
 
     // The order of the prefixes must not make another hold.

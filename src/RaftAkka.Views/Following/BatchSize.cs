@@ -8,18 +8,17 @@ namespace RaftAkka.Views.Following;
 /// one at a time, which finds the one to name. The calls then grow again for as long as they are quick.
 /// </summary>
 /// <param name="limits">The view's limits.</param>
-internal sealed class BatchSize(HandlerLimits limits)
+/// <param name="timeMax">The time limit of a call, unless the handler's is shorter.</param>
+internal sealed class BatchSize(HandlerLimits limits, TimeSpan timeMax)
 {
     private const int EventsMax = 1000;
-
-    private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(8);
 
     private int _events = EventsMax;
     private long _singlyThrough;
 
     /// <summary>After this time, a call with several events counts as failed.</summary>
     public TimeSpan TimeLimit { get; } =
-        limits.HandlerTimeout < TimeMax ? limits.HandlerTimeout.Value : TimeMax;
+        limits.HandlerTimeout < timeMax ? limits.HandlerTimeout.Value : timeMax;
 
     /// <summary>The first of some events, and those that belong into the same transaction.</summary>
     public (ArraySegment<PendingEvent> Events, bool IsOneCall) Choose(ArraySegment<PendingEvent> events)

@@ -18,7 +18,7 @@ namespace RaftAkka.Views.Following;
 internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress progress) : IWatchedWorker
 {
     private readonly EventAttempts _attempts = new(plan);
-    private readonly BatchSize _size = new(plan.Limits);
+    private readonly BatchSize _size = new(plan.Limits, plan.BatchTimeMax);
     private RowWriter? _writer;
     private bool _hasWarnedOfOrder;
 

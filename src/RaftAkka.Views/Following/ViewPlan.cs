@@ -59,6 +59,8 @@ internal sealed record ViewPlan(string Name, HandlerLimits Limits, EventTypeFilt
 
     public required bool TakesBatches { get; init; }
 
+    public required TimeSpan BatchTimeMax { get; init; }
+
     // A copy that skipped an event would differ from one whose attempt has succeeded.
     public override string CureFor(PendingEvent stuck) =>
         "A view skips no event: if that lasts, deploy a release whose handler or event mender gets past it.";

@@ -27,10 +27,11 @@ internal sealed class LedgerCopy(string journal, string directory, string more =
 
     public string[] Files => Directory.GetFiles(Path.Combine(directory, $"view-{Name}"), "*.db");
 
-    /// <summary>Waits long for queries, and briefly after failures.</summary>
+    /// <summary>Waits long for queries and batches, and briefly after failures.</summary>
     public static ViewOptions Options => new()
     {
         QueryTimeout = Within.Deadline,
+        BatchTimeMax = Within.Deadline,
         MinBackoff = TimeSpan.FromMilliseconds(5),
         MaxBackoff = TimeSpan.FromMilliseconds(50),
     };
