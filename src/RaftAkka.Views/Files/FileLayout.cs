@@ -21,7 +21,11 @@ internal sealed record ViewIndex
             : null;
 }
 
+internal readonly record struct TableColumn(string Table, string Column);
+
 /// <summary>What one release needs of a view's file.</summary>
 /// <param name="Fingerprint">Stands for all that decides the rows, apart from the events.</param>
 /// <param name="Indexes">The indexes of its model.</param>
-internal sealed record FileLayout(string Fingerprint, IReadOnlyList<ViewIndex> Indexes);
+/// <param name="ConstrainedColumns">The columns on which a unique index or a check may depend.</param>
+internal sealed record FileLayout(
+    string Fingerprint, IReadOnlyList<ViewIndex> Indexes, IReadOnlySet<TableColumn> ConstrainedColumns);

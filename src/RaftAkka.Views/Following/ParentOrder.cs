@@ -4,9 +4,6 @@ using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace RaftAkka.Views.Following;
 
-/// <summary>The result of a batch could differ from that of its events one at a time.</summary>
-internal sealed class BatchOrderException(string message) : InvalidOperationException(message);
-
 /// <summary>
 /// Watches how one call with several events adds parent rows. EF Core saves parents first, so a row that
 /// comes before its parent would pass on just those copies that have both in one batch. It also turns the

@@ -65,8 +65,7 @@ internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(pl
         if (_together is { } events)
         {
             List<EventEnvelope> envelopes = [.. events.SelectMany(EnvelopesOf)];
-            if (envelopes.Count > 0)
-                await ChangeAsync(() => HandleTogetherAsync(envelopes, token), token).ConfigureAwait(false);
+            if (envelopes.Count > 0) await HandleTogetherAsync(envelopes, token).ConfigureAwait(false);
         }
         else if (!EraseNotices.IsNotice(pending.Record.Span))
         {
@@ -88,16 +87,23 @@ internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(pl
     private IEnumerable<EventEnvelope> EnvelopesOf(PendingEvent pending) =>
         PartsOf(pending).Where(envelope => plan.Types.Includes(envelope.Event));
 
-    private async Task HandleTogetherAsync(List<EventEnvelope> envelopes, CancellationToken token)
+    private Task HandleTogetherAsync(List<EventEnvelope> envelopes, CancellationToken token)
     {
-        var (rows, calls) = (_parts!.Rows, _parts.Calls);
-        using var order = new ParentOrder(rows);
-        using var events = new TimeKinds(envelopes, rows);
-        await calls.HandleBatchAsync!(events, rows, token).ConfigureAwait(false);
-        order.Require();
+        var (rows, handle) = (_parts!.Rows, _parts.Calls.HandleBatchAsync!);
+        var call = new BatchCall(rows, plan.Layout);
+        return WriteAsync(
+            () => call.RunAsync(envelopes, events => handle(events, rows, token), token), token);
     }
 
-    private async Task ChangeAsync(Func<Task> change, CancellationToken token)
+    private Task ChangeAsync(Func<Task> change, CancellationToken token) => WriteAsync(
+        async () =>
+        {
+            await change().ConfigureAwait(false);
+            await _parts!.Rows.SaveChangesAsync(token).ConfigureAwait(false);
+        },
+        token);
+
+    private async Task WriteAsync(Func<Task> changeAndSave, CancellationToken token)
     {
         // An abandoned handler must not lock the file again.
         token.ThrowIfCancellationRequested();
@@ -108,8 +114,7 @@ internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(pl
             if (file.Orphans.AreAllowed) OrphanRows.Defer(writer.Connection);
         }
 
-        await change().ConfigureAwait(false);
-        await rows.SaveChangesAsync(token).ConfigureAwait(false);
+        await changeAndSave().ConfigureAwait(false);
         rows.ChangeTracker.Clear();
     }
 

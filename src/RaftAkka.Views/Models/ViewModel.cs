@@ -13,6 +13,7 @@ internal sealed class ViewModel
 {
     private readonly ModelSchema _schema;
     private readonly List<string> _facts;
+    private readonly HashSet<TableColumn> _constrained;
 
     public ViewModel(DbContext context)
     {
@@ -20,6 +21,7 @@ internal sealed class ViewModel
         var model = context.GetService<IDesignTimeModel>().Model;
         var again = TryCreateAgain(context) ?? model;
         _schema = new ModelSchema(context, model);
+        _constrained = ConstrainedColumns.Of(model);
         _facts = [.. StableFacts(model, again).Order(StringComparer.Ordinal)];
         Mistakes = [.. new InventedValues(model, again).Mistakes(_schema)];
     }
@@ -40,7 +42,7 @@ internal sealed class ViewModel
             .. _schema.Statements, .. constraints.Order(StringComparer.Ordinal), .. _facts,
         ];
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', parts)));
-        return new FileLayout(Convert.ToHexStringLower(hash, 0, 8), _schema.Indexes);
+        return new FileLayout(Convert.ToHexStringLower(hash, 0, 8), _schema.Indexes, _constrained);
     }
 
     private static IModel? TryCreateAgain(DbContext context)
