@@ -40,8 +40,8 @@ internal sealed class GroupVerbs(ToolConsole console)
         member.Description += Changes;
         transfer.Description += BothGroups;
         member.Subcommands.Single(verb => verb.Name == "remove").Description +=
-            " It forgets the copies of the server's views, which needs the roles read and write, and names "
-            + "the folders that may still hold data.";
+            " It forgets the server's instance in each view, which needs the roles read and write, and "
+            + "names the folders that may still hold data.";
         return [WithGroupOptions(member), WithGroupOptions(transfer)];
     }
 

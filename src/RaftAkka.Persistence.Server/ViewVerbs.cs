@@ -15,13 +15,13 @@ namespace RaftAkka.Persistence.Server;
 /// <summary>The verb <c>views</c>, with the verbs below it.</summary>
 internal sealed class ViewVerbs(ToolConsole console)
 {
-    private const string Statuses = " Exit status 0: done; 1: no such view or copy, or refused; 2: wrong "
-        + "usage; 3: no answer, so the outcome is unknown; 4: not permitted.";
+    private const string Statuses = " Exit status 0: done; 1: no such view or instance, or refused; 2: "
+        + "wrong usage; 3: no answer, so the outcome is unknown; 4: not permitted.";
 
     private readonly Argument<string> _removed = new("NAME") { Description = "The view's name." };
     private readonly Argument<string> _events = new("EVENTS") { Description = "Its events, as in 'list'." };
     private readonly Argument<string> _view = new("NAME") { Description = "The view's name." };
-    private readonly Argument<string> _copy = new("COPY") { Description = "The copy's id, as in 'list'." };
+    private readonly Argument<string> _copy = new("COPY") { Description = "An instance, as in 'list'." };
 
     private readonly Option<bool> _last = new("--last")
     {
@@ -29,14 +29,14 @@ internal sealed class ViewVerbs(ToolConsole console)
     };
 
     public Verb Make() => new(
-        "views", "Lists views with their copies, and removes them.",
+        "views", "Lists views with their instances, and removes them.",
         "raftakka-journal views list --seed 127.0.0.1:4051")
     {
         new Verb(
             "list",
-            "Lists each copy of each view, as it last reported. A line has name, events (* for all), state, "
-                + "copy, version, offset, lag in seconds, place and failure, with tabs between them."
-                + Statuses,
+            "Lists each instance of each view, as it last reported. A line has name, events (* for all), "
+                + "state, the instance's id, version, offset, lag in seconds, place and failure, with tabs "
+                + "between them." + Statuses,
             "raftakka-journal views list --seed 127.0.0.1:4051").WithJournal(console, ListAsync),
         new Verb(
             "remove",
@@ -46,7 +46,7 @@ internal sealed class ViewVerbs(ToolConsole console)
             { _removed, _events, _last }
             .WithJournal(console, RemoveAsync),
         new Verb(
-            "forget", "Forgets a copy whose folder is gone, so that no purge waits for it." + Statuses,
+            "forget", "Forgets an instance whose folder is gone, so that no purge waits for it." + Statuses,
             "raftakka-journal views forget --seed 127.0.0.1:4051 orders 5f0c9a17e2d3") { _view, _copy }
             .WithJournal(console, ForgetAsync),
     };
@@ -138,10 +138,10 @@ internal sealed class ViewVerbs(ToolConsole console)
         var command = new ForgetCopy(NameOf(name), NameOf(copy));
         var known = (await run.Journal.ListViewsAsync(run.Stop)).Copies;
         if (!known.Exists(one => one.View == name && one.Id == copy))
-            throw ToolException.Failed($"The journal knows no copy '{copy}' of a view '{name}'.");
+            throw ToolException.Failed($"The journal knows no instance '{copy}' of a view '{name}'.");
 
         await ExecuteAsync(run, command);
-        Write(run, new { name, done = "forgotten", copy }, $"The copy {copy} of '{name}' is forgotten.");
+        Write(run, new { name, done = "forgotten", copy }, $"The instance {copy} of '{name}' is forgotten.");
         return ExitCode.Done;
     }
 

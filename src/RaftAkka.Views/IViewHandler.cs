@@ -4,8 +4,8 @@ using Microsoft.EntityFrameworkCore;
 namespace RaftAkka.Views;
 
 /// <summary>
-/// Turns events into the rows of a view. Each copy of the application runs it on all events, also again for a
-/// new file. So it must only depend on the event and the rows, and change nothing else.
+/// Turns events into the rows of a view. Each instance of the application runs it on all events, also again
+/// for a new file. So it must only depend on the event and the rows, and change nothing else.
 /// </summary>
 /// <typeparam name="TContext">The view's tables.</typeparam>
 public interface IViewHandler<in TContext>
@@ -33,8 +33,8 @@ public interface IBatchViewHandler<in TContext> : IViewHandler<TContext>
     /// events of a failed call then come one at a time, so that the failure names one.
     /// </summary>
     /// <remarks>
-    /// Each copy divides the events differently, and the rows must not depend on that. A query does not find
-    /// rows that are added and not saved yet, so keep those beside the loaded ones.
+    /// Each instance divides the events differently, and the rows must not depend on that. A query does not
+    /// find rows that are added and not saved yet, so keep those beside the loaded ones.
     /// </remarks>
     /// <param name="envelopes">At least one event, in the journal's order. An id may have several.</param>
     /// <param name="rows">Has the rows of all earlier calls. Use it only until the task ends.</param>

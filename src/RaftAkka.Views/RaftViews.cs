@@ -44,7 +44,7 @@ public sealed class RaftViews : IExtension
     /// <typeparam name="THandler">
     /// Its handler. It is created in a scope of its own, and again after each failure.
     /// </typeparam>
-    /// <param name="name">1 to 64 letters, digits, dots, dashes or underscores, on all copies.</param>
+    /// <param name="name">1 to 64 letters, digits, dots, dashes or underscores, on all instances.</param>
     /// <param name="directory">A local directory of this process. Each view gets a folder in it.</param>
     /// <param name="options">The options; null for the defaults.</param>
     /// <returns>Creates contexts for queries.</returns>
@@ -103,7 +103,7 @@ public sealed class RaftViews : IExtension
             new QuerySource(name, culture, (stale, mode) => view.WaitAsync(stale, timeout, mode)), view.Gate);
     }
 
-    /// <summary>Waits until this copy's file has all events that the journal has now.</summary>
+    /// <summary>Waits until this instance's file has all events that the journal has now.</summary>
     /// <param name="name">The view's name.</param>
     /// <param name="timeout">The longest wait, in real time. Default 30 s.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
@@ -114,7 +114,7 @@ public sealed class RaftViews : IExtension
             allowsStale: false, timeout ?? TimeSpan.FromSeconds(30), new(IsAsync: true, cancellationToken))
             .AsTask();
 
-    /// <summary>How far this copy's file has got. It does not ask the journal.</summary>
+    /// <summary>How far this instance's file has got. It does not ask the journal.</summary>
     public ViewStatus GetStatus(string name) => Find(name).Status;
 
     /// <summary>

@@ -20,7 +20,7 @@ public static class RaftViewsHosting
     /// Its handler. It comes from dependency injection, and needs no registration.
     /// </typeparam>
     /// <param name="services">The application's services.</param>
-    /// <param name="name">1 to 64 letters, digits, dots, dashes or underscores, on all copies.</param>
+    /// <param name="name">1 to 64 letters, digits, dots, dashes or underscores, on all instances.</param>
     /// <param name="directory">A local directory of this process. Each view gets a folder in it.</param>
     /// <param name="configure">Sets the options; null for the defaults.</param>
     /// <returns>The same services.</returns>

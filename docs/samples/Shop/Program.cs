@@ -38,7 +38,7 @@ try
     await ExpectAsync(copies[2], "status apples", "paid");
     await ExpectAsync(copies[0], "revenue", "110");
 
-    Console.WriteLine("each copy lists the orders from a view of its own");
+    Console.WriteLine("each instance lists the orders from a view of its own");
     foreach (var copy in copies)
     {
         await ExpectAsync(copy, "list paid 0", "order-desks:80 order-books:20");

@@ -42,7 +42,7 @@ internal sealed class ServerRemains(ServerId server, string? address, ClusterId 
         {
             throw new ToolException(
                 e is NotPermittedException ? ExitCode.NotPermitted : ExitCode.Unknown,
-                $"{server} is removed, but the journal may still list the copies of its views: "
+                $"{server} is removed, but the journal's views may still list its instance: "
                 + $"{failure.Message}\nRepeat the command to name their folders, and to forget them.");
         }
     }
@@ -59,7 +59,7 @@ internal sealed class ServerRemains(ServerId server, string? address, ClusterId 
         foreach (var copy in _removed) yield return $"  {copy}";
         if (_withoutServer.Count == 0) yield break;
 
-        yield return "A purge still waits for these copies of views. They name no server, as those of "
+        yield return "A purge still waits for these instances of views. They name no server, as those of "
             + $"clients and of release 0.4.0 do. If one was on {server}, delete its folder, and run "
             + $"'{JournalAdvice.Tool} views forget --cluster {cluster} VIEW COPY':";
         foreach (var copy in _withoutServer)

@@ -19,7 +19,7 @@ internal static class ViewCalls
     private const int PauseMillisecondsMax = 500;
 
     private const string HoldIsRemoved =
-        "This report is on behalf of a stopped copy whose events 'views remove' has freed.";
+        "This report is on behalf of a stopped instance whose events 'views remove' has freed.";
 
     public static async Task<ViewListing> ListViewsAsync(this JournalClient client, CancellationToken token)
     {
@@ -134,7 +134,7 @@ internal static class ViewCalls
         $"The view '{copy.View}' at {copy.Report.Place} has not confirmed the purge. "
         + (copy.Report.Time == 0 ? "It has not reported since the import."
             : $"Its last report is from {new DateTime(copy.Report.Time):u}. {copy.Report.Failure}".TrimEnd())
-        + " If that copy is gone for good, delete its folder, and run "
+        + " If that instance is gone for good, delete its folder, and run "
         + $"'raftakka-journal views forget {copy.View} {copy.Id}'.");
 
     private static ListedCopy CopyOf(byte[] key, byte[] value)
