@@ -9,4 +9,4 @@ namespace RaftAkka.Persistence.Rocks;
 /// The machine's first feature level whose servers can open such a database. The family begins when all
 /// members have that level, so a server can go back to an older release until then.
 /// </param>
-internal sealed record AscendingKeys(KeyRange Keys, byte Level);
+internal sealed record AscendingKeys(FamilyRange Keys, byte Level);

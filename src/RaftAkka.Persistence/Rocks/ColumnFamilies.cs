@@ -18,17 +18,17 @@ internal sealed unsafe class ColumnFamilies
 
     /// <param name="handles">The default family, and then that of the range, if there is one.</param>
     /// <param name="range">The keys of the second family.</param>
-    public ColumnFamilies(nint[] handles, KeyRange? range) => (_handles, Range) = (handles, range);
+    public ColumnFamilies(nint[] handles, FamilyRange? range) => (_handles, Range) = (handles, range);
 
     /// <summary>The keys of the second family; null without one.</summary>
-    public KeyRange? Range { get; }
+    public FamilyRange? Range { get; }
 
     public nint Default => _handles[0];
 
     public ReadOnlySpan<nint> All => _handles;
 
     /// <summary>Reads <see cref="Range"/> from the manifest of a database that is not open.</summary>
-    public static KeyRange? RangeIn(string path)
+    public static FamilyRange? RangeIn(string path)
     {
         var options = RocksLibrary.Instance.Options;
         var list = rocksdb_list_column_families(options, path, out var count, out var error);
@@ -42,14 +42,14 @@ internal sealed unsafe class ColumnFamilies
         return names switch
         {
             [] => null,
-            [var name] when KeyRange.Parse(name) is { } range => range,
+            [var name] when FamilyRange.Parse(name) is { } range => range,
             _ => throw new StorageException(
                 $"open {path}: this version does not know the column families {string.Join(", ", names)}"),
         };
     }
 
     /// <summary>The names in the order of <see cref="All"/>.</summary>
-    public static string[] NamesFor(KeyRange? range) =>
+    public static string[] NamesFor(FamilyRange? range) =>
         range is null ? [DefaultName] : [DefaultName, range.ToString()];
 
     public nint Of(ReadOnlySpan<byte> key) => Range?.Contains(key) == true ? _handles[1] : Default;

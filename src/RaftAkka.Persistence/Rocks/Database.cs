@@ -74,7 +74,7 @@ internal sealed unsafe class Database : IDisposable
         Open(path, ColumnFamilies.RangeIn(path), [options, options], folder: null);
 
     /// <summary>Adds the second column family, for a range in which the database has no key.</summary>
-    public void AddFamily(KeyRange range)
+    public void AddFamily(FamilyRange range)
     {
         using var usage = Handle.Use();
         var family =
@@ -225,7 +225,7 @@ internal sealed unsafe class Database : IDisposable
     public void Dispose() => Handle.Dispose();
 
     // The options are those of each family. A database without a folder of its own is only read.
-    private static Database Open(string path, KeyRange? range, nint[] options, IDisposable? folder)
+    private static Database Open(string path, FamilyRange? range, nint[] options, IDisposable? folder)
     {
         var names = ColumnFamilies.NamesFor(range);
         var handles = new nint[names.Length];

@@ -98,7 +98,8 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath,
         // The family begins right after the highest stored key, so no key has to move.
         var keys = Ascending.Keys;
         using var stored = Scan(keys.From, keys.Before, descending: true);
-        _database.AddFamily(stored.MoveNext() ? new KeyRange([.. stored.Key, 0], [.. keys.Before]) : keys);
+        var range = stored.MoveNext() ? new FamilyRange([.. stored.Key, 0], [.. keys.Before]) : keys;
+        _database.AddFamily(range);
     }
 
     public StorageBacklog MeasureBacklog()

@@ -63,7 +63,7 @@ public sealed class JournalMachine :
     {
         Ascending = KeepsLayout
             ? null
-            : new(new KeyRange(Keys.Events.From, Keys.Events.Before), LevelOfEventFamily),
+            : new(new FamilyRange(Keys.Events.From, Keys.Events.Before), LevelOfEventFamily),
     };
 
     /// <inheritdoc/>

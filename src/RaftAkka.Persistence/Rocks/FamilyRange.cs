@@ -1,16 +1,16 @@
 namespace RaftAkka.Persistence.Rocks;
 
 /// <summary>The keys from <see cref="From"/> on, without <see cref="Before"/>. Neither is empty.</summary>
-internal sealed class KeyRange(byte[] from, byte[] before)
+internal sealed class FamilyRange(byte[] from, byte[] before)
 {
     public ReadOnlySpan<byte> From => from;
 
     public ReadOnlySpan<byte> Before => before;
 
     /// <summary>Reads the text of <see cref="ToString"/>; null for any other.</summary>
-    public static KeyRange? Parse(string text) =>
+    public static FamilyRange? Parse(string text) =>
         text.Split('-') is [var first, var end] && IsKey(first) && IsKey(end)
-            ? new KeyRange(Convert.FromHexString(first), Convert.FromHexString(end))
+            ? new FamilyRange(Convert.FromHexString(first), Convert.FromHexString(end))
             : null;
 
     public bool Contains(ReadOnlySpan<byte> key) =>
