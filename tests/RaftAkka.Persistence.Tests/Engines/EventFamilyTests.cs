@@ -1,5 +1,6 @@
 using RaftAkka.Persistence.Rocks;
 using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
 using RaftAkka.Testing;
 using static RaftAkka.Persistence.Tests.Engines.Pairs;
 
@@ -114,6 +115,39 @@ public sealed class EventFamilyTests : IDisposable
         else Repeat.Times(6, offset => Copy.Delete(EventAt(offset)));
 
         await Within.Eventually("a checkpoint would free the space", () => Copy.WantsCheckpoint);
+    }
+
+    [Fact]
+    public void A_damaged_table_of_events_is_named_by_the_scrub_and_refused_in_a_transfer()
+    {
+        _state.AllAreUpgraded();
+        Copy.Put(EventAt(1), NoiseOf(1, 4096));
+        _state.Checkpoint();
+        var table = Assert.Single(Directory.GetFiles(_state.NewestPath, "*.sst"));
+
+        // The damage must not look like the end of a family, after which the scan goes on.
+        Put("P", "after the events");
+        _state.Checkpoint();
+        var name = Path.GetFileName(table);
+        FlipBitOfFirstBlock(Path.Combine(_state.NewestPath, name));
+
+        using (var scrubbed = _state.ReadNewest())
+        {
+            var failure = Assert.Throws<StorageException>(() => Text(scrubbed));
+            Assert.Equal((true, name), (failure.IsDamage, failure.DamagedFile));
+        }
+
+        Assert.Equal(name, Assert.Throws<StorageException>(_state.JoinByFiles).DamagedFile);
+    }
+
+    private static void FlipBitOfFirstBlock(string table)
+    {
+        using var file = File.OpenHandle(
+            table, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+        var bytes = new byte[1];
+        RandomAccess.Read(file, bytes, 100);
+        bytes[0] ^= 1;
+        RandomAccess.Write(file, bytes, 100);
     }
 
     private static byte[] EventAt(int offset) => new Keys(new byte[Keys.ShortBytes]).Offset(offset).ToArray();

@@ -73,6 +73,17 @@ internal sealed class RestlessState : IDisposable
         });
     }
 
+    /// <summary>Continues from a checkpoint as if another server had sent its files.</summary>
+    public void JoinByFiles()
+    {
+        Checkpoint();
+        Directory.Move(NewestPath, _folder["incoming"]);
+        var files = ((IFileEngine)_engine).Files!;
+        files.VerifyIncoming(_newest);
+        files.AdoptIncoming(_newest);
+        Crash();
+    }
+
     public void Dispose()
     {
         Copy.Dispose();
@@ -83,16 +94,6 @@ internal sealed class RestlessState : IDisposable
     private void Restart()
     {
         Checkpoint();
-        Crash();
-    }
-
-    private void JoinByFiles()
-    {
-        Checkpoint();
-        Directory.Move(NewestPath, _folder["incoming"]);
-        var files = ((IFileEngine)_engine).Files!;
-        files.VerifyIncoming(_newest);
-        files.AdoptIncoming(_newest);
         Crash();
     }
 
