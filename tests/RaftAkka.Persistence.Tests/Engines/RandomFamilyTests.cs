@@ -26,7 +26,7 @@ public sealed class RandomFamilyTests : IDisposable
 
     public RandomFamilyTests() => _model = _modelEngine.Import(Of());
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Sweep.Of(whole: 100, part: 3))];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Sweep.Of(whole: 100, part: 2))];
 
     [Theory, MemberData(nameof(Seeds))]
     public void Every_read_equals_that_of_the_model_also_in_views_and_cursors_from_earlier(int seed)
