@@ -86,6 +86,9 @@ internal sealed unsafe class Database : IDisposable
         rocksdb_set_options_cf(
             Handle, _families.Default, changes.Count, [.. changes.Keys], [.. changes.Values], out error);
         StorageErrors.Check(error, "configure", Location);
+        rocksdb_set_db_options(
+            Handle, 1, [RocksLibrary.OpenTables], [$"{RocksLibrary.OpenTablesOfTwoFamilies}"], out error);
+        StorageErrors.Check(error, "configure", Location);
     }
 
     public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)

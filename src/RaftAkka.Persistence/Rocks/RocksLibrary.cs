@@ -17,6 +17,9 @@ internal sealed class RocksLibrary
     /// <summary>The size at which a memtable is flushed. Two column families get half each.</summary>
     public const int MemtableBytes = 32 * 1024 * 1024;
 
+    /// <summary>The name of the setting that limits the open tables of a database.</summary>
+    public const string OpenTables = "max_open_files";
+
     private const int Never = 1_000_000;
 
     // Dirty pages go to the disk in such steps. One large sync would delay the syncs of the Raft log.
@@ -48,9 +51,8 @@ internal sealed class RocksLibrary
           index_type=kTwoLevelIndexSearch;partition_filters=true;filter_policy=bloomfilter:10:false}
         """,
 
-        // Tables are opened on demand, so a large state opens as fast as a small one. They have to fit into
-        // the file descriptors that clients leave.
-        $"max_open_files={Math.Min(1024, LibC.OpenFilesMax() / 16)}", "table_cache_numshardbits=2",
+        // Tables are opened on demand, so a large state opens as fast as a small one.
+        $"{OpenTables}={OpenTablesUpTo(1024)}", "table_cache_numshardbits=2",
         "skip_stats_update_on_db_open=true", "max_file_opening_threads=1",
 
         // One thread flushes and one compacts.
@@ -92,7 +94,8 @@ internal sealed class RocksLibrary
         const string Uncached = "block_based_table_factory={no_block_cache=true};max_open_files=20;"
             + "table_cache_numshardbits=0;skip_stats_update_on_db_open=true;max_file_opening_threads=1";
         Options = Parse(string.Join(';', Settings));
-        var changes = ChangesForTwoFamilies.Select(change => $"{change.Key}={change.Value}");
+        var changes = ChangesForTwoFamilies.Select(change => $"{change.Key}={change.Value}")
+            .Append($"{OpenTables}={OpenTablesOfTwoFamilies}");
         FirstOfTwoFamilies = Parse(string.Join(';', changes), basis: Options);
         SecondFamily = Parse(KeepMovedTables, basis: FirstOfTwoFamilies);
         (UncachedReads, DirectReads) = (Parse(Uncached), Parse($"{Uncached};use_direct_reads=true"));
@@ -122,6 +125,12 @@ internal sealed class RocksLibrary
             // Without the ascending keys, flushed tables are small, so their number decides.
             ["level0_file_num_compaction_trigger"] = "8",
         };
+
+    /// <summary>
+    /// A table that is only moved keeps the size of its memtable, a quarter of <see cref="TableBytes"/>. An
+    /// open table takes a few KiB, and a read that has to open its table takes many times as long.
+    /// </summary>
+    public static long OpenTablesOfTwoFamilies { get; } = OpenTablesUpTo(4096);
 
     public nint Options { get; }
 
@@ -158,6 +167,9 @@ internal sealed class RocksLibrary
     /// <summary>Like <see cref="Options"/>, with a cache that has no block of any table yet.</summary>
     public static RocksHandle CreateOptions() =>
         new(Parse(string.Join(';', Settings)), rocksdb_options_destroy);
+
+    // They have to fit into the file descriptors that clients leave. RocksDB needs at least 20.
+    private static long OpenTablesUpTo(int most) => Math.Clamp(LibC.OpenFilesMax() / 16, 20, most);
 
     private static nint Parse(string settings, nint? basis = null)
     {

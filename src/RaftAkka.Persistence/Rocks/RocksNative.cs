@@ -59,6 +59,10 @@ internal static unsafe partial class RocksNative
     public static partial void rocksdb_set_options_cf(
         RocksHandle db, nint family, int count, string[] names, string[] values, out nint error);
 
+    [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial void rocksdb_set_db_options(
+        RocksHandle db, int count, string[] names, string[] values, out nint error);
+
     [LibraryImport(Library)]
     public static partial void rocksdb_column_family_handle_destroy(nint family);
 

@@ -1,5 +1,6 @@
 using RaftAkka.Persistence.Rocks;
 using RaftAkka.Persistence.State;
+using RaftAkka.Platform;
 using RaftAkka.Protocol.Engines;
 using RaftAkka.Testing;
 using static RaftAkka.Persistence.Tests.Engines.Pairs;
@@ -86,6 +87,19 @@ public sealed class EventFamilyTests : IDisposable
     }
 
     [Fact]
+    public void More_tables_stay_open_once_the_family_has_begun_and_after_a_start()
+    {
+        var expected = $"  max_open_files={Math.Min(4096, LibC.OpenFilesMax() / 16)}";
+
+        _state.AllAreUpgraded();
+        Assert.Contains(expected, OptionsInUse());
+
+        _state.Checkpoint();
+        _state.Crash();
+        Assert.Contains(expected, OptionsInUse());
+    }
+
+    [Fact]
     public async Task A_purge_removes_deleted_bytes_from_both_families()
     {
         // No four bytes occur twice, so compression leaves these as they are.
@@ -162,6 +176,10 @@ public sealed class EventFamilyTests : IDisposable
 
     private string NewestFormat() =>
         File.ReadAllLines(Path.Combine(_state.NewestPath, CheckpointContents.Name))[1].Split(' ')[0];
+
+    private string[] OptionsInUse() => File.ReadAllLines(
+        Directory.GetFiles(_state.Root, "OPTIONS-*", SearchOption.AllDirectories)
+            .Max(StringComparer.Ordinal)!);
 
     private HashSet<string> WorkingTables() =>
         [.. Directory.GetFiles(_state.Root, "*.sst", SearchOption.AllDirectories)];
