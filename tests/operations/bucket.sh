@@ -1,0 +1,24 @@
+# Starts SeaweedFS as a background job with the bucket 'backups', and exports its endpoint and credentials.
+# Its ports are fixed, so source this only behind tests/isolated.sh.
+#
+#   . tests/operations/bucket.sh FOLDER
+port=9000
+unset AWS_PROFILE AWS_SESSION_TOKEN AWS_ENDPOINT_URL_S3 AWS_IGNORE_CONFIGURED_ENDPOINT_URLS
+export AWS_ACCESS_KEY_ID=shop AWS_SECRET_ACCESS_KEY=secret-$RANDOM AWS_REGION=us-east-1
+export AWS_ENDPOINT_URL=http://127.0.0.1:$port AWS_EC2_METADATA_DISABLED=true no_proxy=127.0.0.1
+
+weed server -s3 -dir="$1" -ip=127.0.0.1 -ip.bind=127.0.0.1 -master.telemetry=false \
+  -master.volumeSizeLimitMB=100 -volume.max=50 -volume.minFreeSpace=0 -s3.port.iceberg=0 \
+  -s3.port=$port -s3.port.grpc=$((port + 1)) -master.port=$((port + 2)) -master.port.grpc=$((port + 3)) \
+  -volume.port=$((port + 4)) -volume.port.grpc=$((port + 5)) -filer.port=$((port + 6)) -filer.port.grpc=$((port + 7)) \
+  -s3.localSocket="$1/s3.sock" -filer.localSocket="$1/filer.sock" >"$1/weed.log" 2>&1 &
+
+# put PATH [OPTION...]
+put() {
+  curl -sS --fail -o /dev/null --retry 60 --retry-delay 1 --retry-all-errors -X PUT "$AWS_ENDPOINT_URL/$1" "${@:2}" \
+    --aws-sigv4 "aws:amz:$AWS_REGION:s3" --user "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY"
+}
+
+# SeaweedFS makes its volumes for the first object, which takes long on a busy machine.
+{ put backups && put backups/ready -H x-amz-content-sha256:UNSIGNED-PAYLOAD -H content-type:text/plain -d yes; } \
+  2>"$1/curl.log" || { tail "$1/curl.log" "$1/weed.log" >&2; exit 1; }
