@@ -16,7 +16,7 @@ internal sealed class DeployCampaign : IAsyncDisposable
     {
         _setup = setup;
         _copies = new ServiceCopies(setup);
-        _balancer = new ReadinessBalancer(setup);
+        _balancer = new ReadinessBalancer([.. setup.Hosts.Select(host => host.Http)], setup.PollInterval);
         _load = new DepositLoad(_balancer);
         Reader = new WalletReader(_balancer);
         Steps = new DeploySteps(_copies, _balancer, _load);

@@ -12,7 +12,8 @@ internal sealed class ReadinessBalancer : IAsyncDisposable
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan PollTimeout = TimeSpan.FromSeconds(3);
 
-    private readonly DeploySetup _setup;
+    private readonly IReadOnlyList<string> _addresses;
+    private readonly TimeSpan _pollInterval;
     private readonly CancellationTokenSource _end = new();
     private readonly Task _polls;
 
@@ -20,11 +21,14 @@ internal sealed class ReadinessBalancer : IAsyncDisposable
     private readonly ConcurrentDictionary<int, TimeSpan> _ready = new();
     private int _requests;
 
-    public ReadinessBalancer(DeploySetup setup)
+    /// <param name="addresses">The address of each copy's web server.</param>
+    /// <param name="pollInterval">The time between two polls of a copy.</param>
+    public ReadinessBalancer(IReadOnlyList<string> addresses, TimeSpan pollInterval)
     {
-        _setup = setup;
+        _addresses = addresses;
+        _pollInterval = pollInterval;
         Http.DefaultRequestHeaders.ConnectionClose = true;
-        _polls = Task.WhenAll(Enumerable.Range(0, setup.Hosts.Count).Select(PollAsync));
+        _polls = Task.WhenAll(Enumerable.Range(0, addresses.Count).Select(PollAsync));
     }
 
     public HttpClient Http { get; } =
@@ -39,7 +43,7 @@ internal sealed class ReadinessBalancer : IAsyncDisposable
         return ready.Count == 0 ? null : ready[Interlocked.Increment(ref _requests) % ready.Count];
     }
 
-    public Uri UrlOf(int copy, string path) => new($"http://{_setup.Hosts[copy].Http}{path}");
+    public Uri UrlOf(int copy, string path) => new($"http://{_addresses[copy]}{path}");
 
     public async ValueTask DisposeAsync()
     {
@@ -51,7 +55,7 @@ internal sealed class ReadinessBalancer : IAsyncDisposable
 
     private async Task PollAsync(int copy)
     {
-        using var timer = new PeriodicTimer(_setup.PollInterval);
+        using var timer = new PeriodicTimer(_pollInterval);
         while (await timer.WaitForNextTickAsync() && !_end.IsCancellationRequested)
         {
             var began = DeployClock.Now;
