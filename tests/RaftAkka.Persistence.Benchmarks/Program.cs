@@ -4,6 +4,7 @@ using RaftAkka.Persistence.Benchmarks.Healing;
 using RaftAkka.Persistence.Benchmarks.Sharding;
 using RaftAkka.Persistence.Benchmarks.Shopping;
 using RaftAkka.Persistence.Benchmarks.Size;
+using RaftAkka.Persistence.Benchmarks.Year;
 
 const string Usage = """
     Usage: one of
@@ -31,6 +32,8 @@ const string Usage = """
                                 damages three servers in turn, under load (default: 10 rounds, 100 MB)
       reminders [COUNT] [SECONDS]
                                 memory, lateness and a burst (default: 1000000 pending, 30 s of load)
+      year BUILD DIR SEED [STEP...]
+                                a year of the template's application; start it with tests/year/run.sh
     """;
 
 switch (args)
@@ -87,6 +90,8 @@ switch (args)
         return await DeployRun.RunAsync(words);
     case [DeployRun.InsideVerb, .. var words]:
         return await DeployRun.RunInsideAsync(words);
+    case ["year", var build, var folder, _, .. var steps] when Number(3, 0) is > 0 and var seed:
+        return await YearRun.RunAsync(build, folder, seed, steps);
     case ["shop-node", var directory]:
         await CampaignNode.RunAsync(directory);
         return Environment.ExitCode;

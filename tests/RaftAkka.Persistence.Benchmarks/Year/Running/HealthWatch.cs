@@ -1,0 +1,135 @@
+using System.Collections.Concurrent;
+using System.Net.Http.Json;
+using System.Text.RegularExpressions;
+using static RaftAkka.Persistence.Benchmarks.Year.Running.Transcript;
+
+namespace RaftAkka.Persistence.Benchmarks.Year.Running;
+
+/// <summary>
+/// The monitoring, which asks each instance for <c>/health</c> every second. Once no check of a process is
+/// unhealthy, each problem is a fault, unless the step has said that it causes that problem.
+/// </summary>
+internal sealed partial class HealthWatch : IAsyncDisposable
+{
+    /// <summary>The problem of an instance whose process has ended by itself.</summary>
+    public const string Ended = "the process has ended";
+
+    private readonly HttpClient _http =
+        new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(15) };
+
+    private readonly ConcurrentDictionary<ShopMachine, HealthPoll> _last = new();
+    private readonly ConcurrentQueue<string> _excuses = new();
+    private readonly ConcurrentQueue<string> _faults = new();
+    private readonly CancellationTokenSource _end = new();
+    private readonly ShopMachine[] _machines;
+    private readonly Task _polls;
+
+    public HealthWatch(ShopMachine[] machines)
+    {
+        _machines = machines;
+        _polls = Task.WhenAll(machines.Select(WatchAsync));
+    }
+
+    /// <summary>Until the end of the step, problems that match one of these patterns are no faults.</summary>
+    public void Excuse(params string[] patterns)
+    {
+        foreach (var pattern in patterns) _excuses.Enqueue(pattern);
+    }
+
+    /// <summary>Whether the instance's last answer names a problem that matches the pattern.</summary>
+    public bool Reports(ShopMachine machine, string pattern) =>
+        _last.GetValueOrDefault(machine)?.Problems.Any(text => Regex.IsMatch(text, pattern)) == true;
+
+    public Task AwaitProblemAsync(ShopMachine machine, string pattern) =>
+        UntilAsync($"{machine.Name} reports '{pattern}'", () => Reports(machine, pattern));
+
+    /// <summary>Waits until all checks of all running instances are healthy.</summary>
+    public Task AwaitHealthyAsync()
+    {
+        var now = DateTime.UtcNow;
+        return UntilAsync("all are healthy", () => _machines.Where(machine => machine.Started is not null)
+            .All(machine => _last.GetValueOrDefault(machine) is { Problems: [] } poll && poll.Began > now));
+    }
+
+    public void EndExcuses() => _excuses.Clear();
+
+    /// <summary>The faults since the last call.</summary>
+    public List<string> TakeFaults()
+    {
+        List<string> faults = [];
+        while (_faults.TryDequeue(out var fault)) faults.Add(fault);
+        return faults;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _end.CancelAsync();
+        await _polls;
+        _end.Dispose();
+        _http.Dispose();
+    }
+
+    private static string WithoutNumbers(string text) => Numbers().Replace(text, "");
+
+    [GeneratedRegex(@"\d+")]
+    private static partial Regex Numbers();
+
+    private async Task WatchAsync(ShopMachine machine)
+    {
+        DateTime? readyProcess = null;
+        string[] printed = [];
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
+        while (await timer.WaitForNextTickAsync() && !_end.IsCancellationRequested)
+        {
+            if (machine.RestartIfEnded() is { } status)
+                Judge(machine, $"{Ended} with the status {status}, and is restarted", isNew: true);
+            if (machine.Started is not { } process) continue;
+
+            var poll = await PollAsync(machine);
+            if (machine.Started != process) continue;
+
+            _last[machine] = poll;
+            if (poll.IsReady) readyProcess = process;
+            if (readyProcess != process) continue;
+
+            foreach (var problem in poll.Problems)
+                Judge(machine, problem, isNew: !printed.Contains(WithoutNumbers(problem)));
+            if (poll.Problems is [] && printed is not []) Say($"health of {machine.Name}: healthy");
+            printed = [.. poll.Problems.Select(WithoutNumbers)];
+        }
+    }
+
+    private void Judge(ShopMachine machine, string problem, bool isNew)
+    {
+        if (!isNew) return;
+
+        var text = $"health of {machine.Name}: {problem}";
+        var isExcused = _excuses.Any(pattern => Regex.IsMatch(problem, pattern));
+        if (!isExcused) _faults.Enqueue($"The step gives no cause for the {text}");
+        Say(isExcused ? text : $"UNEXPECTED {text}");
+    }
+
+    private async Task<HealthPoll> PollAsync(ShopMachine machine)
+    {
+        var began = DateTime.UtcNow;
+        try
+        {
+            using var response = await _http.GetAsync(new Uri($"http://{machine.HttpAddress}/health"));
+            var checks = (await response.Content.ReadFromJsonAsync<Dictionary<string, ShownCheck>>())!;
+            string[] problems =
+            [
+                .. checks.Where(check => check.Value.Status != "Healthy")
+                    .Select(check => $"{check.Key} is {check.Value.Status}: {check.Value.Description}"),
+            ];
+            return new(began, IsReady: checks.Values.All(check => check.Status != "Unhealthy"), problems);
+        }
+        catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
+        {
+            return new(began, IsReady: false, [$"no answer: {e.Message}"]);
+        }
+    }
+
+    private sealed record ShownCheck(string Status, string? Description);
+
+    private sealed record HealthPoll(DateTime Began, bool IsReady, string[] Problems);
+}

@@ -1,0 +1,133 @@
+using System.Net;
+using RaftAkka.Persistence.Benchmarks.Year.Checking;
+using RaftAkka.Persistence.Benchmarks.Year.Running;
+using static RaftAkka.Persistence.Benchmarks.Year.Running.Transcript;
+
+namespace RaftAkka.Persistence.Benchmarks.Year.Steps;
+
+/// <summary>Failures that may fail requests, but lose no acknowledged one.</summary>
+internal static class MishapSteps
+{
+    private static readonly TimeSpan ClockError = TimeSpan.FromMinutes(1);
+
+    public static YearStep[] All { get; } =
+    [
+        new("kill-one", KillOneAsync) { IsPlanned = false },
+        new("kill-leader", KillLeaderAsync) { IsPlanned = false },
+        new("kill-all", KillAllAsync) { IsPlanned = false },
+        new("lost-disk", LoseDiskAsync) { IsPlanned = false },
+        new("full-disk", FillDiskAsync) { IsPlanned = false },
+        new("wrong-clock", SetClockAsync) { IsPlanned = false },
+    ];
+
+    // It restarts at once, and ends its own leases.
+    private static async Task KillOneAsync(ShopSite site, Random random)
+    {
+        var machine = AnyServer(site, random);
+        await machine.KillAsync();
+        await site.StartAsync(machine);
+    }
+
+    // It stays down until the other two serve alone.
+    private static async Task KillLeaderAsync(ShopSite site, Random random)
+    {
+        var machine = await site.LeaderAsync();
+        await machine.KillAsync();
+        await Task.Delay(TimeSpan.FromSeconds(10));
+        await site.Load.AwaitSuccessesAsync(40);
+        await site.StartAsync(machine);
+    }
+
+    private static async Task KillAllAsync(ShopSite site, Random random)
+    {
+        await Task.WhenAll(site.Servers.Select(server => server.KillAsync()));
+        await site.StartAsync(site.Servers);
+    }
+
+    private static async Task LoseDiskAsync(ShopSite site, Random random)
+    {
+        var machine = AnyServer(site, random);
+        await machine.KillAsync();
+        await TypeAsync("rm", "-r", machine.Data);
+        await site.StartAsync(machine);
+        await site.AwaitVotersAsync();
+    }
+
+    // Another program fills one disk, or all, until the monitoring notices.
+    private static async Task FillDiskAsync(ShopSite site, Random random)
+    {
+        const string Full = "^raft-cluster is Degraded: .*Its disk is nearly full";
+        site.Health.Excuse(Full, "^raft-[a-z-]+ is Degraded: .*The view .*(disk|space)");
+        var machines = random.Next(2) == 0 ? site.Servers : [AnyServer(site, random)];
+        await Task.WhenAll(machines.Select(FillAsync));
+        await UntilAsync("the journal refuses orders", () => site.Load.Answers.Count(
+            answer => answer.Failure is not null
+                && answer.Request.StartsWith("PUT", StringComparison.Ordinal)) > 10);
+
+        var old = site.Book.Orders.First(
+            order => order is { IsErased: false, Placing.Effect: RequestEffect.Present });
+        if (await site.Load.SendAsync(HttpMethod.Get, $"/orders/{old.Id}") != HttpStatusCode.OK)
+            throw new StepFailedException($"With a full disk, the order {old.Id} cannot be read.");
+
+        foreach (var machine in machines) await TypeAsync("rm", "-r", $"{machine.Disk}/other");
+
+        async Task FillAsync(ShopMachine machine)
+        {
+            var folder = Directory.CreateDirectory($"{machine.Disk}/other");
+            for (var left = 16_000_000; left >= 2_000_000 && !site.Health.Reports(machine, Full); left /= 2)
+            {
+                var size = Math.Max(new DriveInfo(machine.Disk).AvailableFreeSpace - left, 1);
+                await TypeAsync("fallocate", "-l", $"{size}", $"{folder}/leaves-{left}");
+                await Task.Delay(TimeSpan.FromSeconds(3));
+            }
+
+            await site.Health.AwaitProblemAsync(machine, Full);
+        }
+    }
+
+    // A clock is a minute off, its server becomes the leader, and then the clock is set right. If a clock
+    // jumped while its server leads, the backups could stay in doubt for longer than a year's run takes.
+    private static async Task SetClockAsync(ShopSite site, Random random)
+    {
+        const string Clocks = "^raft-cluster is Degraded: .*Synchronize the clocks";
+        var machine = AnyServer(site, random);
+        var offset = Path.Combine(machine.Etc, "clock");
+        await File.WriteAllTextAsync(offset, "+0");
+        machine.Variables["LD_PRELOAD"] =
+            (await RunAsync("faketime", "now", "printenv", "LD_PRELOAD")).Output.Trim();
+        machine.Variables["FAKETIME_TIMESTAMP_FILE"] = offset;
+        machine.Variables["FAKETIME_CACHE_DURATION"] = "1";
+        machine.Variables["FAKETIME_DONT_FAKE_MONOTONIC"] = "1";
+        machine.Variables["FAKETIME_FORCE_MONOTONIC_FIX"] = "0";
+        await site.RollAsync(machine);
+        machine.Variables.Clear();
+        var id = await site.IdOfAsync(machine);
+
+        var began = DateTime.UtcNow;
+
+        // Between two clocks, each event, reminder and backup looks a minute older than it is.
+        site.Health.Excuse(
+            Clocks, @"with a lag of 6\d s", @"reminder is 6\d s late", @"restorable moment .*, [67]\d s ago");
+        await SetOffsetAsync(random.Next(2) == 0 ? ClockError : -ClockError);
+        await UntilAsync("the status names the clock", async () =>
+            (await RunAsync(site.Tool("status"))).Output.Contains("Its clock is", StringComparison.Ordinal));
+        await TypeAsync(site.Tool("transfer", id));
+        await site.Load.AwaitSuccessesAsync(80);
+        await SetOffsetAsync(TimeSpan.Zero);
+        await site.Load.AwaitSuccessesAsync(30);
+
+        site.AmbiguousUntil = DateTime.UtcNow + ClockError;
+        var affected = site.Book.Orders.Where(order => order.Placing.Sent > began - OrderBook.PayWithin);
+        foreach (var order in affected) order.ClockError = ClockError;
+
+        async Task SetOffsetAsync(TimeSpan error)
+        {
+            Say($"the clock of {machine.Name} is now off by {error.TotalSeconds} s");
+            await File.WriteAllTextAsync($"{offset}.new", $"{error.TotalSeconds:+0;-0}");
+            File.Move($"{offset}.new", offset, overwrite: true);
+        }
+    }
+
+    private static ShopMachine AnyServer(ShopSite site, Random random) =>
+        site.Servers[random.Next(site.Servers.Count)];
+}

@@ -1,0 +1,103 @@
+#!/usr/bin/env bash
+# Builds what a year needs: both tools, and six releases of the template's application, from packed feeds.
+# It prints the folder that has them. If that folder has a build of the same sources, it builds nothing.
+#
+#   tests/year/build.sh WORK
+set -eu -o pipefail
+work=$(realpath -m "$1")
+cd "$(dirname "$0")/../.."
+clone=$PWD here=$PWD/tests/year
+old_commit=460a43d6
+
+hash_of() { git ls-files -z --cached --others --exclude-standard "$@" | xargs -0 cat | git hash-object --stdin | cut -c1-12; }
+typed() { echo "\$ $*"; "$@"; }
+
+# edit FILE OLD NEW
+edit() {
+  local text
+  text=$(<"$1")
+  [[ $text == *"$2"* ]] || { echo "$1 no longer has '$2'. Adapt $here/build.sh to the template."; exit 1; }
+  printf '%s\n' "${text//"$2"/"$3"}" >"$1"
+}
+
+# new_application SOURCES FOLDER: packs the template of those sources, and makes an application of it.
+new_application() {
+  typed dotnet pack "$1/src/RaftAkka.Templates" -c Release -p:RunAnalyzers=false -v q -o "$2/feed"
+  typed dotnet new install "$2"/feed/*.nupkg --debug:custom-hive "$2/templates"
+  typed dotnet new raftakka -o "$2/Shop" --no-update-check --debug:custom-hive "$2/templates"
+
+  local app=$2/Shop/app
+  cp "$here/Audit.cs" "$app"
+  edit "$app/Program.cs" 'using RaftAkka.Hosting;' $'using RaftAkka.Cluster.Projections;\nusing RaftAkka.Hosting;'
+  edit "$app/Program.cs" '.WithShardRegion<Order>' '.WithProjection<Sales>("sales").WithShardRegion<Order>'
+  edit "$app/Program.cs" 'app.Run();' $'app.MapAudit();\napp.Run();'
+}
+
+# publish FOLDER NUMBER. The year starts a hundred processes, so it pays to precompile them.
+publish() {
+  NUGET_PACKAGES=$work/nuget typed dotnet publish "$1/Shop/app" -v q --use-current-runtime -p:PublishReadyToRun=true \
+    -o "$1/releases/$2"
+}
+
+build_old() {
+  mkdir -p "$old/sources"
+  git archive $old_commit | tar -x -C "$old/sources"
+  new_application "$old/sources" "$old"
+  publish "$old" 1
+  rm -r "$old/sources"
+}
+
+build_new() {
+  local app=$new/Shop/app tool
+  for tool in RaftAkka.Tool RaftAkka.Persistence.Server; do
+    typed dotnet publish src/$tool -c Release -p:RunAnalyzers=false -v q -o "$new/tools/$tool"
+  done
+  new_application "$clone" "$new"
+  mkdir "$new/releases" "$new/template"
+  ln -s "$old/releases/1" "$new/releases/1"
+
+  # NuGet would take another commit's packages of the same version from its cache.
+  rm -rf "$work"/nuget/raftakka*
+
+  # 2: the code of release 1, with the present packages.
+  mv "$app"/*.cs "$new/template"
+  cp "$old"/Shop/app/*.cs "$app"
+  publish "$new" 2
+
+  # 3: the present template, which adds the customers. It reads typed values, and still writes Akka's JSON.
+  cp "$new"/template/*.cs "$app"
+  edit "$app/Program.cs" 'WithTypedValues(typeof(Order).Assembly)' \
+    'WithTypedValues(new RaftAkka.Typed.TypedValueOptions(typeof(Order).Assembly) { ReadOnly = true })'
+  publish "$new" 3
+
+  # 4: it writes typed values.
+  cp "$new/template/Program.cs" "$app"
+  publish "$new" 4
+
+  # 5: an event gets another name and a new member.
+  sed -i 's/\bPlaced\b/OrderPlaced/' "$app"/{Order,OrderList}.cs
+  edit "$app/Audit.cs" 'is Placed' 'is OrderPlaced'
+  edit "$app/Order.cs" 'public sealed record OrderPlaced(int Amount)' \
+    '[RaftAkka.Typed.StoredName("Placed")] public sealed record OrderPlaced(int Amount, string Currency = "EUR")'
+  publish "$new" 5
+
+  # 6: the view gets the tutorial's new column.
+  edit "$app/OrderList.cs" 'public int Amount { get; init; }' 'public int Amount { get; init; } public int Points { get; init; }'
+  edit "$app/OrderList.cs" 'Amount = placed.Amount,' 'Amount = placed.Amount, Points = placed.Amount / 10,'
+  publish "$new" 6
+  rm -r "$app"/{bin,obj}
+}
+
+# once FOLDER FUNCTION
+once() {
+  [ ! -e "$1/built" ] || return 0
+  rm -rf "$1"
+  "$2" >&2
+  touch "$1/built"
+}
+
+old=$work/builds/$old_commit-$(hash_of "$here/Audit.cs")
+new=$work/builds/$(hash_of src Directory.*.props "$here/Audit.cs" "$here/build.sh")
+once "$old" build_old
+once "$new" build_new
+echo "$new"
