@@ -77,6 +77,17 @@ public sealed class BackupStatus
         Assert.DoesNotContain(_cluster.Catalogue.Ranges, range => range.From < first);
     }
 
+    [Fact]
+    public void A_clock_that_goes_back_in_an_idle_cluster_costs_one_entry()
+    {
+        var before = _cluster.World.Protocol.CommittedIndex;
+
+        Story.Leader.Host!.CalendarOffset = TimeSpan.FromHours(-1);
+        _cluster.RunFor(seconds: 10);
+
+        Assert.Equal(before.Next, _cluster.World.Protocol.CommittedIndex);
+    }
+
     [Theory, InlineData(-3600), InlineData(-20), InlineData(20), InlineData(3600)]
     public void A_clock_that_dates_entries_but_no_piece_leaves_no_listed_moment_that_is_refused(int seconds)
     {

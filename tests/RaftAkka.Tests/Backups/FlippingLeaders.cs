@@ -17,7 +17,7 @@ internal sealed class FlippingLeaders
     private readonly Random _random;
     private readonly TimeSpan _error;
     private readonly List<LogEntry> _log = [];
-    private readonly List<(DateTimeOffset Created, DateTimeOffset? Committed)> _truth = [];
+    private readonly List<(DateTimeOffset? Created, DateTimeOffset? Committed)> _truth = [];
     private readonly List<int> _mergeableAfter = [];
     private PieceTimes _times;
     private DateTimeOffset _shippedAt;
@@ -44,13 +44,15 @@ internal sealed class FlippingLeaders
     /// <summary>The true time.</summary>
     public DateTimeOffset Now { get; private set; } = At(0);
 
+    private EntryId NextId => new(new Term(_term), new LogIndex(_log.Count + 1));
+
     private DateTimeOffset Reading => _isWrong && _doesThatServerLead ? Now + _error : Now;
 
     /// <summary>The last entries that a right restore to a moment must have, and may have.</summary>
     /// <remarks>A piece that shows a step is dated a millisecond before its last entry.</remarks>
     public (int Least, int Most) RightEnds(DateTimeOffset moment) => (
         _truth.Count(entry => entry.Committed < moment),
-        _truth.Count(entry => entry.Created <= moment.AddMilliseconds(1)));
+        _truth.TakeWhile(entry => !(entry.Created > moment.AddMilliseconds(1))).Count());
 
     public void Step()
     {
@@ -82,9 +84,15 @@ internal sealed class FlippingLeaders
 
     private void Create()
     {
-        var id = new EntryId(new Term(_term), new LogIndex(_log.Count + 1));
-        _log.Add(LogEntry.Create(id, EntryKind.Commands, [0], Reading));
+        _log.Add(LogEntry.Create(NextId, EntryKind.Commands, [0], Reading));
         _truth.Add((Now, Committed: null));
+    }
+
+    // It has no time, and changes no state, so a restore may end on either side of it.
+    private void CreateEmpty()
+    {
+        _log.Add(LogEntry.Create(NextId, EntryKind.NoOp, []));
+        _truth.Add((Created: null, Committed: null));
     }
 
     private void CommitOne()
@@ -103,7 +111,7 @@ internal sealed class FlippingLeaders
     private void Elect()
     {
         (_term, _doesThatServerLead) = (_term + 1, _random.Next(2) == 0);
-        Create();
+        CreateEmpty();
         CommitAll();
         var last = BackupLog.ReadPiece(Target, Catalogue.Head!.LastPiece!, CancellationToken.None);
         _times = new PieceTimes(last.End.Id.Term, last.Name.Time, last.Entries);
@@ -138,7 +146,7 @@ internal sealed class FlippingLeaders
     {
         if (_stored == _committed && _times.NeedsEntry(Reading))
         {
-            Create();
+            CreateEmpty();
             CommitOne();
         }
 

@@ -13,20 +13,21 @@ internal sealed class PieceTimes
 {
     private ClockTrail _trail;
     private DateTimeOffset _named;   // The latest time in a name since the last dated entry.
+    private DateTimeOffset _namedAtEnd;   // The same since the last entry of any kind.
     private DateTimeOffset _last;
     private Term _term;
 
     /// <param name="term">The term of the entry with which the history ends.</param>
     /// <param name="time">The time of its last piece, or of its beginning.</param>
     /// <param name="entries">The entries of that piece.</param>
-    public PieceTimes(Term term, DateTimeOffset time, IEnumerable<LogEntry> entries) =>
+    public PieceTimes(Term term, DateTimeOffset time, IReadOnlyList<LogEntry> entries) =>
         OnStored(term, time, entries);
 
     /// <summary>
     /// Whether a piece with a time needs a new entry. Only their times order the pieces of an idle log, so
     /// without one, a clock that has gone back would seem to have come first.
     /// </summary>
-    public bool NeedsEntry(DateTimeOffset time) => _named - time > ClockReadings.Tolerance;
+    public bool NeedsEntry(DateTimeOffset time) => _namedAtEnd - time > ClockReadings.Tolerance;
 
     /// <summary>The next piece for some entries. Ask again for those that it leaves.</summary>
     /// <param name="entries">The entries after the last piece.</param>
@@ -50,12 +51,13 @@ internal sealed class PieceTimes
     }
 
     /// <summary>Call with each piece, and with the entries that it has added.</summary>
-    public void OnStored(Term term, DateTimeOffset time, IEnumerable<LogEntry> entries)
+    public void OnStored(Term term, DateTimeOffset time, IReadOnlyList<LogEntry> entries)
     {
         foreach (var created in entries.Select(entry => entry.Time).OfType<DateTimeOffset>())
             (_trail, _named) = (_trail.AfterEntry(created), DateTimeOffset.MinValue);
 
         if (time > _named) _named = time;
+        if (entries.Count > 0 || time > _namedAtEnd) _namedAtEnd = time;
         (_trail, _last, _term) = (_trail.AfterPiece(time), time, term);
     }
 
