@@ -13,23 +13,38 @@ internal static class ApplicationRun
     private const int Turns = 3;
     private const double WarmCompilerPercent = 20;
     private const string TunedSql = "akka.persistence.journal.sql.batch-size = 1000";
+    private const string NoSpinning = "DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0";
+
+    private const string SleepingScheduler =
+        "akka.scheduler.implementation = \"RaftAkka.Dispatch.ApplicationScheduler, RaftAkka\"";
 
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    /// <summary>Three copies with RaftAkka, and three with PostgreSQL. One system runs at a time.</summary>
+    /// <summary>
+    /// Three copies with RaftAkka and the template's runtime settings, and three with PostgreSQL: with the
+    /// defaults, and with the same settings. One system runs at a time.
+    /// </summary>
     public static async Task RunAsync(int rounds)
     {
-        var table = new PairedFigures("RaftAkka", "Akka.Cluster and PostgreSQL");
+        var defaults = new PairedFigures("RaftAkka", "Akka.Cluster and PostgreSQL");
+        var alike = new PairedFigures("RaftAkka", "the same with the template's runtime settings");
+        Func<Task>[] systems =
+        [
+            () => MeasureAsync(postgres: null, hasRuntimeSettings: true, (row, value) =>
+            {
+                defaults.Add(row, isLeft: true, value);
+                alike.Add(row, isLeft: true, value);
+            }),
+            () => MeasureStockAsync(defaults, hasRuntimeSettings: false),
+            () => MeasureStockAsync(alike, hasRuntimeSettings: true),
+        ];
         for (var round = 0; round < rounds; round++)
-        {
-            var isRaftFirst = round % 2 == 0;
-            if (isRaftFirst) await MeasureAsync(table, postgres: null);
-            await MeasureStockAsync(table);
-            if (!isRaftFirst) await MeasureAsync(table, postgres: null);
-        }
+            foreach (var measure in round % 2 == 0 ? systems : systems.Reverse())
+                await measure();
 
-        Print(table);
+        Print(defaults);
+        alike.Print();
     }
 
     /// <summary>The start of one copy with an embedded node, and of one without any storage.</summary>
@@ -60,25 +75,29 @@ internal static class ApplicationRun
         table.Print();
     }
 
-    private static async Task MeasureStockAsync(PairedFigures table)
+    private static async Task MeasureStockAsync(PairedFigures table, bool hasRuntimeSettings)
     {
         using var postgres = new Postgres();
         Console.Error.WriteLine(await postgres.StartAsync());
-        await MeasureAsync(table, postgres);
+        await MeasureAsync(
+            postgres, hasRuntimeSettings, (row, value) => table.Add(row, isLeft: false, value));
     }
 
-    private static async Task MeasureAsync(PairedFigures table, Postgres? postgres)
+    private static async Task MeasureAsync(
+        Postgres? postgres, bool hasRuntimeSettings, Action<string, double> add)
     {
         using var folder = new TempFolder();
-        var setup = new DeploySetup(folder.Path, DeploySetup.OnLoopback()[..DeploySetup.Servers])
+        var hosts = DeploySetup.OnLoopback().Take(DeploySetup.Servers)
+            .Select(host => hasRuntimeSettings ? host with { Prefix = ["env", NoSpinning] } : host);
+        var setup = new DeploySetup(folder.Path, [.. hosts])
         {
             Postgres = postgres?.ConnectionString,
-            Hocon = postgres is null ? null : TunedSql,
+            Hocon = hasRuntimeSettings ? $"{TunedSql}\n{SleepingScheduler}" : TunedSql,
         };
         using var service = new WalletService(setup);
         var deposits = new MeasuredDeposits(service);
         int[] processes = postgres is null ? service.Processes : [.. service.Processes, postgres.Process];
-        await MeasureStartAsync(service, deposits, Add);
+        await MeasureStartAsync(service, deposits, add);
         await WarmUpAsync(service, deposits);
         for (var turn = 0; turn < Turns; turn++)
         {
@@ -90,21 +109,19 @@ internal static class ApplicationRun
 
         await deposits.ReadBackAsync();
 
-        void Add(string row, double value) => table.Add(row, isLeft: postgres is null, value);
-
         async Task MeasureLoadAsync(string name, Func<Task<double[]>> load)
         {
             var began = DeployClock.Now;
             var cpu = new CpuShare(processes);
             var latencies = await load();
             var (elapsed, all, compiler) = (DeployClock.Now - began, cpu.All, cpu.Compiler);
-            Add($"{name}: % of a core", all);
-            Add($"{name}: % of a core without .NET's compiler", all - compiler);
+            add($"{name}: % of a core", all);
+            add($"{name}: % of a core without .NET's compiler", all - compiler);
             if (latencies.Length == 0) return;
 
-            Add($"{name}: requests a second", latencies.Length / elapsed.TotalSeconds);
-            Add($"{name}: median ms", PairedFigures.Percentile(latencies, 50));
-            Add($"{name}: p99 ms", PairedFigures.Percentile(latencies, 99));
+            add($"{name}: requests a second", latencies.Length / elapsed.TotalSeconds);
+            add($"{name}: median ms", PairedFigures.Percentile(latencies, 50));
+            add($"{name}: p99 ms", PairedFigures.Percentile(latencies, 99));
         }
     }
 

@@ -51,7 +51,7 @@ internal static class JournalFill
         Console.WriteLine(File.ReadAllText(report));
     }
 
-    private static WriteEvents EventsOf(int number)
+    public static WriteEvents EventsOf(int number)
     {
         using var events = new Packer();
         using var tags = new Packer();

@@ -87,7 +87,7 @@ internal sealed class KillLoop(JournalCluster cluster, int firstNumber)
                 _lastAcknowledged = number;
                 Interlocked.Increment(ref _acknowledged);
             }
-            catch (RaftException)
+            catch (RaftClientException)
             {
                 // Only acknowledged writes count.
             }

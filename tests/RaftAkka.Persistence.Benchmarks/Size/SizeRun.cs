@@ -36,7 +36,8 @@ internal static class SizeRun
         var table = new PairedFigures($"{megabytes / 1000.0} GB", $"{megabytes / 10_000.0} GB");
         foreach (var size in sizes)
         {
-            await MeasureAsync(DirectoryOf(size), (row, value) => table.Add(row, size == megabytes, value));
+            await MeasureAsync(
+                DirectoryOf(size), size, (row, value) => table.Add(row, size == megabytes, value));
             Directory.Delete(DirectoryOf(size), recursive: true);
         }
 
@@ -50,15 +51,21 @@ internal static class SizeRun
     public static Task<double> WriteRateAsync(Application application) =>
         application.WriteRateAsync(1000, "tag", Turn);
 
-    private static async Task MeasureAsync(string directory, Action<string, double> report)
+    private static async Task MeasureAsync(string directory, int megabytes, Action<string, double> report)
     {
         var backups = new Backups(directory, report);
         using (var cluster = new JournalCluster(directory, founders: 1) { Settings = Settings })
         {
             await cluster.StartAsync();
-            await using var application = Application.OnRaft(cluster.Seeds);
-            await MeasureRunningAsync(cluster, application, report);
-            await backups.MeasureBackupAsync(cluster, application);
+            await using (var application = Application.OnRaft(cluster.Seeds))
+            {
+                await MeasureRunningAsync(cluster, application, report);
+                await backups.MeasureBackupAsync(cluster, application);
+            }
+
+            // Its events stay out of the backups, and so out of the restore's time.
+            cluster.Settings = Settings;
+            await new KillLoop(cluster, JournalFill.IdsOf(megabytes)).MeasureAsync(report);
         }
 
         await backups.MeasureRestoreAsync();
