@@ -13,10 +13,10 @@ internal sealed class RestoreVerb(ToolConsole console)
 {
     private const string Description =
         "Creates the data of one server of a new cluster from a backup, and replaces nothing. Run it for "
-        + "one server, and start the others empty. But with a file and --cluster, run it for each server, "
-        + "with another --id. With WithRaftCluster, give the application's directory: each "
-        + "group goes into its folder there. A target without leases is taken for that of a journal alone, "
-        + "and refused if the directory has a folder for them. "
+        + "one server, and start the others empty. Only if FILE is a file and you give --cluster, run it for "
+        + "each server instead, with its own --id. With WithRaftCluster, give the application's directory: "
+        + "each group goes into its folder there. A target without leases is taken for that of a journal "
+        + "alone, and refused if the directory has a folder for them. "
         + "After an interruption, run it again. Exit status 0: done; "
         + "1: the backup is damaged, or a disk error; 2: wrong usage, nothing was changed.";
 

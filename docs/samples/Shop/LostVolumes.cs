@@ -43,7 +43,7 @@ internal sealed class LostVolumes(string target)
         {
             var lostAt = TimeSpan.Zero;
             await OnNewVolumesAsync(async copies => lostAt = await SellAndDieAsync(copies));
-            Console.WriteLine($"all copies are killed, and their volumes lost, after {_paid.Count} orders");
+            Console.WriteLine($"all instances and their volumes are lost after {_paid.Count} orders");
             await OnNewVolumesAsync(copies => AuditAsync(copies, lostAt));
             return 0;
         }
@@ -107,7 +107,7 @@ internal sealed class LostVolumes(string target)
 
     private async Task AuditAsync(ChildProcess[] copies, TimeSpan lostAt)
     {
-        Console.WriteLine($"three empty copies serve after {(_clock.Elapsed - lostAt).TotalSeconds:F0} s");
+        Console.WriteLine($"three empty instances serve after {(_clock.Elapsed - lostAt).TotalSeconds:F0} s");
         var (restored, loss) = (0, TimeSpan.Zero);
         foreach (var (number, (order, paidAt)) in _paid.Index())
         {

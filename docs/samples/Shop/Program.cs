@@ -16,14 +16,14 @@ var addresses = ChildProcess.FindAddresses(3);
 var copies = StartAll();
 try
 {
-    Console.WriteLine("three copies form a cluster");
+    Console.WriteLine("three instances form a cluster");
     await ExpectAsync(copies[0], "place apples 10 600", "open");
     await ExpectAsync(copies[1], "place books 20 600", "open");
     await ExpectAsync(copies[2], "pay apples", "paid");
     await ExpectAsync(copies[0], "place chairs 40 5", "open");
 
     copies[0].Kill();
-    Console.WriteLine("one copy is killed; the others take over when its lease has expired");
+    Console.WriteLine("one instance is killed; the others take over when its lease has expired");
     await ExpectAsync(copies[1], "pay books", "paid");
     await ExpectAsync(copies[2], "status chairs", "expired", waitsWhile: "open");
     await ExpectAsync(copies[2], "place desks 80 600", "open");
@@ -31,7 +31,7 @@ try
 
     Array.ForEach(copies, copy => copy.Dispose());
     copies = StartAll();
-    Console.WriteLine("all copies are killed, and start again");
+    Console.WriteLine("all instances are killed, and start again");
     await ExpectAsync(copies[0], "pay desks", "paid");
     await ExpectAsync(copies[0], "status eggs", "expired", waitsWhile: "open");
     await ExpectAsync(copies[1], "pay chairs", "expired");

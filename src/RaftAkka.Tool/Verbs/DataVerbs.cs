@@ -12,11 +12,10 @@ namespace RaftAkka.Tool.Verbs;
 internal static class DataVerbs
 {
     private const string RestoreDescription =
-        "Creates the data directory of one server of a new cluster from a backup. FILE is a backup file, or a backup "
-        + "target: a folder or s3://bucket/prefix. Run it for one server, and start the others empty. Several groups get "
-        + "a folder each. But with a file and --cluster, run it for each server, "
-        + "with the same FILE and NAME and with the server's own id and directory. Then start the servers as "
-        + "usual, with the new name in their files. They start with the state of the backup and with its client "
+        "Creates the data directory of one server of a new cluster from a backup. Run it for one server, start "
+        + "that as usual, and start the others empty. Only if FILE is a file and you give --cluster, run it for "
+        + "each server instead, with the same FILE and NAME. Several groups get a folder each. "
+        + "The servers start with the state of the backup and with its client "
         + "sessions, so a command that was applied before is not applied again. The members are those of the servers' "
         + "files; with raft.servers, 'raftakka init' then bootstraps the cluster. "
         + "A file is verified before anything is written, and a directory that is not empty is "
@@ -69,7 +68,8 @@ internal static class DataVerbs
     {
         var file = new Argument<string>("FILE")
         {
-            Description = "The backup, written by 'raftakka backup' or 'etcdctl snapshot save', also from etcd 3.4 to 3.6.",
+            Description = "A backup target, which is a folder or s3://bucket/prefix. Or a file of 'raftakka backup' or "
+                + "'etcdctl snapshot save', also from etcd 3.4 to 3.6.",
         };
         var data = new Option<string>("--data")
         {
@@ -79,8 +79,8 @@ internal static class DataVerbs
         };
         var cluster = new Option<ClusterId?>("--cluster")
         {
-            Description = "Another name for the new cluster, such as for a rehearsal. Default: the old name, and the new "
-                + "cluster replaces the old one.",
+            Description = "Another name for the new cluster, such as for a rehearsal. Write it into the servers' files, "
+                + "too. Default: the old name, and the new cluster replaces the old one.",
             HelpName = "NAME",
             CustomParser = Parse.ClusterId,
         };
