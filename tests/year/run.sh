@@ -30,7 +30,7 @@ if [ $$ != 1 ]; then
   exec tests/isolated.sh unshare --mount --pid --fork --kill-child --mount-proc tests/year/run.sh "$@"
 fi
 
-folder=$(mktemp -d "$work/seed-$1.XXX")
+folder=$(mktemp -d "$work/seed-$1.XXXXXX")
 echo "The logs are in $folder."
 mkdir "$folder/tmp" "$folder/bucket"
 mount -t tmpfs tmpfs "$folder/bucket"
