@@ -15,10 +15,14 @@ weed server -s3 -dir="$1" -ip=127.0.0.1 -ip.bind=127.0.0.1 -master.telemetry=fal
 
 # put PATH [OPTION...]
 put() {
-  curl -sS --fail -o /dev/null --retry 60 --retry-delay 1 --retry-all-errors -X PUT "$AWS_ENDPOINT_URL/$1" "${@:2}" \
+  curl -sS --fail -o /dev/null -X PUT "$AWS_ENDPOINT_URL/$1" "${@:2}" \
     --aws-sigv4 "aws:amz:$AWS_REGION:s3" --user "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY"
 }
 
-# SeaweedFS makes its volumes for the first object, which takes long on a busy machine.
-{ put backups && put backups/ready -H x-amz-content-sha256:UNSIGNED-PAYLOAD -H content-type:text/plain -d yes; } \
-  2>"$1/curl.log" || { tail "$1/curl.log" "$1/weed.log" >&2; exit 1; }
+# A starting server may make the bucket and still answer with an error, so only a stored object counts.
+# SeaweedFS also makes its volumes for that first object, which takes long on a busy machine.
+deadline=$((SECONDS + 90))
+until { put backups; put backups/ready -H x-amz-content-sha256:UNSIGNED-PAYLOAD -H content-type:text/plain -d yes; } 2>"$1/curl.log"; do
+  [ $SECONDS -lt $deadline ] || { tail "$1/curl.log" "$1/weed.log" >&2; exit 1; }
+  sleep 1
+done

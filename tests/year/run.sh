@@ -45,5 +45,5 @@ status=0
 dotnet "$YEAR_DRIVER" year "$YEAR_BUILD" "$folder" "$@" || status=$?
 
 # The disks end with their mounts, so keep what they hold after a fault.
-if [ $status = 1 ]; then tar -cf "$folder/disks.tar" -C "$folder" $(cd "$folder" && echo bucket shop?/disk); fi
+if [ $status = 1 ]; then cd "$folder" && tar --warning=no-file-ignored -cf disks.tar bucket shop?/disk; fi
 exit $status

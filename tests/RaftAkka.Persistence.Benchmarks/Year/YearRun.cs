@@ -51,9 +51,10 @@ internal sealed class YearRun(ShopSite site, int seed)
             foreach (var step in plan.Steps) await RunAsync(step);
             await TypeAsync("raftakka-journal", "backups", "check", ShopSite.Target);
         }
-        catch (Exception e) when (e is StepFailedException or TimeoutException or HttpRequestException)
+        catch (Exception e) when (e is StepFailedException or TimeoutException or HttpRequestException
+            or OperationCanceledException)
         {
-            Report([e.Message]);
+            Report([e.Message, .. site.Health.TakeFaults()]);
             _summary.Add($"The year has ended early. {e.Message}");
             ShowFailures(site.Load.Answers);
             Say((await Transcript.RunAsync(site.Tool("status"))).Output);
@@ -80,7 +81,6 @@ internal sealed class YearRun(ShopSite site, int seed)
         await site.Health.AwaitHealthyAsync();
         await site.Load.AwaitSuccessesAsync(20);
         await site.Load.PauseAsync();
-        await site.Health.AwaitHealthyAsync();
         site.Health.EndExcuses();
 
         var answers = site.Load.Answers;

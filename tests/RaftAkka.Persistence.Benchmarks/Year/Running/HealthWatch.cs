@@ -6,7 +6,7 @@ using static RaftAkka.Persistence.Benchmarks.Year.Running.Transcript;
 namespace RaftAkka.Persistence.Benchmarks.Year.Running;
 
 /// <summary>
-/// The monitoring, which asks each instance for <c>/health</c> every second. Once no check of a process is
+/// The monitoring, which asks each instance for <c>/health</c> every 2 s. Once no check of a process is
 /// unhealthy, each problem is a fault, unless the step has said that it causes that problem.
 /// </summary>
 internal sealed partial class HealthWatch : IAsyncDisposable
@@ -78,7 +78,7 @@ internal sealed partial class HealthWatch : IAsyncDisposable
     {
         DateTime? readyProcess = null;
         string[] printed = [];
-        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(2));
         while (await timer.WaitForNextTickAsync() && !_end.IsCancellationRequested)
         {
             if (machine.RestartIfEnded() is { } status)

@@ -98,8 +98,8 @@ internal sealed class ShopSite : IAsyncDisposable
     /// <summary>The command line of raftakka-journal for the running cluster.</summary>
     public string[] Tool(params string[] words) =>
     [
-        "raftakka-journal", .. words, "--seed", Servers.First(one => one.Started is not null).RaftAddress,
-        "--config", ShopSettings.OperatorFile, "--cluster", "shop",
+        "raftakka-journal", .. words, "--config", ShopSettings.OperatorFile, "--cluster", "shop",
+        "--seed", (Servers.Find(server => server.Started is not null) ?? Servers[0]).RaftAddress,
     ];
 
     /// <summary>The machine's id as a member of the journal.</summary>

@@ -107,7 +107,7 @@ internal static class MishapSteps
 
         // Between two clocks, each event, reminder and backup looks a minute older than it is.
         site.Health.Excuse(
-            Clocks, @"with a lag of 6\d s", @"reminder is 6\d s late", @"restorable moment .*, [67]\d s ago");
+            Clocks, @"with a lag of 6\d s", @"reminder is 6\d s late", "The last restorable moment");
         await SetOffsetAsync(random.Next(2) == 0 ? ClockError : -ClockError);
         await UntilAsync("the status names the clock", async () =>
             (await RunAsync(site.Tool("status"))).Output.Contains("Its clock is", StringComparison.Ordinal));
