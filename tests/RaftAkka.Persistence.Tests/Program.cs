@@ -14,6 +14,8 @@ switch (args)
         return 0;
     case ["burst"]:
         return BlockedThreadsTests.RunBurst();
+    case ["relay"]:
+        return BlockedThreadsTests.RunRelays();
     default:
         Console.Error.WriteLine("Run this project with 'dotnet test'.");
         return 2;

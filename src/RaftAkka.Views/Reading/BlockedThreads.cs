@@ -15,11 +15,20 @@ internal static class BlockedThreads
 {
     private static readonly Lock Changing = new();
 
-    private static int _blocked;
+    // The task of each blocked thread.
+    private static readonly List<Task> Awaited = [];
 
     // The minimum that the application has chosen, and the one that this class has left.
     private static int _chosen;
     private static int _left;
+
+    private static int Blocked
+    {
+        get
+        {
+            lock (Changing) return Awaited.Count;
+        }
+    }
 
     /// <summary>Waits for a task. The timeout needs no other thread.</summary>
     /// <exception cref="TimeoutException">The time has passed.</exception>
@@ -29,16 +38,16 @@ internal static class BlockedThreads
         if (task.IsCompleted || !Thread.CurrentThread.IsThreadPoolThread)
             return task.Wait(timeout) ? task.Result : throw new TimeoutException();
 
-        var threadsLeft = Count(1);
+        var leavesThread = Begin(task);
         try
         {
-            if (threadsLeft <= 0) throw new LastThreadException();
+            if (!leavesThread) throw new LastThreadException();
 
             return WaitBehindBacklog(task, timeout) ? task.Result : throw new TimeoutException();
         }
         finally
         {
-            Count(-1);
+            End(task);
         }
     }
 
@@ -55,29 +64,44 @@ internal static class BlockedThreads
             TaskScheduler.Default);
         for (var left = rest; left > TimeSpan.Zero;)
         {
-            var before = Volatile.Read(ref _blocked);
+            var before = Blocked;
             if (task.Wait(left)) return true;
 
             if (backlogEnd.IsCompleted) left = rest - Stopwatch.GetElapsedTime(backlogEnd.Result);
-            else if (Volatile.Read(ref _blocked) <= before) break;
+            else if (Blocked <= before) break;
         }
 
         return false;
     }
 
-    // Returns how many threads the pool's maximum leaves for other work.
-    private static int Count(int change)
+    // Returns whether a thread is left for other work. One whose task has ended is about to be free.
+    private static bool Begin(Task task)
     {
         lock (Changing)
         {
-            ThreadPool.GetMinThreads(out var min, out var portsMin);
+            Awaited.Add(task);
             ThreadPool.GetMaxThreads(out var max, out _);
-            if (min != _left) _chosen = min;
-
-            _blocked += change;
-            var wanted = Math.Min(_chosen + _blocked, max);
-            _left = ThreadPool.SetMinThreads(wanted, portsMin) ? wanted : min;
-            return max - _blocked;
+            SetMinimum();
+            return Awaited.Count < max || Awaited.Exists(awaited => awaited.IsCompleted);
         }
+    }
+
+    private static void End(Task task)
+    {
+        lock (Changing)
+        {
+            Awaited.Remove(task);
+            SetMinimum();
+        }
+    }
+
+    private static void SetMinimum()
+    {
+        ThreadPool.GetMinThreads(out var min, out var portsMin);
+        ThreadPool.GetMaxThreads(out var max, out _);
+        if (min != _left) _chosen = min;
+
+        var wanted = Math.Min(_chosen + Awaited.Count, max);
+        _left = ThreadPool.SetMinThreads(wanted, portsMin) ? wanted : min;
     }
 }
