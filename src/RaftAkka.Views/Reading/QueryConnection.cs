@@ -23,6 +23,7 @@ internal sealed class QueryConnection(QuerySource source, DbContext context, Fun
     public const string NoFile = "Data Source=(the file of a view);Mode=ReadOnly";
 
     private readonly List<SqliteDataReader> _readers = [];
+    private readonly Dictionary<string, Action<SqliteConnection>> _collations = [];
     private SharedFile? _file;
     private bool _contextOpens;
 
@@ -72,6 +73,14 @@ internal sealed class QueryConnection(QuerySource source, DbContext context, Fun
     {
         var needsCulture = comparison is not null && name != ConnectionSetup.DecimalCollation;
         base.CreateCollation(name, state, needsCulture ? source.Culture.Pin(comparison!) : comparison);
+        _collations[name] = other => other.CreateCollation(name, state, comparison);
+    }
+
+    /// <summary>Adds the collations that only another connection has. They may replace SQLite's.</summary>
+    public void TakeCollationsOf(QueryConnection outer)
+    {
+        foreach (var (name, addTo) in outer._collations)
+            if (!_collations.ContainsKey(name)) addTo(this);
     }
 
     public void OnOpeningByContext() => _contextOpens = true;

@@ -161,6 +161,23 @@ public sealed class ViewQueryTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_query_beside_an_open_reader_uses_what_its_connection_has_replaced_in_SQLite()
+    {
+        await _copy.Start().BookAsync("a", 1);
+        await using var ledger = _copy.Open();
+        await ledger.Database.OpenConnectionAsync();
+        var connection = (SqliteConnection)ledger.Database.GetDbConnection();
+        connection.CreateCollation("NOCASE", (_, _) => 0);
+        connection.CreateFunction("upper", (string id) => $"our {id}");
+        await using var loop = ledger.Sums.AsAsyncEnumerable().GetAsyncEnumerator();
+        Assert.True(await loop.MoveNextAsync());
+        await _copy.BookAsync("b", 2);
+
+        Assert.Equal(3L, connection.Run($"{Total} WHERE Id = 'any' COLLATE NOCASE"));
+        Assert.Equal("our a", connection.Run("SELECT UPPER(Id) FROM Sums"));
+    }
+
+    [Fact]
     public async Task The_commands_of_a_split_query_see_one_state()
     {
         await _copy.Start<WatchedLedger, Bookkeeper>().BookAsync("a", 1);
