@@ -23,9 +23,20 @@ internal sealed record ViewIndex
 
 internal readonly record struct TableColumn(string Table, string Column);
 
+/// <summary>How much the view knows of the constraints on a column.</summary>
+internal enum ColumnConstraint
+{
+    /// <summary>Only unique indexes, for which two of its values are equal if their strings are.</summary>
+    UniqueText,
+
+    /// <summary>Only SQLite can tell which of its values violate them.</summary>
+    Opaque,
+}
+
 /// <summary>What one release needs of a view's file.</summary>
 /// <param name="Fingerprint">Stands for all that decides the rows, apart from the events.</param>
 /// <param name="Indexes">The indexes of its model.</param>
 /// <param name="ConstrainedColumns">The columns on which a unique index or a check may depend.</param>
 internal sealed record FileLayout(
-    string Fingerprint, IReadOnlyList<ViewIndex> Indexes, IReadOnlySet<TableColumn> ConstrainedColumns);
+    string Fingerprint, IReadOnlyList<ViewIndex> Indexes,
+    IReadOnlyDictionary<TableColumn, ColumnConstraint> ConstrainedColumns);

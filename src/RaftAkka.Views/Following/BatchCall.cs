@@ -49,11 +49,18 @@ internal sealed class BatchCall(DbContext rows, FileLayout layout)
         using var order = new ParentOrder(rows);
         using var kinds = new TimeKinds(rows);
         using var values = new ConstrainedValues(rows, layout.ConstrainedColumns);
-        var events = new BatchEvents(envelopes, betweenEvents: () =>
-        {
-            kinds.Drop();
-            values.Check();
-        });
+        var events = new BatchEvents(
+            envelopes,
+            afterOne: () =>
+            {
+                kinds.Drop();
+                values.AfterOneEvent();
+            },
+            afterAny: () =>
+            {
+                kinds.Drop();
+                values.AfterAnyEvents();
+            });
         await handle(events).ConfigureAwait(false);
         order.Require();
         values.Require();

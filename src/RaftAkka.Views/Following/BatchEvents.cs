@@ -5,8 +5,9 @@ namespace RaftAkka.Views.Following;
 
 /// <summary>The events of one call, which notice when the handler goes from one to another.</summary>
 /// <param name="envelopes">The events.</param>
-/// <param name="betweenEvents">Runs before the handler gets another event.</param>
-internal sealed class BatchEvents(IReadOnlyList<EventEnvelope> envelopes, Action betweenEvents)
+/// <param name="afterOne">Runs after each pass of a loop over them, which has handled just one event.</param>
+/// <param name="afterAny">Runs before any other access, when the handler may have handled several.</param>
+internal sealed class BatchEvents(IReadOnlyList<EventEnvelope> envelopes, Action afterOne, Action afterAny)
     : IReadOnlyList<EventEnvelope>
 {
     private int _current;
@@ -18,7 +19,7 @@ internal sealed class BatchEvents(IReadOnlyList<EventEnvelope> envelopes, Action
     {
         get
         {
-            if (index != _current) betweenEvents();
+            if (index != _current) afterAny();
             _current = index;
             return envelopes[index];
         }
@@ -27,10 +28,16 @@ internal sealed class BatchEvents(IReadOnlyList<EventEnvelope> envelopes, Action
     public IEnumerator<EventEnvelope> GetEnumerator()
     {
         // A loop within the handler's own loop begins no event.
-        var events = _loops++ == 0 ? this : envelopes;
+        var isOutermost = _loops++ == 0;
         try
         {
-            for (var index = 0; index < Count; index++) yield return events[index];
+            if (isOutermost) afterAny();
+            for (var index = 0; index < Count; index++)
+            {
+                if (isOutermost) _current = index;
+                yield return envelopes[index];
+                if (isOutermost) afterOne();
+            }
         }
         finally
         {

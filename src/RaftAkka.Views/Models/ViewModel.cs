@@ -13,7 +13,7 @@ internal sealed class ViewModel
 {
     private readonly ModelSchema _schema;
     private readonly List<string> _facts;
-    private readonly HashSet<TableColumn> _constrained;
+    private readonly Dictionary<TableColumn, ColumnConstraint> _constrained;
 
     public ViewModel(DbContext context)
     {
