@@ -66,6 +66,21 @@ public sealed class BackupStatus
     }
 
     [Fact]
+    public void After_a_leaders_fast_clock_is_set_right_the_status_says_when_the_doubt_ends()
+    {
+        var host = Story.Leader.Host!;
+        host.CalendarOffset = TimeSpan.FromSeconds(4);
+        Story.Puts("ann", "a", times: 2, pause: Story.Second);
+
+        host.CalendarOffset = TimeSpan.Zero;
+        Story.Puts("ann", "a", times: 2, pause: Story.Second);
+        Assert.Matches("ends by itself within [34] minutes", _cluster.LeadersProblems);
+
+        _cluster.RunFor(seconds: 260);
+        Assert.DoesNotContain("Synchronize the clocks", _cluster.LeadersProblems, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_clock_that_goes_back_in_an_idle_cluster_shows_and_makes_no_earlier_time_restorable()
     {
         var first = _cluster.Catalogue.Ranges.First().From;

@@ -61,8 +61,13 @@ internal sealed class BackupProblems(BackupHealth health, RaftNodeSettings setti
 
         // A doubt that has ended stays until its backups expire, and needs no operator.
         if (health.LastDoubt is { Until: null } open)
-            yield return code.Degraded($"{open} A restore of latest still works. Synchronize the clocks.");
+            yield return code.Degraded(Describe(open));
         else if (health.LastDoubt is { } ended)
             yield return code.Notice($"{ended}");
     }
+
+    // A step back may be the correction itself, and the operator then has nothing left to do.
+    private static string Describe(ClockDoubt open) =>
+        $"{open} A restore of latest still works. Synchronize the clocks. If they are right, this ends by "
+        + $"itself within {Math.Ceiling(ClockReadings.DoubtAfter(open.Step).TotalMinutes)} minutes.";
 }
