@@ -134,9 +134,11 @@ public sealed class RaftProjections : ProjectionClient, IExtension
         catch (Exception e) when (!cancellationToken.IsCancellationRequested
             && e is RaftClientException or KeyNotFoundException or OperationCanceledException)
         {
+            var cause = e is OperationCanceledException
+                ? $"The journal has not answered within {HealthTimeout.TotalSeconds} s."
+                : ProjectionText.MessageOf(e);
             return HealthCheckResult.Degraded(
-                $"The projection '{name}' has no status: {ProjectionText.MessageOf(e)}",
-                ProjectionText.ForLog(e));
+                $"The projection '{name}' has no status: {cause}", ProjectionText.ForLog(e));
         }
     }
 

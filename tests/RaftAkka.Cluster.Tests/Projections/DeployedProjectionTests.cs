@@ -105,6 +105,17 @@ public sealed class DeployedProjectionTests : IDisposable
     }
 
     [Fact]
+    public async Task The_health_check_names_a_silent_journal_and_does_not_blame_its_caller()
+    {
+        await using var client = new ProjectingApplication(_members);
+
+        var health = await client.Projections.CheckHealthAsync("q");
+
+        Assert.Equal(HealthStatus.Degraded, health.Status);
+        Assert.EndsWith("has no status: The journal has not answered within 2 s.", health.Description);
+    }
+
+    [Fact]
     public async Task A_projection_from_hocon_continues_with_hosting_and_injected_services()
     {
         var section = $"akka.raft-projections.h.handler = \"{typeof(Counting).AssemblyQualifiedName}\"";
