@@ -72,6 +72,27 @@ public sealed class WrongClockTests
     }
 
     [Fact]
+    public void The_warning_of_such_a_jump_names_the_last_time_that_is_restorable()
+    {
+        _sample.Continues(100, 110, offset: 3600);
+        _sample.Continues(110, 120);
+
+        Assert.Equal(At(100), Assert.Single(_sample.Catalogue.Clocks.Doubts).From);
+    }
+
+    [Fact]
+    public void A_clock_that_stood_still_during_an_outage_is_not_taken_for_the_right_one()
+    {
+        _sample.Leads(100, 110, offset: 3600);
+        _sample.Leads(110, 120);
+        _sample.Leads(120, 130, offset: 3600);
+
+        Assert.Throws<MomentInDoubtException>(() => Restore(115));
+        var doubt = Assert.Single(_sample.Catalogue.Clocks.Doubts);
+        Assert.Equal((At(100), At(3721)), (doubt.From, doubt.Until));
+    }
+
+    [Fact]
     public void A_fast_clock_that_leads_again_does_not_acquit_its_first_jump()
     {
         _sample.Continues(100, 110, offset: 3600);

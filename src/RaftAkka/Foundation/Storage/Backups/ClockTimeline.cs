@@ -89,12 +89,12 @@ internal sealed class ClockTimeline
         // The slow clock may have dated the entries after a full backup, and only a piece would show that.
         while (jump is null && end < _readings.Length && _readings[end] is not PieceName) end++;
 
-        if (jump is null && step <= GapMax && DoubtHiddenJump(start, next, step, isUndone))
-            _suspectedReturn = end;
-
         _doubts.Add(new ClockDoubt(
             _readings[highest], _readings[next], TimeAt(first - 1),
             end < _readings.Length ? TimeAt(end) : null));
+        if (jump is null && step <= GapMax && DoubtHiddenJump(start, next, step, isUndone))
+            _suspectedReturn = end;
+
         _evidence.Add(_readings[highest]);
         KeepAround(first);
         KeepAround(end);
@@ -116,6 +116,7 @@ internal sealed class ClockTimeline
         var from = fastFrom ?? TimeAt(back);
         if (!isUndone && TimeAt(back) < from) from = TimeAt(back);
         _ambiguous.Add((from, TimeAt(back) + step));
+        if (!isUndone) _doubts[^1] = _doubts[^1] with { From = from.AddMilliseconds(-1) };
         HiddenJumps += step;
         return fastFrom is not null;
     }
@@ -152,6 +153,8 @@ internal sealed class ClockTimeline
             mayBeRight.UnionWith(_readings[jump..back]);
             _ambiguous.Add((TimeAt(back), TimeAt(end).AddMilliseconds(-1)));
             KeepAround(end);
+            var doubt = _doubts.FindIndex(one => one.Later == _readings[back]);
+            _doubts[doubt] = _doubts[doubt] with { Until = TimeAt(end) };
         }
     }
 
