@@ -118,9 +118,9 @@ internal sealed class SnapshotFileBlocks
         var length = BinaryPrimitives.ReadUInt32LittleEndian(bytes[12..]);
         if (section is < (uint)SnapshotSection.Sessions or > (uint)SnapshotSection.Totals)
             throw _errors.Damaged(Position, $"a block has the invalid section {section}");
-        if (length is 0 or > SnapshotBlockHeader.ContentBytesMax
-            || length > _length - Position - SnapshotBlockHeader.Bytes - ChecksumBytes)
-            throw _errors.Damaged(Position, $"a block has {length} bytes, but only {_length - Position} are left in the file");
+        var room = Math.Max(0, _length - Position - SnapshotBlockHeader.Bytes - ChecksumBytes);
+        if (length is 0 or > SnapshotBlockHeader.ContentBytesMax || length > room)
+            throw _errors.Damaged(Position, $"a block has {length} bytes, and the file has room for {room}");
         return new SnapshotBlockHeader(
             BinaryPrimitives.ReadUInt32LittleEndian(bytes[4..]), (SnapshotSection)section, (int)length);
     }
