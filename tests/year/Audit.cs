@@ -16,7 +16,7 @@ public sealed class Sales : IProjectionHandler
     }
 }
 
-/// <summary>The routes with which the year reads the whole view, and the totals of all events so far.</summary>
+/// <summary>The routes with which the year reads the whole view, and the totals of all events.</summary>
 public static class Audit
 {
     public static void MapAudit(this WebApplication app)
