@@ -16,6 +16,10 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath,
     // A memtable ends after 1,000 deleted ranges, and takes about 1 MiB even then.
     private const int BytesOfDeletedRange = 1024;
 
+    // RocksDB writes some small files for a new family. A full disk must not stop the server for that, so the
+    // family waits for a later batch.
+    private const int BytesToAddFamily = 4 * 1024 * 1024;
+
     private readonly CheckpointStore _checkpoints;
     private readonly Lock _closing = new();
     private Database _database;
@@ -94,6 +98,7 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath,
     public void OnSharedLevel(byte level)
     {
         if (Ascending is null || level < Ascending.Level || _database.Families.Range is not null) return;
+        if (_database.FreeBytes < BytesToAddFamily) return;
 
         // The family begins right after the highest stored key, so no key has to move.
         var keys = Ascending.Keys;

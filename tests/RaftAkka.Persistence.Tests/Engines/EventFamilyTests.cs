@@ -3,6 +3,7 @@ using RaftAkka.Persistence.State;
 using RaftAkka.Platform;
 using RaftAkka.Protocol.Engines;
 using RaftAkka.Testing;
+using RaftAkka.Testing.Disks;
 using static RaftAkka.Persistence.Tests.Engines.Pairs;
 
 namespace RaftAkka.Persistence.Tests.Engines;
@@ -36,6 +37,28 @@ public sealed class EventFamilyTests : IDisposable
         Copy.OnSharedLevel(0);
         _state.Checkpoint();
         Assert.Equal(("format-2", "O1=old O2=new"), (NewestFormat(), Text(Copy)));
+    }
+
+    [SkippableFact]
+    public void On_a_full_disk_the_family_waits_for_room()
+    {
+        var obstacle = SmallDisk.Obstacle();
+        Skip.If(obstacle is not null, obstacle);
+        using var disk = SmallDisk.InMemory(megabytes: 16);
+        var events = new FamilyRange(Keys.Events.From, Keys.Events.Before);
+        using var engine = new RocksDbEngine(disk.Data) { Ascending = new(events, Level: 1) };
+        using var copy = (RocksWorkingCopy)engine.Import(Pairs.Of());
+
+        disk.Fill();
+        copy.OnSharedLevel(1);
+        disk.Free();
+        Assert.False(HasFamily());
+
+        copy.OnSharedLevel(1);
+        Assert.True(HasFamily());
+
+        bool HasFamily() => Directory.GetFiles(disk.Data, "OPTIONS-*", SearchOption.AllDirectories)
+            .Any(file => File.ReadAllText(file).Contains($"{events}", StringComparison.Ordinal));
     }
 
     [Fact]
