@@ -7,6 +7,7 @@ using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Protocol;
+using RaftAkka.Testing;
 
 namespace RaftAkka.Hosting.Tests.ReleasedData;
 
@@ -29,6 +30,10 @@ public sealed class FormatReadersTests(FormatSamples samples)
         var view = await fixture.Scenario.Read(cluster);
         var (admin, joining) = (new RaftAdminClient(cluster.Client), new ServerId("joining"));
 
+        // If an old log lacks the members, the leader logs them, and refuses other changes meanwhile.
+        await Within.Eventually(
+            "the members are committed", () => admin.MembersAsync(),
+            members => members.IsSettled && members.Index > LogIndex.Zero);
         cluster.Join(joining.Value);
         await admin.AddAsync(joining, cluster.AddressOf(joining.Value), staysReplica: true);
         await admin.CaughtUpAsync(joining);
