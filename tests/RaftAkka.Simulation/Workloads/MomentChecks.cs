@@ -147,11 +147,8 @@ internal sealed class MomentChecks(World world, MemoryTarget target, WrongCalend
         Compared++;
         var moment = plan.Moment - SimulatedClock.Epoch;
         var due = new LogIndex(_committed.FindLastIndex(one => one.At < moment) + 1);
-
-        // The first sound piece after a doubt was dated a moment before its last entries.
-        var tooLate = _committed.Take((int)last.Value).FirstOrDefault(one => one.Entry.Time is { } time
-            && calendar.TrueTimeOf(time, one.At) > moment
-            && (one.Entry.Index > plan.Cut!.After || calendar.HasMisdated(time, one.At))).Entry;
+        var tooLate = _committed.Take((int)last.Value).FirstOrDefault(
+            one => one.Entry.Time is { } time && calendar.TrueTimeOf(time, one.At) > moment).Entry;
         world.Violations.Require(
             last >= due && tooLate is null, Exact,
             $"{BackupCatalogue.Text(plan.Moment)} ends at {last}; committed {due}, too late {tooLate}; the "

@@ -49,10 +49,9 @@ internal sealed class FlippingLeaders
     private DateTimeOffset Reading => _isWrong && _doesThatServerLead ? Now + _error : Now;
 
     /// <summary>The last entries that a right restore to a moment must have, and may have.</summary>
-    /// <remarks>A piece that shows a step is dated a millisecond before its last entry.</remarks>
     public (int Least, int Most) RightEnds(DateTimeOffset moment) => (
         _truth.Count(entry => entry.Committed < moment),
-        _truth.TakeWhile(entry => !(entry.Created > moment.AddMilliseconds(1))).Count());
+        _truth.TakeWhile(entry => !(entry.Created > moment)).Count());
 
     public void Step()
     {
@@ -61,7 +60,7 @@ internal sealed class FlippingLeaders
         {
             case < 25: Create(); break;
             case < 50: CommitOne(); break;
-            case < 75: Ship(); break;
+            case < 75: Ship(whileWriting: _random.Next(3) == 0); break;
             case < 85: _isWrong = !_isWrong; break;
             case < 90: TakeFullBackup(); break;
             case < 97: Prune(); break;
@@ -142,9 +141,11 @@ internal sealed class FlippingLeaders
         Target[name.Verified.Path] = [];
     }
 
-    private void Ship()
+    private void Ship(bool whileWriting = false)
     {
-        if (_stored == _committed && _times.NeedsEntry(Reading))
+        var began = Reading;
+        if (whileWriting) WriteWhileConfirming();
+        if (_stored == _committed && _times.NeedsEntry(began))
         {
             CreateEmpty();
             CommitOne();
@@ -153,11 +154,22 @@ internal sealed class FlippingLeaders
         do
         {
             var waiting = _log[_stored.._committed];
-            (var count, _shippedAt) = _times.Next(waiting, Reading);
+            (var count, _shippedAt) = _times.Next(waiting, began);
             Store(count, _shippedAt);
             _times.OnStored(_log[_stored - 1].Term, _shippedAt, waiting[..count]);
         }
-        while (_stored < _committed || _shippedAt != Reading);
+        while (_stored < _committed || _shippedAt != began);
+    }
+
+    // The shipper begins again if its clock differs afterwards, but it cannot see one that has returned.
+    private void WriteWhileConfirming()
+    {
+        var wasWrong = _isWrong;
+        Now += TimeSpan.FromMilliseconds(_random.Next(1, 20));
+        _isWrong = _random.Next(2) == 0;
+        Create();
+        CommitAll();
+        _isWrong = wasWrong;
     }
 
     private void Store(int count, DateTimeOffset time)

@@ -142,7 +142,7 @@ public sealed class WrongClockTests
         _sample.Leads(130, 140);
 
         Assert.EndsWith(
-            "The nearest sound moments are: 2030-01-01T00:01:40.000Z, 2030-01-01T00:02:11.000Z, latest.",
+            "The nearest sound moments are: 2030-01-01T00:01:40.000Z, 2030-01-01T00:02:12.001Z, latest.",
             Assert.Throws<MomentInDoubtException>(() => Restore(110)).Message);
     }
 

@@ -38,6 +38,14 @@ internal static class ClockReadings
     /// </summary>
     public static TimeSpan DoubtAfter(TimeSpan step) => step < DoubtMax / 60 ? 60 * step : DoubtMax;
 
+    /// <summary>
+    /// Of the sound readings after a doubt, the first that proves the doubted writes to be in the past, from
+    /// the millisecond after its time on; null if there is none yet. The very first piece does not: writes
+    /// go on between a piece's time and its end.
+    /// </summary>
+    public static BackupName? FirstAfterDoubtedWrites(IReadOnlyList<BackupName> readings) =>
+        readings.FirstOrDefault(name => name is FullBackupName || name.Time > readings[0].Time);
+
     // The readings of an idle log have one index, and follow the piece that has brought its entry.
     private static T[] InOrder<T>(IEnumerable<T> names) where T : BackupName =>
     [

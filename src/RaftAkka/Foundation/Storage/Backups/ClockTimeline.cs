@@ -151,8 +151,10 @@ internal sealed class ClockTimeline
             if (!isUndone || !mayBeRight.Contains(_readings[end])) continue;
 
             mayBeRight.UnionWith(_readings[jump..back]);
-            _ambiguous.Add((TimeAt(back), TimeAt(end).AddMilliseconds(-1)));
+            var over = FirstAfterDoubtedWrites(_readings[end..]) ?? _readings[end];
+            _ambiguous.Add((TimeAt(back), over.Time));
             KeepAround(end);
+            _evidence.Add(over);
             var doubt = _doubts.FindIndex(one => one.Later == _readings[back]);
             _doubts[doubt] = _doubts[doubt] with { Until = TimeAt(end) };
         }
@@ -168,6 +170,7 @@ internal sealed class ClockTimeline
             if (from <= until) _ambiguous.Add((from, until));
         }
 
+        if (_stretches.Count > 0 && FirstAfterDoubtedWrites(stretch) is { } first) _evidence.Add(first);
         _stretches.Add(stretch);
     }
 

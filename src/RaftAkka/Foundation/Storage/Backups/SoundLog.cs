@@ -38,13 +38,14 @@ internal sealed record SoundLog(
             FollowsDoubt: readings[0] == stretch[0] && !ReferenceEquals(stretch, timeline.Stretches[0]));
 
     /// <summary>
-    /// The first moment that a full backup of the run can restore; null if it has later writes than all. Its
-    /// place in the log counts before the time in its name.
+    /// The first moment that a full backup of the run can restore; null if there is none. Its place in the log
+    /// counts before the time in its name.
     /// </summary>
     public DateTimeOffset? FirstMomentOf(FullBackupName full)
     {
         if (full.Last.Index > Last) return null;
-        if (FollowsDoubt && full.Last.Index <= After && !Readings.Contains(full)) return Readings[0].Time;
+        if (FollowsDoubt && full.Last.Index <= After && !Readings.Contains(full))
+            return ClockReadings.FirstAfterDoubtedWrites(Readings)?.Time.AddMilliseconds(1);
 
         // The piece with its last entry is usually stored a little later. If it is much later, the backup's
         // time may be wrong, and that entry may have come while the piece was stored.
