@@ -56,13 +56,17 @@ internal sealed class BackupChecks
         // The checks learn of a commit when the entry goes to a machine, so the entries are compared later.
         var piece = LogPiece.Decode(name, _target[path]);
         _pieces.Add(piece);
-        var time = Calendar?.TrueTimeOf(name.Time, _world.Loop.Now)
+        var time = Calendar?.TrueTimeOf(name.Time, EndOf(name.Last.Term))
             ?? name.Time - SimulatedClock.Epoch - host.CalendarOffset;
         var due = CommittedBefore(time / host.ClockRate);
         _world.Violations.Require(
             name.Last.Index >= due || IsDatedByEntry(name), NothingMissing,
             $"{name} lacks entry {due}");
     }
+
+    // A leader that was paused may store a piece much later, but it has dated the piece within its term.
+    private TimeSpan EndOf(Term term) =>
+        _committed.Where(one => one.Entry.Term > term).Select(one => one.At).FirstOrDefault(_world.Loop.Now);
 
     // Then the time is of another clock or from long ago, so the writer's clock does not convert it. The
     // piece is whole all the same: each write from before the entry's creation has a lower index.
