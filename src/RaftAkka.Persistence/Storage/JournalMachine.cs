@@ -31,7 +31,7 @@ namespace RaftAkka.Persistence.Storage;
 /// </remarks>
 public sealed class JournalMachine :
     IDiskStateMachine, ILongPolling, ICommandValidator, IFeatureLevels, ILossAware, IJournalEnd,
-    IGrowingMachine, IBuiltInMachine
+    IGrowingMachine, IBuiltInMachine, ILongRequests
 {
     // This level has no requests. Its servers can open a state whose events have a column family.
     private const byte LevelOfEventFamily = 3;
@@ -90,6 +90,10 @@ public sealed class JournalMachine :
 
     /// <inheritdoc/>
     public byte FeatureLevelOf(ReadOnlySpan<byte> command) => RequestFrame.FeatureLevelOf(command);
+
+    // Other commands may scan or delete thousands of keys, however short they are.
+    bool ILongRequests.IsLong(ReadOnlySpan<byte> request) =>
+        !RequestFrame.IsPlainWrite(request) && !RequestFrame.IsFromMemory(request);
 
     Growth IGrowingMachine.GrowthOf(ReadOnlySpan<byte> command)
     {

@@ -105,6 +105,10 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
             is FrameKind.Poll or FrameKind.Ping or FrameKind.PollReminders or FrameKind.PollSlices
                 or FrameKind.PollErases;
 
+    /// <summary>Whether bytes claim to be a write of events without reminders.</summary>
+    public static bool IsPlainWrite(ReadOnlySpan<byte> bytes) =>
+        bytes is [Mark, _, (byte)FrameKind.Write, ..];
+
     /// <summary>The feature level of a request; 0 for other bytes.</summary>
     public static byte FeatureLevelOf(ReadOnlySpan<byte> bytes) =>
         bytes is [Mark, >= Version and <= Version + FeatureLevelMax and var version, ..]

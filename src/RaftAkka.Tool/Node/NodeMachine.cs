@@ -11,24 +11,22 @@ namespace RaftAkka.Tool.Node;
 /// <param name="Defaults">The settings below those of the server's file.</param>
 internal sealed record NodeMachine(Func<IStateMachine> Create, Config Defaults)
 {
-    /// <summary>The key-value store.</summary>
-    public static NodeMachine Store { get; } = new(() => new KeyValueMachine(), Config.Empty)
-    {
-        // The store handles a request for a single key within microseconds. So it runs on the thread of the
-        // actors that send to it, after the other mailboxes in the run queue, and moves all other requests to
-        // the pool. See reference.conf.
-        Dispatcher =
-            """
-            raft.machine-dispatcher {
-              type = "RaftAkka.Dispatch.CallerRunsDispatcherConfigurator, RaftAkka"
-              deferred = on
-              throughput = 1
-            }
-            """,
-    };
+    /// <summary>
+    /// The machine's dispatcher, unless the file has one. Our machines handle most requests within
+    /// microseconds, and name the others. So they run on the thread of the actors that send to them, after
+    /// the other mailboxes in the run queue. See reference.conf.
+    /// </summary>
+    public const string Dispatcher =
+        """
+        raft.machine-dispatcher {
+          type = "RaftAkka.Dispatch.CallerRunsDispatcherConfigurator, RaftAkka"
+          deferred = on
+          throughput = 1
+        }
+        """;
 
-    /// <summary>The machine's dispatcher, unless the file has one.</summary>
-    public string Dispatcher { get; init; } = "raft.machine-dispatcher.type = Dispatcher";
+    /// <summary>The key-value store.</summary>
+    public static NodeMachine Store { get; } = new(() => new KeyValueMachine(), Config.Empty);
 
     /// <summary>The heap that the machine needs; null for the store, which claims its own.</summary>
     public MemoryShare? Memory { get; init; }

@@ -121,7 +121,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
         try
         {
             await OwnAddress.EnsureIsFreeAsync(file.Settings);
-            var config = file.Config.WithFallback(Machine.Dispatcher);
+            var config = file.Config.WithFallback(NodeMachine.Dispatcher);
             var started = new ServerStarter(file.Settings, config, CreateMachine, new HostOwner(this, Log: _ => { }))
             {
                 Logger = StandardErrorLogger.Hocon(file.LogLevel, format),

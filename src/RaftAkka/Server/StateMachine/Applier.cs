@@ -170,6 +170,7 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
         server.Parts.Machine.Tell(new ApplyEntries(entries, Awaited.TakeThrough(DispatchedIndex))
         {
             SharedLevel = server.View.SharedLevels.Feature,
+            AreDurableHere = server.State.Ledger.Durable >= DispatchedIndex,
         });
         CaptureIfDue();
     }

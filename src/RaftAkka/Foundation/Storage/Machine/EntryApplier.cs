@@ -13,6 +13,9 @@ namespace RaftAkka.Machine;
 /// </summary>
 internal sealed class EntryApplier(MachineFeatures features, IActorRef host, StateOnDisk? disk = null)
 {
+    // About a dozen events, each of which may cost a read of the disk.
+    private const int ShortBytesOnDiskMax = 4096;
+
     private readonly IStateMachine _machine = features.Machine;
     private readonly MachineTime _clock = new(features.Timed);
     private readonly Func<ReadOnlySpan<byte>, bool> _isLong =
@@ -37,12 +40,14 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
     public SnapshotHead Head => new(Last, _configuration) { Label = features.Label };
 
     /// <summary>Whether applying the entries may take a millisecond or more.</summary>
-    public bool IsLong(LogSlice entries)
+    public bool IsLong(ApplyEntries apply)
     {
         if (IsSuspended) return false;
-        if (features.LongRequests is null || disk is not null) return disk is not null;
+        if (features.LongRequests is null) return disk is not null;
+        if (disk is not null && MayWaitFor(disk, apply)) return true;
 
         // Without an enumerator, because this runs for every write.
+        var entries = apply.Entries;
         for (var i = 0; i < entries.Count; i++)
         {
             var kind = entries[i].Kind;
@@ -87,6 +92,12 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
     /// <summary>Continues after a snapshot whose state the machine has.</summary>
     public void ResumeFrom(SnapshotHead head, SessionTable sessions) =>
         (Last, _configuration, Sessions, IsSuspended) = (head.Last, head.Configuration, sessions, false);
+
+    // Any command may touch the disk. The caller's thread takes that risk only for a client that waits, and
+    // only if the disk has just kept up with the log. So a slow or hung disk does not hold up a socket.
+    private static bool MayWaitFor(StateOnDisk state, ApplyEntries apply) =>
+        apply.Waiters.Count == 0 || !apply.AreDurableHere || apply.Entries.RecordBytes > ShortBytesOnDiskMax
+        || state.SharedLevel != apply.SharedLevel;
 
     private bool ApplyOnDisk(StateOnDisk state, ApplyEntries apply, ref int answered)
     {

@@ -96,8 +96,7 @@ internal sealed class MachineActor : UntypedActor
 
     private void Handle(object message, IActorRef from)
     {
-        // These come after the recovery, which restores a snapshot first if there is one.
-        if (message is ApplyEntries or AnswerQueries or CaptureDigest) EnsureOpen();
+        if (message is AnswerQueries or CaptureDigest) EnsureOpen();
 
         switch (message)
         {
@@ -124,6 +123,7 @@ internal sealed class MachineActor : UntypedActor
         }
     }
 
+    // Entries, queries and digests come after the recovery, which restores a snapshot first if there is one.
     private void EnsureOpen()
     {
         if (_disk is null && _store.IsOnDisk) throw StateErrors.WrongMachine(_store.Server);
@@ -135,19 +135,25 @@ internal sealed class MachineActor : UntypedActor
 
     private void OnApplyEntries(ApplyEntries apply, IActorRef server)
     {
-        if (_gate.SharesThreads && _applier.IsLong(apply.Entries))
+        if (_gate.SharesThreads && _applier.IsLong(apply))
         {
             ApplyOnExecutor(apply, server);
             return;
         }
 
-        _applier.Apply(apply, server);
+        Apply(apply, server);
         OnStateChanged(server);
+    }
+
+    private void Apply(ApplyEntries apply, IActorRef server)
+    {
+        EnsureOpen();
+        _applier.Apply(apply, server);
     }
 
     // A method of its own, so that short writes allocate no closure.
     private void ApplyOnExecutor(ApplyEntries apply, IActorRef server) =>
-        _gate.RunLong(() => _applier.Apply(apply, server), then: () => OnStateChanged(server));
+        _gate.RunLong(() => Apply(apply, server), then: () => OnStateChanged(server));
 
     private void OnStateChanged(IActorRef server)
     {

@@ -18,6 +18,9 @@ internal sealed record ApplyEntries(LogSlice Entries, IReadOnlyList<Waiter> Wait
 {
     /// <summary>The feature level that all members are known to have.</summary>
     public byte SharedLevel { get; init; }
+
+    /// <summary>Whether this server's own disk has synced the entries. Others may have been faster.</summary>
+    public bool AreDurableHere { get; init; }
 }
 
 /// <summary>A client's session that waits for an entry to be applied.</summary>

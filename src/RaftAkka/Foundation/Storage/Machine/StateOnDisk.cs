@@ -31,6 +31,9 @@ internal sealed class StateOnDisk(
     /// <summary>Whether the state has no checkpoint yet, so that a start would import it again.</summary>
     public bool IsImported { get; private set; }
 
+    /// <summary>The level that the working copy has last heard of. Another may change its files.</summary>
+    public byte? SharedLevel { get; private set; }
+
     public string? DigestFormat => ownDigest?.DigestFormat ?? $"sorted keys {StatePairs.Version}";
 
     /// <summary>Null without a state, or if its engine tells none.</summary>
@@ -77,6 +80,7 @@ internal sealed class StateOnDisk(
         try
         {
             (Copy as ILevelledLayout)?.OnSharedLevel(level);
+            SharedLevel = level;
         }
         catch (StorageException e)
         {
@@ -118,6 +122,7 @@ internal sealed class StateOnDisk(
     private void Use(IWorkingCopy copy, EntryId last)
     {
         storage.Replace(copy);
+        SharedLevel = null;
         _state?.CloseCursors();
         machine.Open(_state = new GuardedState(copy, Remember));
         EndBatch(last);
