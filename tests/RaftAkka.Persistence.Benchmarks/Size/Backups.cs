@@ -1,9 +1,6 @@
 using System.Diagnostics;
-using System.Text;
 using RaftAkka.Persistence.Benchmarks.Load;
 using RaftAkka.Persistence.Benchmarks.Servers;
-using RaftAkka.Persistence.Calls;
-using RaftAkka.Persistence.Formats;
 using RaftAkka.Testing;
 
 namespace RaftAkka.Persistence.Benchmarks.Size;
@@ -59,17 +56,9 @@ internal sealed class Backups(string directory, Action<string, double> report)
             status => status.Servers is [{ Status: { } own }] && status.Leader is not null
                 && own.AppliedIndex == own.LastIndex,
             SizeRun.Patience);
-        await RequireEventsAsync(application, JournalFill.IdOf(SizeRun.Erased), JournalFill.EventsOfId);
-        await RequireEventsAsync(application, $"{LastId}-0", 1);
+        await JournalFill.RequireAsync(application, JournalFill.IdOf(SizeRun.Erased));
+        await JournalFill.RequireAsync(application, $"{LastId}-0", events: 1);
         report("seconds to restore a server", clock.Elapsed.TotalSeconds);
         report("most resident MB of that server", cluster.PeakMegabytes);
-    }
-
-    private static async Task RequireEventsAsync(Application application, string id, long count)
-    {
-        var page = await new JournalClient(application.Raft)
-            .ReadAsync(Source.Id, Encoding.UTF8.GetBytes(id), 0, long.MaxValue, CancellationToken.None);
-        if (page.Head != count)
-            throw new InvalidOperationException($"{id} has {page.Head} of {count} events after the restore.");
     }
 }

@@ -51,6 +51,15 @@ internal static class JournalFill
         Console.WriteLine(File.ReadAllText(report));
     }
 
+    /// <summary>Throws unless an id's last event has the expected number.</summary>
+    public static async Task RequireAsync(Application application, string id, long events = EventsOfId)
+    {
+        var page = await new JournalClient(application.Raft)
+            .ReadAsync(Source.Id, Encoding.UTF8.GetBytes(id), 0, long.MaxValue, CancellationToken.None);
+        if (page.Head != events)
+            throw new InvalidOperationException($"{id} has {page.Head} of its {events} events.");
+    }
+
     public static WriteEvents EventsOf(int number)
     {
         using var events = new Packer();

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Benchmarks.Load;
 using RaftAkka.Persistence.Benchmarks.Servers;
@@ -40,18 +39,10 @@ internal sealed class KillLoop(JournalCluster cluster, int firstNumber)
 
         await StartAllAsync();
         await using var application = Application.OnRaft(cluster.Seeds);
-        foreach (var start in starts) await RequireEventsAsync(application.Raft, start.Last);
+        foreach (var start in starts)
+            await JournalFill.RequireAsync(application, JournalFill.IdOf(start.Last));
         report("most seconds from a start after kill -9 to a write", starts.Max(start => start.Seconds));
         report("fewest events of such a start", starts.Min(start => start.Writes) * JournalFill.EventsOfId);
-    }
-
-    private static async Task RequireEventsAsync(RaftClient client, int number)
-    {
-        var id = JournalFill.IdOf(number);
-        var page = await new JournalClient(client)
-            .ReadAsync(Source.Id, Encoding.UTF8.GetBytes(id), 0, long.MaxValue, CancellationToken.None);
-        if (page.Head != JournalFill.EventsOfId)
-            throw new InvalidOperationException($"{id} has {page.Head} events after a kill.");
     }
 
     private Task StartAllAsync() => Task.WhenAll(Enumerable.Range(1, 3).Select(cluster.StartAsync));
