@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Dispatch;
 using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Wire;
@@ -105,18 +104,5 @@ public sealed class ViewReadsTests : StillTestKit
         var id = new EntryId(new Term(1), new LogIndex(++_index));
         var entry = LogEntry.Create(id, kind, payload, DateTimeOffset.UnixEpoch);
         _host.Tell(new ApplyEntries(LogSlice.Of(entry), []), TestActor);
-    }
-
-    private sealed class HeldExecutor : IMachineExecutor
-    {
-        private readonly Queue<Action> _work = new();
-
-        public int ReadersMax => 1;
-
-        public bool SharesThreads(MessageDispatcher dispatcher) => true;
-
-        public void Run(Action work) => _work.Enqueue(work);
-
-        public void RunNext() => _work.Dequeue()();
     }
 }

@@ -255,7 +255,7 @@ public sealed class SnapshotWriterTests : StillTestKit
         Heard();
         var (failing, count) = (isWritten ? DiskOperation.Sync : DiskOperation.Write, 0);
         _rig.Disk.FaultAt = (_, kind) => kind == failing && count++ == 0 ? DiskFault.Fail : DiskFault.None;
-        _store.JournalEnd.Mark(new OffsetMarker(5, SnapshotRig.Last(20).Index));
+        _store.JournalEnd.Note(new OffsetMarker(5, SnapshotRig.Last(20).Index));
 
         Tell(new WriteCheckpoint(SnapshotRig.Head(20, [1, 2]), new Source("sessions"), copy));
 

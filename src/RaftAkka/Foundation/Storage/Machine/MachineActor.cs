@@ -32,12 +32,13 @@ internal sealed class MachineActor : UntypedActor
     private readonly SnapshotLoader _loader;
     private readonly DigestCaptures _digests;
     private readonly BacklogReporter _backlog;
+    private readonly JournalEndWriter _journalEnd;
 
     public MachineActor(Func<MachineFeatures> create, MachineSnapshots snapshots, IMachineExecutor executor)
     {
         var features = Create(create);
         _store = snapshots.Store;
-        _disk = features.Disk is { } disk ? new(disk, features.Digest, _store.State, _store.JournalEnd.Mark) : null;
+        _disk = features.Disk is { } disk ? new(disk, features.Digest, _store.State, _store.JournalEnd.Note) : null;
         var answers = new QueryAnswers(Self, snapshots.Server, NewFailureLog(), _disk);
         _gate = new MachineGate(Self, executor, executor.SharesThreads(Context.Dispatcher));
         _applier = new EntryApplier(features, Self, _disk);
@@ -49,6 +50,7 @@ internal sealed class MachineActor : UntypedActor
         _loader = new SnapshotLoader(features.Machine, _applier, snapshots, _gate, Context, _disk);
         _digests = new DigestCaptures(features.Machine, _disk ?? features.Digest, Context);
         _backlog = new BacklogReporter(_disk, Context.System.Scheduler, Self);
+        _journalEnd = new JournalEndWriter(_store.JournalEnd, _gate, Context.System.Scheduler, Self);
         features.TypeWarnings?.LogTo(Context.GetLogger(), $"{snapshots.Server}");
     }
 
@@ -66,6 +68,7 @@ internal sealed class MachineActor : UntypedActor
         _subscriptions.Stop();
         _sweeper.Stop();
         _backlog.Stop();
+        _journalEnd.Stop();
     }
 
     // An exception from the machine stops this actor, and its supervisors log it.
@@ -106,6 +109,7 @@ internal sealed class MachineActor : UntypedActor
             case ViewReads.ReadEnded ended: _views.OnReadEnded(ended); break;
             case ViewSweeper.Due: _sweeper.OnDue(); break;
             case BacklogReporter.Due: _backlog.Measure(); break;
+            case JournalEndWriter.Due: _journalEnd.OnDue(); break;
             case LeaderKnown leader: _subscriptions.OnLeaderKnown(leader.IsKnown); break;
             case EndPolls: _subscriptions.AnswerAll(); break;
             case Subscriptions.AskPolls: _subscriptions.OnAskPolls(); break;
@@ -152,11 +156,17 @@ internal sealed class MachineActor : UntypedActor
     }
 
     // A method of its own, so that short writes allocate no closure.
-    private void ApplyOnExecutor(ApplyEntries apply, IActorRef server) =>
-        _gate.RunLong(() => Apply(apply, server), then: () => OnStateChanged(server));
+    private void ApplyOnExecutor(ApplyEntries apply, IActorRef server) => _gate.RunLong(
+        () =>
+        {
+            Apply(apply, server);
+            _store.JournalEnd.Write();
+        },
+        then: () => OnStateChanged(server));
 
     private void OnStateChanged(IActorRef server)
     {
+        _journalEnd.OnStateChanged();
         _backlog.OnApplied(server);
         if (_applier.IsSuspended) Refuse([.. _subscriptions.GiveUp(), .. _views.GiveUp()], server);
         else _subscriptions.AskWoken();

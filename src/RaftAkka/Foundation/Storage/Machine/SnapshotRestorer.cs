@@ -58,6 +58,7 @@ internal sealed class SnapshotRestorer(MachineSnapshots snapshots, IStateMachine
             else if (file.Head.CheckpointBytes is null) machine.Restore(state);
             else throw StateErrors.NoEngine();
             file.Finish();
+            snapshots.Store.JournalEnd.Write();
 
             // They share no file with it, and may have the state that it repairs.
             if (snapshot is { IsReceived: true, IsCheckpoint: true }) snapshots.Writer.Tell(new DeleteOlder(snapshot.Last));

@@ -9,7 +9,7 @@ namespace RaftAkka.Machine;
 /// <param name="machine">The state machine.</param>
 /// <param name="ownDigest">The machine's own digest, which spares a pass over the state.</param>
 /// <param name="storage">The server's engine.</param>
-/// <param name="mark">Stores a journal's end.</param>
+/// <param name="mark">Notes a journal's end.</param>
 internal sealed class StateOnDisk(
     IDiskStateMachine machine, IStateDigest? ownDigest, StateStorage storage, Action<OffsetMarker> mark)
     : IStateDigest
@@ -49,8 +49,13 @@ internal sealed class StateOnDisk(
     /// <summary>Starts without a snapshot.</summary>
     public void OpenEmpty()
     {
-        using var none = new NoPairs();
-        Use(storage.Engine.Import(none), EntryId.Zero);
+        // The executor may get here after the actors have stopped.
+        lock (InUse)
+        {
+            ObjectDisposedException.ThrowIf(storage.IsDisposed, storage);
+            using var none = new NoPairs();
+            Use(storage.Engine.Import(none), EntryId.Zero);
+        }
     }
 
     /// <summary>Continues from a snapshot: opens its checkpoint, or imports its keys.</summary>

@@ -32,6 +32,9 @@ internal sealed class StateStorage(Func<IStorageEngine?> create) : IDisposable
 
     public bool IsStopping => _isStopping;
 
+    /// <summary>Read it under <see cref="InUse"/>.</summary>
+    public bool IsDisposed { get; private set; }
+
     public bool HasEngine => _engine.Value is not null;
 
     /// <exception cref="InvalidDataException">The machine is in memory.</exception>
@@ -60,6 +63,7 @@ internal sealed class StateStorage(Func<IStorageEngine?> create) : IDisposable
 
     public void Dispose()
     {
+        IsDisposed = true;
         Replace(null);
         if (_engine.IsValueCreated) _engine.Value?.Dispose();
     }
