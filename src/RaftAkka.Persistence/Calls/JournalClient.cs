@@ -192,7 +192,8 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
         {
             throw Explain(e, cause);
         }
-        catch (CommandNotAppliedException e) when (command is DeleteEvents && e.Kind == FailureKind.Permanent)
+        catch (CommandNotAppliedException e)
+            when (command is DeleteEvents && e.Kind == FailureKind.DiskReserved)
         {
             var message = $"{e.Message} A delete needs room on the disks if a view reads its id, because the "
                 + "journal then keeps the events. An erase of the id needs none.";

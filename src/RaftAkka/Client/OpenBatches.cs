@@ -156,7 +156,7 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
                 EndAll(batch, $"the server refused the batch as {refused.Reason}: {refused.Facts}");
                 return;
 
-            case RefusalReason.Malformed or RefusalReason.NotPermitted:
+            case RefusalReason.Malformed or RefusalReason.NotPermitted or RefusalReason.DiskReserved:
                 EndCauses(batch, refused);
                 if (batch.OpenCalls > 0) break;
                 Remove(batch);
@@ -180,14 +180,15 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
         batch.RetryAt(context.Now + (waits ? backoff.After(batch.Refusals) : TimeSpan.Zero));
     }
 
-    /// <summary>Ends a call that cannot succeed with another try.</summary>
-    public void End(ClientCall call, OutgoingBatch batch, string why)
+    /// <summary>Ends a call that cannot succeed with another try now.</summary>
+    public void End(
+        ClientCall call, OutgoingBatch batch, string why, FailureKind kind = FailureKind.Permanent)
     {
         calls.Close(call, batch);
         if (batch.MayBeInLog)
             call.LeaveUnknown($"An earlier try of the {call.Noun} may have been applied. The last one was not: {why}.");
         else
-            call.Refuse($"The {call.Noun} was not applied: {why}.", FailureKind.Permanent);
+            call.Refuse($"The {call.Noun} was not applied: {why}.", kind);
     }
 
     /// <summary>Forgets a batch whose calls all have their outcome. Late answers to it are ignored.</summary>
@@ -209,14 +210,19 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
         {
             if (!call.IsOpen || call.Batch != batch || (causes.Count > 0 && !causes.Contains(call.Sequence))) continue;
 
-            if (batch.MayBeInLog || refused.Reason == RefusalReason.Malformed)
+            if (refused.Reason == RefusalReason.DiskReserved)
+            {
+                End(call, batch, refused.Facts, FailureKind.DiskReserved);
+            }
+            else if (batch.MayBeInLog || refused.Reason == RefusalReason.Malformed)
             {
                 End(call, batch, refused.Facts);
-                continue;
             }
-
-            calls.Close(call, batch);
-            call.Deny(refused.Facts);
+            else
+            {
+                calls.Close(call, batch);
+                call.Deny(refused.Facts);
+            }
         }
     }
 

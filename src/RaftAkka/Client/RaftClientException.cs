@@ -23,6 +23,9 @@ internal enum FailureKind
     /// <summary>The client had too many open calls.</summary>
     ClientBusy,
 
+    /// <summary>The servers refuse such a call until a disk has more space.</summary>
+    DiskReserved,
+
     /// <summary>Another try fails, too: the client is stopped, or the servers refuse such a call.</summary>
     Permanent,
 }

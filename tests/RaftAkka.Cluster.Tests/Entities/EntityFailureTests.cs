@@ -134,6 +134,14 @@ public sealed class EntityFailureTests(Notepads notepads)
     }
 
     [Fact]
+    public void A_write_that_a_full_disk_refuses_is_safe_to_repeat()
+    {
+        var refusal = new CommandNotAppliedException("No room.") { Kind = FailureKind.DiskReserved };
+
+        Assert.Equal(Unavailable, new FailureAnswers("id").OfFailedWrite(refusal, hasStored: false).Failure);
+    }
+
+    [Fact]
     public void Only_a_recovery_that_has_met_an_outage_is_safe_to_repeat()
     {
         var failures = new FailureAnswers("id");

@@ -256,7 +256,7 @@ public sealed class ViewStateTests : IDisposable
 
         Assert.NotEqual(GrowthOf("cart-1"), GrowthOf("order-1"));
         Assert.Equal(new Growth(0), GrowthOf("cart-1"));
-        _journal.NextFailure = new CommandNotAppliedException("No room.") { Kind = FailureKind.Permanent };
+        _journal.NextFailure = new CommandNotAppliedException("No room.") { Kind = FailureKind.DiskReserved };
         var refusal = await Assert.ThrowsAsync<CommandNotAppliedException>(
             () => _journal.Client.ExecuteAsync(new DeleteEvents(Name("order-1"), To: 1), default));
         Assert.Contains("a view reads", refusal.Message, StringComparison.Ordinal);

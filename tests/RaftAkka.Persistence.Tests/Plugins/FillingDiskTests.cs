@@ -29,6 +29,7 @@ public sealed class FillingDiskTests
         var (stored, refusal) = await FillUntilUnhealthyAsync(application, judge: application);
 
         Assert.Contains("the disk of n1 has no room", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(FailureKind.DiskReserved, Assert.IsType<CommandNotAppliedException>(refusal).Kind);
         Assert.InRange(stored * EventBytes, 10 * MiB, 32 * MiB);
         Assert.Equal(stored, (await application.RecoverAsync("id")).Length);
         Assert.Equal(stored, (await application.AllAsync(application.Queries.CurrentAllEvents())).Length);

@@ -56,15 +56,18 @@ public sealed class NotPermittedTests : ClientTest
         AssertResult("c!", calls[2]);
     }
 
-    [Fact]
-    public void A_command_that_the_state_machine_cannot_apply_ends_and_the_rest_of_its_batch_is_applied()
+    [Theory, InlineData(RefusalReason.Malformed, true), InlineData(RefusalReason.DiskReserved, false)]
+    public void A_command_that_the_servers_cannot_apply_ends_and_the_rest_of_its_batch_is_applied(
+        RefusalReason reason, bool isPermanent)
     {
         StartClientWithSession();
         var calls = CallTogether("a", "b");
         var sent = N1.ExpectCommands();
-        N1.Denies(sent, RefusalReason.Malformed, sent.Sequences[1]);
+        N1.Denies(sent, reason, sent.Sequences[1]);
 
-        Assert.Contains("no role", AssertFails<CommandNotAppliedException>(calls[1]).Message, StringComparison.Ordinal);
+        var refusal = AssertFails<CommandNotAppliedException>(calls[1]);
+        Assert.Contains("no role", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(isPermanent, refusal.Kind == FailureKind.Permanent);
         Pass(DeadlineWheel.Tick);
         var again = N1.ExpectCommands();
         Assert.Equal(["a"], again.Texts);

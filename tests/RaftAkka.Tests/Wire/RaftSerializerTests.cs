@@ -70,12 +70,14 @@ public sealed class RaftSerializerTests
     }
 
     // An older client gives up on a malformed request, and would repeat one that was refused for an unknown reason.
-    [Fact]
-    public void To_an_older_client_a_request_that_is_not_permitted_is_malformed()
+    [Theory, InlineData(RefusalReason.NotPermitted), InlineData(RefusalReason.DiskReserved)]
+    public void To_an_older_client_a_request_that_is_refused_for_a_later_reason_is_malformed(
+        RefusalReason reason)
     {
-        var bytes = _serializer.ToBinary(new BatchRefused(2, RefusalReason.NotPermitted, ClusterView.Empty, ""));
+        var bytes = _serializer.ToBinary(new BatchRefused(2, reason, ClusterView.Empty, ""));
 
         Assert.Equal(Proto.RefusalReason.Malformed, Proto.BatchRefused.Parser.ParseFrom(bytes).Reason);
+        Assert.Equal(reason, ((BatchRefused)_serializer.FromBinary(bytes, Manifests.BatchRefused)).Reason);
     }
 
     // Servers answer them at once, as before.

@@ -100,8 +100,8 @@ public sealed record BatchRefused(long Batch, RefusalReason Reason, ClusterView 
 {
     /// <summary>
     /// The commands or queries that caused the refusal. The client may repeat the others without them. Empty if the reason
-    /// applies to the whole request. Only with <see cref="RefusalReason.Malformed"/> and <see
-    /// cref="RefusalReason.NotPermitted"/>.
+    /// applies to the whole request. Only with <see cref="RefusalReason.Malformed"/>, <see
+    /// cref="RefusalReason.NotPermitted"/> and <see cref="RefusalReason.DiskReserved"/>.
     /// </summary>
     public IReadOnlyList<SequenceNumber> Causes { get; init; } = [];
 }
@@ -141,6 +141,12 @@ public enum RefusalReason : byte
     /// The client's certificate does not have the required role. The request is certainly not in the log.
     /// </summary>
     NotPermitted = 6,
+
+    /// <summary>
+    /// Some commands add data, and a voter's free space is reserved for deletes and compaction. The batch is
+    /// certainly not in the log. These commands can succeed when that disk has more space.
+    /// </summary>
+    DiskReserved = 7,
 
     /// <summary>
     /// An unknown reason from a later release, from which nothing can be concluded. Only clients see it.

@@ -72,7 +72,7 @@ internal sealed class DiskGate(
         var facts = $"the disk of {name} has no room for it, because its free space is reserved for deletes "
             + "and compaction. Reads and deletes continue. Delete data, give that disk more space, or set "
             + "disk-reserve = off on that server to let its disk fill up";
-        sender.Tell(new ProposalRefused(propose.Batch, RefusalReason.Malformed, server.View.Current, facts)
+        sender.Tell(new ProposalRefused(propose.Batch, RefusalReason.DiskReserved, server.View.Current, facts)
         {
             Causes = [.. causes.Take(WireLimits.CausesMax)],
         });

@@ -62,11 +62,11 @@ internal static class ClientReplies
     public static SessionRegistered FromProto(string manifest, Proto.SessionRegistered proto) => new(
         Fields.Number(manifest, "the batch", proto.Batch), Fields.Index(manifest, "the session", proto.Session));
 
-    // Earlier releases do not know NotPermitted, and would repeat the request until it times out. As Malformed, it ends at
-    // once.
+    // A release that does not know a reason would repeat the request until it times out. As Malformed, it
+    // ends at once.
     public static IMessage ToProto(BatchRefused message)
     {
-        var isLater = message.Reason == RefusalReason.NotPermitted;
+        var isLater = message.Reason is RefusalReason.NotPermitted or RefusalReason.DiskReserved;
         return new Proto.BatchRefused
         {
             Batch = message.Batch,
