@@ -35,6 +35,7 @@ internal sealed class GroupNode
             Server = new ServerStarter(settings, config, machine, _owner)
             {
                 HasPort = !plan.IsEmbedded,
+                GroupBeside = plan.GroupBeside,
                 Memory = memory,
                 OnEvent = plan.IsEmbedded ? OnEmbeddedEvent : EmbeddedAddress.OnNodeEvent,
             }.Run();

@@ -3,6 +3,7 @@ using RaftAkka.Hosting.Plans;
 using RaftAkka.Log;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Storage;
+using RaftAkka.Protocol;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Persistence.Connections;
@@ -23,6 +24,9 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
             .GetObject().Items.Keys,
     ];
 
+    /// <summary>The group that <see cref="Beside"/> has named; null if there is none.</summary>
+    public GroupName? GroupBeside { get; private init; }
+
     /// <summary>Tells the server whether it needs an operator to found its cluster.</summary>
     public GroupPlan FoundedByApplication(bool isSo)
     {
@@ -37,13 +41,17 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
         ? this
         : this with { Server = Server with { Settings = Server.Settings with { BeginsAsAfterLoss = true } } };
 
-    /// <summary>Names another group of the node, so that a restore takes both or none.</summary>
+    /// <summary>Names the other group on the node's port. A restore takes both or none.</summary>
     public GroupPlan Beside(GroupPlan other)
     {
         if (Server is null || other.Server is null) return this;
 
         var settings = SiblingGroup.AddTo(Server.Settings, [other.Server.Settings]);
-        return this with { Server = Server with { Settings = settings } };
+        return this with
+        {
+            Server = Server with { Settings = settings },
+            GroupBeside = other.Server.Settings.Group,
+        };
     }
 
     /// <summary>Whether a section says where the journal is.</summary>

@@ -43,6 +43,23 @@ public sealed class InboundGateTests
     }
 
     [Fact]
+    public void A_message_for_a_group_that_is_about_to_start_is_lost_without_a_warning()
+    {
+        var rules = Rules();
+        var gate = new InboundGate(rules, CallersHost, new AccessCheck("10.0.0.9", grant: null));
+        gate.Check(AkkaFrames.HandshakeOf("client", "10.0.0.9", 5000));
+        var direct = AkkaFrames.To(Own + "/user/leases/server", Known);
+        var selected = AkkaFrames.To(Own + "/", AkkaFrames.Selection(Known, "user", "leases", "server"));
+        Assert.Equal((Verdict.Drop, Verdict.Drop), (gate.Check(direct), gate.Check(selected)));
+
+        rules.Hosted["leases"].IsAnnounced = true;
+        Assert.Equal((Verdict.Ignore, Verdict.Ignore), (gate.Check(direct), gate.Check(selected)));
+
+        rules.Hosted["leases"].Node = ActorRefs.Nobody;
+        Assert.Equal((Verdict.Pass, Verdict.Pass), (gate.Check(direct), gate.Check(selected)));
+    }
+
+    [Fact]
     public void Every_Raft_message_is_known()
     {
         var gate = WithHandshake();

@@ -24,6 +24,9 @@ internal sealed record ServerStarter(
     /// <summary>False for an embedded server, which no other process can reach.</summary>
     public bool HasPort { get; init; } = true;
 
+    /// <summary>Another group whose server the application starts on the same port.</summary>
+    public GroupName? GroupBeside { get; init; }
+
     /// <summary>The settings of the logger of a new host with a port.</summary>
     public string Logger { get; init; } = ForwardingLogger.Hocon;
 
@@ -47,6 +50,7 @@ internal sealed record ServerStarter(
             : ServerHosts.WithoutPort(Settings, Config, Owner);
         try
         {
+            if (GroupBeside is { } other) share.Host.Groups[other.Value].IsAnnounced = true;
             SettingWarnings.Log(share.Host.System, Warnings);
             ApplicationSystem.RequireTransportForTls(share.Host.System);
             share.Host.Groups[Settings.Group.Value].Access = TlsSettings.From(Config)?.Access;

@@ -20,6 +20,9 @@ internal sealed class LocalGroup
     /// <summary>The actor of the server's node; null before its start.</summary>
     public IActorRef? Node { get; set; }
 
+    /// <summary>Whether its server starts after that of the group that opens the port.</summary>
+    public bool IsAnnounced { get; set; }
+
     /// <summary>The server's latest state machine; null before the first.</summary>
     public IStateMachine? Machine { get; set; }
 

@@ -287,7 +287,7 @@ internal sealed class InboundGate(
         var group = names.IndexOf((byte)'/') is >= 0 and var end ? names[..end] : names;
         return rules.OnlyReplies || required == Roles.None || rules.IsGroup(group)
             ? CheckAccess(payload, required, sender, group)
-            : Drop($"a message for {Printable(path)}");
+            : DropUnlessAnnounced(group, $"a message for {Printable(path)}");
     }
 
     private Verdict OnSelection(ReadOnlySpan<byte> selection, ReadOnlySpan<byte> sender)
@@ -301,7 +301,8 @@ internal sealed class InboundGate(
             else if (fields.Field != 2) continue;
             else if (NameOf(fields.ReadBytes()) is not { IsEmpty: false } name || (++names == 1 && !name.SequenceEqual("user"u8)))
                 return Drop("a selection of other actors");
-            else if (names == 2 && !rules.IsGroup(group = name)) return Drop("a message for a group that this server does not have");
+            else if (names == 2 && !rules.IsGroup(group = name))
+                return DropUnlessAnnounced(group, "a message for a group that this server does not have");
         }
 
         if (fields.IsMalformed || !Payload.TryRead(message, out var payload)) return Close("sent an invalid "
@@ -364,6 +365,10 @@ internal sealed class InboundGate(
 
     private Verdict Drop(in Payload payload) => Drop(
         $"a message that is not one of Raft's: serializer {payload.Serializer}, manifest '{Printable(payload.Manifest)}'");
+
+    // Running servers cannot know that a group is still starting here, and they repeat their messages.
+    private Verdict DropUnlessAnnounced(ReadOnlySpan<byte> group, string what) =>
+        rules.Hosted.Find(group) is { IsAnnounced: true } ? Verdict.Ignore : Drop(what);
 
     private Verdict Drop(string what)
     {
