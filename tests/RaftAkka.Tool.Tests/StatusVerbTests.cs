@@ -108,6 +108,16 @@ public sealed class StatusVerbTests
         Assert.True(report.IsUnknown);
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public void If_a_longer_wait_could_tell_more_the_option_is_named(bool hasTimedOut)
+    {
+        var silent = Gone with { HasTimedOut = hasTimedOut };
+
+        var called = Status(new ClusterReport(null, 3, false, [Follower, Gone, silent]));
+
+        Assert.Equal(hasTimedOut, called.Out.Contains("a longer --timeout", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void Servers_without_a_log_prove_no_lost_quorum()
     {

@@ -56,6 +56,7 @@ internal sealed record ClusterReport(
             IsVoter = server.IsVoter,
             IsAsked = server.IsAsked,
             IsRefused = server.DialFailure == DialFailure.Refused,
+            HasTimedOut = server.HasTimedOut,
             Note = server.Note,
             SnapshotPercent = status.Servers.SelectMany(other => other.Status?.Progress ?? [])
                 .FirstOrDefault(progress => progress.Server == server.Server).SnapshotPercent,
@@ -141,6 +142,9 @@ internal sealed record ServerReport(string? Id, string Address, ServerState? Sta
 
     /// <summary>Whether its host refuses connections, as it does if the server is down.</summary>
     public bool IsRefused { get; init; }
+
+    /// <inheritdoc cref="MemberStatus.HasTimedOut"/>
+    public bool HasTimedOut { get; init; }
 
     /// <summary>A problem that only a comparison with the other servers' reports shows.</summary>
     public string? Note { get; init; }

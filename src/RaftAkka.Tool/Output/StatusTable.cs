@@ -26,6 +26,8 @@ internal static class StatusTable
         foreach (var server in report.Outsiders) output.WriteLine(Outsider(server));
         foreach (var server in report.Servers.Concat(report.Outsiders))
             foreach (var problem in server.Problems) output.WriteLine($"{server.Id}: {problem}");
+        if (report.IsUnknown && report.Servers.Any(server => server.HasTimedOut))
+            output.WriteLine("If a machine or the network is slow, try again with a longer --timeout.");
     }
 
     /// <summary>What the answers prove about the cluster, and no more.</summary>

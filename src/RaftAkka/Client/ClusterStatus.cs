@@ -91,11 +91,17 @@ public sealed record MemberStatus(ServerId? Server, string Address, ServerStatus
     /// <summary>Why a connection to the server has failed during the call; null if none has.</summary>
     internal string? DialFailure { get; init; }
 
+    /// <summary>Whether the call has ended with neither an answer of it nor a failed connection.</summary>
+    internal bool HasTimedOut { get; init; }
+
     /// <summary>Whether its address has accepted a connection, although there is no report.</summary>
     internal bool HasAccepted { get; init; }
 
     /// <summary>A problem that only a comparison with the other servers' reports shows.</summary>
     internal string? Note { get; init; }
+
+    /// <summary>Says that its clock differs from the leader's; null if that is not proven.</summary>
+    internal string? ClockNote { get; init; }
 
     /// <summary>The server's own problems, and the note.</summary>
     internal IReadOnlyList<string> Problems => [.. Status?.Problems ?? [], .. Note is null ? [] : (string[])[Note]];

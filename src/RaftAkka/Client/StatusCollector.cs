@@ -221,16 +221,17 @@ internal sealed class StatusCollector(
         // It follows nobody, whatever the network does.
         if (status is { Role: ServerRole.Recovering } or { Healing: not HealingStep.None } or { IsContradicted: true })
             serving = null;
+        var clock =
+            serving is null ? null : _clocks.NoteOn(member.Server, serving.View.Leader ?? serving.Server);
         var note = serving is null ? null : (report.IsReachable, _answers.Follows(member.Server, serving)) switch
         {
             (true, false) => $"It runs, but does not hear the leader {serving.View.Leader}. If this lasts, check the "
                 + "network between them.",
             (false, true) => $"{serving.Server} hears it, so it runs. Check the network between here and it.",
-            (true, true) => NoteOnLinks(member.Server)
-                ?? _clocks.NoteOn(member.Server, serving.View.Leader ?? serving.Server),
+            (true, true) => NoteOnLinks(member.Server) ?? clock,
             _ => null,
         };
-        return report with { IsVoter = member.Role == MemberRole.Voter, Note = note };
+        return report with { IsVoter = member.Role == MemberRole.Voter, Note = note, ClockNote = clock };
     }
 
     // It may have answered as a seed.
@@ -276,13 +277,15 @@ internal sealed class StatusCollector(
     {
         var failure = FailureAt(address);
         var timeout = $"The server did not answer within {Units.Duration(call.Timeout)}.";
-        var problem = server is { } id && _refusals.TryGetValue(id, out var refusal) ? refusal
+        var refusal = server is { } id ? _refusals.GetValueOrDefault(id) : null;
+        var problem = refusal is not null ? refusal
             : failure is not null ? $"Cannot connect: {failure.Reason}."
             : server is null && Host.Dials.HasAccepted(address) ? $"{timeout} {LastError.NoServerAt(address, settings)}."
             : timeout + Host.Dials.NoteOn(address);
         return new MemberStatus(server, address, null, problem)
         {
             DialFailure = failure?.Reason,
+            HasTimedOut = refusal is null && failure is null,
             HasAccepted = Host.Dials.HasAccepted(address),
         };
     }

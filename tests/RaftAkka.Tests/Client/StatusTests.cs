@@ -52,6 +52,7 @@ public sealed class StatusTests : ClientTest
         Assert.False(status.Servers[2].IsReachable);
         Assert.Equal((N3.Id, N3.Address), (status.Servers[2].Server, status.Servers[2].Address));
         Assert.Contains("within 2 s", status.Servers[2].Problem, StringComparison.Ordinal);
+        Assert.Equal([false, false, true], status.Servers.Select(server => server.HasTimedOut));
     }
 
     [Fact]
@@ -183,13 +184,30 @@ public sealed class StatusTests : ClientTest
         Assert.Equal(expected, Status().FailuresTolerated);
     }
 
+    [Fact]
+    public void A_clock_that_differs_from_the_leaders_has_a_note_of_its_own()
+    {
+        var (view, noon) = (View(term: 5, leader: N1), DateTimeOffset.UnixEpoch.AddHours(12));
+        Ask();
+        Answer(N1, ServerRole.Leader, view, clock: noon);
+        Answer(N2, ServerRole.Follower, view, clock: noon);
+        Answer(N3, ServerRole.Follower, view, clock: noon.AddMinutes(1));
+
+        var notes = Status().Servers.Select(server => server.ClockNote).ToArray();
+        Assert.All(notes[..2], Assert.Null);
+        Assert.StartsWith("Its clock is 60 s ahead", notes[2], StringComparison.Ordinal);
+    }
+
     private Akka.Actor.IActorRef _collector = Akka.Actor.ActorRefs.Nobody;
 
     private void Ask() => _collector = Start(StatusCollector.Props(_call, Settings, this, []), "collector");
 
-    private void Answer(PlayedServer server, ServerRole role, ClusterView view) => _collector.Tell(
-        new ServerStatus(server.Id, role, view, new LogIndex(9), new LogIndex(8), new LogIndex(7)),
-        server.Sessions.Ref);
+    private void Answer(PlayedServer server, ServerRole role, ClusterView view, DateTimeOffset? clock = null)
+    {
+        var status =
+            new ServerStatus(server.Id, role, view, new LogIndex(9), new LogIndex(8), new LogIndex(7));
+        _collector.Tell(status with { Clock = clock }, server.Sessions.Ref);
+    }
 
     private ClusterStatus Status()
     {
