@@ -59,6 +59,10 @@ public sealed class RaftCluster : IExtension
         _store = new GroupNode(system, store.Beside(journalPlan), () => new KeyValueMachine());
         _groups = [_store, journal];
         foreach (var server in Servers) runtime.Health.Require(server.Health);
+
+        // Only servers with a backup target tell their clocks.
+        if (journal is { IsEmbedded: false, Server.Settings: { BackupTarget: not null } own })
+            runtime.Health.Add(new ClockCheck(own.Server, journal.Client.AskAsync).FindProblemsAsync);
         var leases = StartLeases(system, plan);
         if (plan.MayFound)
             _ = new GroupFounding(_store.Client, journal.Client, log).RunAsync(leases.Store, plan.ClusterId);
