@@ -50,6 +50,23 @@ public sealed class YearJudgingTests
     public void Chosen_steps_begin_with_the_release_that_they_need(string names, int? release) =>
         Assert.Equal(release, YearPlan.Of(names.Split(' '))?.FirstRelease);
 
+    [Theory]
+    [InlineData("Degraded", "", true)]
+    [InlineData("Degraded", " The cluster is not at full strength. It can take 0 more failures.", true)]
+    [InlineData("Degraded", " The view 'orders' is at offset 1 of 9, with a lag of 61 s.", false)]
+    [InlineData("Unhealthy", "", false)]
+    public void An_expected_problem_hides_no_other_of_its_check(string status, string more, bool isExplained)
+    {
+        const string Full = "This node is a member of the Akka cluster. The Raft server in shop/journal: Its "
+            + "disk is nearly full: 3 MiB were free. It takes no new data. Delete data, or give it space.";
+
+        var problem = new HealthProblem("raft-cluster", status, Full + more);
+
+        Assert.True(problem.Names(ProblemTexts.DiskIsFull));
+        Assert.Equal(isExplained, problem.IsExplainedBy([ProblemTexts.DiskIsFull]));
+        Assert.False(problem.IsExplainedBy([ProblemTexts.NoBackupYet]));
+    }
+
     [Fact]
     public void A_shop_that_shows_the_acknowledged_requests_has_no_fault() =>
         Assert.Empty(Faults(Shop(Paid, Open)));

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net;
 using System.Net.NetworkInformation;
 using RaftAkka.Persistence.Benchmarks.Year.Checking;
 using RaftAkka.Persistence.Benchmarks.Year.Running;
@@ -88,6 +89,8 @@ internal sealed class YearRun(ShopSite site, int seed)
         ShowFailures(answers);
         if (step.IsPlanned && failed > 0)
             Report([$"This step is planned, but {failed} requests have failed."]);
+        if (answers.FirstOrDefault(one => one.Status == HttpStatusCode.InternalServerError) is { } faulted)
+            Report([$"No step breaks the application's code, but a request got {faulted.Failure}"]);
         await CheckAsync();
         Report(site.Health.TakeFaults());
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.Http.Json;
 using System.Text.RegularExpressions;
+using RaftAkka.Persistence.Benchmarks.Year.Checking;
 using static RaftAkka.Persistence.Benchmarks.Year.Running.Transcript;
 
 namespace RaftAkka.Persistence.Benchmarks.Year.Running;
@@ -11,9 +12,6 @@ namespace RaftAkka.Persistence.Benchmarks.Year.Running;
 /// </summary>
 internal sealed partial class HealthWatch : IAsyncDisposable
 {
-    /// <summary>The problem of an instance whose process has ended by itself.</summary>
-    public const string Ended = "the process has ended";
-
     private readonly HttpClient _http =
         new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(15) };
 
@@ -30,18 +28,18 @@ internal sealed partial class HealthWatch : IAsyncDisposable
         _polls = Task.WhenAll(machines.Select(WatchAsync));
     }
 
-    /// <summary>Until the end of the step, problems that match one of these patterns are no faults.</summary>
-    public void Excuse(params string[] patterns)
+    /// <summary>Until the end of the step, problems with these texts are no faults.</summary>
+    public void Excuse(params string[] texts)
     {
-        foreach (var pattern in patterns) _excuses.Enqueue(pattern);
+        foreach (var text in texts) _excuses.Enqueue(text);
     }
 
-    /// <summary>Whether the instance's last answer names a problem that matches the pattern.</summary>
-    public bool Reports(ShopMachine machine, string pattern) =>
-        _last.GetValueOrDefault(machine)?.Problems.Any(text => Regex.IsMatch(text, pattern)) == true;
+    /// <summary>Whether the instance's last answer names a problem with that text.</summary>
+    public bool Reports(ShopMachine machine, string text) =>
+        _last.GetValueOrDefault(machine)?.Problems.Any(problem => problem.Names(text)) == true;
 
-    public Task AwaitProblemAsync(ShopMachine machine, string pattern) =>
-        UntilAsync($"{machine.Name} reports '{pattern}'", () => Reports(machine, pattern));
+    public Task AwaitProblemAsync(ShopMachine machine, string text) =>
+        UntilAsync($"{machine.Name} reports '{text}'", () => Reports(machine, text));
 
     /// <summary>Waits until all checks of all running instances are healthy.</summary>
     public Task AwaitHealthyAsync()
@@ -69,7 +67,7 @@ internal sealed partial class HealthWatch : IAsyncDisposable
         _http.Dispose();
     }
 
-    private static string WithoutNumbers(string text) => Numbers().Replace(text, "");
+    private static string WithoutNumbers(HealthProblem problem) => Numbers().Replace($"{problem}", "");
 
     [GeneratedRegex(@"\d+")]
     private static partial Regex Numbers();
@@ -82,7 +80,7 @@ internal sealed partial class HealthWatch : IAsyncDisposable
         while (await timer.WaitForNextTickAsync() && !_end.IsCancellationRequested)
         {
             if (machine.RestartIfEnded() is { } status)
-                Judge(machine, $"{Ended} with the status {status}, and is restarted", isNew: true);
+                Judge(machine, new("the process", "restarted", $"It has ended with the status {status}."));
             if (machine.Started is not { } process) continue;
 
             var poll = await PollAsync(machine);
@@ -92,19 +90,17 @@ internal sealed partial class HealthWatch : IAsyncDisposable
             if (poll.IsReady) readyProcess = process;
             if (readyProcess != process) continue;
 
-            foreach (var problem in poll.Problems)
-                Judge(machine, problem, isNew: !printed.Contains(WithoutNumbers(problem)));
+            foreach (var problem in poll.Problems.Where(one => !printed.Contains(WithoutNumbers(one))))
+                Judge(machine, problem);
             if (poll.Problems is [] && printed is not []) Say($"health of {machine.Name}: healthy");
             printed = [.. poll.Problems.Select(WithoutNumbers)];
         }
     }
 
-    private void Judge(ShopMachine machine, string problem, bool isNew)
+    private void Judge(ShopMachine machine, HealthProblem problem)
     {
-        if (!isNew) return;
-
         var text = $"health of {machine.Name}: {problem}";
-        var isExcused = _excuses.Any(pattern => Regex.IsMatch(problem, pattern));
+        var isExcused = problem.IsExplainedBy(_excuses);
         if (!isExcused) _faults.Enqueue($"The step gives no cause for the {text}");
         Say(isExcused ? text : $"UNEXPECTED {text}");
     }
@@ -116,20 +112,20 @@ internal sealed partial class HealthWatch : IAsyncDisposable
         {
             using var response = await _http.GetAsync(new Uri($"http://{machine.HttpAddress}/health"));
             var checks = (await response.Content.ReadFromJsonAsync<Dictionary<string, ShownCheck>>())!;
-            string[] problems =
+            HealthProblem[] problems =
             [
                 .. checks.Where(check => check.Value.Status != "Healthy")
-                    .Select(check => $"{check.Key} is {check.Value.Status}: {check.Value.Description}"),
+                    .Select(one => new HealthProblem(one.Key, one.Value.Status, $"{one.Value.Description}")),
             ];
             return new(began, IsReady: checks.Values.All(check => check.Status != "Unhealthy"), problems);
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
         {
-            return new(began, IsReady: false, [$"no answer: {e.Message}"]);
+            return new(began, IsReady: false, [new("the process", "silent", e.Message)]);
         }
     }
 
     private sealed record ShownCheck(string Status, string? Description);
 
-    private sealed record HealthPoll(DateTime Began, bool IsReady, string[] Problems);
+    private sealed record HealthPoll(DateTime Began, bool IsReady, HealthProblem[] Problems);
 }

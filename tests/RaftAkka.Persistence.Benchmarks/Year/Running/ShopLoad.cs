@@ -9,8 +9,10 @@ namespace RaftAkka.Persistence.Benchmarks.Year.Running;
 /// <param name="Sent">When it was sent.</param>
 /// <param name="Request">Its method and path.</param>
 /// <param name="Took">The time until its answer.</param>
+/// <param name="Status">Null if there was no answer.</param>
 /// <param name="Failure">Its instance and answer; null if it has succeeded.</param>
-internal sealed record ShopAnswer(DateTime Sent, string Request, TimeSpan Took, string? Failure);
+internal sealed record ShopAnswer(
+    DateTime Sent, string Request, TimeSpan Took, HttpStatusCode? Status, string? Failure);
 
 /// <summary>
 /// The users. Three times a second, one of them places an order, mostly pays it, and lists the newest orders.
@@ -77,7 +79,7 @@ internal sealed class ShopLoad(ReadinessBalancer balancer, OrderBook book, Rando
 
         HttpStatusCode? Note(HttpStatusCode? status, string? failure)
         {
-            _answers.Enqueue(new(sent, $"{method} {path}", DateTime.UtcNow - sent, failure));
+            _answers.Enqueue(new(sent, $"{method} {path}", DateTime.UtcNow - sent, status, failure));
             return status;
         }
     }

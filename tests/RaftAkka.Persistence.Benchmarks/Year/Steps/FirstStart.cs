@@ -6,9 +6,6 @@ namespace RaftAkka.Persistence.Benchmarks.Year.Steps;
 /// <summary>Sets the machines up, as "A whole configuration" in the production checklist says.</summary>
 internal static class FirstStart
 {
-    /// <summary>The problem of a new or restored cluster, until its first backup is verified.</summary>
-    public const string NoBackupYet = "^raft-cluster is Degraded: .*finds no restorable backup";
-
     /// <summary>The words before a command that runs with another clock.</summary>
     public static string[] DaysAgo(int days) => ["faketime", "--exclude-monotonic", "-f", $"-{days}d"];
 
@@ -19,7 +16,7 @@ internal static class FirstStart
         await File.WriteAllTextAsync(ShopSettings.OperatorFile, ShopSettings.OfOperator);
         foreach (var machine in site.Servers) await SetUpAsync(machine);
 
-        site.Health.Excuse(NoBackupYet);
+        site.Health.Excuse(ProblemTexts.NoBackupYet);
         await site.StartAsync(site.Servers);
         site.Set("RaftCluster__AutoInitialize", "false");
         await site.Health.AwaitHealthyAsync();

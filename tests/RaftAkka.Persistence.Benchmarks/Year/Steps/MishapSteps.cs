@@ -56,12 +56,12 @@ internal static class MishapSteps
     // Another program fills one disk, or all, until the monitoring notices.
     private static async Task FillDiskAsync(ShopSite site, Random random)
     {
-        const string Full = "^raft-cluster is Degraded: .*Its disk is nearly full";
-        site.Health.Excuse(Full, "^raft-[a-z-]+ is Degraded: .*The view .*(disk|space)");
+        const string Full = ProblemTexts.DiskIsFull;
+        site.Health.Excuse(Full);
         var machines = random.Next(2) == 0 ? site.Servers : [AnyServer(site, random)];
         await Task.WhenAll(machines.Select(FillAsync));
-        await UntilAsync("the journal refuses orders", () => site.Load.Answers.Count(
-            answer => answer.Failure is not null
+        await UntilAsync("the journal refuses orders as unavailable", () => site.Load.Answers.Count(
+            answer => answer.Status == HttpStatusCode.ServiceUnavailable
                 && answer.Request.StartsWith("PUT", StringComparison.Ordinal)) > 10);
 
         var old = site.Book.Orders.First(
@@ -89,7 +89,6 @@ internal static class MishapSteps
     // jumped while its server leads, the backups could stay in doubt for longer than a year's run takes.
     private static async Task SetClockAsync(ShopSite site, Random random)
     {
-        const string Clocks = "^raft-cluster is Degraded: .*Synchronize the clocks";
         var machine = AnyServer(site, random);
         var offset = Path.Combine(machine.Etc, "clock");
         await File.WriteAllTextAsync(offset, "+0");
@@ -104,13 +103,12 @@ internal static class MishapSteps
         var id = await site.IdOfAsync(machine);
 
         var began = DateTime.UtcNow;
-
-        // Between two clocks, each event, reminder and backup looks a minute older than it is.
-        site.Health.Excuse(
-            Clocks, @"with a lag of 6\d s", @"reminder is 6\d s late", "The last restorable moment");
+        site.Health.Excuse(ProblemTexts.OfWrongClock);
         await SetOffsetAsync(random.Next(2) == 0 ? ClockError : -ClockError);
         await UntilAsync("the status names the clock", async () =>
             (await RunAsync(site.Tool("status"))).Output.Contains("Its clock is", StringComparison.Ordinal));
+        await site.Health.AwaitProblemAsync(await site.LeaderAsync(), ProblemTexts.ClockDiffers);
+        await site.Health.AwaitProblemAsync(machine, ProblemTexts.ClockDiffers);
         await TypeAsync(site.Tool("transfer", id));
         await site.Load.AwaitSuccessesAsync(80);
         await SetOffsetAsync(TimeSpan.Zero);

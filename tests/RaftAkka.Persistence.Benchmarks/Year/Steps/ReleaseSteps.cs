@@ -29,11 +29,10 @@ internal static class ReleaseSteps
 
     private static async Task AddEntityAsync(ShopSite site, Random random)
     {
-        const string Waits = "^raft-cluster is Degraded: .*customers.* waits, because";
-
         // The region's coordinator starts only when the last instance without the region has left.
-        site.Health.Excuse(Waits, "^raft-cluster is Degraded: .*'customers' has not reached its coordinator");
-        await DeployAsync(site, random, first => site.Health.AwaitProblemAsync(first, Waits));
+        site.Health.Excuse(ProblemTexts.RegionWaits, ProblemTexts.NoCoordinator);
+        await DeployAsync(
+            site, random, first => site.Health.AwaitProblemAsync(first, ProblemTexts.RegionWaits));
     }
 
     private static Task DeployAsync(ShopSite site, Random random) =>

@@ -60,11 +60,11 @@ internal static class UpkeepSteps
     // A year cannot pass, so the machines first get certificates that are almost a year old.
     private static async Task RenewCertificatesAsync(ShopSite site, Random random)
     {
-        const string Expires = "^raft-cluster is Degraded: .*certificate.* expires";
-        site.Health.Excuse(Expires);
+        site.Health.Excuse(ProblemTexts.CertificateExpires);
         foreach (var server in site.Servers)
             await FirstStart.IssueCertificateAsync(server, FirstStart.DaysAgo(360));
-        foreach (var server in site.Servers) await site.Health.AwaitProblemAsync(server, Expires);
+        foreach (var server in site.Servers)
+            await site.Health.AwaitProblemAsync(server, ProblemTexts.CertificateExpires);
 
         foreach (var server in site.Servers) await FirstStart.IssueCertificateAsync(server);
         await site.Health.AwaitHealthyAsync();
