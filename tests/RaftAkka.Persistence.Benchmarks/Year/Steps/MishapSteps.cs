@@ -10,6 +10,9 @@ internal static class MishapSteps
 {
     private static readonly TimeSpan ClockError = TimeSpan.FromMinutes(1);
 
+    // The reserve grows with the state. Below 1 MiB, a single server no longer holds up the others.
+    private static readonly int[] FreeBytes = [8_000_000, 4_000_000, 2_000_000, 1_600_000, 1_300_000];
+
     public static YearStep[] All { get; } =
     [
         new("kill-one", KillOneAsync) { IsPlanned = false },
@@ -74,7 +77,7 @@ internal static class MishapSteps
         async Task FillAsync(ShopMachine machine)
         {
             var folder = Directory.CreateDirectory($"{machine.Disk}/other");
-            for (var left = 16_000_000; left >= 2_000_000 && !site.Health.Reports(machine, Full); left /= 2)
+            foreach (var left in FreeBytes.TakeWhile(_ => !site.Health.Reports(machine, Full)))
             {
                 var size = Math.Max(new DriveInfo(machine.Disk).AvailableFreeSpace - left, 1);
                 await TypeAsync("fallocate", "-l", $"{size}", $"{folder}/leaves-{left}");
