@@ -64,7 +64,7 @@ public sealed partial class FolderTests
             Snapshots           : Peers Log UserCode Settings Dispatch Telemetry Wire
             Peers               : Hosts Settings Dispatch Telemetry Wire Platform
             Hosts               : Tls Access Memory Settings Telemetry Wire
-            Tls                 : Access Settings Telemetry Hocon Platform
+            Tls                 : Access Settings Dispatch Telemetry Hocon Platform
             Access              : Hocon
             Settings            : Log Wire Hocon Targets
             Backups             : Targets

@@ -43,7 +43,7 @@ internal sealed class CompletionBatch(int resultsMax) : IThreadPoolWorkItem, Bat
     /// <summary>The same for callers that need the pool anyway. It saves waking another thread.</summary>
     public void DispatchToPool()
     {
-        if (_count > 0) ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        if (_count > 0) PoolWork.Shared.Run(this);
     }
 
     /// <summary>Completes a single call on the pool.</summary>
@@ -74,8 +74,8 @@ internal sealed class CompletionBatch(int resultsMax) : IThreadPoolWorkItem, Bat
     /// The same for callers that are work items of the pool. The requests of those that are queued now reach
     /// the actor together.
     /// </summary>
-    public static void NotifyAfterQueuedWork(IActorRef actor) => ThreadPool.UnsafeQueueUserWorkItem(
-        static actor => Tell(actor, static queue => queue.Drain()), actor, preferLocal: false);
+    public static void NotifyAfterQueuedWork(IActorRef actor) =>
+        PoolWork.Shared.Run(() => Tell(actor, static queue => queue.Drain()));
 
     void IThreadPoolWorkItem.Execute()
     {
@@ -84,7 +84,7 @@ internal sealed class CompletionBatch(int resultsMax) : IThreadPoolWorkItem, Bat
         if (at + 1 < _count)
         {
             if (at == 0) BatchWatchdog.Shared.Watch(this);
-            else ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+            else PoolWork.Shared.Run(this);
         }
 
         _current = this;
@@ -103,7 +103,7 @@ internal sealed class CompletionBatch(int resultsMax) : IThreadPoolWorkItem, Bat
     {
         _isOverdue = true;
         if (Interlocked.Exchange(ref _toNotify, null) is { } actor) NotifyOnStandby(actor);
-        if (Volatile.Read(ref _taken) < _count) ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        if (Volatile.Read(ref _taken) < _count) PoolWork.Shared.Run(this);
     }
 
     private bool TryDefer(IActorRef actor)

@@ -9,6 +9,9 @@ internal enum CallbackThreads
     /// <summary>As for any socket of the process: the pool, by default.</summary>
     Default,
 
+    /// <summary>Those of <see cref="PoolWork"/>. The socket's thread only queues the work.</summary>
+    Pool,
+
     /// <summary>The <see cref="StandbyThreads"/>. The socket's thread only wakes one.</summary>
     Standby,
 
@@ -33,7 +36,8 @@ internal static class SocketCallbacks
         var threads = Choose(channel, accepted, isOwnProcess);
         if (threads == CallbackThreads.Default || !InlineCompletions.TryEnable(socket))
             return CallbackThreads.Default;
-        if (threads == CallbackThreads.Inline) return threads;
+        if (threads == CallbackThreads.Pool) ((TlsChannel)channel).LeaveSocketThread();
+        if (threads != CallbackThreads.Standby) return threads;
 
         Action<IThreadPoolWorkItem> runner = accepted == InboundMessages.Replies
             ? StandbyThreads.Shared.Run
@@ -51,8 +55,7 @@ internal static class SocketCallbacks
         var mayRunInline = InlineCompletions.AreForAll || (isOwnProcess && !InlineCompletions.AreDeclined);
 
         // TLS decrypts before it calls back, which would keep the thread from an application's sockets.
-        if (channel is not PlainChannel)
-            return mayRunInline ? CallbackThreads.Inline : CallbackThreads.Default;
+        if (channel is TlsChannel) return mayRunInline ? CallbackThreads.Inline : CallbackThreads.Pool;
 
         return mayRunInline && accepted == InboundMessages.Raft
             ? CallbackThreads.Inline

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using RaftAkka.Dispatch;
 using RaftAkka.Platform;
 
 namespace RaftAkka.Tls;
@@ -29,11 +30,24 @@ internal sealed class ReadAheadStream : NetworkStream
     /// <summary>Whether a read has returned bytes since this was last set to false.</summary>
     public bool HasReturnedBytes { get; set; }
 
+    /// <summary>
+    /// Whether the socket completes its calls on its own thread. They then continue as
+    /// <see cref="PoolWork"/>, because TLS would keep that thread from the application's sockets.
+    /// </summary>
+    public bool LeavesSocketThread { get; set; }
+
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         _start < _end ? new(Take(buffer.Span)) : ReceiveAsync(buffer, cancellationToken);
 
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+
+    public override ValueTask WriteAsync(
+        ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        var write = base.WriteAsync(buffer, cancellationToken);
+        return LeavesSocketThread && !write.IsCompleted ? EndOnPoolAsync(write) : write;
+    }
 
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException("Use ReadAsync.");
 
@@ -43,13 +57,37 @@ internal sealed class ReadAheadStream : NetworkStream
         base.Dispose(disposing);
     }
 
+    private static async ValueTask EndOnPoolAsync(ValueTask write)
+    {
+        try
+        {
+            await write.ConfigureAwait(false);
+        }
+        finally
+        {
+            await PoolWork.Shared.Yield();
+        }
+    }
+
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<int> ReceiveAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
         Waiting?.Invoke();
 
         // A read of no bytes waits for data, but may also end without any.
-        do _ = await base.ReadAsync(Memory<byte>.Empty, cancellationToken).ConfigureAwait(false);
+        do
+        {
+            var read = base.ReadAsync(Memory<byte>.Empty, cancellationToken);
+            var mustLeave = LeavesSocketThread && !read.IsCompleted;
+            try
+            {
+                _ = await read.ConfigureAwait(false);
+            }
+            finally
+            {
+                if (mustLeave) await PoolWork.Shared.Yield();
+            }
+        }
         while (!TryReceive());
         return Take(buffer.Span);
     }

@@ -72,7 +72,7 @@ internal sealed class RunQueue
         }
         finally
         {
-            if (TakeRest() is { } rest) ThreadPool.UnsafeQueueUserWorkItem(rest, preferLocal: false);
+            if (TakeRest() is { } rest) PoolWork.Shared.Run(rest);
             _isDraining = false;
         }
     }
@@ -129,8 +129,7 @@ internal sealed class RunQueue
     }
 
     /// <summary>Runs an action on the pool, so that it does not delay this thread's other work.</summary>
-    public static void RunOnPool(Action action) =>
-        ThreadPool.UnsafeQueueUserWorkItem(static action => action(), action, preferLocal: false);
+    public static void RunOnPool(Action action) => PoolWork.Shared.Run(action);
 
     /// <summary>An actor's mailbox with messages to handle.</summary>
     internal readonly record struct WorkItem(CallerRunsDispatcher Dispatcher, IRunnable Run);

@@ -40,7 +40,7 @@ internal sealed class StandbyThreads(int threadsMax, TimeSpan idleTimeout)
     public void RunIfPoolIsIdle(IThreadPoolWorkItem work)
     {
         if (WaitingOnPool() == 0) Run(work);
-        else ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
+        else PoolWork.Shared.Run(work);
     }
 
     /// <summary>Runs work that may block, such as a caller's continuation.</summary>
@@ -55,7 +55,15 @@ internal sealed class StandbyThreads(int threadsMax, TimeSpan idleTimeout)
         if (!follows) HandOver(new Job(work, MayBlock: true));
     }
 
+    /// <summary>Runs work that may block, if one of these threads is free for it.</summary>
+    public bool TryRun(IThreadPoolWorkItem work) => TryHandOver(new Job(work, MayBlock: true));
+
     private void HandOver(Job job)
+    {
+        if (!TryHandOver(job)) PoolWork.Shared.Run(job.Work);
+    }
+
+    private bool TryHandOver(Job job)
     {
         Worker? idle = null;
         var mayStart = false;
@@ -74,9 +82,8 @@ internal sealed class StandbyThreads(int threadsMax, TimeSpan idleTimeout)
             }
         }
 
-        if (idle is not null) idle.Wake(job);
-        else if (!mayStart || !TryStart(job))
-            ThreadPool.UnsafeQueueUserWorkItem(job.Work, preferLocal: false);
+        idle?.Wake(job);
+        return idle is not null || (mayStart && TryStart(job));
     }
 
     private bool TryStart(Job job)
