@@ -28,18 +28,22 @@ internal sealed class FileConnection : IDisposable
     public DbContext Context { get; }
 
     /// <summary>Opens a connection without a pool.</summary>
+    public static FileConnection Open(ContextSource contexts, string path, SqliteOpenMode mode) =>
+        Open(contexts, path, mode, new SqliteConnection());
+
+    /// <summary>The same with a new connection of the caller's own class.</summary>
     public static FileConnection Open(
-        ContextSource contexts, string path, SqliteOpenMode mode, params IInterceptor[] interceptors)
+        ContextSource contexts, string path, SqliteOpenMode mode, SqliteConnection sqlite)
     {
         var text = new SqliteConnectionStringBuilder { DataSource = path, Mode = mode, Pooling = false }
             .ConnectionString;
-        var sqlite = new SqliteConnection(text);
+        sqlite.ConnectionString = text;
         DbContext? context = null;
         try
         {
             // EF Core asks for another connection to see whether the file exists.
             var setup = new ConnectionSetup((_, asked) => asked == text ? sqlite : new(asked));
-            context = contexts(text, [setup, .. interceptors]);
+            context = contexts(text, [setup]);
 
             // An interceptor may have only the synchronous or only the asynchronous method. The connection
             // remembers the collations and functions of its first opening.

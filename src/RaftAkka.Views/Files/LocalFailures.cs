@@ -6,11 +6,11 @@ namespace RaftAkka.Views.Files;
 /// Remembers a failure of a handler's context that another copy would not have. A handler that catches errors
 /// to get past a bad event would otherwise also lose rows to a full disk.
 /// </summary>
-internal sealed class LocalFailures : FailureInterceptor
+internal sealed class LocalFailures
 {
     private Exception? _first;
 
-    public override void OnFailure(Exception error) =>
+    public void OnFailure(Exception error) =>
         _first ??= SqliteText.IsOfThisMachine(error) ? error : null;
 
     public void ThrowIfAny()

@@ -16,7 +16,6 @@ internal sealed class WriteConnection : IDisposable
 
     private readonly Lock _lock = new();
     private readonly LocalFailures _failures = new();
-    private readonly SaveCommands _saves = new();
     private readonly ViewFile _file;
     private readonly sqlite3 _handle;
     private DbTransaction? _transaction;
@@ -27,9 +26,9 @@ internal sealed class WriteConnection : IDisposable
     public WriteConnection(ViewFile file, ContextSource contexts)
     {
         _file = file;
-        var own = FileConnection.Open(contexts, file.Path, SqliteOpenMode.ReadWrite, _failures, _saves);
-        (Connection, Rows) = (own.Sqlite, own.Context);
-        Rows.SaveChangesFailed += (_, failed) => _failures.OnFailure(failed.Exception);
+        Connection = new HandlerConnection(_failures);
+        Rows = FileConnection.Open(contexts, file.Path, SqliteOpenMode.ReadWrite, Connection).Context;
+        Connection.Follow(Rows);
         Connection.Run("PRAGMA cache_size = -16384");
         _handle = Connection.Handle!;
         file.Shared.Add(_handle);
@@ -40,7 +39,7 @@ internal sealed class WriteConnection : IDisposable
             _handle, StepsPerLook, _ => _fencer is { } own && own != Thread.CurrentThread ? 1 : 0, null);
     }
 
-    public SqliteConnection Connection { get; }
+    public HandlerConnection Connection { get; }
 
     /// <summary>The handler's context. The caller disposes it, after this connection.</summary>
     public DbContext Rows { get; }
@@ -100,7 +99,6 @@ internal sealed class WriteConnection : IDisposable
         {
             _isDisposed = true;
             _fencer = null;
-            _saves.Recall();
             Connection.Dispose();
         }
     }

@@ -9,8 +9,18 @@ namespace RaftAkka.Views.Reading;
 /// Tells a view that a query has met damage. An application's interceptors are added to this one, whereas its
 /// <c>LogTo</c> would replace ours.
 /// </summary>
-internal sealed class DamageInterceptor(ViewGate gate) : FailureInterceptor, IDbConnectionInterceptor
+internal sealed class DamageInterceptor(ViewGate gate) : DbCommandInterceptor, IDbConnectionInterceptor
 {
+    public override void CommandFailed(DbCommand command, CommandErrorEventData eventData) =>
+        OnFailure(eventData.Exception);
+
+    public override Task CommandFailedAsync(
+        DbCommand command, CommandErrorEventData eventData, CancellationToken cancellationToken = default)
+    {
+        OnFailure(eventData.Exception);
+        return Task.CompletedTask;
+    }
+
     public void ConnectionFailed(DbConnection connection, ConnectionErrorEventData eventData) =>
         OnFailure(eventData.Exception);
 
@@ -34,7 +44,7 @@ internal sealed class DamageInterceptor(ViewGate gate) : FailureInterceptor, IDb
         DbCommand command, DataReaderClosingEventData eventData, InterceptionResult result) =>
         new(DataReaderClosing(command, eventData, result));
 
-    public override void OnFailure(Exception error)
+    private void OnFailure(Exception error)
     {
         if (SqliteText.IsDamage(error)) gate.OnDamage();
     }
