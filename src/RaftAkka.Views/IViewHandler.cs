@@ -34,7 +34,8 @@ public interface IBatchViewHandler<in TContext> : IViewHandler<TContext>
     /// </summary>
     /// <remarks>
     /// Each instance divides the events differently, and the rows must not depend on that. A query does not
-    /// find rows that are added and not saved yet, so keep those beside the loaded ones.
+    /// find rows that are added and not saved yet, so keep those beside the loaded ones. Leave the save to
+    /// the view: a call that saves changes itself is repeated one event at a time.
     /// </remarks>
     /// <param name="envelopes">At least one event, in the journal's order. An id may have several.</param>
     /// <param name="rows">Has the rows of all earlier calls. Use it only until the task ends.</param>

@@ -1,4 +1,3 @@
-using System.Runtime.ExceptionServices;
 using Akka.Persistence.Query;
 using Microsoft.EntityFrameworkCore;
 using RaftAkka.Views.Files;
@@ -16,7 +15,7 @@ internal sealed class BatchOrderException(string message) : InvalidOperationExce
 /// <param name="layout">The layout of its file.</param>
 internal sealed class BatchCall(DbContext rows, FileLayout layout)
 {
-    private Exception? _failedSave;
+    private BatchOrderException? _ownSave;
 
     /// <exception cref="BatchOrderException">The events have to come one at a time.</exception>
     public async Task RunAsync(
@@ -27,18 +26,13 @@ internal sealed class BatchCall(DbContext rows, FileLayout layout)
         // pages of each statement to a temporary file.
         var hadSavepoints = rows.Database.AutoSavepointsEnabled;
         rows.Database.AutoSavepointsEnabled = false;
-        rows.SaveChangesFailed += OnSaveFailed;
         try
         {
             await HandleAsync(envelopes, handle).ConfigureAwait(false);
             await rows.SaveChangesAsync(token).ConfigureAwait(false);
-
-            // A handler that catches the failure of one event's rows would lose those of the others too.
-            if (_failedSave is not null) ExceptionDispatchInfo.Throw(_failedSave);
         }
         finally
         {
-            rows.SaveChangesFailed -= OnSaveFailed;
             rows.Database.AutoSavepointsEnabled = hadSavepoints;
         }
     }
@@ -61,11 +55,28 @@ internal sealed class BatchCall(DbContext rows, FileLayout layout)
                 kinds.Drop();
                 values.AfterAnyEvents();
             });
-        await handle(events).ConfigureAwait(false);
+        rows.SavingChanges += OnOwnSave;
+        try
+        {
+            await handle(events).ConfigureAwait(false);
+        }
+        finally
+        {
+            rows.SavingChanges -= OnOwnSave;
+        }
+
+        if (_ownSave is not null) throw _ownSave;
+
         order.Require();
         values.Require();
     }
 
-    private void OnSaveFailed(object? sender, SaveChangesFailedEventArgs failure) =>
-        _failedSave ??= failure.Exception;
+    // A handler may catch the failure of its save, and drop that event. If a later event mends the violation
+    // before the save, only the instances with both in one batch would keep the first one's rows.
+    private void OnOwnSave(object? sender, SavingChangesEventArgs saving)
+    {
+        if (_ownSave is null && !rows.ChangeTracker.HasChanges()) return;
+
+        throw _ownSave ??= new BatchOrderException("its handler calls SaveChanges itself");
+    }
 }

@@ -65,7 +65,10 @@ internal sealed class ParentOrder : IDisposable
 
     private void OnStateChanged(object? sender, EntityStateChangedEventArgs change)
     {
-        if (change.NewState == EntityState.Deleted) OnRemoved(change.Entry);
+        // A row that this call has added leaves the tracker at its removal.
+        if (change.NewState == EntityState.Deleted
+            || change is { OldState: EntityState.Added, NewState: EntityState.Detached })
+            OnRemoved(change.Entry);
         else if (change.OldState == EntityState.Deleted && change.NewState != EntityState.Detached)
             CheckParent(change.Entry);
     }

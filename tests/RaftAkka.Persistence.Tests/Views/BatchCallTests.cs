@@ -50,9 +50,43 @@ public sealed class BatchCallTests : IDisposable
         Assert.True(_rows.Database.AutoSavepointsEnabled);
     }
 
+    // One at a time, the handler drops the event that fails. Their sum may be saved without an error.
+    [Theory]
+    [InlineData("wipe ann", "name ann Anna"), InlineData("join eve e", "join bob a")]
+    public async Task A_handler_that_catches_its_failed_saves_writes_the_same_rows_from_any_batch(
+        params string[] events)
+    {
+        _rows.Database.CurrentTransaction!.CreateSavepoint("start");
+        OneAtATime(events);
+        var expected = RollBack();
+
+        if (await Record.ExceptionAsync(() => RunAsync([.. events, "try save"])) is BatchOrderException)
+        {
+            RollBack();
+            OneAtATime(events);
+        }
+
+        Assert.Equal(expected, RollBack());
+    }
+
     [Fact]
-    public Task A_failed_save_ends_the_batch_although_the_handler_catches_it() =>
-        Assert.ThrowsAsync<DbUpdateException>(() => RunAsync("join eve e", "join bob a", "try save"));
+    public async Task A_save_without_changes_keeps_its_batch()
+    {
+        await RunAsync("try save", "name ann Anna");
+
+        Assert.Equal("Anna", _rows.Set<Player>().Select(one => one.Name).Single());
+    }
+
+    [Theory]
+    [InlineData("it removes a Branch, and adds one", "close north", "open north")]
+    [InlineData("it removes a Branch, and adds one", "open west", "sign bob west", "close west", "open west")]
+    [InlineData("a Player refers to a Branch before", "sign bob west", "open west")]
+    public async Task The_reason_names_what_has_happened_to_a_parent(string reason, params string[] events)
+    {
+        var error = await Assert.ThrowsAsync<BatchOrderException>(() => RunAsync(events));
+
+        Assert.StartsWith(reason, error.Message, StringComparison.Ordinal);
+    }
 
     public void Dispose()
     {
@@ -70,13 +104,36 @@ public sealed class BatchCallTests : IDisposable
             },
             CancellationToken.None);
 
+    private void OneAtATime(string[] events)
+    {
+        foreach (var text in events)
+        {
+            Handle(text.Split(' '));
+            Handle(["try", "save"]);
+            _rows.ChangeTracker.Clear();
+        }
+    }
+
+    // Returns the rows before that.
+    private string[] RollBack()
+    {
+        var players = _rows.Set<Player>().OrderBy(one => one.Id);
+        string[] rows = [.. players.Select(one => one.Name + " " + one.Wipes)];
+        _rows.ChangeTracker.Clear();
+        _rows.Database.CurrentTransaction!.RollbackToSavepoint("start");
+        return rows;
+    }
+
     private void Handle(string[] words)
     {
         var (id, value) = (words[1], words[^1]);
         if (words[0] == "join") _rows.Add(new Player { Id = id, Mail = value, Name = id });
         else if (words[0] == "enter") _rows.Add(new Player { Id = id, Mail = value, Name = null! });
         else if (words[0] == "overwrite") _rows.Update(new Player { Id = id, Mail = value, Name = id });
-        else if (words[0] == "close") _rows.Remove(new Branch(id));
+        else if (words[0] == "sign")
+            _rows.Add(new Player { Id = id, Mail = id, Name = id, BranchId = value });
+        else if (words[0] == "open") _rows.Add(new Branch(id));
+        else if (words[0] == "close") _rows.Remove(_rows.Find<Branch>(id)!);
         else if (words[0] != "try") Change(words[0], _rows.Find<Player>(id)!, value);
         else if (Record.Exception(() => _rows.SaveChanges()) is not null) _rows.ChangeTracker.Clear();
     }
@@ -85,6 +142,7 @@ public sealed class BatchCallTests : IDisposable
     {
         if (verb == "mail") player.Mail = value;
         else if (verb == "name") player.Name = value;
+        else if (verb == "wipe") (player.Name, player.Wipes) = (null!, player.Wipes + 1);
         else if (verb == "retire") player.IsRetired = true;
         else if (verb == "pay") player.Purse.Coins += int.Parse(value, CultureInfo.InvariantCulture);
         else _rows.Remove(player);
@@ -104,6 +162,8 @@ public sealed class BatchCallTests : IDisposable
         public required string Mail { get; set; }
 
         public required string Name { get; set; }
+
+        public int Wipes { get; set; }
 
         public bool IsRetired { get; set; }
 
