@@ -93,6 +93,7 @@ public sealed class RaftViews : IExtension
             CanErase = typeof(THandler).IsAssignableTo(typeof(IErasingViewHandler<TContext>)),
             TakesBatches = typeof(THandler).IsAssignableTo(typeof(IBatchViewHandler<TContext>)),
             BatchTimeMax = options.BatchTimeMax,
+            DelayAsync = ViewThreads.DelayAsync,
         });
         if (!_started.TryAdd(name, view))
             throw new ArgumentException($"This actor system has started the view '{name}' already.");

@@ -75,12 +75,12 @@ internal sealed class RunningView(ViewPlan plan)
                 $"The view has not reached the journal's end within {timeout:c}, so nothing was read. "
                 + $"{_progress.Describe()} {cure}");
         }
-        catch (LastThreadException)
+        catch (LastThreadException e)
         {
             throw new ViewUnavailableException(
-                $"The view '{plan.Name}' has refused a synchronous query, so nothing was read. The thread "
-                + "pool is at its maximum, all its other threads wait in such queries, and their answers "
-                + "need this one. Use asynchronous queries, or raise the pool's maximum.");
+                $"The view '{plan.Name}' has refused a synchronous query, so nothing was read. {e.Blocked} "
+                + "threads of the pool wait in such queries, one has been slow, and the pool cannot grow: "
+                + $"{e.Limit}. {_progress.Describe()} Use asynchronous queries, or lift that limit.");
         }
     }
 

@@ -16,6 +16,8 @@ switch (args)
         return BlockedThreadsTests.RunBurst();
     case ["relay"]:
         return BlockedThreadsTests.RunRelays();
+    case ["starved", var directory]:
+        return BlockedThreadsTests.RunStarved(directory);
     default:
         Console.Error.WriteLine("Run this project with 'dotnet test'.");
         return 2;

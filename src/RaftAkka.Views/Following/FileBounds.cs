@@ -27,7 +27,7 @@ internal sealed class FileBounds(ViewFile file, ViewDisk disk)
         var space = disk.Measure();
         if (MustEmptyLog(space))
         {
-            await OwnThread.RunAsync(() => EmptyLog(space)).ConfigureAwait(false);
+            await ViewThreads.RunLongAsync(() => EmptyLog(space)).ConfigureAwait(false);
             space = disk.Measure();
         }
 

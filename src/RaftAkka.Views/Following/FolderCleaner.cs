@@ -31,7 +31,7 @@ internal sealed class FolderCleaner(ViewPlan plan, ViewFolder folder, ViewFile f
         var mustClear = !_hasCleared && file.IsBuilt;
         var backsOff = Failure is not null && plan.Clock.GetElapsedTime(_failedAt) < plan.Limits.MaxBackoff;
         return (mustPurge || mustClear) && !backsOff
-            ? OwnThread.RunAsync(() => Clean(mustPurge ? purgeThrough : null))
+            ? ViewThreads.RunLongAsync(() => Clean(mustPurge ? purgeThrough : null))
             : Task.CompletedTask;
     }
 

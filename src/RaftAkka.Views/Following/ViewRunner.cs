@@ -58,7 +58,7 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
                 _follower ??= await StartFileAsync(stop).ConfigureAwait(false);
                 if (await _follower.RunAsync(stop).ConfigureAwait(false) is not { } fault)
                 {
-                    await OwnThread.RunAsync(ContinueInCopy).ConfigureAwait(false);
+                    await ViewThreads.RunLongAsync(ContinueInCopy).ConfigureAwait(false);
                     continue;
                 }
 
@@ -94,7 +94,7 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         }
 
         var folder = _reporter.Folder ??= new ViewFolder(plan.Folder);
-        await OwnThread.RunAsync(() => _file = TryOpen(folder, stop)).ConfigureAwait(false);
+        await ViewThreads.RunLongAsync(() => _file = TryOpen(folder, stop)).ConfigureAwait(false);
         _file ??= await CreateAsync(folder, stop).ConfigureAwait(false);
         progress.Restart(_file.Position.Offset);
         return Follow(folder, _file);

@@ -1,3 +1,4 @@
+using RaftAkka.Dispatch;
 using RaftAkka.Views.Files;
 
 namespace RaftAkka.Views.Reading;
@@ -16,7 +17,8 @@ internal sealed class ViewGate
     private readonly Queue<(long End, TaskCompletionSource<SharedFile?> Round)> _answered = new();
     private TaskCompletionSource<SharedFile?>? _unasked;
     private TaskCompletionSource<SharedFile?> _opened = NewRound();
-    private TaskCompletionSource _wanted = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private TaskCompletionSource _wanted = new();
+    private bool _isWanted;
     private bool _hasEnded;
 
     /// <summary>Ends when the view has a reason to read the journal at once.</summary>
@@ -32,7 +34,7 @@ internal sealed class ViewGate
         {
             if (allowsStale || _hasEnded) return _opened.Task;
 
-            _wanted.TrySetResult();
+            Want();
             return (_unasked ??= NewRound()).Task;
         }
     }
@@ -43,7 +45,7 @@ internal sealed class ViewGate
         {
             // A query that fails late must not condemn the next file, which no query has got yet.
             IsDamaged = _opened.Task.IsCompleted;
-            _wanted.TrySetResult();
+            Want();
         }
     }
 
@@ -53,7 +55,8 @@ internal sealed class ViewGate
         {
             if (_unasked is not null) _asked.Add(_unasked);
             _unasked = null;
-            if (_wanted.Task.IsCompleted) _wanted = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            if (_isWanted) _wanted = new();
+            _isWanted = false;
         }
     }
 
@@ -97,6 +100,13 @@ internal sealed class ViewGate
             BeforeRead();
             foreach (var round in _asked.Append(_opened)) round.TrySetResult(null);
         }
+    }
+
+    // The view continues within that work item, so it does not queue behind the queries that wait for it.
+    private void Want()
+    {
+        if (!_isWanted) PoolWork.Shared.Run(_wanted.SetResult, preferLocal: true);
+        _isWanted = true;
     }
 
     private static TaskCompletionSource<SharedFile?> NewRound() =>

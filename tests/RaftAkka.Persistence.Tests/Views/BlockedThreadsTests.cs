@@ -1,20 +1,51 @@
 using System.Diagnostics;
-using System.Text.Json.Nodes;
-using System.Xml.Linq;
+using System.Globalization;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Views.Reading;
+using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Views;
 
-/// <summary>Synchronous queries in a process whose environment fixes the limits of the thread pool.</summary>
-public sealed class BlockedThreadsTests
+/// <summary>Synchronous queries in a process whose thread pool has limits.</summary>
+public sealed class BlockedThreadsTests : IDisposable
 {
+    private const string FixedMinimum = "DOTNET_ThreadPool_ForceMinWorkerThreads";
+    private const string FixedMaximum = "DOTNET_ThreadPool_ForceMaxWorkerThreads";
+
     // By itself, the pool takes minutes to start so many threads.
     private const int Queries = 600;
     private const int Threads = 4;
 
-    /// <summary>The child process. The answer is in the pool's queue behind all queries.</summary>
+    private readonly TempFolder _folder = new();
+
+    /// <summary>A child process whose pool runs nothing while a query waits for two events.</summary>
+    public static int RunStarved(string directory)
+    {
+        var copy = new LedgerCopy(At($"{directory}/journal"), $"{directory}/views").Start();
+        copy.Views.WaitForEndAsync(LedgerCopy.Name, Within.Deadline).Wait();
+        var (entered, release) = (new TaskCompletionSource(), new TaskCompletionSource());
+        copy.Handler.After = (_, _) => entered.TrySetResult() ? release.Task : Task.CompletedTask;
+        copy.BookAsync("a", 1).Wait();
+        entered.Task.Wait();
+        copy.BookAsync("a", 2).Wait();
+
+        using var blocked = new CountdownEvent(Threads);
+        for (var thread = 0; thread < Threads; thread++)
+            ThreadPool.QueueUserWorkItem(_ =>
+            {
+                blocked.Signal();
+                new TaskCompletionSource().Task.Wait();
+            });
+        blocked.Wait();
+        release.SetResult();
+
+        using var ledger = copy.Open();
+        Console.WriteLine(ledger.Sums.Single().Total.ToString(CultureInfo.InvariantCulture));
+        return 0;
+    }
+
+    /// <summary>A child process. The answer needs the pool, and is in its queue behind all queries.</summary>
     public static int RunBurst()
     {
         var answer = new TaskCompletionSource<int>();
@@ -48,16 +79,36 @@ public sealed class BlockedThreadsTests
     }
 
     [Fact]
-    public async Task All_are_answered_under_a_fixed_minimum() =>
-        Assert.Equal("all", await RunChildAsync("burst", "DOTNET_ThreadPool_ForceMinWorkerThreads"));
+    public async Task The_client_the_server_and_the_view_answer_without_a_thread_of_the_pool() =>
+        Assert.Equal("3", await RunChildAsync(FixedMaximum, "starved", _folder.Path));
 
-    [Fact]
-    public async Task Under_a_fixed_maximum_they_leave_a_thread_to_the_rest_of_the_process() =>
-        Assert.Equal("some", await RunChildAsync("burst", "DOTNET_ThreadPool_ForceMaxWorkerThreads"));
+    [Theory]
+    [InlineData(FixedMinimum), InlineData(FixedMaximum)]
+    public async Task Slow_queries_leave_a_thread_to_the_rest_of_the_process(string limit) =>
+        Assert.Equal("some", await RunChildAsync(limit, "burst"));
 
     [Fact]
     public async Task The_last_thread_may_wait_once_another_query_has_its_answer() =>
-        Assert.Equal("answered", await RunChildAsync("relay", "DOTNET_ThreadPool_ForceMaxWorkerThreads"));
+        Assert.Equal("answered", await RunChildAsync(FixedMaximum, "relay"));
+
+    [Theory]
+    [InlineData("0::/pod/app", "", "unlimited", 30L), InlineData("8:pids:/pod/app", "pids", "unlimited", 30L)]
+    [InlineData("0::/pod/app", "", "25", 5L), InlineData("1:cpu:/pod/app", "cpu", "unlimited", null)]
+    public void The_tightest_limit_of_the_system_counts(
+        string group, string controller, string processes, long? free)
+    {
+        Write("proc/self/cgroup", group);
+        Write("proc/self/limits", $"Max open files   8   8   files\nMax processes   {processes}   90");
+        Write("proc/self/status", "Name:\tapp\nThreads:\t20");
+        Write($"sys/fs/cgroup/{controller}/pod/app/pids.max", "max");
+        Write($"sys/fs/cgroup/{controller}/pod/app/pids.current", "20");
+        Write($"sys/fs/cgroup/{controller}/pod/pids.max", "100");
+        Write($"sys/fs/cgroup/{controller}/pod/pids.current", "70");
+
+        Assert.Equal(free, new ThreadLimits(_folder.Path).Free());
+    }
+
+    public void Dispose() => _folder.Dispose();
 
     private static void Relay()
     {
@@ -78,12 +129,10 @@ public sealed class BlockedThreadsTests
         Task.WaitAll([last, .. others]);
     }
 
-    private static async Task<string> RunChildAsync(string mode, string variable)
+    private static async Task<string?> RunChildAsync(string variable, params string[] arguments)
     {
-        using var folder = new TempFolder();
-        var (program, config) = (typeof(BlockedThreadsTests).Assembly.Location, folder["runtimeconfig.json"]);
-        await File.WriteAllTextAsync(config, WithOptionsOfPackage(program));
-        var start = new ProcessStartInfo("dotnet", ["exec", "--runtimeconfig", config, program, mode])
+        var program = typeof(BlockedThreadsTests).Assembly.Location;
+        var start = new ProcessStartInfo("dotnet", [program, .. arguments])
         {
             RedirectStandardOutput = true,
             Environment = { [variable] = $"{Threads}" },
@@ -91,22 +140,18 @@ public sealed class BlockedThreadsTests
         using var child = Process.Start(start)!;
         try
         {
-            return (await child.StandardOutput.ReadToEndAsync().WaitAsync(Within.Deadline)).Trim();
+            return await child.StandardOutput.ReadLineAsync().WaitAsync(Within.Deadline);
         }
         finally
         {
             child.Kill();
+            await child.WaitForExitAsync();
         }
     }
 
-    // The other tests run without these options, as an application does that references the project.
-    private static string WithOptionsOfPackage(string program)
+    private void Write(string file, string text)
     {
-        var config = JsonNode.Parse(File.ReadAllText(Path.ChangeExtension(program, "runtimeconfig.json")))!;
-        var targets = XDocument.Load(Path.Combine(AppContext.BaseDirectory, "RaftAkka.Views.targets"));
-        foreach (var option in targets.Descendants("RuntimeHostConfigurationOption"))
-            config["runtimeOptions"]!["configProperties"]![option.Attribute("Include")!.Value] =
-                option.Attribute("Value")!.Value;
-        return config.ToJsonString();
+        Directory.CreateDirectory(Path.GetDirectoryName(_folder[file])!);
+        File.WriteAllText(_folder[file], text);
     }
 }

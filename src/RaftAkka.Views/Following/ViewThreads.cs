@@ -1,0 +1,22 @@
+using RaftAkka.Dispatch;
+
+namespace RaftAkka.Views.Following;
+
+/// <summary>
+/// Moves a view's work to another thread. After a call to the journal, a view continues on the client's
+/// thread, which has to complete the application's other calls next. No step here queues behind the
+/// synchronous queries that wait for the view.
+/// </summary>
+internal static class ViewThreads
+{
+    /// <summary>Waits, and continues in a work item of its own, also after no time.</summary>
+    public static async Task DelayAsync(TimeSpan delay, CancellationToken token)
+    {
+        await Task.Delay(delay, token).ConfigureAwait(false);
+        await PoolWork.Shared.Yield(preferLocal: true);
+    }
+
+    /// <summary>Runs work that blocks for seconds on a thread of its own, and continues there.</summary>
+    public static Task RunLongAsync(Action work) => Task.Factory.StartNew(
+        work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+}
