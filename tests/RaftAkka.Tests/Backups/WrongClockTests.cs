@@ -31,7 +31,7 @@ public sealed class WrongClockTests
         Assert.Equal((30, 199), (Restore(30), Restore(199)));
         Assert.Throws<MomentInDoubtException>(() => Restore(115));
         var doubt = Assert.Single(_sample.Catalogue.Clocks.Doubts);
-        Assert.Equal((At(100), At(131)), (doubt.From, doubt.Until));
+        Assert.Equal((At(100), At(132).AddMilliseconds(1)), (doubt.From, doubt.Until));
     }
 
     [Theory, InlineData(-Month), InlineData(-3600), InlineData(-60), InlineData(Month)]
@@ -89,7 +89,7 @@ public sealed class WrongClockTests
 
         Assert.Throws<MomentInDoubtException>(() => Restore(115));
         var doubt = Assert.Single(_sample.Catalogue.Clocks.Doubts);
-        Assert.Equal((At(100), At(3721)), (doubt.From, doubt.Until));
+        Assert.Equal((At(100), At(3722).AddMilliseconds(1)), (doubt.From, doubt.Until));
     }
 
     [Fact]
@@ -144,6 +144,17 @@ public sealed class WrongClockTests
         Assert.EndsWith(
             "The nearest sound moments are: 2030-01-01T00:01:40.000Z, 2030-01-01T00:02:12.001Z, latest.",
             Assert.Throws<MomentInDoubtException>(() => Restore(110)).Message);
+    }
+
+    [Theory, InlineData(-Month), InlineData(-60), InlineData(60), InlineData(Month)]
+    public void The_warning_and_the_refusal_reach_up_to_the_next_restorable_moment(int offset)
+    {
+        _sample.Leads(100, 130, offset);
+        _sample.Leads(130, 140);
+
+        var next = _sample.Catalogue.Ranges.Last().From;
+        Assert.Throws<MomentInDoubtException>(() => _sample.Catalogue.PlansFor(next.AddMilliseconds(-1)));
+        Assert.Equal(next, Assert.Single(_sample.Catalogue.Clocks.Doubts).Until);
     }
 
     [Fact]

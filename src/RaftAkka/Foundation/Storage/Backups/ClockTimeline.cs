@@ -156,7 +156,7 @@ internal sealed class ClockTimeline
             KeepAround(end);
             _evidence.Add(over);
             var doubt = _doubts.FindIndex(one => one.Later == _readings[back]);
-            _doubts[doubt] = _doubts[doubt] with { Until = TimeAt(end) };
+            _doubts[doubt] = _doubts[doubt] with { Until = over.Time.AddMilliseconds(1) };
         }
     }
 
@@ -170,7 +170,13 @@ internal sealed class ClockTimeline
             if (from <= until) _ambiguous.Add((from, until));
         }
 
-        if (_stretches.Count > 0 && FirstAfterDoubtedWrites(stretch) is { } first) _evidence.Add(first);
+        // The last doubt ends where this stretch's restorable moments begin.
+        if (_stretches.Count > 0 && FirstAfterDoubtedWrites(stretch) is { } first)
+        {
+            _evidence.Add(first);
+            _doubts[^1] = _doubts[^1] with { Until = first.Time.AddMilliseconds(1) };
+        }
+
         _stretches.Add(stretch);
     }
 
