@@ -66,6 +66,15 @@ public sealed class InPlaceTests : IDisposable
     }
 
     [Fact]
+    public void The_notice_of_a_loss_leaves_the_thread_because_it_may_move_many_events()
+    {
+        var notice = new LeaderCommand(LeaderCommandKind.SkipRevisions, 1).Encode();
+        var entry = LogEntry.Create(new EntryId(new(1), new(1)), EntryKind.LeaderCommand, notice);
+
+        Assert.True(_applier.IsLong(SmallWrite with { Entries = LogSlice.Of(entry) }));
+    }
+
+    [Fact]
     public void A_query_from_memory_is_short() => Assert.Equal(
         RequestCost.Short, new MachineFeatures(_machine).CostOfQuery(new PingJournal().Encode()));
 

@@ -53,6 +53,7 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
             var kind = entries[i].Kind;
             if (kind == EntryKind.Commands && CommandBatch.Any(entries[i].Payload.Span, _isLong)) return true;
             if (kind == EntryKind.Clock && _clock.HasTimeouts) return true;
+            if (kind == EntryKind.LeaderCommand && disk is not null) return true;   // A loss moves events.
         }
 
         return false;
