@@ -79,8 +79,8 @@ internal sealed class RunningView(ViewPlan plan)
         {
             throw new ViewUnavailableException(
                 $"The view '{plan.Name}' has refused a synchronous query, so nothing was read. {e.Blocked} "
-                + "threads of the pool wait in such queries, one has been slow, and the pool cannot grow: "
-                + $"{e.Limit}. {_progress.Describe()} Use asynchronous queries, or lift that limit.");
+                + "threads of the pool wait in such queries, one has been slow, and the pool cannot grow in "
+                + $"time: {e.Limit}. {_progress.Describe()} Use asynchronous queries, or lift that limit.");
         }
     }
 

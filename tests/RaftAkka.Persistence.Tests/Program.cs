@@ -14,6 +14,8 @@ switch (args)
         return 0;
     case ["burst"]:
         return BlockedThreadsTests.RunBurst();
+    case ["few"]:
+        return BlockedThreadsTests.RunFew();
     case ["relay"]:
         return BlockedThreadsTests.RunRelays();
     case ["starved", var directory]:

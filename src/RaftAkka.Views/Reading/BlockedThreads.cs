@@ -28,6 +28,9 @@ internal static class BlockedThreads
     private const int ReplacedAtOnce = 64;
     private const int ReplacedPerSlowWait = 3;
 
+    // A pool with a fixed minimum still adds four threads a second, so it soon starts this many items.
+    private const int ShortBacklog = 16;
+
     private static readonly TimeSpan QuickTime = TimeSpan.FromMilliseconds(500);
 
     // The other half is for the rest of the process, and for the threads that the pool adds by itself.
@@ -49,6 +52,10 @@ internal static class BlockedThreads
     }
 
     private static int Slow => Waiters.Count(waiter => waiter.IsSlow && !waiter.Task.IsCompleted);
+
+    // The application's items in the pool's queue.
+    private static long Backlog => ThreadPool.PendingWorkItemCount - PoolWork.Shared.Queued
+        - Waiters.Count(waiter => waiter.BacklogEnd is { IsCompleted: false });
 
     /// <summary>Waits for a task. The timeout needs no other thread.</summary>
     /// <exception cref="TimeoutException">The time has passed.</exception>
@@ -75,7 +82,7 @@ internal static class BlockedThreads
 
             waiter.IsSlow = true;
             ReplaceOrRefuse(waiter);
-            return WaitBehindBacklog(task, timeout - QuickTime);
+            return WaitBehindBacklog(waiter, timeout - QuickTime);
         }
         finally
         {
@@ -90,9 +97,10 @@ internal static class BlockedThreads
     // The view may wait for work in the pool's queue behind thousands of queries, which each need a new
     // thread first. So a slow query stops its clock until the pool has started the work that is queued by
     // then. It gives up if no more queries begin to wait, because the pool is then stuck for another reason.
-    private static bool WaitBehindBacklog(Task task, TimeSpan rest)
+    private static bool WaitBehindBacklog(Waiter waiter, TimeSpan rest)
     {
-        var backlogEnd = Task.Factory.StartNew(
+        var task = waiter.Task;
+        var backlogEnd = waiter.BacklogEnd = Task.Factory.StartNew(
             Stopwatch.GetTimestamp, CancellationToken.None, TaskCreationOptions.PreferFairness,
             TaskScheduler.Default);
         for (var left = rest; left > TimeSpan.Zero;)
@@ -135,7 +143,7 @@ internal static class BlockedThreads
         var wanted = Math.Min(_chosen + replaced, limit.Threads);
         var isSet = ThreadPool.SetMinThreads(wanted, portsMin);
         _left = isSet ? wanted : min;
-        return isSet
+        return isSet || Backlog <= ShortBacklog
             ? limit
             : new PoolLimit(Math.Max(min, ThreadPool.ThreadCount), "a setting has fixed its minimum");
     }
@@ -147,5 +155,7 @@ internal static class BlockedThreads
         public Task Task => task;
 
         public bool IsSlow { get; set; }
+
+        public Task<long>? BacklogEnd { get; set; }
     }
 }

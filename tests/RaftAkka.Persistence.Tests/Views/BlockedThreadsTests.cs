@@ -67,6 +67,16 @@ public sealed class BlockedThreadsTests : IDisposable
         return 0;
     }
 
+    /// <summary>A child process with a few more slow queries than threads. Prints how they end.</summary>
+    public static int RunFew()
+    {
+        var never = new TaskCompletionSource<int>().Task;
+        var queries = Enumerable.Range(0, 15).Select(_ => Task.Run(
+            () => Record.Exception(() => BlockedThreads.Wait(never, TimeSpan.FromSeconds(0.6))))).ToArray();
+        Console.WriteLine(string.Join(' ', queries.Select(query => query.Result?.GetType().Name).Distinct()));
+        return 0;
+    }
+
     /// <summary>A child process whose last thread answers the others' queries, and then runs one.</summary>
     public static int RunRelays()
     {
@@ -86,6 +96,10 @@ public sealed class BlockedThreadsTests : IDisposable
     [InlineData(FixedMinimum), InlineData(FixedMaximum)]
     public async Task Slow_queries_leave_a_thread_to_the_rest_of_the_process(string limit) =>
         Assert.Equal("some", await RunChildAsync(limit, "burst"));
+
+    [Fact]
+    public async Task A_fixed_minimum_refuses_no_query_while_the_pool_keeps_up_by_itself() =>
+        Assert.Equal(nameof(TimeoutException), await RunChildAsync(FixedMinimum, "few"));
 
     [Fact]
     public async Task The_last_thread_may_wait_once_another_query_has_its_answer() =>

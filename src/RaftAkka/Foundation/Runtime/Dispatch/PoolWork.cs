@@ -20,9 +20,13 @@ internal sealed class PoolWork(Action<IThreadPoolWorkItem, bool> queue) : IThrea
     private readonly Lock _lock = new();
     private readonly LinkedList<IThreadPoolWorkItem> _waiting = [];
     private int _blocked;
+    private int _tickets;
 
     public static PoolWork Shared { get; } =
         new(static (work, preferLocal) => ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal));
+
+    /// <summary>How many items of the pool's queue are from here, even if their work has run.</summary>
+    public int Queued => Volatile.Read(ref _tickets);
 
     /// <summary>Runs work once, without the caller's execution context.</summary>
     public void Run(IThreadPoolWorkItem work, bool preferLocal = false)
@@ -32,6 +36,7 @@ internal sealed class PoolWork(Action<IThreadPoolWorkItem, bool> queue) : IThrea
         lock (_lock)
         {
             _waiting.AddLast(node);
+            _tickets++;
             needsRelief = _blocked > 0;
         }
 
@@ -81,6 +86,7 @@ internal sealed class PoolWork(Action<IThreadPoolWorkItem, bool> queue) : IThrea
     {
         lock (_lock)
         {
+            _tickets--;
             if (node.List is null) return false;
 
             _waiting.Remove(node);
