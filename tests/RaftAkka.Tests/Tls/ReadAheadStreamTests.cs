@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using RaftAkka.Tcp;
 using RaftAkka.Tls;
 
 namespace RaftAkka.Tests.Tls;
@@ -68,6 +69,24 @@ public sealed class ReadAheadStreamTests : IDisposable
         await _stream.DisposeAsync();
 
         Assert.Equal(0, _stream.Held);
+    }
+
+    [Fact]
+    public async Task A_read_that_completes_on_the_thread_of_its_socket_can_continue_on_the_pool()
+    {
+        InlineCompletions.TryEnable(_stream.Socket);
+        _stream.LeavesSocketThread = true;
+        var isOnPool = EndsOnPoolAsync(_stream.ReadAsync(new byte[1]));
+
+        _sender.Send([1]);
+
+        Assert.True(await isOnPool);
+    }
+
+    private static async Task<bool> EndsOnPoolAsync(ValueTask<int> read)
+    {
+        Assert.Equal(1, await read.ConfigureAwait(false));
+        return Thread.CurrentThread.IsThreadPoolThread;
     }
 
     private async Task<byte[]> ReadAsync(int most)
