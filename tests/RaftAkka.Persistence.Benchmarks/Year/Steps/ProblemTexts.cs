@@ -13,6 +13,8 @@ internal static class ProblemTexts
 
     public const string CertificateExpires = "The certificate in * expires on *. Replace the file *.";
 
+    public const string Removed = "It was removed from the cluster*. Stop it. Its data can be deleted.";
+
     public const string DiskIsFull = "Its disk is nearly full: *. It takes no new data. Delete data, *.";
 
     public const string ClockDiffers =

@@ -84,10 +84,12 @@ internal static class UpkeepSteps
 
         await site.RollAsync(site.Servers[..^1]);
 
+        site.Health.Excuse(ProblemTexts.Removed);
         while (site.Servers.Count > first.Length)
         {
             var machine = site.Servers[random.Next(site.Servers.Count)];
             await TypeAsync(site.Tool("member", "remove", await site.IdOfAsync(machine)));
+            await site.Health.AwaitProblemAsync(machine, ProblemTexts.Removed);
             await machine.StopAsync();
             await TypeAsync("umount", machine.Disk);
             site.Servers.Remove(machine);

@@ -1,3 +1,6 @@
+using System.Security.Cryptography;
+using System.Text;
+
 namespace RaftAkka.Persistence.Benchmarks.Year.Steps;
 
 /// <summary>The release of the first start, and the steps after it.</summary>
@@ -44,6 +47,7 @@ internal sealed record YearPlan(int FirstRelease, IReadOnlyList<YearStep> Steps)
     }
 
     /// <summary>A step draws the same from a seed, whichever steps come before it.</summary>
+    /// <remarks>Without the hash, neighbouring seeds would draw the same first numbers.</remarks>
     public static Random RandomOf(YearStep step, int seed) =>
-        new(step.Name.Aggregate(seed, (sum, letter) => unchecked((sum * 31) + letter)));
+        new(BitConverter.ToInt32(SHA256.HashData(Encoding.UTF8.GetBytes($"{seed} {step.Name}"))));
 }
