@@ -36,6 +36,26 @@ public sealed class BackupReportTests
             "3600 s after this server's clock", $"{Assert.Single(_health.Problems(knowsLeader: true))}");
     }
 
+    [Fact]
+    public void A_new_leader_judges_by_its_own_pieces_only_after_it_has_listed_those_before_them()
+    {
+        var clock = new StoppedClock(At(0));
+        var health = new BackupHealth(Settings, "the target", clock);
+        _sample.Piece(0, 1, second: 0);
+        _sample.Full(1, second: 0);
+        health.OnListed(_sample.Catalogue, First.Founding, names: 3);
+
+        // Its predecessor has stored this piece since the listing.
+        clock.MonotonicClock = TimeSpan.FromSeconds(45);
+        _sample.Piece(1, 5, second: 40);
+        health.OnShipped(_sample.Piece(5, 6, second: 45), after: new LogIndex(5));
+        Assert.Empty(health.Problems(knowsLeader: true));
+
+        health.OnListed(_sample.Catalogue, First.Founding, names: 5);
+        clock.MonotonicClock = TimeSpan.FromSeconds(90);
+        Assert.Contains("45 s ago", $"{Assert.Single(health.Problems(knowsLeader: true))}");
+    }
+
     // Otherwise a stop after a forced recovery takes the lost entries for its own, and does not wait.
     [Theory, InlineData(false), InlineData(true)]
     public void A_new_history_with_a_shorter_log_is_what_the_target_has(bool endsOlderListing)
@@ -102,12 +122,12 @@ public sealed class BackupReportTests
             All.Add($"{message}");
     }
 
-    private sealed class StoppedClock(DateTimeOffset now) : ITimeProvider
+    private sealed class StoppedClock(DateTimeOffset start) : ITimeProvider
     {
-        public DateTimeOffset Now => now;
+        public DateTimeOffset Now => start + MonotonicClock;
 
-        public TimeSpan MonotonicClock => TimeSpan.Zero;
+        public TimeSpan MonotonicClock { get; set; }
 
-        public TimeSpan HighResMonotonicClock => TimeSpan.Zero;
+        public TimeSpan HighResMonotonicClock => MonotonicClock;
     }
 }

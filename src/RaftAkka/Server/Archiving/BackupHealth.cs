@@ -60,6 +60,12 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
     public bool IsWriter => _known.Shipped is not null || _failures.ContainsKey(BackupJob.Log);
 
     /// <summary>
+    /// Whether the reach may lack pieces that the next listing will show. A new writer has not seen the last
+    /// ones of its predecessor yet.
+    /// </summary>
+    public bool MayLackPieces => !_known.HasListedAsWriter && !_failures.ContainsKey(BackupJob.Log);
+
+    /// <summary>
     /// The time since the last write that a restore would reach, or else since the server's start. It is at
     /// least the time since the reach has advanced, so that no wrong clock hides backups that have stopped.
     /// </summary>
@@ -116,7 +122,14 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
             var since = known.Refusal?.Since ?? now;
             var isLasting = now - since >= settings.BackupLossMax;
             var refusal = problem is null ? null : new Refusal(problem, since, isLasting);
-            return known with { Reach = reach, Names = names, Refusal = refusal, LastDoubt = doubt };
+            return known with
+            {
+                Reach = reach,
+                Names = names,
+                Refusal = refusal,
+                LastDoubt = doubt,
+                HasListedAsWriter = known.Shipped is not null,
+            };
         });
     }
 
@@ -139,7 +152,8 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
     public void OnShipped(PieceName piece, LogIndex after) =>
         Change(piece, known => known with { Shipped = (piece, after) });
 
-    public void OnShippingEnded() => Change(stored: null, known => known with { Shipped = null });
+    public void OnShippingEnded() =>
+        Change(stored: null, known => known with { Shipped = null, HasListedAsWriter = false });
 
     // A listing may be older than this server's pieces, which extend it only if they follow it without a gap.
     private void Change(PieceName? stored, Func<Knowledge, Knowledge> change)
@@ -175,6 +189,8 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
         public TimeSpan AdvancedAt { get; init; }
 
         public (PieceName Piece, LogIndex After)? Shipped { get; init; }
+
+        public bool HasListedAsWriter { get; init; }
 
         public PieceName? Stored { get; init; }
 

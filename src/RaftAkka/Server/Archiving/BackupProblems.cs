@@ -14,8 +14,7 @@ internal sealed class BackupProblems(BackupHealth health, RaftNodeSettings setti
     {
         get
         {
-            // A server that does not write learns of new pieces only with its next listing.
-            var unseen = health.IsWriter ? TimeSpan.Zero : health.ListingInterval;
+            var unseen = health.MayLackPieces ? health.ListingInterval : TimeSpan.Zero;
             var limit = (3 * settings.BackupLossMax) + unseen;
             if (health.Age <= limit || health.Uptime <= limit) return null;
 
