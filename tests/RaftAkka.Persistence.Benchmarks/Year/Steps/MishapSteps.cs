@@ -26,6 +26,7 @@ internal static class MishapSteps
     // It restarts at once, and ends its own leases.
     private static async Task KillOneAsync(ShopSite site, Random random)
     {
+        site.Health.Excuse(ProblemTexts.ProjectionWaits);
         var machine = AnyServer(site, random);
         await machine.KillAsync();
         await site.StartAsync(machine);
@@ -49,6 +50,7 @@ internal static class MishapSteps
 
     private static async Task LoseDiskAsync(ShopSite site, Random random)
     {
+        site.Health.Excuse(ProblemTexts.ProjectionWaits);
         var machine = AnyServer(site, random);
         await machine.KillAsync();
         await TypeAsync("rm", "-r", machine.Data);

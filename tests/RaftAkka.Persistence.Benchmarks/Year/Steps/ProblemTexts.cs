@@ -9,6 +9,11 @@ internal static class ProblemTexts
     public const string RegionWaits =
         "The shard region 'customers' waits, because the instance at * does not have it. It runs when *.";
 
+    /// <summary>If a kill ends its coordinator, the next one needs the restarted instance's region.</summary>
+    public const string ProjectionWaits =
+        "The projection 'sales' waits, because the instance at * does not have it. It runs when *. "
+        + "The projection 'sales' is at offset *, with a lag of ? s.";
+
     public const string NoCoordinator = "The shard region 'customers' has not reached its coordinator yet.";
 
     public const string CertificateExpires = "The certificate in * expires on *. Replace the file *.";
