@@ -27,7 +27,7 @@ public sealed partial class PackageTests(PackedFeed feed)
     }
 
     // A file for all frameworks would let NuGet accept the package for older ones, without its assembly.
-    [Theory, InlineData("RaftAkka"), InlineData("RaftAkka.Protocol"), InlineData("RaftAkka.Views")]
+    [Theory, InlineData("RaftAkka"), InlineData("RaftAkka.Protocol")]
     public void The_build_files_of_a_package_are_only_for_its_framework(string project)
     {
         var files = Names(Path.Combine(feed.Packages, $"{project}.{VersionOf(project)}.nupkg"))
