@@ -38,8 +38,8 @@ internal sealed record SoundLog(
             FollowsDoubt: readings[0] == stretch[0] && !ReferenceEquals(stretch, timeline.Stretches[0]));
 
     /// <summary>
-    /// The first moment that a full backup of the run can restore; null if there is none. Its place in the log
-    /// counts before the time in its name.
+    /// The first moment that a full backup of the run can restore; null if there is none. Its place in the
+    /// log counts before the time in its name.
     /// </summary>
     public DateTimeOffset? FirstMomentOf(FullBackupName full)
     {
