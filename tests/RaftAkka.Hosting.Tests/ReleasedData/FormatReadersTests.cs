@@ -30,10 +30,11 @@ public sealed class FormatReadersTests(FormatSamples samples)
         var view = await fixture.Scenario.Read(cluster);
         var (admin, joining) = (new RaftAdminClient(cluster.Client), new ServerId("joining"));
 
-        // If an old log lacks the members, the leader logs them, and refuses other changes meanwhile.
+        // The leader gives an old cluster a founding id by itself, and refuses other changes meanwhile.
         await Within.Eventually(
-            "the members are committed", () => admin.MembersAsync(),
-            members => members.IsSettled && members.Index > LogIndex.Zero);
+            "it has a founding id", () => cluster.Client.StatusAsync(),
+            status => status.FoundingId is not null);
+        await Within.Eventually("it is settled", () => admin.MembersAsync(), members => members.IsSettled);
         cluster.Join(joining.Value);
         await admin.AddAsync(joining, cluster.AddressOf(joining.Value), staysReplica: true);
         await admin.CaughtUpAsync(joining);
