@@ -219,6 +219,20 @@ public sealed class WrongClockTests
         Assert.Equal(102, Restore(103));
     }
 
+    [Theory, InlineData(8), InlineData(20), InlineData(3600)]
+    public void A_jump_between_the_oldest_full_backup_and_the_oldest_piece_is_not_restorable(int offset)
+    {
+        var sample = new SampleTarget();
+        sample.Full(5, second: 6);
+        sample.Piece(5, 5, second: 7 + offset);
+        sample.Commit(5, 6);
+        sample.Piece(5, 6, second: 5);
+        sample.Continues(6, 9, offset);
+        sample.Continues(9, 12);
+
+        Assert.Throws<MomentInDoubtException>(() => sample.Catalogue.PlansFor(At(8)));
+    }
+
     [Fact]
     public void A_restored_cluster_is_the_latest_although_its_clock_is_behind()
     {
