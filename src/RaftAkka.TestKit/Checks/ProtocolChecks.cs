@@ -32,6 +32,9 @@ internal sealed partial class ProtocolChecks
     /// <summary>Called once for each committed entry, with the configurations that may have committed it.</summary>
     public Action<ServerId, LogEntry, IReadOnlyList<Configuration>>? Committed { get; set; }
 
+    /// <summary>Called once for each entry, when its author writes it.</summary>
+    public Action<LogEntry>? Created { get; set; }
+
     /// <summary>How many terms had a leader.</summary>
     public int Elections => _reigns.Count;
 
@@ -191,6 +194,7 @@ internal sealed partial class ProtocolChecks
         _configurations.Add(entry);
         if (_entries.TryAdd(entry.Id, seen))
         {
+            Created?.Invoke(entry);
             CheckAuthor(shadow, entry, state);
             if (entry.Kind == EntryKind.Configuration) CheckNewConfiguration(shadow, entry);
         }

@@ -30,6 +30,7 @@ internal sealed class MomentChecks(World world, MemoryTarget target, WrongCalend
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(400);
 
     private readonly List<(LogEntry Entry, TimeSpan At)> _committed = [];
+    private readonly Dictionary<EntryId, TimeSpan> _created = [];
     private readonly Dictionary<BackupName, TimeSpan> _stored = [];
     private readonly List<DateTimeOffset> _ofStatus = [];
     private PieceName? _lastPiece;
@@ -42,6 +43,7 @@ internal sealed class MomentChecks(World world, MemoryTarget target, WrongCalend
 
     public void Begin()
     {
+        world.Protocol.Created += entry => _created[entry.Id] = Now;
         world.Protocol.Committed += (_, entry, _) => _committed.Add((entry, Now));
         PlanNext();
     }
@@ -147,8 +149,8 @@ internal sealed class MomentChecks(World world, MemoryTarget target, WrongCalend
         Compared++;
         var moment = plan.Moment - SimulatedClock.Epoch;
         var due = new LogIndex(_committed.FindLastIndex(one => one.At < moment) + 1);
-        var tooLate = _committed.Take((int)last.Value).FirstOrDefault(
-            one => one.Entry.Time is { } time && calendar.TrueTimeOf(time, one.At) > moment).Entry;
+        var tooLate = _committed.Take((int)last.Value).Select(one => one.Entry).FirstOrDefault(
+            entry => entry.Time is { } time && calendar.TrueTimeOf(time, _created[entry.Id]) > moment);
         world.Violations.Require(
             last >= due && tooLate is null, Exact,
             $"{BackupCatalogue.Text(plan.Moment)} ends at {last}; committed {due}, too late {tooLate}; the "
