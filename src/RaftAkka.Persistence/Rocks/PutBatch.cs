@@ -13,23 +13,30 @@ internal sealed class PutBatch(Database database) : IDisposable
 
     // A flush writes the batch from another thread.
     private readonly Lock _lock = new();
+    private readonly UnsortedPuts _unsorted = new();
     private int _bytes;
 
     public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         lock (_lock)
         {
-            var bytes = 1 + key.Length + value.Length;
-            if (_bytes + bytes > BytesMax) Write();
-            if (bytes > BytesMax)
-            {
-                database.Put(key, value);
-                return;
-            }
-
             var family = database.Families.Of(key);
-            rocksdb_writebatch_put_cf(_batch, family, key, key.Length, value, value.Length);
-            _bytes += bytes;
+            if (key.Length + value.Length >= BytesMax)
+            {
+                Write();
+                database.Put(key, value);
+            }
+            else if (family == database.Families.Default)
+            {
+                if (_unsorted.IsFull) Write();
+                _unsorted.Add(key, value);
+            }
+            else
+            {
+                // The keys of the other family ascend already.
+                if (_bytes >= BytesMax) WriteBatch();
+                AddToBatch(family, key, value);
+            }
         }
     }
 
@@ -38,13 +45,27 @@ internal sealed class PutBatch(Database database) : IDisposable
     {
         lock (_lock)
         {
-            if (_bytes == 0) return;
-            rocksdb_write(database.Handle, RocksLibrary.Instance.WithoutWal, _batch, out var error);
-            StorageErrors.Check(error, "write to", database.Location);
-            rocksdb_writebatch_clear(_batch);
-            _bytes = 0;
+            if (!_unsorted.IsEmpty)
+                _unsorted.MoveTo((key, value) => AddToBatch(database.Families.Default, key, value));
+            WriteBatch();
         }
     }
 
     public void Dispose() => _batch.Dispose();
+
+    private void AddToBatch(nint family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        rocksdb_writebatch_put_cf(_batch, family, key, key.Length, value, value.Length);
+        _bytes += 1 + key.Length + value.Length;
+    }
+
+    private void WriteBatch()
+    {
+        if (_bytes == 0) return;
+
+        rocksdb_write(database.Handle, RocksLibrary.Instance.WithoutWal, _batch, out var error);
+        StorageErrors.Check(error, "write to", database.Location);
+        rocksdb_writebatch_clear(_batch);
+        _bytes = 0;
+    }
 }

@@ -198,6 +198,25 @@ public abstract class EngineContract
         Assert.True(value.AsSpan().SequenceEqual(view.Find(key)));
     }
 
+    // RocksDB's engine reorders the puts between two reads, and passes large ones on at once.
+    [Fact]
+    public void The_last_of_many_puts_without_a_read_stays_for_each_key()
+    {
+        using var engine = Start();
+        using var state = engine.Import(Of());
+        var random = new Random(1);
+        var expected = new SortedDictionary<string, string>(StringComparer.Ordinal);
+
+        for (var put = 0; put < 40_000; put++)
+        {
+            var key = $"{random.Next(3)}{new string('\0', random.Next(14))}{random.Next(20)}";
+            expected[key] = $"{put}".PadRight(put % 15_000 < 3 ? 70_000 : 0);
+            state.Put(Bytes(key), Bytes(expected[key]));
+        }
+
+        Assert.Equal(string.Join(' ', expected.Select(pair => $"{pair.Key}={pair.Value}")), Text(state));
+    }
+
     [Fact]
     public void A_flush_after_disposal_does_nothing()
     {
