@@ -31,6 +31,9 @@ internal sealed class RocksLibrary
     // sequence numbers. The delay is in seconds.
     private const string KeepMovedTables = "bottommost_file_compaction_delay=2000000000";
 
+    // Among ascending keys, the search for an older key ends at once. So a filter would only slow the puts.
+    private const string NoMemtableFilter = "memtable_prefix_bloom_size_ratio=0";
+
     private static readonly string[] Settings =
     [
         "create_if_missing=true",
@@ -97,7 +100,7 @@ internal sealed class RocksLibrary
         var changes = ChangesForTwoFamilies.Select(change => $"{change.Key}={change.Value}")
             .Append($"{OpenTables}={OpenTablesOfTwoFamilies}");
         FirstOfTwoFamilies = Parse(string.Join(';', changes), basis: Options);
-        SecondFamily = Parse(KeepMovedTables, basis: FirstOfTwoFamilies);
+        SecondFamily = Parse($"{KeepMovedTables};{NoMemtableFilter}", basis: FirstOfTwoFamilies);
         (UncachedReads, DirectReads) = (Parse(Uncached), Parse($"{Uncached};use_direct_reads=true"));
 
         rocksdb_writeoptions_disable_WAL(WithoutWal = rocksdb_writeoptions_create(), 1);
