@@ -234,6 +234,18 @@ public sealed class WrongClockTests
     }
 
     [Fact]
+    public void A_jump_between_the_oldest_full_backup_and_the_piece_with_its_end_is_not_restorable()
+    {
+        var sample = new SampleTarget();
+        sample.Full(5);
+        sample.Piece(3, 5, second: 14);
+        sample.Continues(5, 9, offset: 8);
+        sample.Continues(9, 12);
+
+        Assert.Throws<MomentInDoubtException>(() => sample.Catalogue.PlansFor(At(8)));
+    }
+
+    [Fact]
     public void A_restored_cluster_is_the_latest_although_its_clock_is_behind()
     {
         (_sample.History, _sample.Offset) = (Restored, -Month);

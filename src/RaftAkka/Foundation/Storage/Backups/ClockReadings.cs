@@ -54,12 +54,8 @@ internal static class ClockReadings
     ];
 
     // A full backup is dated when its snapshot is written. The log may have gone on by then, and the piece
-    // with the snapshot's last entry may be stored later. So the piece that would follow it decides.
-    private static bool IsInPlace(FullBackupName full, PieceName[] pieces)
-    {
-        var later = pieces.Where(piece => piece.Last == full.Last && piece.Time > full.Time).ToArray();
-        return later.Length > 0
-            ? !later.Any(piece => piece.HasEntries)
-            : !(pieces.FirstOrDefault(piece => piece.Last.Index > full.Last.Index)?.Time < full.Time);
-    }
+    // with the snapshot's last entry may be stored later.
+    private static bool IsInPlace(FullBackupName full, PieceName[] pieces) =>
+        !(pieces.FirstOrDefault(piece => piece.Last.Index > full.Last.Index)?.Time < full.Time)
+        && !pieces.Any(piece => piece.HasEntries && piece.Last == full.Last && piece.Time > full.Time);
 }
