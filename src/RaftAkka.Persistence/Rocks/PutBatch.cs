@@ -2,10 +2,14 @@ using static RaftAkka.Persistence.Rocks.RocksNative;
 
 namespace RaftAkka.Persistence.Rocks;
 
-/// <summary>Collects small puts, because each write of RocksDB costs as much as several keys.</summary>
+/// <summary>
+/// Collects small puts, because each write of RocksDB costs as much as several keys. Those of the default
+/// column family go through a <see cref="PutSorter"/> first.
+/// </summary>
 internal sealed class PutBatch(Database database) : IDisposable
 {
-    private const int BytesMax = 64 * 1024;
+    // A put or a batch of this size is worth a write of its own.
+    private const int LargeBytes = 64 * 1024;
 
     // A put uses the handle of its column family, so the batch keeps the database open.
     private readonly RocksHandle _batch =
@@ -13,7 +17,7 @@ internal sealed class PutBatch(Database database) : IDisposable
 
     // A flush writes the batch from another thread.
     private readonly Lock _lock = new();
-    private readonly UnsortedPuts _unsorted = new();
+    private readonly PutSorter _sorter = new();
     private int _bytes;
 
     public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
@@ -21,20 +25,20 @@ internal sealed class PutBatch(Database database) : IDisposable
         lock (_lock)
         {
             var family = database.Families.Of(key);
-            if (key.Length + value.Length >= BytesMax)
+            if (key.Length + value.Length >= LargeBytes)
             {
                 Write();
                 database.Put(key, value);
             }
             else if (family == database.Families.Default)
             {
-                if (_unsorted.IsFull) Write();
-                _unsorted.Add(key, value);
+                if (_sorter.IsFull) Write();
+                _sorter.Add(key, value);
             }
             else
             {
                 // The keys of the other family ascend already.
-                if (_bytes >= BytesMax) WriteBatch();
+                if (_bytes >= LargeBytes) WriteBatch();
                 AddToBatch(family, key, value);
             }
         }
@@ -45,8 +49,8 @@ internal sealed class PutBatch(Database database) : IDisposable
     {
         lock (_lock)
         {
-            if (!_unsorted.IsEmpty)
-                _unsorted.MoveTo((key, value) => AddToBatch(database.Families.Default, key, value));
+            if (!_sorter.IsEmpty)
+                _sorter.MoveTo((key, value) => AddToBatch(database.Families.Default, key, value));
             WriteBatch();
         }
     }

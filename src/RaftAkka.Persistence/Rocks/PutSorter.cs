@@ -9,12 +9,13 @@ namespace RaftAkka.Persistence.Rocks;
 /// the last one ended, so a neighbour saves the search, which costs more than all else. The puts of one key
 /// keep their order.
 /// </summary>
-internal sealed class UnsortedPuts
+internal sealed class PutSorter
 {
     // The next read waits until all of them are inserted, so they may only take a few milliseconds.
     private const int CountMax = 8192;
     private const int BytesMax = 256 * 1024;
 
+    // Enough for the kind of a key and its owner's number. With a put's place, it fits into one integer.
     private const int PrefixBytes = 12;
 
     private readonly ArrayBufferWriter<byte> _bytes = new();
@@ -28,6 +29,7 @@ internal sealed class UnsortedPuts
     public void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         Span<byte> rank = stackalloc byte[PrefixBytes + sizeof(int)];
+        rank.Clear();
         key[..Math.Min(key.Length, PrefixBytes)].CopyTo(rank);
         BinaryPrimitives.WriteInt32BigEndian(rank[PrefixBytes..], _puts.Count);
         _order.Add(BinaryPrimitives.ReadUInt128BigEndian(rank));
