@@ -8,7 +8,7 @@ using RaftAkka.Tool.Certificates;
 
 namespace RaftAkka.Cluster.Tests.Lifetime;
 
-/// <summary>Readiness when the certificate of a running server ends.</summary>
+/// <summary>Readiness when the certificate of a running server ends, or is replaced by a bad one.</summary>
 public sealed class ExpiredCertificateTests
 {
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
@@ -28,6 +28,39 @@ public sealed class ExpiredCertificateTests
         Assert.True(ofApplication.IsDegraded);
         Assert.False(ofServer.IsReady);
         Assert.Contains("n1.pem expired on ", Assert.Single(ofServer.Texts), StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData("another key"), InlineData("empty"), InlineData("missing"), InlineData("expired")]
+    public void A_renewal_that_cannot_work_degrades_a_server_until_it_is_mended(string mistake)
+    {
+        using var folder = new TempFolder();
+        var clock = new Calendar();
+        var certificates = Load(folder, clock);
+        var (file, sound) = (folder["n1.pem"], File.ReadAllText(folder["n1.pem"]));
+        var authority = CertificateMaker.Authority("company", clock.Now - (9 * Day), 100 * Day);
+        var old = CertificateMaker.Issue(authority, "n1", ["127.0.0.1"], clock.Now - (3 * Day), Day);
+
+        File.Delete(file);
+        if (mistake == "another key") File.WriteAllLines(file, [old.Certificate, authority.Key]);
+        if (mistake == "empty") File.WriteAllText(file, "");
+        if (mistake == "expired") File.WriteAllLines(file, [old.Certificate, old.Key]);
+
+        Assert.False(NextCheck().IsDegraded);   // The next file may follow at once.
+        for (var check = 0; check < 2; check++)
+        {
+            var report = NextCheck();
+            Assert.True(report is { IsDegraded: true, IsReady: true });
+            Assert.Contains(report.Texts, text => text.Contains("until a restart", StringComparison.Ordinal));
+        }
+
+        File.WriteAllText(file, sound);
+        Assert.False(NextCheck().IsDegraded);
+
+        ProblemReport NextCheck()
+        {
+            clock.MonotonicClock += TlsCredentialStore.CheckInterval;
+            return GroupHealth.ForClients(new(certificates.Problems), certificates);
+        }
     }
 
     private static SystemCertificates Load(TempFolder folder, Calendar clock)
@@ -50,7 +83,7 @@ public sealed class ExpiredCertificateTests
     {
         public DateTimeOffset Now { get; set; } = DateTimeOffset.UtcNow;
 
-        public TimeSpan MonotonicClock => TimeSpan.Zero;
+        public TimeSpan MonotonicClock { get; set; }
 
         public TimeSpan HighResMonotonicClock => TimeSpan.Zero;
     }

@@ -19,12 +19,14 @@ internal sealed class SystemCertificates(ITimeProvider clock)
     public string? Fault => _stores.Select(one => one.Store.Fault).FirstOrDefault(fault => fault is not null);
 
     /// <summary>
-    /// The fault, and each certificate that is not valid, or expires soon. Even a fault only degrades an
-    /// application: open connections still work, and the certificates of all servers often end together.
+    /// The fault, refused files, and each certificate that is not valid, or expires soon. Even a fault only
+    /// degrades an application: open connections still work, and the certificates of all servers often end
+    /// together.
     /// </summary>
     public IEnumerable<Problem> Problems => _stores
         .SelectMany(one => one.Store.Current.Review.ProblemsAt(clock.Now))
-        .Union(Fault is { } fault ? [ProblemCode.Certificate.Degraded(fault)] : []);
+        .Union(_stores.Select(one => one.Store.Refusal).Prepend(Fault).OfType<string>()
+            .Select(ProblemCode.Certificate.Degraded));
 
     /// <summary>The certificate that the system shows to servers; null without TLS.</summary>
     public X509Certificate2? Own => Current?.Own.TargetCertificate;

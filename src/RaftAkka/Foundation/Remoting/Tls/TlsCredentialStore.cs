@@ -22,7 +22,9 @@ internal sealed class TlsCredentialStore
     private TlsCredentials? _held;   // Newer, but worse than the current ones. Time may change that.
     private volatile CertificateUse _use = CertificateUse.Client;
     private TimeSpan _lastCheck;
+    private string? _defect;   // Why the present files hold no credentials.
     private string? _problem;   // The last one that was logged, until the files change.
+    private volatile string? _lastingProblem;
 
     /// <exception cref="TlsFileException">A file is invalid; the message names it.</exception>
     public TlsCredentialStore(TlsSettings settings, ILoggingAdapter log, ITimeProvider clock)
@@ -57,6 +59,21 @@ internal sealed class TlsCredentialStore
     /// <summary>Why new connections fail; null if the certificate works.</summary>
     public string? Fault => Current.Review.FaultAt(Now, _use);
 
+    /// <summary>
+    /// Why the present files are not in effect; null if they are. A renewal replaces one file after the
+    /// other, so only what two checks in a row have found counts.
+    /// </summary>
+    public string? Refusal
+    {
+        get
+        {
+            _ = Current;
+            return _lastingProblem is { } problem
+                ? $"{problem} The previous files stay in effect until a restart, which would use these."
+                : null;
+        }
+    }
+
     /// <summary>Says what the certificate and its successors must be good for. Default: a client.</summary>
     public void UseFor(CertificateUse use)
     {
@@ -89,13 +106,9 @@ internal sealed class TlsCredentialStore
         {
             // Compares the contents: the files are small, and a symbolic link that now points elsewhere keeps its time stamp.
             var files = TlsCredentials.ReadFiles(_settings);
-            if (!files.All(file => _files[file.Key].AsSpan().SequenceEqual(file.Value)))
-            {
-                (_files, _held, _problem) = (files, null, null);
-                _held = TlsCredentials.Read(_settings, files);
-            }
+            if (!files.All(file => _files[file.Key].AsSpan().SequenceEqual(file.Value))) Hold(files);
 
-            Report(_held?.Review.RegressionFrom(_current.Review, Now, _use));
+            Report(_defect ?? _held?.Review.RegressionFrom(_current.Review, Now, _use));
         }
         catch (TlsFileException e)
         {
@@ -113,8 +126,22 @@ internal sealed class TlsCredentialStore
         return true;
     }
 
+    private void Hold(Dictionary<string, byte[]> files)
+    {
+        (_files, _held, _defect, _problem) = (files, null, null, null);
+        try
+        {
+            _held = TlsCredentials.Read(_settings, files);
+        }
+        catch (TlsFileException e)
+        {
+            _defect = e.Message;
+        }
+    }
+
     private void Report(string? problem)
     {
+        _lastingProblem = problem == _problem ? problem : null;
         if (problem is not null && problem != _problem)
             _log.Warning(LogId.TlsFilesUnusable, "{0} The previous files stay in effect.", problem);
         _problem = problem;
