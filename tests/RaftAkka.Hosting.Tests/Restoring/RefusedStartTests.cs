@@ -49,6 +49,26 @@ public sealed class RefusedStartTests
         Assert.Contains("have later writes", cluster.Log(0));
     }
 
+    [Fact]
+    public async Task A_server_that_still_has_its_data_says_that_it_ignores_a_time()
+    {
+        const string Ignored = "continues with that, and restores nothing";
+        await using var cluster = new BackedUpCluster(1, listsMembers: true);
+        await cluster.FoundAsync();
+        cluster.Restore = BackupCatalogue.Text(await cluster.BackedUpAsync());
+        await cluster.Store().PutAsync("bad", "1");
+
+        await cluster.StopAsync(0);
+        await cluster.StartAsync(0);
+        await cluster.LogsAsync(0, Ignored);
+        Assert.NotNull(await cluster.Store().GetAsync("bad"));
+
+        await cluster.LoseAsync(0);
+        await cluster.StartAsync(0);
+        Assert.Null(await cluster.Store().GetAsync("bad"));
+        Assert.DoesNotContain(Ignored, cluster.Log(0));
+    }
+
     // A follower has such a directory while a restored leader sends it the log.
     [Fact]
     public async Task A_part_of_a_restored_state_founds_no_cluster()

@@ -92,6 +92,7 @@ internal sealed class Recovering(RoleContext context) : Role(context)
         Server.State.Restored = snapshots.Restored;
         if (Members.AddressProblem is { } problem) Server.Events.AddressesDiffer(problem);
 
+        Context.Starter.OnRecovered();
         Context.Applicant.Begin(opened.OldData);
         Context.VoteLease.Grant(Server.Now);
 

@@ -19,6 +19,11 @@ internal static class StartTexts
         + "lost their data, set backup.restore = latest beside backup.target, or stop one server, and run "
         + $"'{RestoreCommand.For(settings)}' for it. To begin an empty cluster, give it another target.";
 
+    public static string KeepsItsData(RaftNodeSettings settings) =>
+        $"backup.restore is {settings.BackupRestore}, but {settings.DataDirectory} has data, so the server "
+        + "continues with that, and restores nothing. To go back to that time, stop all servers, and move "
+        + "their data directories away. If the restore is done, set backup.restore = latest.";
+
     public static string AreForeign(string target, ClusterId source, RaftNodeSettings settings) =>
         $"{target} has the backups of cluster {source}, but this server is of cluster {settings.Cluster}, so "
         + "it restores nothing, and bootstraps no cluster. For a new cluster, set a backup.target of its "

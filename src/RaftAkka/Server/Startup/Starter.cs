@@ -73,6 +73,13 @@ internal sealed class Starter
         HasRestoreFailed = _attempts?.Failure is not null,
     };
 
+    /// <summary>Call once the server has read its data.</summary>
+    public void OnRecovered()
+    {
+        if (Log == OwnLog.OfCluster && RestoresToTime(_server.Settings))
+            _server.Events.Warn(LogId.RestoreIgnored, StartTexts.KeepsItsData(_server.Settings));
+    }
+
     /// <summary>Call regularly while the server looks for a cluster.</summary>
     /// <exception cref="InvalidOperationException">A server that nobody can reach cannot start.</exception>
     public void OnTick()
@@ -124,10 +131,12 @@ internal sealed class Starter
     {
         { BackupRestore: null } => RestoreSetting.Off,
         { Founder: FounderKind.RestoreOnly } => RestoreSetting.Required,
-        _ when RestoreTimes.TryParse(settings.BackupRestore, out var time) && time is not null =>
-            RestoreSetting.Required,
+        _ when RestoresToTime(settings) => RestoreSetting.Required,
         _ => RestoreSetting.IfBackedUp,
     };
+
+    private static bool RestoresToTime(RaftNodeSettings settings) =>
+        settings.BackupRestore is { } text && RestoreTimes.TryParse(text, out var time) && time is not null;
 
     private string? StepOf(StartFacts facts) => _server.Rules.Start(facts).Reason switch
     {
