@@ -230,7 +230,8 @@ internal sealed class Applicant
         // The bootstrap and the refusals have their own problems.
         if (Damage is null && (!Discovers || _wasRefused)) return null;
 
-        var step = decision.Reason == StartReason.KnowsCluster ? HealingTexts.WaitsForLeader
+        var waits = Damage is null ? HealingTexts.WaitsForLeader : HealingTexts.WaitsForLeaderWithDamage;
+        var step = decision.Reason == StartReason.KnowsCluster ? waits
             : !_members.Current.IsEmpty ? HealingTexts.Founds(_members.Current)
             : _server.Settings.Founder == FounderKind.Application ? HealingTexts.WaitsForAllServers
             : HealingTexts.WaitsForInit;

@@ -14,8 +14,10 @@ internal static class HealingTexts
         + "servers: the application then bootstraps it.";
 
     public const string WaitsForLeader =
-        "It waits for a leader of 0.3.0 or later, which needs a majority of sound voters. "
-        + "Its data is unchanged.";
+        "It waits for a leader, which must run 0.3.0 or later. An election needs a majority of voters with "
+        + "sound data. If that majority is lost for good, a survivor needs a forced recovery ('recover').";
+
+    public const string WaitsForLeaderWithDamage = $"{WaitsForLeader} Its data is unchanged.";
 
     public const string NeedsReplaceEmpty =
         "Its data directory is empty, but the cluster has a voter at its address. If the volume "
