@@ -28,4 +28,8 @@ until { put backups; put backups/ready -H x-amz-content-sha256:UNSIGNED-PAYLOAD 
 done
 
 # In its first 15 s, SeaweedFS makes only one volume, and further uploads can wait for the others.
-curl -sS --fail -o /dev/null --max-time 60 "http://127.0.0.1:$((port + 2))/vol/grow?collection=backups&count=1"
+# On a busy machine, it may refuse this request at first.
+until curl -sS --fail -o /dev/null --max-time 60 "http://127.0.0.1:$((port + 2))/vol/grow?collection=backups&count=1" 2>"$1/curl.log"; do
+  [ $SECONDS -lt $deadline ] || { tail "$1/curl.log" "$1/weed.log" >&2; exit 1; }
+  sleep 1
+done
