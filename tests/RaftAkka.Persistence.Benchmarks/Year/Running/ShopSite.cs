@@ -48,6 +48,9 @@ internal sealed class ShopSite : IAsyncDisposable
     /// <summary>Until then, a wrong clock has left times in the backups that a restore must refuse.</summary>
     public DateTime AmbiguousUntil { get; set; }
 
+    /// <summary>Whether a restore has followed the last removal of a server.</summary>
+    public bool HasForgottenRemovals { get; set; }
+
     public OrderBook Book { get; } = new();
 
     public ShopLoad Load { get; }

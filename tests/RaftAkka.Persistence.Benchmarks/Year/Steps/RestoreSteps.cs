@@ -40,6 +40,7 @@ internal static class RestoreSteps
         site.Set("PayWithin", $"{OrderBook.PayWithin}");
         site.Set(Restore, $"{moment:yyyy-MM-ddTHH:mm:ss.fff}Z");
         site.Health.Excuse(ProblemTexts.NoBackupYet);
+        site.HasForgottenRemovals = true;
         await site.StartAsync(site.Servers);
         site.Set(Restore, "latest");
     }
@@ -65,6 +66,7 @@ internal static class RestoreSteps
         }
 
         site.Health.Excuse(ProblemTexts.NoBackupYet);
+        site.HasForgottenRemovals = true;
         await site.StartAsync(site.Servers);
         await site.AwaitVotersAsync();
     }

@@ -28,7 +28,7 @@ internal static class UpkeepSteps
             order.IsErased = true;
         }
 
-        await TypeAsync(site.Tool("purge"));
+        await PurgeAsync(site);
     }
 
     private static async Task EraseCustomerAsync(ShopSite site, Random random)
@@ -51,7 +51,7 @@ internal static class UpkeepSteps
             throw new StepFailedException("The erase has failed.");
         site.Book.Erase(name);
 
-        await TypeAsync(site.Tool("purge"));
+        await PurgeAsync(site);
         if (await FilesWithAsync(site, name) is not "" and var files)
             throw new StepFailedException($"After the purge, these files still have {name}: {files}");
         Say($"no file of a server has {name} any more");
@@ -85,6 +85,7 @@ internal static class UpkeepSteps
         await site.RollAsync(site.Servers[..^1]);
 
         site.Health.Excuse(ProblemTexts.Removed);
+        site.HasForgottenRemovals = false;
         while (site.Servers.Count > first.Length)
         {
             var machine = site.Servers[random.Next(site.Servers.Count)];
@@ -97,6 +98,25 @@ internal static class UpkeepSteps
         }
 
         await site.RollAsync(site.Servers);
+    }
+
+    // A restored cluster cannot tell the view of a removed server from one that is only stopped. So its
+    // first purge may ask the operator, who types the command in the message for the machines that are gone.
+    private static async Task PurgeAsync(ShopSite site)
+    {
+        if (site.HasForgottenRemovals)
+        {
+            var gone = site.Machines.Except(site.Servers).ToArray();
+            var lines = (await RunAsync(site.Tool("purge"))).Errors.Split('\n');
+            foreach (var line in lines.Where(line => gone.Any(machine => Names(line, machine))))
+                await TypeAsync(site.Tool(line.Split('\'')[^2].Split(' ')[1..]));
+        }
+
+        await TypeAsync(site.Tool("purge"));
+
+        static bool Names(string line, ShopMachine machine) =>
+            line.Contains(machine.Disk, StringComparison.Ordinal)
+            && line.Contains("views forget", StringComparison.Ordinal);
     }
 
     // The last check has waited for the projection, which would miss events that are erased before.
