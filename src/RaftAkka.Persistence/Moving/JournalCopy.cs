@@ -30,6 +30,8 @@ internal interface IRawTarget
 internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget target, CancellationToken token)
 {
     private long _ids;
+    private long _events;
+    private long _snapshots;
 
     /// <summary>Gives a copy its own thread, because it blocks for a long time.</summary>
     public static Task<T> Start<T>(Func<T> copy) =>
@@ -39,15 +41,14 @@ internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget targ
     /// <exception cref="InvalidOperationException">The copy cannot be exact.</exception>
     public (long Events, long Ids, long Snapshots) Run()
     {
-        var (events, snapshots, outcome) = (0L, 0L, "Nothing was copied.");
+        var outcome = "Nothing was copied.";
         try
         {
-            foreach (var record in Missing(Foreign))
-                (events, snapshots) =
-                    (events + (record is RawEvent ? 1 : 0), snapshots + (record is RawSnapshot ? 1 : 0));
+            // This pass only checks. The source may still change before the next one.
+            _ = Missing(Foreign).LongCount();
 
             outcome = "The copy is unfinished, so no application can use what it has written.";
-            target.Write(Missing(Changed));
+            target.Write(Counted(Missing(Changed)));
             if (Missing(Changed).FirstOrDefault() is { } missing) throw Changed($"{missing}");
         }
         catch (Exception e) when (e is InvalidDataException or ArgumentException)
@@ -60,7 +61,7 @@ internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget targ
         }
 
         target.Commit();
-        return (events, _ids, snapshots);
+        return (_events, _ids, _snapshots);
     }
 
     private static InvalidDataException Foreign(string record) => new(
@@ -79,6 +80,16 @@ internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget targ
         RawLastOffset last => (last.Offset, default),
         _ => (0, new Guid(SHA256.HashData(record.ToJson()).AsSpan(0, 16))),
     };
+
+    private IEnumerable<RawRecord> Counted(IEnumerable<RawRecord> records)
+    {
+        foreach (var record in records)
+        {
+            if (record is RawEvent) _events++;
+            if (record is RawSnapshot) _snapshots++;
+            yield return record;
+        }
+    }
 
     // The target is read to its end before the first record is returned, so the caller may write to it.
     private IEnumerable<RawRecord> Missing(Func<string, Exception> differs)
