@@ -219,7 +219,7 @@ public sealed class WrongClockTests
         Assert.Equal(102, Restore(103));
     }
 
-    [Theory, InlineData(8), InlineData(20), InlineData(3600)]
+    [Theory, InlineData(8), InlineData(20), InlineData(3600), InlineData(Month)]
     public void A_jump_between_the_oldest_full_backup_and_the_oldest_piece_is_not_restorable(int offset)
     {
         var sample = new SampleTarget();
@@ -233,13 +233,13 @@ public sealed class WrongClockTests
         Assert.Throws<MomentInDoubtException>(() => sample.Catalogue.PlansFor(At(8)));
     }
 
-    [Fact]
-    public void A_jump_between_the_oldest_full_backup_and_the_piece_with_its_end_is_not_restorable()
+    [Theory, InlineData(8), InlineData(3600), InlineData(Month)]
+    public void A_jump_between_the_oldest_full_backup_and_the_piece_with_its_end_is_refused(int offset)
     {
         var sample = new SampleTarget();
         sample.Full(5);
-        sample.Piece(3, 5, second: 14);
-        sample.Continues(5, 9, offset: 8);
+        sample.Piece(3, 5, second: 6 + offset);
+        sample.Continues(5, 9, offset);
         sample.Continues(9, 12);
 
         Assert.Throws<MomentInDoubtException>(() => sample.Catalogue.PlansFor(At(8)));

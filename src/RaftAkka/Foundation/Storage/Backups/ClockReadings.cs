@@ -21,7 +21,13 @@ internal static class ClockReadings
         var pieces = InOrder(history.Objects.OfType<PieceName>().Where(piece => piece.Last.Index <= end));
         var fullBackups =
             history.FullBackups.Where(full => full.Last.Index <= end && IsInPlace(full, pieces));
-        return InOrder<BackupName>([.. pieces, .. fullBackups]);
+        var readings = InOrder<BackupName>([.. pieces, .. fullBackups]);
+
+        // The restorable times begin with the oldest full backup. If that is out of place, and the first
+        // piece is much later, a clock may have jumped in between. So that gap has to show.
+        var hidesGap = history.FullBackups is [var oldest, ..] && readings is [PieceName first, ..]
+            && oldest.Last.Index <= first.Last.Index && first.Time - oldest.Time > Tolerance;
+        return hidesGap ? [history.FullBackups[0], .. readings] : readings;
     }
 
     /// <summary>

@@ -15,7 +15,6 @@ internal sealed class ClockTimeline
     private static readonly TimeSpan HandoversMax = TimeSpan.FromSeconds(20);
 
     private readonly BackupName[] _readings;
-    private readonly FullBackupName? _oldestFull;
     private readonly List<IReadOnlyList<BackupName>> _stretches = [];
     private readonly List<ClockDoubt> _doubts = [];
     private readonly List<(DateTimeOffset From, DateTimeOffset Until)> _ambiguous = [];
@@ -24,10 +23,9 @@ internal sealed class ClockTimeline
     private int? _suspectedReturn;   // A reading that has undone a step, but may be of the fast clock again.
 
     /// <param name="histories">The histories of a group, each after those that it succeeds.</param>
-    public ClockTimeline(IReadOnlyList<BackupHistory> histories)
+    public ClockTimeline(IEnumerable<BackupHistory> histories)
     {
         _readings = [.. histories.SelectMany(Of)];
-        _oldestFull = histories.SelectMany(history => history.FullBackups).FirstOrDefault();
         for (var start = 0; start < _readings.Length;) start = ReadStretch(start);
         DoubtOutagesAsLongAsSteps();
         for (var i = 1; i < _readings.Length; i++)
@@ -129,11 +127,6 @@ internal sealed class ClockTimeline
         // A piece that has the time of its last entry is dated early by as long as that took to commit.
         var slack = TimeSpan.FromTicks(
             Math.Clamp(step.Ticks / 2, Tolerance.Ticks, ClockTrail.UploadMax.Ticks));
-
-        // The restorable times begin with the oldest full backup, which need not be a reading.
-        if (start == 0 && TimeAt(0) > TimeAt(back) && TimeAt(0) - _oldestFull?.Time >= step - slack)
-            return _oldestFull!.Time.AddMilliseconds(1);
-
         for (var i = start + 1; i < back; i++)
             if (TimeAt(i) > TimeAt(back) && GapBefore(i) >= step - slack)
                 return LastProvenBefore(i, start).AddMilliseconds(1);
