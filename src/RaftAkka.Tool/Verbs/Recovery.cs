@@ -54,7 +54,7 @@ internal sealed class Recovery(ToolConsole console, string program, bool isConfi
         RunAll(open.ConvertAll(
             group => new Step(group.Directory, () => LostQuorum.Run(group.Directory, group.Plan))));
         console.Error.WriteLine(
-            $"ok, {groups[0].Plan.Identity.Server} is now a cluster of its own: start it, and then other "
+            $"ok, {groups[0].Plan.Identity.Server} is now a cluster of its own: start it. Then start other "
             + "servers with empty directories. With raft.servers they join by themselves; otherwise add "
             + $"them with '{program} member add'");
     }

@@ -69,7 +69,7 @@ internal sealed class TlsCredentialStore
         {
             _ = Current;
             return _lastingProblem is { } problem
-                ? $"{problem} The previous files stay in effect until a restart, which would use these."
+                ? $"{problem} The previous files stay in effect, but only until a restart. Mend the new ones."
                 : null;
         }
     }
