@@ -54,9 +54,9 @@ internal sealed class Recovery(ToolConsole console, string program, bool isConfi
         RunAll(open.ConvertAll(
             group => new Step(group.Directory, () => LostQuorum.Run(group.Directory, group.Plan))));
         console.Error.WriteLine(
-            $"ok, {groups[0].Plan.Identity.Server} is now a cluster of its own: start it. Then start other "
-            + "servers with empty directories. With raft.servers they join by themselves; otherwise add "
-            + $"them with '{program} member add'");
+            $"ok, {groups[0].Plan.Identity.Server} is now a cluster of its own: start it, and add other "
+            + $"servers with '{program} member add'. Only with raft.servers and "
+            + "raft.healing.replace-empty = on, the old servers return by themselves once they are empty.");
     }
 
     /// <param name="directories">The directory of each group. At least one log must be doubtful.</param>
