@@ -48,6 +48,28 @@ public sealed class BackupStatus
     }
 
     [Fact]
+    public void A_history_that_a_deposed_leader_begins_late_is_taken_over_and_blames_no_clock()
+    {
+        var (deposed, end) = (Story.Leader, _cluster.Catalogue.Head!.LastPiece!);
+        var stored = LogPiece.Decode(end, _cluster.Target[end.Path]);
+        var history = end.History with { Number = 2, Term = end.Last.Term };
+        var late = new PieceName(end.Group, history, end.Last.Index, end.Last, end.Time);
+        var first = new LogPiece(late, stored.End, stored.Addresses, LogSlice.Empty);
+        deposed.Kill("during the upload");
+        Story.Puts("ann", "a", times: 30, pause: Story.Second);
+        var meanwhile = SimulatedClock.Epoch + _cluster.World.Loop.Now - (15 * Story.Second);
+
+        _cluster.Target[late.Path] = first.Encode();
+        deposed.Start();
+        Story.Puts("ann", "a", times: 15, pause: Story.Second);
+
+        Assert.Empty(_cluster.IsBackedUp().LeadersProblems);
+        Assert.Empty(_cluster.Catalogue.Clocks.Doubts);
+        _cluster.Checks.RestoreMoment(meanwhile);
+        Story.EndsWell();
+    }
+
+    [Fact]
     public void A_leaders_clock_that_goes_back_shows_with_its_next_piece_and_after_it_is_set_right()
     {
         var host = Story.Leader.Host!;

@@ -115,7 +115,11 @@ internal sealed class BackupChecks
 
     public void RestoreRandomMoment(Dice dice)
     {
-        if (HadWrongClock && !Catalogue.Ranges.Any()) return;
+        if (!Catalogue.Ranges.Any())
+        {
+            Require(HadWrongClock, CatchesUp);
+            return;
+        }
 
         var range = dice.Pick([.. Catalogue.Ranges]);
         RestoreMoment(range.From + ((range.Until - range.From) * (dice.Below(1001) / 1000.0)));

@@ -255,6 +255,53 @@ public sealed class WrongClockTests
         Assert.Equal(full, _sample.Catalogue.PlansForLatest()[0].Full);
     }
 
+    [Fact]
+    public void A_history_that_a_deposed_leader_begins_late_puts_no_clock_in_doubt()
+    {
+        var late = First with { Number = 2, Term = new Term(_sample.Term) };
+        _sample.Leads(100, 160);
+        _sample.History = late;
+        _sample.Piece(100, 100);
+
+        Assert.Equal(At(160), Assert.Single(_sample.Catalogue.Ranges).Until);
+
+        // The present leader moves there, and stores the log since then again, in parts.
+        _sample.Piece(100, 130);
+        _sample.Piece(130, 160);
+        _sample.Continues(160, 200);
+        _sample.Full(162);
+
+        Assert.Empty(_sample.Catalogue.Clocks.Doubts);
+        AllListedMomentsAreExact();
+        Assert.Equal((130, 199), (Restore(130), Restore(199)));
+    }
+
+    [Fact]
+    public void A_fast_clock_still_shows_when_a_right_one_continues_such_a_history()
+    {
+        var late = First with { Number = 2, Term = new Term(_sample.Term) };
+        _sample.Leads(100, 130, offset: 60);
+        (_sample.History, _sample.Offset) = (late, 0);
+        _sample.Piece(100, 100);
+        _sample.Term++;
+        _sample.Piece(100, 135);
+
+        Assert.Throws<MomentInDoubtException>(() => Restore(170));
+    }
+
+    [Theory, InlineData(0), InlineData(5)]
+    public void A_step_back_shows_after_a_forced_recovery_with_a_shorter_log(int rightPieces)
+    {
+        _sample.Leads(100, 200);
+        var recovered = new SampleTarget { History = First with { Number = 2 } };
+        recovered.Continues(110, 110 + rightPieces, offset: 200);
+        recovered.Continues(110 + rightPieces, 140, offset: rightPieces == 0 ? 50 : 150);
+        recovered.Full(120);
+        foreach (var name in recovered.Target.Names) _sample.Target[name] = recovered.Target[name];
+
+        Assert.Single(_sample.Catalogue.Clocks.Doubts);
+    }
+
     private void MergeAndPrune(params (int After, int Last)[] merged)
     {
         foreach (var (after, last) in merged)

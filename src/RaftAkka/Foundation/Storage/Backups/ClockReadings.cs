@@ -14,20 +14,12 @@ internal static class ClockReadings
 
     private static readonly TimeSpan DoubtMax = TimeSpan.FromHours(1);
 
-    /// <summary>The readings of one history, up to a contradiction.</summary>
-    public static IEnumerable<BackupName> Of(BackupHistory history)
+    /// <summary>The readings of a group's histories, each after those that it succeeds.</summary>
+    public static BackupName[] Of(IEnumerable<BackupHistory> histories)
     {
-        var end = history.LastPiece?.Last.Index;
-        var pieces = InOrder(history.Objects.OfType<PieceName>().Where(piece => piece.Last.Index <= end));
-        var fullBackups =
-            history.FullBackups.Where(full => full.Last.Index <= end && IsInPlace(full, pieces));
-        var readings = InOrder<BackupName>([.. pieces, .. fullBackups]);
-
-        // The restorable times begin with the oldest full backup. If that is out of place, and the first
-        // piece is much later, a clock may have jumped in between. So that gap has to show.
-        var hidesGap = history.FullBackups is [var oldest, ..] && readings is [PieceName first, ..]
-            && oldest.Last.Index <= first.Last.Index && first.Time - oldest.Time > Tolerance;
-        return hidesGap ? [history.FullBackups[0], .. readings] : readings;
+        List<BackupName> readings = [];
+        foreach (var history in histories) readings.AddRange(Of(history, readings.LastOrDefault()));
+        return [.. readings];
     }
 
     /// <summary>
@@ -51,6 +43,31 @@ internal static class ClockReadings
     /// </summary>
     public static BackupName? FirstAfterDoubtedWrites(IReadOnlyList<BackupName> readings) =>
         readings.FirstOrDefault(name => name is FullBackupName || name.Time > readings[0].Time);
+
+    // The readings of one history, up to a contradiction. They follow the previous reading, if there is one.
+    private static BackupName[] Of(BackupHistory history, BackupName? previous)
+    {
+        var end = history.LastPiece?.Last.Index;
+        var pieces = InOrder(history.Objects.OfType<PieceName>().Where(piece => piece.Last.Index <= end))
+            .SkipWhile(piece => previous is not null && Repeats(history, piece, previous)).ToArray();
+        var fullBackups =
+            history.FullBackups.Where(full => full.Last.Index <= end && IsInPlace(full, pieces));
+        var readings = InOrder<BackupName>([.. pieces, .. fullBackups]);
+
+        // The restorable times begin with the oldest full backup. If that is out of place, and the first
+        // piece is much later, a clock may have jumped in between. So that gap has to show.
+        var hidesGap = history.FullBackups is [var oldest, ..] && readings is [PieceName first, ..]
+            && oldest.Last.Index <= first.Last.Index && first.Time - oldest.Time > Tolerance;
+        return hidesGap ? [history.FullBackups[0], .. readings] : readings;
+    }
+
+    // A deposed leader may store the first piece of a new history long after its successor has continued the
+    // previous one. The new history then repeats a part of the log, with that part's times. A forced recovery
+    // looks alike, so the readings count again from the first full backup on, where restores can begin.
+    private static bool Repeats(BackupHistory history, PieceName piece, BackupName previous) =>
+        history.Id.Founding == previous.History.Founding && piece.Time < previous.Time
+        && piece.Last.Index <= previous.Last.Index && piece.Last.Term <= previous.Last.Term
+        && history.FullBackups.All(full => piece.Last.Index < full.Last.Index);
 
     // The readings of an idle log have one index, and follow the piece that has brought its entry.
     private static T[] InOrder<T>(IEnumerable<T> names) where T : BackupName =>

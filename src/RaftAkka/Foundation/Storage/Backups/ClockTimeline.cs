@@ -25,7 +25,7 @@ internal sealed class ClockTimeline
     /// <param name="histories">The histories of a group, each after those that it succeeds.</param>
     public ClockTimeline(IEnumerable<BackupHistory> histories)
     {
-        _readings = [.. histories.SelectMany(Of)];
+        _readings = ClockReadings.Of(histories);
         for (var start = 0; start < _readings.Length;) start = ReadStretch(start);
         DoubtOutagesAsLongAsSteps();
         for (var i = 1; i < _readings.Length; i++)
