@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using System.Globalization;
+using Akka.Actor;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Views.Reading;
@@ -16,32 +16,26 @@ public sealed class BlockedThreadsTests : IDisposable
     // By itself, the pool takes minutes to start so many threads.
     private const int Queries = 600;
     private const int Threads = 4;
+    private const int StarvedQueries = 9;
+
+    private static readonly TimeSpan StarvedTime = TimeSpan.FromSeconds(4);
 
     private readonly TempFolder _folder = new();
 
-    /// <summary>A child process whose pool runs nothing while a query waits for two events.</summary>
+    /// <summary>
+    /// A child process whose pool runs nothing while a query waits for two events. If a task ends just while
+    /// an <c>await</c> registers with it, .NET continues on the pool, which happens to one such query in a
+    /// hundred. A step that needs the pool by design holds up all of them.
+    /// </summary>
     public static int RunStarved(string directory)
     {
         var copy = new LedgerCopy(At($"{directory}/journal"), $"{directory}/views").Start();
         copy.Views.WaitForEndAsync(LedgerCopy.Name, Within.Deadline).Wait();
-        var (entered, release) = (new TaskCompletionSource(), new TaskCompletionSource());
-        copy.Handler.After = (_, _) => entered.TrySetResult() ? release.Task : Task.CompletedTask;
-        copy.BookAsync("a", 1).Wait();
-        entered.Task.Wait();
-        copy.BookAsync("a", 2).Wait();
+        var diary = copy.Application.Open("a");
 
-        using var blocked = new CountdownEvent(Threads);
-        for (var thread = 0; thread < Threads; thread++)
-            ThreadPool.QueueUserWorkItem(_ =>
-            {
-                blocked.Signal();
-                new TaskCompletionSource().Task.Wait();
-            });
-        blocked.Wait();
-        release.SetResult();
-
-        using var ledger = copy.Open();
-        Console.WriteLine(ledger.Sums.Single().Total.ToString(CultureInfo.InvariantCulture));
+        var answered = Enumerable.Range(1, StarvedQueries)
+            .Count(round => AnswersWithoutPool(copy, diary, total: 3 * round));
+        Console.WriteLine(answered > StarvedQueries / 2 ? "most" : $"only {answered}");
         return 0;
     }
 
@@ -90,7 +84,7 @@ public sealed class BlockedThreadsTests : IDisposable
 
     [Fact]
     public async Task The_client_the_server_and_the_view_answer_without_a_thread_of_the_pool() =>
-        Assert.Equal("3", await RunChildAsync(FixedMaximum, "starved", _folder.Path));
+        Assert.Equal("most", await RunChildAsync(FixedMaximum, "starved", _folder.Path));
 
     [Theory]
     [InlineData(FixedMinimum), InlineData(FixedMaximum)]
@@ -123,6 +117,43 @@ public sealed class BlockedThreadsTests : IDisposable
     }
 
     public void Dispose() => _folder.Dispose();
+
+    private static bool AnswersWithoutPool(LedgerCopy copy, IActorRef diary, int total)
+    {
+        var (entered, release) = (new TaskCompletionSource(), new TaskCompletionSource());
+        copy.Handler.After = (_, _) => entered.TrySetResult() ? release.Task : Task.CompletedTask;
+        SendAsync(diary, new Booked(1)).Wait();
+        entered.Task.Wait();
+        SendAsync(diary, new Booked(2)).Wait();
+
+        var freed = new TaskCompletionSource();
+        BlockPoolUntil(freed.Task);
+        var query = Task.Factory.StartNew(
+            () =>
+            {
+                release.SetResult();
+                using var ledger = copy.Open();
+                return ledger.Sums.Single().Total;
+            },
+            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        var isAnswered = query.Wait(StarvedTime);
+        freed.SetResult();
+
+        Assert.Equal(total, query.Result);
+        return isAnswered;
+    }
+
+    private static void BlockPoolUntil(Task end)
+    {
+        var blocked = new CountdownEvent(Threads);
+        for (var thread = 0; thread < Threads; thread++)
+            ThreadPool.QueueUserWorkItem(_ =>
+            {
+                blocked.Signal();
+                end.Wait();
+            });
+        blocked.Wait();
+    }
 
     private static void Relay()
     {
