@@ -24,7 +24,7 @@ internal sealed class ClockCheck(ServerId own, Func<StatusCall, CancellationToke
             var status = await ask(call, stop).ConfigureAwait(false);
             return
                 from server in status.Servers
-                where server.ClockNote is not null && (server.Server == own || status.Leader == own)
+                where server.ClockNote is not null && (IsOwn(server.Server) || IsOwn(status.Leader))
                 select Clock.Degraded($"The server {server.Server}: {server.ClockNote}");
         }
         catch (Exception e) when (e is RaftClientException or OperationCanceledException)
@@ -32,6 +32,9 @@ internal sealed class ClockCheck(ServerId own, Func<StatusCall, CancellationToke
             return [];   // The checks of the servers name an outage.
         }
     }
+
+    // After a repair, the server has a later generation of the id in its settings.
+    private bool IsOwn(ServerId? server) => server is { } id && Generations.AreOfOneServer(id, own);
 
     private static bool HaveAllRunningAnswered(ClusterStatus status) =>
         status.Servers.All(server => server.IsReachable || server.DialFailure is not null);

@@ -23,6 +23,15 @@ public sealed class ClockCheckTests
         Assert.Equal("The server bea: Its clock is ahead.", problem.Text);
     }
 
+    [Theory, InlineData("ann"), InlineData("bea")]
+    public async Task That_also_holds_for_servers_that_have_been_replaced(string node)
+    {
+        var status = new ClusterStatus(new ServerId("ann.gen2"), new Term(1), HasQuorum: true,
+            [Server("ann.gen2"), Server("bea.gen3") with { ClockNote = "Its clock is ahead." }]);
+
+        Assert.Single(await ProblemsOfAsync(node, Task.FromResult(status)));
+    }
+
     [Fact]
     public async Task A_follower_that_agrees_with_the_leader_stays_healthy() =>
         Assert.Empty(await ProblemsOfAsync("cleo", Task.FromResult(BeaIsAhead)));
