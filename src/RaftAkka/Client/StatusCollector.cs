@@ -225,8 +225,8 @@ internal sealed class StatusCollector(
             serving is null ? null : _clocks.NoteOn(member.Server, serving.View.Leader ?? serving.Server);
         var note = serving is null ? null : (report.IsReachable, _answers.Follows(member.Server, serving)) switch
         {
-            (true, false) => $"It runs, but does not hear the leader {serving.View.Leader}. If this lasts, check the "
-                + "network between them.",
+            (true, false) => $"It runs, but does not hear the leader {serving.View.Leader}. If this "
+                + "lasts, read its log, and check the network between them.",
             (false, true) => $"{serving.Server} hears it, so it runs. Check the network between here and it.",
             (true, true) => NoteOnLinks(member.Server) ?? clock,
             _ => null,
