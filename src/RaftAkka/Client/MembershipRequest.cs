@@ -131,6 +131,9 @@ internal sealed class MembershipRequest(
                 _mayBeUnderWay = true;   // The server does not lead; or it has lost leadership after it accepted the change.
                 TryLeaderOf(refused.View);
                 break;
+
+            // A silent voter may be restarting. The last try needs time for its answer.
+            case MembershipRefusal.NoQuorumLeft when TimeLeft > settings.ServerTimeout:
             case MembershipRefusal.NoOwnTermCommit:
             case MembershipRefusal.ChangeUnderWay when _mayBeUnderWay:
                 TryLeaderOf(refused.View);

@@ -22,6 +22,8 @@ internal abstract class RequestActor(Task outcome, TimeSpan timeout, IServers se
 
     protected static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
+    protected TimeSpan TimeLeft => _deadline - Now;
+
     /// <summary>The timeout for a message, such as "2.5 s".</summary>
     protected string Seconds =>
         string.Create(CultureInfo.InvariantCulture, $"{timeout.TotalSeconds:0.###} s");
@@ -83,7 +85,7 @@ internal abstract class RequestActor(Task outcome, TimeSpan timeout, IServers se
     }
 
     private void AwaitDeadline() =>
-        _deadlineTimer = Context.System.Scheduler.TellAfter(_deadline - Now, Self, ReceiveTimeout.Instance);
+        _deadlineTimer = Context.System.Scheduler.TellAfter(TimeLeft, Self, ReceiveTimeout.Instance);
 
     private sealed record Retry(Action Action) : INoSerializationVerificationNeeded;
 }

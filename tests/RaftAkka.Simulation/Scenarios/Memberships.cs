@@ -142,6 +142,75 @@ public sealed class Memberships
         story.EndsWell();
     }
 
+    [Theory, InlineData(false, false), InlineData(true, false), InlineData(false, true)]
+    public void Beside_a_lost_server_only_that_one_can_be_removed(bool removesLeader, bool returnsEmpty)
+    {
+        var story = Serving(3);
+        var (leader, running, lost) = (story.Leader, story.Followers[0], story.Followers[1]);
+        lost.Kill("with its disks");
+        lost.Disk.Wipe();
+        lost.SnapshotDisk.Wipe();
+        story.World.Protocol.OnWiped(lost.Id);
+        if (returnsEmpty) lost.Start();
+        story.RunFor(3 * Story.Second);
+
+        var wrong = new MemberChange.Remove(removesLeader ? leader.Id : running.Id);
+        var refused = Assert.IsType<MembersNotChanged>(AnswerTo(story, wrong));
+
+        Assert.Equal(MembershipRefusal.NoQuorumLeft, refused.Reason);
+        Assert.Contains($"nothing: {lost.Id}.", refused.Facts, StringComparison.Ordinal);
+        story.Puts("ann", "k");
+        Assert.IsType<MembersChanged>(AnswerTo(story, new MemberChange.Remove(lost.Id)));
+        lost.TakeAway();
+        story.EndsWell();
+    }
+
+    [Fact]
+    public void A_replica_that_is_down_does_not_become_the_voter_that_a_majority_needs()
+    {
+        var story = Serving(3);
+        story.Followers[0].Kill("so that a fourth voter is needed");
+        var replica = story.World.AddServer();
+        replica.Start();
+        AnswerTo(story, new MemberChange.Add(new(replica.Id, replica.Addresses[0], MemberRole.Replica)));
+        story.RunFor(Story.Second);
+        replica.Kill("before its promotion");
+        story.RunFor(3 * Story.Second);
+
+        var answer = AnswerTo(story, new MemberChange.SetRole(replica.Id, MemberRole.Voter));
+
+        Assert.Equal(MembershipRefusal.NoQuorumLeft, Assert.IsType<MembersNotChanged>(answer).Reason);
+        story.EndsWell();
+    }
+
+    [Fact]
+    public void A_new_leader_does_not_count_on_its_dead_predecessor()
+    {
+        var story = Serving(3);
+        var dead = story.Leader;
+        dead.Kill("just before the change");
+        var other = story.Followers.Single(server => server != dead);
+
+        MembershipRefusal? reason;
+        do
+        {
+            var answer = AnswerTo(story, new MemberChange.Remove(other.Id));
+            reason = Assert.IsType<MembersNotChanged>(answer).Reason;
+        }
+        while (reason == MembershipRefusal.NoOwnTermCommit);
+
+        Assert.Equal(MembershipRefusal.NoQuorumLeft, reason);
+        story.EndsWell();
+    }
+
+    private static object AnswerTo(Story story, MemberChange change)
+    {
+        object? answer = null;
+        story.Leader.Ask(Asks(change), given => answer = given);
+        story.RunUntil(() => answer is not null, "the leader answers");
+        return answer!;
+    }
+
     private static Story Serving(int servers)
     {
         var story = Story.WithServers(servers);

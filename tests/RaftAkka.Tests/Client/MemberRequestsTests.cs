@@ -89,6 +89,22 @@ public sealed class MemberRequestsTests : ClientTest
     }
 
     [Fact]
+    public void A_change_that_would_cost_the_quorum_waits_for_a_voter_and_is_refused_before_the_timeout()
+    {
+        var call = Ask(new MembersCall(Leaves, Seconds(10)));
+        var tries = 0;
+        for (; tries < 1000 && !call.Outcome.IsCompleted; tries++)
+        {
+            Says(N1, Refusal(MembershipRefusal.NoQuorumLeft));
+            PassUntil(() => N1.Sessions.HasMessages || call.Outcome.IsCompleted);
+        }
+
+        var failed = Assert.IsType<MembersNotChangedException>(call.Outcome.Exception!.InnerException);
+        Assert.Equal(MembershipRefusal.NoQuorumLeft, failed.Reason);
+        Assert.True(tries > 1);
+    }
+
+    [Fact]
     public void A_change_in_progress_is_a_refusal_only_if_it_cannot_be_ones_own()
     {
         var first = Ask(new MembersCall(Leaves, Seconds(10)));

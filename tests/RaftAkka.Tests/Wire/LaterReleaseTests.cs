@@ -56,6 +56,18 @@ public sealed class LaterReleaseTests : StillTestKit
         MembershipRefusal.Unknown, Read(new MembersNotChanged(1, (MembershipRefusal)99, "", ClusterView.Empty)).Reason);
 
     [Fact]
+    public void Earlier_clients_repeat_a_change_that_would_cost_the_quorum_as_after_an_election()
+    {
+        var refused = new MembersNotChanged(1, MembershipRefusal.NoQuorumLeft, "", ClusterView.Empty);
+        var withoutLastField = _serializer.ToBinary(refused)[..^2];
+
+        var earlier = _serializer.FromBinary(withoutLastField, Manifests.MembersNotChanged);
+
+        Assert.Equal(MembershipRefusal.NoOwnTermCommit, Assert.IsType<MembersNotChanged>(earlier).Reason);
+        Assert.Equal(MembershipRefusal.NoQuorumLeft, Read(refused).Reason);
+    }
+
+    [Fact]
     public void An_unknown_role_in_a_membership_change_is_refused()
     {
         var asks = new ChangeMembership(new("c"), new("g"), 1, [new MemberChange.SetRole(new("n1"), MemberRole.Unknown)]);

@@ -24,6 +24,11 @@ internal sealed class FailureTolerance(
     /// <summary>Whether another voter could lead, and send this server its state.</summary>
     public bool HasSuccessor => members.OtherVoters.Any(voter => FitnessOf(voter) == Fitness.Full);
 
+    /// <summary>Whether a member can store a new entry, if need be after it has caught up.</summary>
+    public bool CanStore(ServerId id) => id == server.Id || FitnessOf(id) != Fitness.StoresNothing
+        || (followers.TryFind(id, out var follower) && follower is { Report: null, HasAnswered: true }
+            && !IsSilent(follower));
+
     /// <summary>Call with each heartbeat.</summary>
     public void Beat()
     {
@@ -31,15 +36,16 @@ internal sealed class FailureTolerance(
         LastFailures = Failures ?? 0;
     }
 
+    private bool IsSilent(PeerProgress follower) =>
+        server.Now - follower.LastHeard >= server.Settings.ElectionTimeoutMax + server.Pace.Allowance;
+
     private Fitness FitnessOf(ServerId id)
     {
         if (id == server.Id) return own();
         if (!followers.TryFind(id, out var follower) || follower.Report is not { } report)
             return Fitness.StoresNothing;
 
-        var isSilent =
-            server.Now - follower.LastHeard >= server.Settings.ElectionTimeoutMax + server.Pace.Allowance;
-        if (isSilent || report.Fitness == Fitness.StoresNothing || report.Room == DiskRoom.Full
+        if (IsSilent(follower) || report.Fitness == Fitness.StoresNothing || report.Room == DiskRoom.Full
             || follower.Doubt is not null || members.Current.Find(id)?.Disk == DiskId.RolledBack
             || Lags.IsStuck(follower))
             return Fitness.StoresNothing;

@@ -20,6 +20,9 @@ internal sealed class FollowerContact(TimeSpan now)
 
     public TimeSpan LastHeard { get; private set; } = now;
 
+    /// <summary>Until then, <see cref="LastHeard"/> gives the follower the benefit of the doubt.</summary>
+    public bool HasAnswered { get; private set; }
+
     public TimeSpan LastSent { get; private set; } = now - TimeSpan.FromDays(1);
 
     /// <summary>
@@ -34,7 +37,7 @@ internal sealed class FollowerContact(TimeSpan now)
         if (entries.RecordBytes > LargeBytes) _large ??= (entries.Last.Index, now);
     }
 
-    public void OnAnswer(TimeSpan now) => LastHeard = _lastAnswer = now;
+    public void OnAnswer(TimeSpan now) => (LastHeard, _lastAnswer, HasAnswered) = (now, now, true);
 
     /// <summary>Call after <see cref="OnAnswer"/> if the answer acknowledges entries.</summary>
     public void OnAcknowledged(LogIndex matched)

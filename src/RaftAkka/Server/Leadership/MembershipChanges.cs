@@ -14,7 +14,8 @@ namespace RaftAkka.Server.Leadership;
 /// it commits completes the change. Learners are promoted when they have caught up.
 /// </summary>
 internal sealed class MembershipChanges(
-    ServerContext server, Members members, Replicator replicator, Followers followers)
+    ServerContext server, Members members, Replicator replicator, Followers followers,
+    FailureTolerance tolerance)
 {
     private (IActorRef From, long Id)? _request;   // The request that is in progress.
 
@@ -36,6 +37,10 @@ internal sealed class MembershipChanges(
                     change.Id, MembershipRefusal.NoVoterLeft,
                     "only voters whose state is lost or has diverged would remain; repair them first",
                     server.View.Current));
+                break;
+            case MembershipDecision.Accepted accepted when LossOfQuorum(accepted.Next) is { } facts:
+                from.Tell(new MembersNotChanged(
+                    change.Id, MembershipRefusal.NoQuorumLeft, facts, server.View.Current));
                 break;
             case MembershipDecision.Accepted accepted:
                 Append(accepted.Next);
@@ -121,6 +126,19 @@ internal sealed class MembershipChanges(
             : change is MemberChange.Add add ? new MemberChange.Add(add.Member with { Id = id })
             : change with { Id = id };
     })];
+
+    // A configuration counts once it is appended. So nothing would commit any more, not even a change that
+    // undoes this one. A member that gets another address may answer there.
+    private string? LossOfQuorum(Configuration next)
+    {
+        var missing = next.Members.Where(member => member.IsVoter && !tolerance.CanStore(member.Id)
+            && member.Address == members.Current.Find(member.Id)?.Address).Select(one => one.Id).ToList();
+        if (!next.IsJoint || next.LeaveJoint().HasMajority(id => !missing.Contains(id))) return null;
+
+        return "the cluster would lose its quorum, because these voters do not answer the leader, or store "
+            + $"nothing: {string.Join(", ", missing)}. First start or repair them, or remove those that are "
+            + "gone for good";
+    }
 
     private bool IsOutvoted(ServerId id) => id == server.Id
         ? server.MachineHealth.Divergence is not null

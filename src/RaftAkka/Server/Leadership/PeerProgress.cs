@@ -70,6 +70,8 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
     /// <summary>The time of the follower's last sign of life in this term.</summary>
     public TimeSpan LastHeard => _contact.LastHeard;
 
+    public bool HasAnswered => _contact.HasAnswered;
+
     /// <summary>The time of the last message to the follower; long ago if there was none.</summary>
     public TimeSpan LastSent => _contact.LastSent;
 

@@ -46,11 +46,11 @@ internal sealed class Leader : Role
         var sessions = new SessionExpiry(server, context.Applier, _proposals);
         var memoryLimit = new MemoryLimit(server, members, _followers, context.Applier, _proposals);
         _reads = new LeaderReads(server, members, context.Reads, lease, rounds, _followers, _replicator);
-        _changes = new MembershipChanges(server, members, _replicator, _followers);
+        Tolerance = new FailureTolerance(server, members, _followers, () => context.Fitness);
+        _changes = new MembershipChanges(server, members, _replicator, _followers, Tolerance);
         _transfer = new LeadershipTransfer(server, members, _followers, lease);
         _transferPolicy = new TransferPolicy(server, members, _followers, context.Disk, context.Applier, _transfer);
         var rollbacks = new RollbackDetection(server, members, rounds, _reads, _installs, _replicator, _changes);
-        Tolerance = new FailureTolerance(server, members, _followers, () => context.Fitness);
         var comparisons = new ReplicaComparisons(server, members, _followers, context.Replica, _installs);
         RepairStream Stream(PeerProgress to) =>
             new(server, context.Applier, context.Snapshots, _proposals, to, _installs.OfferTo(to));

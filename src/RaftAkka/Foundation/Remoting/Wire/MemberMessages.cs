@@ -37,17 +37,22 @@ internal static class MemberMessages
         Fields.Number(manifest, "the id", proto.Id), Fields.Server(manifest, "the leader", proto.Leader),
         Fields.Index(manifest, "the index", proto.Index), Members(manifest, proto.Members));
 
+    // Clients before 0.5.0 give up on a reason that they do not know. While a voter restarts, they have to
+    // ask again, as they do after an election.
     public static IMessage ToProto(MembersNotChanged message) => new Proto.MembersNotChanged
     {
         Id = message.Id,
-        Reason = message.Reason is { } reason ? (int)reason : 0,
+        Reason = message.Reason is MembershipRefusal.NoQuorumLeft
+            ? (int)MembershipRefusal.NoOwnTermCommit
+            : (int?)message.Reason ?? 0,
+        ExactReason = message.Reason is MembershipRefusal.NoQuorumLeft ? (int)message.Reason : 0,
         Facts = Fields.CutText(message.Facts),
         View = Views.ToProto(message.View),
     };
 
     public static MembersNotChanged FromProto(string manifest, Proto.MembersNotChanged proto) => new(
         Fields.Number(manifest, "the id", proto.Id),
-        proto.Reason == 0 ? null : Fields.Known((MembershipRefusal)proto.Reason, MembershipRefusal.Unknown),
+        RefusalOf(proto.ExactReason) ?? RefusalOf(proto.Reason),
         Fields.Text(manifest, "the facts", proto.Facts), Views.FromProto(manifest, proto.View));
 
     public static IMessage ToProto(AskMembers message) => new Proto.AskMembers
@@ -182,4 +187,7 @@ internal static class MemberMessages
     {
         if (count > most) throw new WireFormatException(manifest, $"it has {count} {what}, and takes {most} at most");
     }
+
+    private static MembershipRefusal? RefusalOf(int reason) =>
+        reason == 0 ? null : Fields.Known((MembershipRefusal)reason, MembershipRefusal.Unknown);
 }
