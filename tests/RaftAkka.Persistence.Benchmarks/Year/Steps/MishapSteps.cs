@@ -8,6 +8,9 @@ namespace RaftAkka.Persistence.Benchmarks.Year.Steps;
 /// <summary>Failures that may fail requests, but lose no acknowledged one.</summary>
 internal static class MishapSteps
 {
+    // Once one server refuses orders, they no longer fill the other disks. With this much, each refuses.
+    private const int LastFreeBytes = 1_100_000;
+
     private static readonly TimeSpan ClockError = TimeSpan.FromMinutes(1);
 
     // The reserve grows with the state. Below 1 MiB, a single server no longer holds up the others.
@@ -44,6 +47,7 @@ internal static class MishapSteps
 
     private static async Task KillAllAsync(ShopSite site, Random random)
     {
+        site.Health.Excuse(ProblemTexts.ProjectionStarts);
         await Task.WhenAll(site.Servers.Select(server => server.KillAsync()));
         await site.StartAsync(site.Servers);
     }
@@ -68,6 +72,11 @@ internal static class MishapSteps
         await UntilAsync("the journal refuses orders as unavailable", () => site.Load.Answers.Count(
             answer => answer.Status == HttpStatusCode.ServiceUnavailable
                 && answer.Request.StartsWith("PUT", StringComparison.Ordinal)) > 10);
+        foreach (var machine in machines)
+        {
+            if (!site.Health.Reports(machine, Full)) await LeaveAsync(machine, LastFreeBytes);
+            await site.Health.AwaitProblemAsync(machine, Full);
+        }
 
         var old = site.Book.Orders.First(
             order => order is { IsErased: false, Placing.Effect: RequestEffect.Present });
@@ -78,15 +87,18 @@ internal static class MishapSteps
 
         async Task FillAsync(ShopMachine machine)
         {
-            var folder = Directory.CreateDirectory($"{machine.Disk}/other");
+            Directory.CreateDirectory($"{machine.Disk}/other");
             foreach (var left in FreeBytes.TakeWhile(_ => !site.Health.Reports(machine, Full)))
             {
-                var size = Math.Max(new DriveInfo(machine.Disk).AvailableFreeSpace - left, 1);
-                await TypeAsync("fallocate", "-l", $"{size}", $"{folder}/leaves-{left}");
+                await LeaveAsync(machine, left);
                 await Task.Delay(TimeSpan.FromSeconds(3));
             }
+        }
 
-            await site.Health.AwaitProblemAsync(machine, Full);
+        static Task LeaveAsync(ShopMachine machine, int freeBytes)
+        {
+            var size = Math.Max(new DriveInfo(machine.Disk).AvailableFreeSpace - freeBytes, 1);
+            return TypeAsync("fallocate", "-l", $"{size}", $"{machine.Disk}/other/leaves-{freeBytes}");
         }
     }
 

@@ -16,6 +16,9 @@ internal static class ProblemTexts
 
     public const string NoCoordinator = "The shard region 'customers' has not reached its coordinator yet.";
 
+    /// <summary>When all instances start at once, they may serve before the projection runs.</summary>
+    public const string ProjectionStarts = "The projection 'sales' has not reached its coordinator yet.";
+
     public const string CertificateExpires = "The certificate in * expires on *. Replace the file *.";
 
     public const string Removed = "It was removed from the cluster*. Stop it. Its data can be deleted.";

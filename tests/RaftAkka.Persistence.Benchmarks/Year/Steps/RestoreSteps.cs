@@ -39,7 +39,7 @@ internal static class RestoreSteps
         await TypeAsync("raftakka-journal", "backups", "list", ShopSite.Target);
         site.Set("PayWithin", $"{OrderBook.PayWithin}");
         site.Set(Restore, $"{moment:yyyy-MM-ddTHH:mm:ss.fff}Z");
-        site.Health.Excuse(ProblemTexts.NoBackupYet);
+        site.Health.Excuse(ProblemTexts.NoBackupYet, ProblemTexts.ProjectionStarts);
         site.HasForgottenRemovals = true;
         await site.StartAsync(site.Servers);
         site.Set(Restore, "latest");
@@ -65,7 +65,7 @@ internal static class RestoreSteps
             await TypeAsync("raftakka-journal", "restore", ShopSite.Target, "--data", server.Data);
         }
 
-        site.Health.Excuse(ProblemTexts.NoBackupYet);
+        site.Health.Excuse(ProblemTexts.NoBackupYet, ProblemTexts.ProjectionStarts);
         site.HasForgottenRemovals = true;
         await site.StartAsync(site.Servers);
         await site.AwaitVotersAsync();
