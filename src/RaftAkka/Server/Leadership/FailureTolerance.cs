@@ -24,10 +24,19 @@ internal sealed class FailureTolerance(
     /// <summary>Whether another voter could lead, and send this server its state.</summary>
     public bool HasSuccessor => members.OtherVoters.Any(voter => FitnessOf(voter) == Fitness.Full);
 
-    /// <summary>Whether a member can store a new entry, if need be after it has caught up.</summary>
-    public bool CanStore(ServerId id) => id == server.Id || FitnessOf(id) != Fitness.StoresNothing
-        || (followers.TryFind(id, out var follower) && follower is { Report: null, HasAnswered: true }
-            && !IsSilent(follower));
+    /// <summary>
+    /// Whether a member answers, and is not known to store nothing. It may have to catch up first, and its
+    /// disk may be nearly full.
+    /// </summary>
+    public bool CanStore(ServerId id)
+    {
+        if (id == server.Id) return true;
+        if (!followers.TryFind(id, out var follower) || !follower.HasAnswered || IsAway(follower))
+            return false;
+
+        // While a follower installs a snapshot, its last report is out of date.
+        return follower.Mode == PeerMode.Installing || follower.Report?.Fitness != Fitness.StoresNothing;
+    }
 
     /// <summary>Call with each heartbeat.</summary>
     public void Beat()
@@ -36,8 +45,11 @@ internal sealed class FailureTolerance(
         LastFailures = Failures ?? 0;
     }
 
-    private bool IsSilent(PeerProgress follower) =>
-        server.Now - follower.LastHeard >= server.Settings.ElectionTimeoutMax + server.Pace.Allowance;
+    // The leader gets no acknowledgements from it that count, whatever it has reported.
+    private bool IsAway(PeerProgress follower) =>
+        server.Now - follower.LastHeard >= server.Settings.ElectionTimeoutMax + server.Pace.Allowance
+        || follower.Doubt is not null || members.Current.Find(follower.Peer)?.Disk == DiskId.RolledBack
+        || Lags.IsStuck(follower);
 
     private Fitness FitnessOf(ServerId id)
     {
@@ -45,9 +57,7 @@ internal sealed class FailureTolerance(
         if (!followers.TryFind(id, out var follower) || follower.Report is not { } report)
             return Fitness.StoresNothing;
 
-        if (IsSilent(follower) || report.Fitness == Fitness.StoresNothing || report.Room == DiskRoom.Full
-            || follower.Doubt is not null || members.Current.Find(id)?.Disk == DiskId.RolledBack
-            || Lags.IsStuck(follower))
+        if (IsAway(follower) || report.Fitness == Fitness.StoresNothing || report.Room == DiskRoom.Full)
             return Fitness.StoresNothing;
 
         var isBehind = follower.Mode != PeerMode.Pipelining || Lags.IsLagging(follower);

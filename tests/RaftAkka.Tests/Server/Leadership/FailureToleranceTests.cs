@@ -1,4 +1,5 @@
 using RaftAkka.Log;
+using RaftAkka.Snapshots;
 using RaftAkka.Tests.Server.Cast;
 using static RaftAkka.Testing.Logs;
 
@@ -40,6 +41,47 @@ public sealed class FailureToleranceTests : ServerStory
 
         Assert.Equal(Fitness.StoresNothing, Ann.Hears<AppendAccepted>().Fitness);
     }
+
+    [Fact]
+    public void A_change_that_needs_a_follower_which_stores_nothing_is_refused()
+    {
+        LeadsInHarmony(term: 5);
+        Reports(Ann, Fitness.StoresNothing);
+
+        AsksToRemove(Bea);
+
+        Assert.Equal(MembershipRefusal.NoQuorumLeft, Clem.Hears<MembersNotChanged>().Reason);
+    }
+
+    [Fact]
+    public void A_change_can_count_on_a_follower_whose_disk_is_nearly_full()
+    {
+        LeadsInHarmony(term: 5);
+        Ann.Says(new AppendAccepted(Ann.Header(5), At(1), ReadRound.None) { Room = DiskRoom.Full });
+
+        AsksToRemove(Bea);
+
+        Clem.HearsNothing();
+        Assert.Equal(At(2), Indexes().Last);
+    }
+
+    [Fact]
+    public void A_change_can_count_on_a_follower_that_installs_a_snapshot_after_its_disk_was_full()
+    {
+        LeadsFrom(Snapshot(9, 4), term: 5, @base: Id(8, 4), log: [4]);
+        Bea.Accepts(term: 5, matched: 10);
+        Reports(Ann, Fitness.StoresNothing);
+        Ann.Rejects(term: 5, rejected: Id(9, 4), conflict: Id(3, 0));
+        Streams.Hears<SendSnapshot>();
+
+        AsksToRemove(Bea);
+
+        Clem.HearsNothing();
+        Assert.Equal(At(11), Indexes().Last);
+    }
+
+    private void AsksToRemove(Peer follower) =>
+        Clem.Says(new ChangeMembership(Cluster, Group, 7, [new MemberChange.Remove(follower.Id)]));
 
     private static void Reports(Peer follower, Fitness fitness) =>
         follower.Says(new AppendAccepted(follower.Header(5), At(1), ReadRound.None) { Fitness = fitness });
