@@ -31,6 +31,8 @@ internal sealed class MembershipRequest(
 
     private bool OnlyAsks => _isTransferred || (call.Changes.Count == 0 && !call.IsTransfer);
 
+    private bool HasTimeForAnotherTry => TimeLeft > settings.ServerTimeout || TimeLeft > call.Timeout / 2;
+
     public static Props Props(
         MembersCall call, RaftClientSettings settings, IServers servers, IReadOnlyList<string> addresses) =>
         Akka.Actor.Props.Create(() => new MembershipRequest(call, settings, servers, addresses));
@@ -132,8 +134,7 @@ internal sealed class MembershipRequest(
                 TryLeaderOf(refused.View);
                 break;
 
-            // A silent voter may be restarting. The last try needs time for its answer.
-            case MembershipRefusal.NoQuorumLeft when TimeLeft > settings.ServerTimeout:
+            case MembershipRefusal.NoQuorumLeft when HasTimeForAnotherTry:   // A voter may be restarting.
             case MembershipRefusal.NoOwnTermCommit:
             case MembershipRefusal.ChangeUnderWay when _mayBeUnderWay:
                 TryLeaderOf(refused.View);

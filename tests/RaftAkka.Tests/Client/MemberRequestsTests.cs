@@ -88,10 +88,10 @@ public sealed class MemberRequestsTests : ClientTest
         Assert.True(call.Outcome.IsCompletedSuccessfully);
     }
 
-    [Fact]
-    public void A_change_that_would_cost_the_quorum_waits_for_a_voter_and_is_refused_before_the_timeout()
+    [Theory, InlineData(1), InlineData(10)]
+    public void A_change_that_would_cost_the_quorum_is_repeated_and_refused_before_the_timeout(int seconds)
     {
-        var call = Ask(new MembersCall(Leaves, Seconds(10)));
+        var call = Ask(new MembersCall(Leaves, Seconds(seconds)));
         var tries = 0;
         for (; tries < 1000 && !call.Outcome.IsCompleted; tries++)
         {
