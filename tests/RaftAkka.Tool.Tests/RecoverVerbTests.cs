@@ -37,6 +37,7 @@ public sealed class RecoverVerbTests : IDisposable
 
         Assert.Equal((0, ""), (called.Status, called.Out));
         Assert.Contains("ok, n1 is now a cluster of its own", called.Error, StringComparison.Ordinal);
+        Assert.Contains("raft.healing.replace-empty = on", called.Error, StringComparison.Ordinal);
         var members = DataDirectory.Inspect(data).Members!;
         Assert.Equal("10.0.0.9:4051", Assert.Single(members.Members).Address);
         Assert.Equal(["n2", "n3"], members.Removed.Select(server => server.Value));
