@@ -52,7 +52,7 @@ internal static class StatusTable
             return $"UNKNOWN: {answering}{leader}. The others may be down, or may serve where this machine cannot see it.";
 
         return report.MajorityAnswers
-            ? $"NO QUORUM: {answering}, but no leader is elected yet. Nothing can be read or written until one is."
+            ? $"NO QUORUM: {answering}, but no leader is elected. Nothing can be read or written until one is."
             : $"NO QUORUM: {answering}, {report.Majority} {(report.Servers.All(server => server.IsVoter) ? "" : "voters ")}are needed. "
                 + "Nothing can be read or written until more are back.";
     }
