@@ -39,6 +39,8 @@ public sealed class AddRaftTests : HostedApplication
         });
 
         await host.StartAsync();
+        // If the stop comes before a thread has begun the background work, .NET 10 never runs it.
+        await host.Services.GetRequiredService<Greeter>().ExecuteTask!;
         await host.StopAsync();
 
         Assert.Equal(
