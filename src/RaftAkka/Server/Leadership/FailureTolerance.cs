@@ -34,8 +34,8 @@ internal sealed class FailureTolerance(
         if (!followers.TryFind(id, out var follower) || !follower.HasAnswered || IsAway(follower))
             return false;
 
-        // While a follower installs a snapshot, its last report is out of date.
-        return follower.Mode == PeerMode.Installing || follower.Report?.Fitness != Fitness.StoresNothing;
+        // A follower that has space again, and stores a snapshot, sends no new report meanwhile.
+        return follower.Install is { HasStored: true } || follower.Report?.Fitness != Fitness.StoresNothing;
     }
 
     /// <summary>Call with each heartbeat.</summary>

@@ -66,16 +66,19 @@ public sealed class FailureToleranceTests : ServerStory
     }
 
     [Fact]
-    public void A_change_can_count_on_a_follower_that_installs_a_snapshot_after_its_disk_was_full()
+    public void A_change_can_count_on_a_follower_whose_disk_was_full_once_it_stores_a_snapshot()
     {
-        LeadsFrom(Snapshot(9, 4), term: 5, @base: Id(8, 4), log: [4]);
+        var snapshot = Snapshot(9, 4);
+        LeadsFrom(snapshot, term: 5, @base: Id(8, 4), log: [4]);
         Bea.Accepts(term: 5, matched: 10);
-        Reports(Ann, Fitness.StoresNothing);
         Ann.Rejects(term: 5, rejected: Id(9, 4), conflict: Id(3, 0));
-        Streams.Hears<SendSnapshot>();
+        Reports(Ann, Fitness.StoresNothing);
 
         AsksToRemove(Bea);
+        Assert.Equal(MembershipRefusal.NoQuorumLeft, Clem.Hears<MembersNotChanged>().Reason);
 
+        Ann.Stored(term: 5, snapshot, next: 100);
+        AsksToRemove(Bea);
         Clem.HearsNothing();
         Assert.Equal(At(11), Indexes().Last);
     }
