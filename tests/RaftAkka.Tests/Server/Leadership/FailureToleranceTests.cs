@@ -1,5 +1,4 @@
 using RaftAkka.Log;
-using RaftAkka.Snapshots;
 using RaftAkka.Tests.Server.Cast;
 using static RaftAkka.Testing.Logs;
 
