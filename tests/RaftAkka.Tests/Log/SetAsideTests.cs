@@ -253,6 +253,20 @@ public sealed class SetAsideTests : IDisposable
     }
 
     [Fact]
+    public void The_same_addresses_are_written_only_once()
+    {
+        Create("data/00000001.seg");
+        var book = new AddressBook(Data, ["a:1"]);
+        book.Write([new(Owner.Server, "a:1"), new(new("n2"), "b:1")]);
+        book.Flush();
+        File.Delete(_folder["data/peers/addresses"]);
+
+        book.Flush();
+
+        Assert.Equal(["data/00000001.seg"], Files());
+    }
+
+    [Fact]
     public void The_next_process_reads_the_founding_id_beside_a_log()
     {
         Create("data/00000001.seg");

@@ -18,6 +18,7 @@ internal sealed class AddressBook(string directory, IReadOnlyCollection<string> 
     private readonly string _file = Path.Combine(directory, "peers", "addresses");
     private readonly Lock _writing = new();
     private volatile string[] _latest = [];
+    private string[]? _flushed;
 
     public IReadOnlyList<string> Read() => _latest.Length > 0
         ? _latest
@@ -38,12 +39,17 @@ internal sealed class AddressBook(string directory, IReadOnlyCollection<string> 
     {
         lock (_writing)
         {
+            // While the file is rewritten, a reader finds it empty.
+            var latest = _latest;
+            if (ReferenceEquals(latest, _flushed)) return [];
+
             // A data directory that was deleted meanwhile must not come back.
-            if (!Directory.Exists(directory) || !(File.Exists(_file) || _latest.Except(configured).Any()))
+            _flushed = latest;
+            if (!Directory.Exists(directory) || !(File.Exists(_file) || latest.Except(configured).Any()))
                 return [];
 
             FileSystems.Current.CreateDirectory(_folder, isOwnerOnly: true);
-            File.WriteAllLines(_file, _latest);
+            File.WriteAllLines(_file, latest);
             return [];
         }
     });
