@@ -5,6 +5,7 @@ using Akka.Configuration;
 using Akka.Event;
 using RaftAkka.Inbound;
 using RaftAkka.Tcp;
+using RaftAkka.Tool.Up;
 using RaftAkka.Wire;
 
 namespace RaftAkka.Tests.Tcp;
@@ -15,7 +16,8 @@ public sealed class DialerTests : IDisposable
     private static readonly IPAddress First = IPAddress.Parse("127.0.0.2");
     private static readonly IPAddress Second = IPAddress.Loopback;
 
-    private readonly TcpListener _second = new(Second, 0);
+    // The port must be free at both addresses. An ephemeral one may be in use at the first, by another test.
+    private readonly TcpListener _second = new(Second, FreePorts.Find(1)[0]);
     private readonly Socket _first = NewSocket();   // It refuses connections until it listens.
     private readonly DialFailures _failures = new();
     private readonly Address _remote;

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using RaftAkka.Tool.Bench;
+using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Tool.Tests.Bench;
 
@@ -60,9 +61,9 @@ public sealed class ListeningProcessesTests
     {
         Skip.IfNot(OperatingSystem.IsLinux(), "only Linux shows who listens");
         using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        listener.Bind(new IPEndPoint(IPAddress.Parse("127.0.0.2"), 0));
+        var port = FreePorts.Find(1)[0];
+        listener.Bind(new IPEndPoint(IPAddress.Parse("127.0.0.2"), port));
         listener.Listen(1);
-        var port = ((IPEndPoint)listener.LocalEndPoint!).Port;
 
         Assert.Equal(Environment.ProcessId, ListeningProcesses.At($"127.0.0.2:{port}"));
         Assert.Null(ListeningProcesses.At($"127.0.0.3:{port}"));
