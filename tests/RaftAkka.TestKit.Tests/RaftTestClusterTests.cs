@@ -99,11 +99,12 @@ public sealed class RaftTestClusterTests
         await Assert.ThrowsAsync<OutcomeUnknownException>(() => add);
     }
 
-    // These bytes look like a command of a typed state machine.
+    // These bytes look like a command of a typed state machine. With more servers, a slow leader may be replaced
+    // before it has refused them, and the outcome is then unknown.
     [Fact]
     public async Task A_command_that_cannot_be_decoded_never_reaches_the_log()
     {
-        await using var cluster = await RaftTestCluster.StartAsync(() => new Tally());
+        await using var cluster = await RaftTestCluster.StartAsync(() => new Tally(), new RaftTestOptions { Servers = 1 });
 
         var refused = await Assert.ThrowsAsync<CommandNotAppliedException>(
             () => cluster.Client.ExecuteAsync(new byte[] { 0xF9, 1, 0 }));
