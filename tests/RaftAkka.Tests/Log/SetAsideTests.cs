@@ -5,6 +5,7 @@ using RaftAkka.Server.Healing;
 using RaftAkka.Server.State;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
+using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Tests.Log;
@@ -264,6 +265,36 @@ public sealed class SetAsideTests : IDisposable
         book.Flush();
 
         Assert.Equal(["data/00000001.seg"], Files());
+    }
+
+    [Fact]
+    public void A_restart_leaves_unchanged_addresses_alone()
+    {
+        MemberAddress[] members = [new(Owner.Server, "a:1"), new(new("n2"), "b:1")];
+        var (file, written) = (_folder["data/peers/addresses"], DateTime.UnixEpoch);
+        Create("data/peers/addresses");
+        File.WriteAllLines(file, ["a:1", "b:1"]);
+        File.SetLastWriteTimeUtc(file, written);
+        var book = new AddressBook(Data, ["a:1"]);
+
+        book.Write(members);
+        book.Flush();
+
+        Assert.Equal(written, File.GetLastWriteTimeUtc(file));
+    }
+
+    [FactOn(Systems.Linux)]
+    public void A_full_disk_keeps_the_former_addresses()
+    {
+        Create("data/peers/addresses");
+        File.WriteAllLines(_folder["data/peers/addresses"], ["a:1", "b:1"]);
+        File.CreateSymbolicLink(_folder["data/peers/addresses.new"], "/dev/full");
+        var book = new AddressBook(Data, ["a:1"]);
+
+        book.Write([new(Owner.Server, "a:1"), new(new("n3"), "c:1")]);
+        book.Flush();
+
+        Assert.Equal(["a:1", "b:1"], new AddressBook(Data, ["a:1"]).Read());
     }
 
     [Fact]

@@ -1,7 +1,3 @@
-// Only real nodes have this file.
-#pragma warning disable RS0030
-
-using RaftAkka.Platform;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 
@@ -9,27 +5,23 @@ namespace RaftAkka.Peers;
 
 /// <summary>
 /// The founding id in <c>peers/founding</c>. It tells whose data a directory holds when the log is too
-/// damaged to tell. Like the <see cref="AddressBook"/>, it is not synced, and a failure is ignored.
+/// damaged to tell.
 /// </summary>
 /// <param name="directory">The data directory.</param>
 internal sealed class FoundingNote(string directory)
 {
-    private readonly FilePath _folder = new(Path.GetFullPath(Path.Combine(directory, "peers")));
-    private readonly string _file = Path.Combine(directory, "peers", "founding");
-    private readonly Lock _writing = new();
-    private long _latest;
-    private FoundingId _flushed;
+    private readonly HintFile _file = new(directory, "founding", isNeeded: _ => true);
 
     /// <returns>None if the file is missing or invalid.</returns>
     public FoundingId Read()
     {
         try
         {
-            return File.Exists(_file) && File.ReadLines(_file).FirstOrDefault() is { } line
+            return _file.Read() is [var line, ..]
                 ? FoundingId.FromRemoved(new ServerId(line))
                 : FoundingId.None;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        catch (ArgumentException)
         {
             return FoundingId.None;
         }
@@ -38,32 +30,8 @@ internal sealed class FoundingNote(string directory)
     /// <summary>Call with the founding id of each view. Never waits for the disk.</summary>
     public void Write(FoundingId founding)
     {
-        if (founding == FoundingId.None) return;
-        if (Interlocked.Exchange(ref _latest, founding.Value) == founding.Value) return;
-
-        ThreadPool.UnsafeQueueUserWorkItem(_ => Flush(), null);
+        if (founding != FoundingId.None) _file.Write([founding.ToRemoved().Value]);
     }
 
-    internal void Flush()
-    {
-        try
-        {
-            lock (_writing)
-            {
-                var founding = new FoundingId(Interlocked.Read(ref _latest));
-                if (founding == _flushed) return;
-
-                // A data directory that was deleted meanwhile must not come back.
-                _flushed = founding;
-                if (!Directory.Exists(directory) || Read() == founding) return;
-
-                FileSystems.Current.CreateDirectory(_folder, isOwnerOnly: true);
-                File.WriteAllLines(_file, [founding.ToRemoved().Value]);
-            }
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The next start tries again.
-        }
-    }
+    internal void Flush() => _file.Flush();
 }
