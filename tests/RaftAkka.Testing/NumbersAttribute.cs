@@ -7,6 +7,9 @@ namespace RaftAkka.Testing;
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class NumbersAttribute(int first, int last) : DataAttribute
 {
+    /// <summary>For seeds: how many of them every commit runs, as a <see cref="Sweep"/>. Default: all.</summary>
+    public int Part { get; set; } = last - first + 1;
+
     public override IEnumerable<object[]> GetData(MethodInfo testMethod) =>
-        Enumerable.Range(first, last - first + 1).Select(number => new object[] { number });
+        Enumerable.Range(first, Sweep.Of(last - first + 1, Part)).Select(number => new object[] { number });
 }
