@@ -305,6 +305,7 @@ public sealed class SetAsideTests : IDisposable
 
         note.Write(new FoundingId(7));
         note.Flush();
+        new FoundingNote(Data).Flush();   // It has nothing to write.
         Assert.Equal(new FoundingId(7), new FoundingNote(Data).Read());
 
         Create("data/peers/founding");

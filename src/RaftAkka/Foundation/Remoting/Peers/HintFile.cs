@@ -47,13 +47,13 @@ internal sealed class HintFile(string directory, string name, Func<string[], boo
         ThreadPool.UnsafeQueueUserWorkItem(_ => Flush(), null);
     }
 
-    /// <summary>Puts the latest lines on the disk, unless that was tried already.</summary>
+    /// <summary>Puts the latest lines on the disk, unless there are none or that was tried already.</summary>
     public void Flush()
     {
         lock (_writing)
         {
             var latest = _latest;
-            if (ReferenceEquals(latest, _flushed)) return;
+            if (latest is [] || ReferenceEquals(latest, _flushed)) return;
 
             _flushed = latest;
             var isCurrent = File.Exists(_file) ? Read().SequenceEqual(latest) : !isNeeded(latest);
