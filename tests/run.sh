@@ -76,6 +76,9 @@ fi
 projects=$(sed -E 's#.*/(.*)\.csproj#\1#' <<<"$files" | sort)
 [ -n "$projects" ] || { echo "RaftAkka.sln lists no test project."; give_up; }
 
+# This needs no build, and gets the time that the build leaves unused.
+$all && stage format $when_idle .ci/format &
+
 # Fails if a package's version or content differs from the lock files. A plain restore would rewrite them instead.
 strictly=; $all && strictly='--locked-mode -p:FailOnAdvisories=true'
 stage restore dotnet restore "$solution" $strictly --nologo -v q || give_up
@@ -93,6 +96,8 @@ published=$PWD/tests/RaftAkka.Processes/bin/Release/net10.0/published
 # RaftAkka.Repository.Tests keeps those, because it inspects them.
 publish() {
   local built=src/RaftAkka.Tool/bin/Release/net10.0 compiled copy
+  # Publishing over an earlier run would keep the newer assemblies of a package that was downgraded since.
+  rm -rf "$published"
   dotnet publish src/RaftAkka.Tool -c Release -o "$published" -p:RunAnalyzers=false -nodeReuse:false --nologo -v q \
     || return
   for compiled in "$published"/*.dll; do
@@ -154,10 +159,11 @@ run_everything() {
   last=RaftAkka.Processes
   # These mostly wait. So they run in turn, in a third lane beside the others.
   waiting='RaftAkka.Coordination.Tests RaftAkka.Etcd.Tests RaftAkka.Hosting.Tests'
-  # The others often wait, so they run in two lanes. Each lane begins with long projects, then takes what is left.
+  # The others often wait, so they run in two lanes. Each lane begins with half of the long projects, then takes
+  # what is left.
   # The tests that build applications come early, because the compiler's server ends after ten idle minutes.
-  first='RaftAkka.Repository.Tests RaftAkka.Persistence.Tests'
-  second=RaftAkka.Tests
+  first='RaftAkka.Repository.Tests RaftAkka.Tests'
+  second='RaftAkka.Persistence.Tests RaftAkka.Cluster.Tests'
   rest=$(printf '%s\n' $projects | grep -vxFf <(printf '%s\n' $idle $last $waiting $first $second $s3))
 
   # These run long enough that recompiling .NET's own code pays, and need no collections in the background.
@@ -165,7 +171,8 @@ run_everything() {
     prefix="DOTNET_TieredCompilation=1 DOTNET_gcConcurrent=0 VSTEST_CONNECTION_TIMEOUT=1200 $when_idle" \
       run_tests "$name" &
   done
-  $all && stage format $when_idle .ci/format &
+  # Publishing leaves a core unused, and this project needs nothing that it makes.
+  run_tests RaftAkka.KeyValue.Tests &
   stage publish publish
   export RAFTAKKA=${RAFTAKKA:-$published/raftakka}
   {
