@@ -6,6 +6,7 @@ using RaftAkka.Client;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.KeyValue;
 using RaftAkka.Testing.Network;
+using RaftAkka.Testing;
 
 namespace RaftAkka.Hosting.Tests;
 
@@ -85,7 +86,7 @@ public sealed class AddRaftTests : HostedApplication
         }));
         await application.StartAsync();
 
-        var status = await application.Services.GetRequiredService<RaftClient>().StatusAsync();
+        var status = await application.Services.GetRequiredService<RaftClient>().StatusAsync(Within.Deadline);
 
         Assert.True(Assert.Single(status.Servers).IsReachable);
         await application.StopAsync();

@@ -7,6 +7,7 @@ using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.KeyValue;
 using RaftAkka.Settings;
+using RaftAkka.Testing;
 
 namespace RaftAkka.Hosting.Tests;
 
@@ -64,7 +65,7 @@ public sealed class SharedSystemTests : HostedApplication
             })));
         await application.StartAsync();
 
-        var status = await application.Services.GetRequiredService<ActorSystem>().GetRaftClient().StatusAsync();
+        var status = await application.Services.GetRequiredService<ActorSystem>().GetRaftClient().StatusAsync(Within.Deadline);
 
         var leader = Assert.Single(status.Servers);
         Assert.True(leader.IsReachable);

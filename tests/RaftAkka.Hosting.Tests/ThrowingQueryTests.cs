@@ -5,6 +5,7 @@ using Microsoft.Extensions.Hosting;
 using RaftAkka.Client;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
+using RaftAkka.Testing;
 using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Hosting.Tests;
@@ -42,7 +43,7 @@ public sealed class ThrowingQueryTests : IDisposable
             Assert.Equal("42", Text(await good));
         }
 
-        var status = await client.StatusAsync();
+        var status = await client.StatusAsync(Within.Deadline);
         Assert.All(status.Servers, server => Assert.True(server.IsReachable));
         Assert.Equal("2", Text(await client.ExecuteAsync("two"u8.ToArray())));
         foreach (var host in _hosts) await host.StopAsync();

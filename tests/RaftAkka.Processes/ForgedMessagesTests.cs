@@ -70,7 +70,7 @@ public sealed class ForgedMessagesTests
         var session = await stranger.BecomeClientAsync("demo");
 
         // A session has the index of the entry that registered it, and the client's next command has the number 2.
-        var last = (await client.Raft.StatusAsync()).Servers.Single().Status!.LastIndex.Value;
+        var last = (await client.Raft.StatusAsync(Within.Deadline)).Servers.Single().Status!.LastIndex.Value;
         var batch = 0;
         foreach (var token in new[] { SessionToken.None, new SessionToken(1, 2) })
             for (var index = 1L; index <= last; index++)

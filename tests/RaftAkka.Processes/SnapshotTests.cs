@@ -50,7 +50,7 @@ public sealed class SnapshotTests
         await cluster.StartAsync(away);
 
         await AllHaveTheSame(client);
-        var status = (await client.Raft.StatusAsync()).Servers.Single(server => server.Server?.Value == away).Status!;
+        var status = (await client.Raft.StatusAsync(Within.Deadline)).Servers.Single(server => server.Server?.Value == away).Status!;
         Assert.True(status.FirstIndex.Value > 300, $"its log begins with {status.FirstIndex}, so it was not sent a snapshot");
 
         // The server counts for the quorum: the cluster serves without the other follower.

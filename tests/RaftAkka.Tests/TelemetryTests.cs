@@ -48,7 +48,7 @@ public sealed class TelemetryTests : Akka.TestKit.Xunit2.TestKit
         await client.ExecuteAsync(new byte[] { 1 });
         _meters.RecordObservableInstruments();
 
-        var status = Assert.Single((await client.StatusAsync()).Servers).Status!;
+        var status = Assert.Single((await client.StatusAsync(Testing.Within.Deadline)).Servers).Status!;
         Assert.Equal(1, status.Clients);
         Assert.True(status.CommitDuration > TimeSpan.Zero);
         Assert.Contains(_measured, found => found is { Name: "raft.elections", Value: 1, Tags: "timeout" });

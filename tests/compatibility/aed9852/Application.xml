@@ -1,7 +1,7 @@
 <Project Sdk="Microsoft.NET.Sdk">
   <!-- The project file with which PackageTests builds this folder, outside the repository.
        The sources pass against release aed9852; all but OperatorTests.cs and TestKit.cs are its own, without one test of the
-       order of mistakes in an error. Do not adapt them to a change. -->
+       order of mistakes in an error, and with a longer timeout for one status call. Do not adapt them to a change. -->
   <PropertyGroup>
     <TargetFramework>net10.0</TargetFramework>
     <Nullable>enable</Nullable>

@@ -68,7 +68,8 @@ public sealed class HostedServerTests : IDisposable
             .AddRaftClient());
         await application.StartAsync();
 
-        var status = await application.Services.GetRequiredService<RaftClient>().StatusAsync();
+        // On a busy machine, a first connection takes longer than the default of 2 s.
+        var status = await application.Services.GetRequiredService<RaftClient>().StatusAsync(TimeSpan.FromMinutes(1));
 
         var leader = Assert.Single(status.Servers);
         Assert.True(leader.IsReachable);
