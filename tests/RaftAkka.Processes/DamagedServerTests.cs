@@ -84,7 +84,7 @@ public sealed class DamagedServerTests : IDisposable
         await Within.Eventually("n2 has healed", () => client.Raft.StatusAsync(), status =>
             status.FailuresTolerated == 1
             && status.Find(N2)?.Status is { Healing: HealingStep.None, Server.Value: "n2.gen2" });
-        Assert.True((await new RaftAdminClient(client.Raft).VerifyAsync()).AreEqual);
+        Assert.True((await Comparisons.OfAllAsync(new RaftAdminClient(client.Raft))).AreEqual);
         Assert.DoesNotContain("The node stops", cluster["n2"].Error, StringComparison.Ordinal);
 
         string FileWith(string settings)

@@ -5,10 +5,21 @@ namespace RaftAkka.TestKit.Tests;
 
 public sealed class VerifyingTests
 {
+    // A stall of this machine must not change the leader, or leave a silent server out of a comparison.
+    private static readonly RaftTestOptions Patient = new()
+    {
+        Tune = usual => usual with
+        {
+            ElectionTimeoutMin = TimeSpan.FromSeconds(2),
+            ElectionTimeoutMax = TimeSpan.FromSeconds(4),
+        },
+    };
+
     [Fact]
     public async Task An_outvoted_leader_is_repaired_and_clients_get_the_state_of_the_majority()
     {
-        await using var cluster = await RaftTestCluster.StartAsync(() => new Cell { DigestFormat = "1" });
+        await using var cluster = await RaftTestCluster.StartAsync(
+            () => new Cell { DigestFormat = "1" }, Patient);
         var (admin, wrong) = (new RaftAdminClient(cluster.Client), await cluster.WaitForLeaderAsync());
         wrong.Read(cell => cell.Value = 7);
 
@@ -22,15 +33,7 @@ public sealed class VerifyingTests
     [Fact]
     public async Task A_machine_without_a_canonical_format_is_reported_and_repaired_only_by_force()
     {
-        // A leader cannot be repaired, so a stall of this machine must not cause an election.
-        await using var cluster = await RaftTestCluster.StartAsync(() => new Cell(), new RaftTestOptions
-        {
-            Tune = usual => usual with
-            {
-                ElectionTimeoutMin = TimeSpan.FromSeconds(2),
-                ElectionTimeoutMax = TimeSpan.FromSeconds(4),
-            },
-        });
+        await using var cluster = await RaftTestCluster.StartAsync(() => new Cell(), Patient);
         var (admin, leader) = (new RaftAdminClient(cluster.Client), await cluster.WaitForLeaderAsync());
         var wrong = cluster.Servers.First(server => server != leader);
         wrong.Read(cell => cell.Value = 7);

@@ -40,8 +40,8 @@ public sealed class FormatReadersTests(FormatSamples samples)
         await admin.CaughtUpAsync(joining);
 
         fixture.AssertTold(view, except: "members");
-        Assert.All(
-            (await admin.VerifyAsync()).Servers, replica => Assert.Equal(ReplicaState.Equal, replica.State));
+        var comparison = await Comparisons.OfAllAsync(admin);
+        Assert.All(comparison.Servers, replica => Assert.Equal(ReplicaState.Equal, replica.State));
     }
 
     [Theory, MemberData(nameof(All))]

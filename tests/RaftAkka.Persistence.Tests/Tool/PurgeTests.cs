@@ -123,7 +123,7 @@ public sealed class PurgeTests : IDisposable
         Assert.Contains("Backups", (await purge).Error, StringComparison.Ordinal);
         Assert.All([Id, Tag, Event, State], secret => Assert.Empty(KindsOfFilesWith("", secret)));
         Assert.Equal(Enumerable.Range(0, count), (await returned.RecoverAsync("busy")).Cast<int>());
-        Assert.True((await new RaftAdminClient(n1.Client).VerifyAsync()).AreEqual);
+        Assert.True((await Comparisons.OfAllAsync(new RaftAdminClient(n1.Client))).AreEqual);
     }
 
     [Fact]
