@@ -15,7 +15,7 @@ tests/compatibility/add-data.sh "$release" .
 
 # The template's package ships no assembly.
 zip -9jqX tests/compatibility/api.zip src/*/obj/Release/*/ref/*.dll \
-  tests/RaftAkka.Repository.Tests/PublicApi/*.approved.txt -x '*/RaftAkka.Templates.dll'
+  tests/RaftAkka.Repository.Tests/PublicApi/*.approved.txt -x '*RaftAkka.Templates.dll'
 
 names=tests/compatibility/names.txt
 cat tests/RaftAkka.Tool.Tests/bin/Release/*/new-names.txt >>"$names"

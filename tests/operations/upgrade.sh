@@ -4,7 +4,7 @@
 #
 #   tests/operations/upgrade.sh [COMMIT | EXECUTABLE]     the earlier version; default: the last release
 source "$(dirname "$0")/cluster.sh"
-old=${1:-460a43d6}
+old=${1:-16e8e4ab}
 if [ ! -f "$old" ]; then
   git -C "$root" archive --prefix=sources/ "$old" | tar -x -C "$work"
   old=$(publish "$work/sources" previous)

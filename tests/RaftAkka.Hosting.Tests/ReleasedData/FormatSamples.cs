@@ -8,14 +8,15 @@ namespace RaftAkka.Hosting.Tests.ReleasedData;
 public sealed class FormatSamples : IDisposable
 {
     public const string ThisBuild = "this-build";
-    public const string TypedJournal = $"{ThisBuild}/journal-typed";
-    public const string ViewsJournal = $"{ThisBuild}/journal-views";
 
     private readonly Dictionary<string, Fixture> _written = [];
 
     /// <summary>Between them, these have the latest version of every format that servers write.</summary>
     public static IReadOnlyList<string> OfThisBuild { get; } =
-        [$"{ThisBuild}/target", ViewsJournal, $"{ThisBuild}/typed-fields", TypedJournal];
+    [
+        $"{ThisBuild}/target", $"{ThisBuild}/journal-views", $"{ThisBuild}/typed-fields",
+        $"{ThisBuild}/journal-typed",
+    ];
 
     public static IEnumerable<string> All =>
         StoredFormat.All.SelectMany(format => format.Samples).Concat(OfThisBuild).Distinct();

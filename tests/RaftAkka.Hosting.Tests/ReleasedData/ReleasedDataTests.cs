@@ -21,7 +21,7 @@ public sealed class ReleasedDataTests
     public void Each_release_has_its_fixtures()
     {
         Assert.Superset(
-            new HashSet<string> { "aed9852", "70fefb1", "0fb5db39", "d949f0fb", "460a43d6" },
+            new HashSet<string> { "aed9852", "70fefb1", "0fb5db39", "d949f0fb", "460a43d6", "16e8e4ab" },
             Fixture.Releases.ToHashSet());
         Assert.All(Fixture.Releases, release => Assert.Superset(
             Scenario.OfEveryRelease.Select(scenario => scenario.Name).ToHashSet(),
@@ -94,17 +94,31 @@ public sealed class ReleasedDataTests
     public async Task A_view_of_0_4_0_is_built_again_with_the_same_rows()
     {
         using var fixture = new Fixture("460a43d6", "journal-views");
-        var file = Assert.Single(FilesOfViews());
+        var file = Assert.Single(FilesOfViews(fixture));
         await using var cluster = fixture.Start("released", fixture.Servers);
 
         var view = await fixture.Scenario.Read(cluster);
 
         // Its fingerprint missed changes of the model, so it proves too little. Each build has its own name.
-        Assert.Contains(FilesOfViews(), other => other != file);
+        Assert.Contains(FilesOfViews(fixture), other => other != file);
         Assert.Equal(fixture.Told[Library.Rows], view[Library.Rows]);
-
-        string[] FilesOfViews() => Directory.GetFiles(fixture.Views, "*.db", SearchOption.AllDirectories);
     }
+
+    [Fact]
+    public async Task A_view_of_0_5_0_keeps_its_file()
+    {
+        using var fixture = new Fixture("16e8e4ab", "journal-views");
+        var file = Assert.Single(FilesOfViews(fixture));
+        await using var cluster = fixture.Start("released", fixture.Servers);
+
+        var view = await fixture.Scenario.Read(cluster);
+
+        Assert.Equal([file], FilesOfViews(fixture));
+        Assert.Equal(fixture.Told[Library.Rows], view[Library.Rows]);
+    }
+
+    private static string[] FilesOfViews(Fixture fixture) =>
+        Directory.GetFiles(fixture.Views, "*.db", SearchOption.AllDirectories);
 
     private static TheoryData<string, string> FixturesWhere(Func<string, bool> includes)
     {

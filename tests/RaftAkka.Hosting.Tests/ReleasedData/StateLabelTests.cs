@@ -72,7 +72,7 @@ public sealed class StateLabelTests : IDisposable
     }
 
     [Fact]
-    public async Task A_journal_that_the_last_release_has_restored_is_recognized()
+    public async Task A_journal_that_release_0_4_0_has_restored_is_recognized()
     {
         using var fixture = new Fixture("460a43d6", "journal-views");
         await Tools.RaftAkkaAsync("restore", fixture.Target, "--data", Data, "--id", "n1");

@@ -10,6 +10,7 @@ using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Sessions;
 using RaftAkka.Snapshots;
 using RaftAkka.Typed;
+using RaftAkka.Typed.Json;
 
 namespace RaftAkka.Hosting.Tests.ReleasedData;
 
@@ -32,6 +33,7 @@ internal sealed class StoredBytes
         (_fixture, _machine) = (fixture, fixture.Scenario.Machine());
         using var place = ReadOnlyDisk.Unlocked(fixture.Root);
         using var backup = Backup.Open(place, Path.GetFileName(fixture.Backup)).Read();
+        Labels = backup.Head.Label.Kind == StateKind.Unknown ? [] : [1];
         _sessions = BytesOf(backup.Open(SnapshotSection.Sessions));
         _state = BytesOf(backup.Open(SnapshotSection.Machine));
 
@@ -44,6 +46,9 @@ internal sealed class StoredBytes
     }
 
     public IEnumerable<int> Segments { get; }
+
+    // A label has no version, so it counts as the first. So does a strict mark.
+    public IEnumerable<int> Labels { get; }
 
     public IEnumerable<int> Records => _log.Select(entry => (int)entry.Record.Span[RecordVersionOffset]);
 
@@ -93,6 +98,9 @@ internal sealed class StoredBytes
 
     public IEnumerable<int> TypedValues =>
         TypedCommands.Select(command => VersionOfTypedValue(command.AsSpan(Envelope.HeaderBytes)));
+
+    public IEnumerable<int> StrictMarks => TypedCommands
+        .Where(command => new Trailer(new(command)).Strictness == Strictness.Strict).Select(_ => 1);
 
     public IEnumerable<int> TypedEvents => ValuesOfJournal('O').Select(TypedValueIn).OfType<byte[]>()
         .Select(value => VersionOfTypedValue(value));

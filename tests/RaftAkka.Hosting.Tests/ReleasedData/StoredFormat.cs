@@ -16,6 +16,8 @@ internal sealed record StoredFormat(
     private const string FirstJournal = "0fb5db39/journal";
     private const string Shop = "d949f0fb/journal-shop";
     private const string Views = "460a43d6/journal-views";
+    private const string LabeledViews = "16e8e4ab/journal-views";
+    private const string TypedJournal = "16e8e4ab/journal-typed";
     private const string Typed = "70fefb1/typed";
     private const string Etcd = "0fb5db39/etcd";
     private const string EtcdUsers = "d949f0fb/etcd-users";
@@ -31,10 +33,9 @@ internal sealed record StoredFormat(
         new("tick of the clock", ["ClockTick"], bytes => bytes.Ticks, "70fefb1/sessions"),
         new("session table", ["SessionTable"], bytes => bytes.SessionTables, First, Second),
         new("snapshot file", ["SnapshotFileHeader"], bytes => bytes.SnapshotFiles, First, FirstJournal),
+        new("label of a state", [], bytes => bytes.Labels, "16e8e4ab/target"),
         new("keys of a machine on disk", ["StatePairs"], bytes => bytes.KeysOnDisk, FirstJournal),
-        new(
-            "checkpoint of RocksDB", [], bytes => bytes.Checkpoints,
-            FirstJournal, FormatSamples.ViewsJournal),
+        new("checkpoint of RocksDB", [], bytes => bytes.Checkpoints, FirstJournal, LabeledViews),
         new(
             "state of the key-value store", ["StateSnapshot"], bytes => bytes.StoreStates,
             First, Second, "70fefb1/leases", "0fb5db39/leader-commands", Etcd, EtcdUsers),
@@ -51,8 +52,7 @@ internal sealed record StoredFormat(
         new("file of a view", ["ViewContexts`1"], bytes => bytes.ViewFiles, Views),
         new("typed envelope", ["Envelope"], bytes => bytes.Envelopes, Typed),
         new("typed values", [], bytes => bytes.TypedValues, Typed, "0fb5db39/typed-fields"),
-        new(
-            "typed values as events", [], bytes => bytes.TypedEvents,
-            FormatSamples.TypedJournal, FormatSamples.TypedJournal),
+        new("strict mark of a typed value", [], bytes => bytes.StrictMarks, "16e8e4ab/typed-fields"),
+        new("typed values as events", [], bytes => bytes.TypedEvents, TypedJournal, TypedJournal),
     ];
 }

@@ -2,12 +2,15 @@ using System.Text;
 using System.Text.Json;
 using Akka.Event;
 using HdrHistogram;
-using RaftAkka.Backups;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Recipes;
 using RaftAkka.Operations;
+using RaftAkka.Persistence.Server;
+using RaftAkka.Persistence.Server.Groups;
 using RaftAkka.Protocol.Membership;
+using RaftAkka.Targets;
 using RaftAkka.Telemetry;
+using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Bench;
 using RaftAkka.Tool.Live;
 using RaftAkka.Tool.Node;
@@ -16,7 +19,7 @@ using RaftAkka.Tool.Verbs;
 
 namespace RaftAkka.Tool.Tests.Released;
 
-/// <summary>Writes a sample of each JSON document of the tool, and lists its fields and types.</summary>
+/// <summary>Writes a sample of each JSON document of the tools, and lists its fields and types.</summary>
 internal static class JsonFields
 {
     private static readonly byte[] Text = [(byte)'k'];
@@ -34,6 +37,7 @@ internal static class JsonFields
         .. OfStore(),
         .. OfInspection(),
         .. OfBackups(),
+        .. OfGroups(),
         .. OfBench(),
         .. OfLivePage(),
         .. Fields("log", LogLine.Write(LogFormat.Json, default, LogLevel.InfoLevel, "", "", LogId.Elected)),
@@ -129,22 +133,49 @@ internal static class JsonFields
         return Printed("inspect", console => InspectionJson.Write(report, console));
     }
 
-    // The names of the objects are all that a listing reads.
     private static IEnumerable<string> OfBackups()
     {
-        var target = Directory.CreateTempSubdirectory("raftakka-names-");
-        var history = new HistoryId(1, new FoundingId(1), Last.Term);
-        var full = new FullBackupName(new GroupName("raft"), history, Last, DateTimeOffset.UnixEpoch);
-        var piece = new PieceName(full.Group, full.History, Last.Index, Last, full.Time.AddSeconds(1));
-        target.CreateSubdirectory(Path.GetDirectoryName(full.Path)!);
-        foreach (var name in new BackupName[] { full, full.Verified, piece })
-            File.WriteAllBytes(Path.Combine(target.FullName, name.Path), []);
+        using var folder = new TempFolder();
+        using var target = new FolderTarget(folder.Path);
+        new SampleBackups(target).WriteAll();
+        return
+        [
+            .. Printed("backups-list", console =>
+                BackupsListVerb.Make(console, "raftakka").Parse([folder.Path, "--json"]).Invoke()),
+            .. Fields("backups-take", BackupsTakeVerb.Json("name").ToJsonString()),
+        ];
+    }
 
-        var fields = Printed("backups-list", console =>
-            BackupsListVerb.Make(console, "raftakka")
-                .Parse([target.FullName, "--json"]).Invoke());
-        target.Delete(recursive: true);
-        return fields;
+    // raftakka-journal puts the documents of raftakka into a list of groups.
+    private static IEnumerable<string> OfGroups()
+    {
+        using var empty = new TempFolder();
+        var failure = new OutcomeUnknownException("No leader answered.");
+        return
+        [
+            .. OfMemberVerb("journal-member", failure: null, "member", "list"),
+            .. OfMemberVerb("journal-member-remove", failure: null, "member", "remove", "n2"),
+            .. OfMemberVerb("journal-member-failed", failure, "member", "update", "n2", "n2:2"),
+            .. OfMemberVerb("journal-transfer", failure: null, "transfer", "n1"),
+            .. Printed("journal-inspect", console =>
+                DirectoryVerbs.Inspect(console).Parse([empty.Path, "--json"]).Invoke()),
+        ];
+    }
+
+    private static IEnumerable<string> OfMemberVerb(string document, Exception? failure, params string[] verb)
+    {
+        ClusterMember[] members =
+            [new(N1, "n1:1", MemberRole.Voter, 0), new(new("n2"), "n2:1", MemberRole.Voter, 0)];
+        FakeCluster journal = new(), leases = new() { ChangeFailure = failure };
+        foreach (var group in new[] { journal, leases })
+            group.Members.Enqueue(new(N1, Last.Index, true, members) { Removed = [new("n3")] });
+        ServerGroup[] groups = [new(new("raft"), journal), new(new("leases"), leases)];
+        return Printed(document, console =>
+        {
+            var commands = new GroupMembers(groups, journal: null, isJson: true, console);
+            JournalProgram.Make(console, (_, _, run, _) => run(commands), CancellationToken.None)
+                .RunAsync([.. verb, "--json", "--seed", "n1:1"]).GetAwaiter().GetResult();
+        });
     }
 
     private static IEnumerable<string> OfBench()

@@ -22,7 +22,7 @@
     <Compile Remove="Since0fb5db39/**" Condition="'$(IsEarly)' == 'true'" />
     <Compile Remove="SinceD949f0fb/**" Condition="'$(IsEarly)' == 'true' Or '$(ReleaseName)' == '0fb5db39'" />
     <Compile Remove="Since460a43d6/**" Condition="'$(HasViews)' != 'true'" />
-    <Compile Remove="SinceTypedEvents/**" Condition="'$(HasViews)' != 'true' Or '$(ReleaseName)' == '460a43d6'" />
+    <Compile Remove="Since16e8e4ab/**" Condition="'$(HasViews)' != 'true' Or '$(ReleaseName)' == '460a43d6'" />
     <ProjectReference Include="$(ReleaseSources)/src/RaftAkka.Views/RaftAkka.Views.csproj"
                       Condition="'$(HasViews)' == 'true'" />
   </ItemGroup>
