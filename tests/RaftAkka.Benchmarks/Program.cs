@@ -124,7 +124,7 @@ switch (args)
         return await StressRun.ShowAsync(arguments);
 
     case ["soak", ..]:
-        return await StateRuns.SoakAsync(arguments.Fraction("--minutes") ?? 60);
+        return await SoakRun.RunAsync(arguments.Fraction("--minutes") ?? 60);
 
     case ["capture", ..]:
         new CaptureRun(arguments.At(1, 1_000_000), arguments.At(2, 256)).Run();

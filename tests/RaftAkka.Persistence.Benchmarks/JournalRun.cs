@@ -37,7 +37,7 @@ internal static class JournalRun
         await cluster.StartAsync();
         Console.WriteLine(await postgres.StartAsync());
         await using var raft = Application.OnRaft(cluster.Seeds);
-        await using var sql = Application.OnPostgres(postgres.ConnectionString);
+        await using var sql = Baselines.OnPostgres(postgres.ConnectionString);
         var table = new PairedFigures("RaftAkka", "Akka.Persistence.Sql");
         Application[] both = [raft, sql];
 
@@ -70,7 +70,7 @@ internal static class JournalRun
         }
 
         table.Print();
-        await using var alone = Application.WithoutStorage();
+        await using var alone = Baselines.WithoutStorage();
         await WarmUpAsync(alone);
         foreach (var (row, measure) in Loads)
         {

@@ -254,15 +254,15 @@ public sealed partial class FolderTests
             Support :
             """,
         ["RaftAkka.Benchmarks"] = """
-            .        : Counters Growth Heal Micro Scale Stress Long Compare Peers State Fleet
+            .        : Counters Growth Heal Micro Scale Stress Long Compare Peers State Fleet Watch
             Counters : Compare Fleet Watch
             Growth   : State Peers Watch Fleet
-            Heal     : Long Compare Fleet
+            Heal     : Long Fleet Watch
             Micro    :
             Scale    : Compare Fleet
             Stress   : Long State Fleet
-            Long     : Compare Fleet Watch
-            Compare  : Peers Fleet
+            Long     : State Fleet Watch
+            Compare  : Peers Fleet Watch
             Peers    : Fleet
             State    : Fleet
             Fleet    :

@@ -1,4 +1,3 @@
-using RaftAkka.Benchmarks.Compare;
 using RaftAkka.Benchmarks.Watch;
 
 namespace RaftAkka.Benchmarks.Long;

@@ -3,8 +3,6 @@ using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence.Query;
-using Akka.Persistence.Sql;
-using Akka.Persistence.Sql.Query;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using RaftAkka.Client;
@@ -20,7 +18,7 @@ internal sealed class Application : IAsyncDisposable
 
     private readonly Func<ActorSystem, IEventsByTagQuery> _queries;
 
-    private Application(string plugin, Config config, Func<ActorSystem, IEventsByTagQuery> queries)
+    public Application(string plugin, Config config, Func<ActorSystem, IEventsByTagQuery> queries)
     {
         Config common = $"""
             akka.loglevel = WARNING
@@ -43,43 +41,6 @@ internal sealed class Application : IAsyncDisposable
             .ParseString($"akka.persistence.journal.raft.client.seeds = [\"{string.Join("\", \"", seeds)}\"]")
             .WithFallback(more ?? Config.Empty).WithFallback(RaftPersistence.DefaultConfiguration()),
         system => system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier));
-
-    /// <summary>
-    /// Akka.Persistence.Sql, tuned: large batches, tags in the same statement, polls every 10 ms.
-    /// </summary>
-    public static Application OnPostgres(string connection) => new(
-        "sql",
-        ConfigurationFactory.ParseString($$"""
-            akka.persistence.journal.sql {
-              connection-string = "{{connection}}"
-              provider-name = "PostgreSQL.15"
-              batch-size = 1000
-              tagtable-asqueryable-insert-mode = inline
-            }
-            akka.persistence.snapshot-store.sql {
-              connection-string = "{{connection}}"
-              provider-name = "PostgreSQL.15"
-            }
-            akka.persistence.query.journal.sql {
-              connection-string = "{{connection}}"
-              provider-name = "PostgreSQL.15"
-              refresh-interval = 10ms
-              journal-sequence-retrieval.query-delay = 10ms
-            }
-            """).WithFallback(SqlPersistence.DefaultConfiguration),
-        system => system.ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier));
-
-    /// <summary>Akka alone: see <see cref="CountingJournal"/>.</summary>
-    public static Application WithoutStorage() => new(
-        "none",
-        ConfigurationFactory.ParseString($$"""
-            akka.persistence.journal.none {
-              class = "{{typeof(CountingJournal).AssemblyQualifiedName}}"
-              replay-filter.mode = off
-            }
-            akka.persistence.snapshot-store.none.class = "{{typeof(LastSnapshots).AssemblyQualifiedName}}"
-            """),
-        _ => throw new NotSupportedException());
 
     /// <summary>Starts or recovers the actors with a name and the numbers from 0 on.</summary>
     public async Task<Writers> StartAsync(string name, int count, bool hasSnapshots = false)
