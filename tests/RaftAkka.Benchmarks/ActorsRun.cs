@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Akka.Actor;
-using RaftAkka.Benchmarks.Fleet;
+using RaftAkka.Campaigns.Fleet;
 using RaftAkka.Client;
 using RaftAkka.KeyValue.Actors;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
-using RaftAkka.Benchmarks.Fleet;
-using RaftAkka.Benchmarks.Watch;
+using RaftAkka.Campaigns.Fleet;
+using RaftAkka.Campaigns.Watch;
 using RaftAkka.Client;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;

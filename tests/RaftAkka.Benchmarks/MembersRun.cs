@@ -1,6 +1,5 @@
 using System.Globalization;
-using RaftAkka.Benchmarks.Fleet;
-using RaftAkka.Benchmarks.State;
+using RaftAkka.Campaigns.Fleet;
 using RaftAkka.Protocol;
 
 namespace RaftAkka.Benchmarks;

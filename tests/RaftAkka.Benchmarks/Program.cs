@@ -2,15 +2,14 @@ using BenchmarkDotNet.Running;
 using RaftAkka.Benchmarks;
 using RaftAkka.Benchmarks.Compare;
 using RaftAkka.Benchmarks.Counters;
-using RaftAkka.Benchmarks.Fleet;
 using RaftAkka.Benchmarks.Growth;
 using RaftAkka.Benchmarks.Heal;
-using RaftAkka.Benchmarks.Long;
 using RaftAkka.Benchmarks.Micro;
 using RaftAkka.Benchmarks.Peers;
 using RaftAkka.Benchmarks.Scale;
 using RaftAkka.Benchmarks.State;
-using RaftAkka.Benchmarks.Stress;
+using RaftAkka.Campaigns;
+using RaftAkka.Campaigns.Fleet;
 using RaftAkka.Platform;
 using RaftAkka.Settings;
 
@@ -113,18 +112,6 @@ switch (args)
     case ["members", ..]:
         await MembersRun.ShowAsync();
         return 0;
-
-    case ["endurance", ..]:
-        return await EnduranceRun.ShowAsync(arguments);
-
-    case ["steady", ..]:
-        return await SteadyRun.ShowAsync(arguments);
-
-    case ["stress", ..]:
-        return await StressRun.ShowAsync(arguments);
-
-    case ["soak", ..]:
-        return await SoakRun.RunAsync(arguments.Fraction("--minutes") ?? 60);
 
     case ["capture", ..]:
         new CaptureRun(arguments.At(1, 1_000_000), arguments.At(2, 256)).Run();

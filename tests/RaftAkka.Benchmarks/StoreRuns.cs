@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using RaftAkka.Benchmarks.Fleet;
+using RaftAkka.Campaigns.Fleet;
 using RaftAkka.Client;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Wire;

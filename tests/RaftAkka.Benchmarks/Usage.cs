@@ -51,18 +51,6 @@ internal static class Usage
           members                        the time without acknowledged writes while five servers are replaced, on
                                          a transfer of leadership, and when the leader is stopped
 
-        Long runs, which fail where what they watch is not as it has to be:
-          endurance [--minutes N] [--rate N] [--row SECONDS]
-                                         half of the greatest rate: latencies, memory, GC pauses, disks and elections by the
-                                         minute (30 minutes)
-          steady [--minutes N] [--row SECONDS] [--stopped-follower | --killed-follower]
-                                         full load: elections, memory (10 minutes, a row every 10 s)
-          soak [--minutes N]             writes in a loop; fails where a disk is not bounded (60 minutes)
-          stress [--seconds N] [--only NAME,NAME]
-                                         heaps of 256 MiB under what wears servers out: slow-disk, hung-disk, full-disk,
-                                         readers, visitors, clients, idle, queries, lists, ids (60 s each; disks: root,
-                                         Linux)
-
         A large state:
           growth [--keys N,N] [--seconds N,N] [--rate N] [--servers N] [--no-etcd]
                                          elections, stalls and memory under writes, lists and snapshots, and a restart beside

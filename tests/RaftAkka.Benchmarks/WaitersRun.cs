@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using RaftAkka.Benchmarks.State;
+using RaftAkka.Campaigns.Fleet;
 using RaftAkka.KeyValue.Recipes;
 
 namespace RaftAkka.Benchmarks;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
-using RaftAkka.Benchmarks.Fleet;
+using RaftAkka.Campaigns.Fleet;
 using RaftAkka.Client;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.Settings;

@@ -1,5 +1,5 @@
-using RaftAkka.Persistence.Benchmarks.Deploys;
-using RaftAkka.Persistence.Benchmarks.Servers;
+using RaftAkka.Campaigns.Deploys;
+using RaftAkka.Campaigns.Servers;
 using RaftAkka.Persistence.Benchmarks.Serving;
 using RaftAkka.Testing.Disks;
 

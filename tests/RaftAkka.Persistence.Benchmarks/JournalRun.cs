@@ -1,5 +1,6 @@
+using RaftAkka.Campaigns.Load;
+using RaftAkka.Campaigns.Servers;
 using RaftAkka.Persistence.Benchmarks.Load;
-using RaftAkka.Persistence.Benchmarks.Servers;
 using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Persistence.Benchmarks;

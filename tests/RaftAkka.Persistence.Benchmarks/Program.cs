@@ -1,10 +1,5 @@
-using System.Text.Json;
 using RaftAkka.Persistence.Benchmarks;
-using RaftAkka.Persistence.Benchmarks.Healing;
-using RaftAkka.Persistence.Benchmarks.Sharding;
-using RaftAkka.Persistence.Benchmarks.Shopping;
 using RaftAkka.Persistence.Benchmarks.Size;
-using RaftAkka.Persistence.Benchmarks.Year;
 
 const string Usage = """
     Usage: one of
@@ -23,17 +18,8 @@ const string Usage = """
                                 the manual's view in batches, and event by event (default: 100000, 5)
       view-index [ROWS] [PAIRS] a start with an added index, beside CREATE INDEX (default: 1000000, 5)
       view-memory [EVENTS]      the application's memory during the build of a view (default: 10000000)
-      sharding [SECONDS] [SEED] Akka.Cluster.Sharding under kills and partitions (default: 600 s)
-      shop [SECONDS] [SEED]     the sample Shop under kills, pauses and partitions (default: 600 s)
-      deploys [stock] [STEP...] a web service behind a load balancer; the steps are a number of rolling
-                                deploys, region, singleton, daemon, projection, view (these not with stock),
-                                scale, kill, kill-all, pause, partition and events (default: 20, and all)
-      healing store|journal [ROUNDS] [MB] [SEED]
-                                damages three servers in turn, under load (default: 10 rounds, 100 MB)
       reminders [COUNT] [SECONDS]
                                 memory, lateness and a burst (default: 1000000 pending, 30 s of load)
-      year BUILD DIR SEED [STEP...]
-                                a year of the template's application; start it with tests/year/run.sh
     """;
 
 switch (args)
@@ -70,34 +56,9 @@ switch (args)
         return await ViewBuildRun.RunIndexesAsync(rows, pairs);
     case ["view-memory", ..] when args.Length <= 2 && Number(1, 10_000_000) is >= 100 and var events:
         return await ViewRun.RunAsync(events, measuresMemory: true);
-    case ["sharding", ..]
-        when args.Length <= 3 && (Number(1, 600), Number(2, 1)) is ( > 0 and var seconds, > 0 and var seed):
-        return await ShardingCampaign.RunAsync(TimeSpan.FromSeconds(seconds), seed);
-    case ["healing", "store" or "journal", ..] when args.Length <= 5
-        && (Number(2, 10), Number(3, 100), Number(4, 1))
-            is ( > 0 and var rounds, > 0 and var size, > 0 and var seed):
-        return await HealingCampaign.RunAsync(isStore: args[1] == "store", rounds, size, seed);
     case ["reminders", ..] when args.Length <= 3
         && (Number(1, 1_000_000), Number(2, 30)) is ( > 0 and var pending, > 0 and var seconds):
         return await ReminderRun.RunAsync(pending, seconds);
-    case ["shop" or "shop-inside", ..]
-        when args.Length <= 3 && (Number(1, 600), Number(2, 1)) is ( > 0 and var seconds, > 0 and var seed):
-        if (args[0] == "shop") return CampaignNetwork.RunInOwnNamespace(["shop-inside", .. args[1..]]);
-
-        using (var campaign = new ShopCampaign(seed))
-            return await campaign.RunAsync(TimeSpan.FromSeconds(seconds));
-    case ["deploys", .. var words] when DeployRun.Accepts(words):
-        return await DeployRun.RunAsync(words);
-    case [DeployRun.InsideVerb, .. var words]:
-        return await DeployRun.RunInsideAsync(words);
-    case ["year", var build, var folder, _, .. var steps] when Number(3, 0) is > 0 and var seed:
-        return await YearRun.RunAsync(build, folder, seed, steps);
-    case ["shop-node", var directory]:
-        await CampaignNode.RunAsync(directory);
-        return Environment.ExitCode;
-    case ["node", var json]:
-        await JsonSerializer.Deserialize<ShardingNode>(json)!.RunAsync();
-        return 0;
     default:
         Console.Error.WriteLine(Usage);
         return 2;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
+using RaftAkka.Campaigns.Load;
+using RaftAkka.Campaigns.Servers;
 using RaftAkka.Cluster.Projections;
-using RaftAkka.Persistence.Benchmarks.Load;
-using RaftAkka.Persistence.Benchmarks.Servers;
 using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Persistence.Benchmarks;

@@ -1,5 +1,5 @@
-using RaftAkka.Persistence.Benchmarks.Load;
-using RaftAkka.Persistence.Benchmarks.Servers;
+using RaftAkka.Campaigns.Load;
+using RaftAkka.Campaigns.Servers;
 using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Persistence.Benchmarks;

@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Persistence;
-using RaftAkka.Persistence.Benchmarks.Load;
-using RaftAkka.Persistence.Benchmarks.Servers;
+using RaftAkka.Campaigns.Load;
+using RaftAkka.Campaigns.Servers;
 using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Persistence.Benchmarks;

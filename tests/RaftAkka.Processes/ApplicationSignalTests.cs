@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using RaftAkka.Persistence.Benchmarks.Deploys;
-using RaftAkka.Persistence.Benchmarks.Servers;
+using RaftAkka.Campaigns.Deploys;
+using RaftAkka.Campaigns.Servers;
 
 namespace RaftAkka.Processes;
 

@@ -1,4 +1,4 @@
-using RaftAkka.Persistence.Benchmarks.Deploys;
+using RaftAkka.Campaigns.Deploys;
 using Xunit.Abstractions;
 
 namespace RaftAkka.Processes;

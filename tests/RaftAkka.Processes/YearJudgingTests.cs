@@ -1,5 +1,5 @@
-using RaftAkka.Persistence.Benchmarks.Year.Checking;
-using RaftAkka.Persistence.Benchmarks.Year.Steps;
+using RaftAkka.Campaigns.Year.Checking;
+using RaftAkka.Campaigns.Year.Steps;
 
 namespace RaftAkka.Processes;
 

@@ -254,19 +254,33 @@ public sealed partial class FolderTests
             Support :
             """,
         ["RaftAkka.Benchmarks"] = """
-            .        : Counters Growth Heal Micro Scale Stress Long Compare Peers State Fleet Watch
-            Counters : Compare Fleet Watch
-            Growth   : State Peers Watch Fleet
-            Heal     : Long Fleet Watch
+            .        : Counters Growth Heal Micro Scale Compare Peers State
+            Counters : Compare Watch
+            Growth   : Peers
+            Heal     :
             Micro    :
-            Scale    : Compare Fleet
-            Stress   : Long State Fleet
-            Long     : State Fleet Watch
-            Compare  : Peers Fleet Watch
-            Peers    : Fleet
-            State    : Fleet
-            Fleet    :
+            Scale    : Compare
+            Compare  : Peers
+            Peers    :
+            State    :
             Watch    :
+            """,
+        ["RaftAkka.Campaigns"] = """
+            .             : Year Deploys Healing Sharding Shopping Stress Long Servers Fleet
+            Year          : Year.Steps Year.Running Year.Checking
+            Year.Steps    : Year.Running Year.Checking
+            Year.Running  : Year.Checking Deploys Servers
+            Year.Checking :
+            Deploys       : Servers
+            Healing       : Load Servers
+            Sharding      : Load Servers
+            Shopping      :
+            Stress        : Long Fleet
+            Long          : Fleet Watch
+            Load          :
+            Servers       :
+            Fleet         :
+            Watch         :
             """,
         ["RaftAkka.Fuzzing"] = """
             .       : Targets

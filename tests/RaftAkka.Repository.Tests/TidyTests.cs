@@ -44,14 +44,15 @@ public sealed partial class TidyTests
     public void No_method_is_longer_than_seventy_lines() =>
         Nothing(Sources.SelectMany(file => LongMethods(file, File.ReadAllLines(file))));
 
-    // Benchmarks measure real time, and are not tests. A skip with a condition shows only in a run, so
-    // tests/run.sh --all compares those with .ci/expected-skips.txt.
+    // Benchmarks and campaigns use real time, and are not tests. A skip with a condition shows only in a
+    // run, so tests/run.sh --all compares those with .ci/expected-skips.txt.
     [Fact]
     public void No_test_sleeps_or_is_always_skipped() =>
         Nothing(LinesWhere((file, line) =>
             file.StartsWith(Repository.PathOf("tests"), StringComparison.Ordinal)
             && !Path.GetRelativePath(Repository.Root, file).Split(Path.DirectorySeparatorChar)[1]
                 .EndsWith(".Benchmarks", StringComparison.Ordinal)
+            && !file.StartsWith(Repository.PathOf("tests", "RaftAkka.Campaigns"), StringComparison.Ordinal)
             && file != Repository.PathOf("tests", "RaftAkka.Testing", "Systems.cs")   // It skips tests only on other systems.
             && WaitsOrSkips().IsMatch(line)));
 

@@ -19,7 +19,7 @@ if [ -z "${YEAR_BUILD:-}" ]; then
   YEAR_BUILD=$(flock "$work/lock" tests/year/build.sh "$work")
 fi
 if [ -z "${YEAR_DRIVER:-}" ]; then
-  project=RaftAkka.Persistence.Benchmarks
+  project=RaftAkka.Campaigns
   flock "$work/lock" dotnet build tests/$project -c Release -p:RunAnalyzers=false --nologo -v q
   YEAR_DRIVER=$PWD/tests/$project/bin/Release/net10.0/$project.dll
 fi

@@ -1,6 +1,6 @@
 using System.Globalization;
 using RaftAkka.Benchmarks.Peers;
-using RaftAkka.Benchmarks.Watch;
+using RaftAkka.Campaigns.Watch;
 using RaftAkka.Tool.Bench;
 
 namespace RaftAkka.Benchmarks.Compare;

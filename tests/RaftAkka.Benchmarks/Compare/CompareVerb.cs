@@ -1,6 +1,6 @@
 using System.Globalization;
-using RaftAkka.Benchmarks.Fleet;
 using RaftAkka.Benchmarks.Peers;
+using RaftAkka.Campaigns.Fleet;
 using RaftAkka.Tool.Bench;
 
 namespace RaftAkka.Benchmarks.Compare;

@@ -4,7 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Event;
-using RaftAkka.Benchmarks.Fleet;
+using RaftAkka.Campaigns.Fleet;
 using RaftAkka.Tls;
 
 namespace RaftAkka.Benchmarks.Compare;

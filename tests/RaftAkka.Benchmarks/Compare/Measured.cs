@@ -1,4 +1,4 @@
-using RaftAkka.Benchmarks.Watch;
+using RaftAkka.Campaigns.Watch;
 using RaftAkka.Tool.Bench;
 
 namespace RaftAkka.Benchmarks.Compare;

@@ -1,7 +1,8 @@
 using System.Globalization;
 using RaftAkka.Benchmarks.Compare;
-using RaftAkka.Benchmarks.Fleet;
 using RaftAkka.Benchmarks.Watch;
+using RaftAkka.Campaigns.Fleet;
+using RaftAkka.Campaigns.Watch;
 using RaftAkka.Tool.Bench;
 using RaftAkka.Tool.Cli;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using RaftAkka.Benchmarks.State;
-using RaftAkka.Benchmarks.Watch;
+using RaftAkka.Campaigns.Fleet;
+using RaftAkka.Campaigns.Watch;
 using RaftAkka.KeyValue.Data;
 
 namespace RaftAkka.Benchmarks.Growth;

@@ -1,9 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text;
-using RaftAkka.Benchmarks.Fleet;
 using RaftAkka.Benchmarks.Peers;
-using RaftAkka.Benchmarks.State;
+using RaftAkka.Campaigns.Fleet;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.Tool.Up;
 

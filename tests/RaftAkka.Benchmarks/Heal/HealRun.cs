@@ -1,7 +1,7 @@
 using System.Globalization;
-using RaftAkka.Benchmarks.Fleet;
-using RaftAkka.Benchmarks.Long;
-using RaftAkka.Benchmarks.Watch;
+using RaftAkka.Campaigns.Fleet;
+using RaftAkka.Campaigns.Long;
+using RaftAkka.Campaigns.Watch;
 using RaftAkka.Tool.Cli;
 
 namespace RaftAkka.Benchmarks.Heal;

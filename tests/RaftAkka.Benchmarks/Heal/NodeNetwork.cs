@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Net.NetworkInformation;
-using RaftAkka.Benchmarks.Fleet;
+using RaftAkka.Campaigns.Fleet;
 
 namespace RaftAkka.Benchmarks.Heal;
 

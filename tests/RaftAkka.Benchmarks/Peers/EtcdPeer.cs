@@ -3,7 +3,7 @@ using dotnet_etcd;
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
-using RaftAkka.Benchmarks.Fleet;
+using RaftAkka.Campaigns.Fleet;
 using RaftAkka.Tool.Bench;
 using RaftAkka.Tool.Up;
 

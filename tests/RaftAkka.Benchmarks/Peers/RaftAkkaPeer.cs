@@ -1,4 +1,4 @@
-using RaftAkka.Benchmarks.Fleet;
+using RaftAkka.Campaigns.Fleet;
 using RaftAkka.Tool.Bench;
 
 namespace RaftAkka.Benchmarks.Peers;

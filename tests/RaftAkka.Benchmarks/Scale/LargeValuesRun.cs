@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using RaftAkka.Benchmarks.Fleet;
+using RaftAkka.Campaigns.Fleet;
 using RaftAkka.Log;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Bench;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using RaftAkka.Benchmarks.Fleet;
+using RaftAkka.Campaigns.Fleet;
 using RaftAkka.Tool.Bench;
 using RaftAkka.Tool.Cli;
 

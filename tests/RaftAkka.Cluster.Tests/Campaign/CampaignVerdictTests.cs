@@ -1,5 +1,5 @@
 using Akka.Persistence.Query;
-using RaftAkka.Persistence.Benchmarks.Shopping;
+using RaftAkka.Campaigns.Shopping;
 using Shop;
 
 namespace RaftAkka.Cluster.Tests.Campaign;

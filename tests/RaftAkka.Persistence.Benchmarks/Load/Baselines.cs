@@ -2,6 +2,7 @@ using Akka.Configuration;
 using Akka.Persistence.Query;
 using Akka.Persistence.Sql;
 using Akka.Persistence.Sql.Query;
+using RaftAkka.Campaigns.Load;
 
 namespace RaftAkka.Persistence.Benchmarks.Load;
 

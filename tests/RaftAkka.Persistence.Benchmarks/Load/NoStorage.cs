@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Snapshot;
+using RaftAkka.Campaigns.Load;
 
 namespace RaftAkka.Persistence.Benchmarks.Load;
 

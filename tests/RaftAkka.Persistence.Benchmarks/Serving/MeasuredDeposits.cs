@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using RaftAkka.Persistence.Benchmarks.Deploys;
+using RaftAkka.Campaigns.Deploys;
 
 namespace RaftAkka.Persistence.Benchmarks.Serving;
 

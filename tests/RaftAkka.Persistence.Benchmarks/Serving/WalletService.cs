@@ -1,6 +1,6 @@
 using System.Net.Http.Json;
-using RaftAkka.Persistence.Benchmarks.Deploys;
-using RaftAkka.Persistence.Benchmarks.Servers;
+using RaftAkka.Campaigns.Deploys;
+using RaftAkka.Campaigns.Servers;
 
 namespace RaftAkka.Persistence.Benchmarks.Serving;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using RaftAkka.Persistence.Benchmarks.Load;
-using RaftAkka.Persistence.Benchmarks.Servers;
+using RaftAkka.Campaigns.Load;
+using RaftAkka.Campaigns.Servers;
 using RaftAkka.Testing;
 
 namespace RaftAkka.Persistence.Benchmarks.Size;

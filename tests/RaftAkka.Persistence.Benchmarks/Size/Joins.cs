@@ -1,7 +1,7 @@
 using System.Diagnostics;
+using RaftAkka.Campaigns.Load;
+using RaftAkka.Campaigns.Servers;
 using RaftAkka.Client;
-using RaftAkka.Persistence.Benchmarks.Load;
-using RaftAkka.Persistence.Benchmarks.Servers;
 using RaftAkka.Protocol;
 
 namespace RaftAkka.Persistence.Benchmarks.Size;

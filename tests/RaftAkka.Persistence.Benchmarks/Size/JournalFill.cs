@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text;
-using RaftAkka.Persistence.Benchmarks.Load;
-using RaftAkka.Persistence.Benchmarks.Servers;
+using RaftAkka.Campaigns.Load;
+using RaftAkka.Campaigns.Servers;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Akka.Persistence.Query;
 using Akka.Streams;
 using Akka.Streams.Dsl;
-using RaftAkka.Persistence.Benchmarks.Load;
+using RaftAkka.Campaigns.Load;
 
 namespace RaftAkka.Persistence.Benchmarks.Size;
 

@@ -1,0 +1,70 @@
+using System.Reflection;
+using RaftAkka.Tool.Up;
+
+namespace RaftAkka.Campaigns.Deploys;
+
+/// <summary>Where a copy runs. It keeps these addresses in all its starts.</summary>
+/// <param name="Http">The address of its web server.</param>
+/// <param name="Cluster">Its Raft address, or that of Akka.Remote with stock Akka.</param>
+/// <param name="Prefix">The words before its command, which enter its network.</param>
+internal sealed record CopyHost(string Http, string Cluster, string[] Prefix);
+
+/// <summary>How the copies of the service in <c>tests/wallets</c> are started.</summary>
+/// <param name="Folder">The folder for their data and logs.</param>
+/// <param name="Hosts">The first three are the servers, or the seed nodes.</param>
+internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
+{
+    public const int Servers = 3;
+    public const int CopiesMax = 5;
+
+    /// <summary>The connection string for stock Akka; null for RaftAkka.</summary>
+    public string? Postgres { get; init; }
+
+    /// <summary>Without it and without <see cref="Postgres"/>, the events stay in memory.</summary>
+    public bool HasData { get; init; } = true;
+
+    /// <summary>Whether the copy gets no list of servers. With data, it then has an embedded node.</summary>
+    public bool IsAlone { get; init; }
+
+    /// <summary>Settings that differ from the defaults.</summary>
+    public string? Hocon { get; init; }
+
+    public TimeSpan PollInterval { get; init; } = TimeSpan.FromSeconds(1);
+
+    public static CopyHost[] OnLoopback() =>
+    [
+        .. FreePorts.Find(2 * CopiesMax).Chunk(2)
+            .Select(ports => new CopyHost($"127.0.0.1:{ports[0]}", $"127.0.0.1:{ports[1]}", [])),
+    ];
+
+    public string[] CommandOf(int copy, int release, params string[] adds)
+    {
+        var host = Hosts[copy];
+        string[] storage = Postgres is not null ? ["--Postgres", Postgres]
+            : HasData ? ["--Data", $"data-{copy}"]
+            : [];
+        string[] servers = IsAlone
+            ? []
+            : ["--Servers", string.Join(',', Hosts.Take(Servers).Select(server => server.Cluster))];
+        string[] hocon = Hocon is null ? [] : ["--Hocon", Hocon];
+        string[] additions = adds.Length == 0 ? [] : ["--Adds", string.Join(',', adds)];
+        return
+        [
+            .. host.Prefix, "dotnet", Path.Combine(FolderOf(release), "Wallets.dll"),
+            "--urls", $"http://{host.Http}", "--Address", host.Cluster,
+            .. servers, .. storage, .. hocon, .. additions,
+        ];
+    }
+
+    public static string FolderOf(int release)
+    {
+        if (Environment.GetEnvironmentVariable("WALLETS") is { Length: > 0 } published)
+            return Path.GetFullPath(Path.Combine(published, $"Release{release}"));
+
+        var assembly = typeof(DeploySetup).Assembly;
+        var sources = assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
+            .Single(data => data.Key == "Wallets").Value!;
+        var configuration = assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()!.Configuration;
+        return Path.Combine(sources, $"Release{release}", "bin", configuration, "net10.0");
+    }
+}

@@ -1,0 +1,101 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using RaftAkka.Campaigns.Servers;
+using RaftAkka.Coordination.Tests.Nodes;
+using RaftAkka.Testing;
+
+namespace RaftAkka.Campaigns.Sharding;
+
+/// <summary>Three processes of <see cref="ShardingNode"/>, whose connections pass proxies.</summary>
+internal sealed class ShardingCluster : IDisposable
+{
+    public static readonly int[] All = [0, 1, 2];
+
+    private readonly ProxyNetwork _network = new();
+    private readonly ProxiedPort[] _akkaPorts, _raftPorts;
+    private readonly Dictionary<int, Child> _nodes = [];
+    private readonly ConcurrentDictionary<int, bool> _seeAll = [];
+    private readonly string _directory;
+    private readonly WordHistory _history;
+
+    public ShardingCluster(string directory, WordHistory history)
+    {
+        (_directory, _history) = (directory, history);
+        _akkaPorts = [.. All.Select(_ => _network.AddPort(_network.AddHost()))];
+        _raftPorts = [.. _akkaPorts.Select(port => _network.AddPort(port.Host))];
+    }
+
+    public IEnumerable<string> Seeds => _raftPorts.Select(port => port.Address);
+
+    /// <summary>Whether nodes that start from now on send words.</summary>
+    public bool Writes { get; set; } = true;
+
+    /// <summary>How often Akka has downed a node.</summary>
+    public int Downed { get; private set; }
+
+    public void Kill(int node)
+    {
+        if (_nodes.Remove(node, out var child)) child.Dispose();
+    }
+
+    /// <summary>Cuts a node's cluster member and its server from those of other nodes.</summary>
+    public Task CutAsync(int node, IEnumerable<int> from, TimeSpan duration) =>
+        CutAsync(_akkaPorts[node].Host, from, duration);
+
+    /// <summary>
+    /// Cuts the journal's clients from servers. On loopback all clients have the same address.
+    /// </summary>
+    public Task CutClientsAsync(IEnumerable<int> from, TimeSpan duration) =>
+        CutAsync("127.0.0.1", from, duration);
+
+    /// <summary>Starts the nodes that do not run, until each sees all as members.</summary>
+    public Task HealAsync()
+    {
+        _seeAll.Clear();
+        return Within.Eventually("all nodes are members", StartMissing, TimeSpan.FromMinutes(3));
+    }
+
+    public void AskForStates() => _nodes[0].Tell("states");
+
+    public void Dispose()
+    {
+        foreach (var node in All) Kill(node);
+        _network.Dispose();
+    }
+
+    private async Task CutAsync(string host, IEnumerable<int> from, TimeSpan duration)
+    {
+        string[] others = [.. from.Select(other => _akkaPorts[other].Host)];
+        _network.Cut([host], others);
+        await Task.Delay(duration);
+        _network.Cut([host], others, isCut: false);
+    }
+
+    private bool StartMissing()
+    {
+        foreach (var (node, child) in _nodes.Where(pair => pair.Value.ExitCode is not null).ToList())
+        {
+            if (child.ExitCode != 0)
+                throw new InvalidOperationException($"n{node} ended with {child.ExitCode}");
+            Downed++;
+            Kill(node);
+        }
+
+        // Only the first node may found a cluster, or there would be two.
+        foreach (var node in All.Except(_nodes.Keys).ToList())
+            Start(node, _nodes.Count == 0 ? [node] : [.. All.Except([node])]);
+        return _seeAll.Count == All.Length;
+    }
+
+    private void Start(int node, int[] seeds)
+    {
+        var data = Path.Combine(_directory, $"n{node}");
+        var json =
+            JsonSerializer.Serialize(new ShardingNode(node, _akkaPorts, _raftPorts, seeds, data, Writes));
+        _seeAll.Clear();
+        _nodes[node] = new Child(
+            $"{data}.log",
+            [Environment.ProcessPath!, "node", json],
+            line => line == ShardingNode.Whole ? _seeAll[node] = true : _history.Read(line));
+    }
+}

@@ -1,0 +1,78 @@
+using System.Diagnostics;
+
+namespace RaftAkka.Campaigns.Shopping;
+
+/// <summary>A network namespace for each node, on a bridge in the campaign's own namespace.</summary>
+internal sealed class CampaignNetwork : IDisposable
+{
+    public const int NodeCount = 4;
+
+    /// <summary>The fourth node is not in the list, so it is a client.</summary>
+    public const string Servers = "192.0.2.{1..3}:4051";
+
+    /// <summary>The campaign's address on the bridge.</summary>
+    public const string OwnHost = "192.0.2.100";
+
+    private const string AkkasPackets = "INPUT -i eth0 -p tcp ! --dport 4051 ! --sport 4051 -j DROP";
+
+    // Each holds a namespace until its input closes.
+    private readonly List<Process> _holders = [];
+
+    public CampaignNetwork(int nodeCount = NodeCount)
+    {
+        Run($"ip link set lo up; ip link add br0 type bridge; ip address add {OwnHost}/24 dev br0");
+        Run("ip link set br0 up");
+        for (var node = 0; node < nodeCount; node++)
+        {
+            _holders.Add(Start(["unshare", "--net", "sh", "-c", "echo ready; exec cat"]));
+            _holders[node].StandardOutput.ReadLine();
+            Run($"ip link add n{node} type veth peer name eth0 netns {_holders[node].Id}");
+            Run($"ip link set n{node} master br0 up");
+            RunIn(node, $"ip link set lo up; ip address add {HostOf(node)}/24 dev eth0");
+            RunIn(node, "ip link set eth0 up");
+        }
+    }
+
+    private static string Program => typeof(CampaignNetwork).Assembly.Location;
+
+    public static string HostOf(int node) => $"192.0.2.{node + 1}";
+
+    public static int RunInOwnNamespace(string[] arguments)
+    {
+        using var inside = Process.Start("unshare", ["--net", "dotnet", Program, .. arguments]);
+        inside.WaitForExit();
+        return inside.ExitCode;
+    }
+
+    public static void Run(string script)
+    {
+        using var shell = Process.Start("sh", ["-ec", script]);
+        shell.WaitForExit();
+        if (shell.ExitCode != 0) throw new InvalidOperationException($"'{script}' has failed.");
+    }
+
+    public static void Cut(int node, bool isCut) =>
+        Run($"ip link set n{node} {(isCut ? "nomaster" : "master br0")}");
+
+    /// <summary>Cuts a node off from the other Akka nodes, but not from Raft.</summary>
+    public void CutAkka(int node, bool isCut) =>
+        RunIn(node, $"iptables -w {(isCut ? "-A" : "-D")} {AkkasPackets}");
+
+    /// <summary>The words before a command that runs in a node's namespace.</summary>
+    public string[] Enter(int node) => ["nsenter", "-n", "-t", $"{_holders[node].Id}"];
+
+    public Process StartNode(int node, string directory) =>
+        Start([.. Enter(node), "dotnet", Program, "shop-node", directory]);
+
+    public void Dispose() => _holders.ForEach(holder => holder.StandardInput.Close());
+
+    private static Process Start(string[] command) => Process.Start(
+        new ProcessStartInfo(command[0], command[1..])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        })!;
+
+    private void RunIn(int node, string script) =>
+        Run($"nsenter --net --target {_holders[node].Id} sh -ec '{script}'");
+}

@@ -1,0 +1,89 @@
+using System.Diagnostics;
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Hosting;
+using Akka.Persistence;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Shop;
+
+namespace RaftAkka.Campaigns.Shopping;
+
+/// <summary>A copy of the sample's shop, with a customer that pays every second order.</summary>
+internal sealed class CampaignNode(ActorSystem system, string stopFile)
+{
+    public const string Acknowledged = "acknowledged: ";
+
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(system);
+
+    public static string StopFileIn(string folder) => Path.Combine(folder, "stop");
+
+    public static async Task RunAsync(string directory)
+    {
+        // The input closes when the campaign dies.
+        new Thread(() => Environment.Exit(Console.In.ReadToEnd().Length)) { IsBackground = true }.Start();
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        ShopSetup.Add(builder.Services, directory, CampaignNetwork.Servers, address: null);
+        using var host = builder.Build();
+        await host.StartAsync();
+
+        var node = new CampaignNode(
+            host.Services.GetRequiredService<ActorSystem>(), StopFileIn(Path.GetDirectoryName(directory)!));
+        _ = node.RunCustomerAsync();
+        await host.WaitForShutdownAsync();
+    }
+
+    private async Task RunCustomerAsync()
+    {
+        var (run, orders) = (Guid.NewGuid().ToString("N")[..8], ActorRegistry.For(system).Get<Order>());
+        var (beats, writer) = (Task.CompletedTask, ActorRefs.Nobody as IActorRef);
+        for (var number = 1; !File.Exists(stopFile); number++)
+        {
+            await Task.Delay(Interval);
+            if (_cluster.SelfMember.Status != MemberStatus.Up) continue;
+
+            _ = OrderAsync(orders, $"{run}-{number}", number);
+            if (!beats.IsCompleted) continue;
+
+            // A write that fails stops its actor.
+            if (writer.IsNobody() || beats.IsFaulted)
+                writer = system.ActorOf(Props.Create(() => new BeatWriter($"beats-{run}-{number}")));
+            beats = writer.Ask(NewBeat(), AskTimeout);
+        }
+    }
+
+    private Beat NewBeat() => new(
+        $"{_cluster.SelfUniqueAddress}",
+        [
+            .. _cluster.State.Members.Where(member => member.Status != MemberStatus.Down)
+                .Select(member => $"{member.UniqueAddress}"),
+        ],
+        (long)Stopwatch.GetElapsedTime(0).TotalMilliseconds);
+
+    // Some payments race with the deadline. A request that times out has no acknowledgement to check.
+    private static async Task OrderAsync(IActorRef orders, string id, int number)
+    {
+        var payWithin = TimeSpan.FromSeconds(1 + (number % 7));
+        await orders.Ask<OrderState>(new Place(id, number, payWithin), AskTimeout);
+        Console.WriteLine($"{Acknowledged}order-{id} placed");
+        if (number % 2 == 1) return;
+
+        if (number % 6 == 0) await Task.Delay(payWithin);
+        var state = await orders.Ask<OrderState>(new Pay(id), AskTimeout);
+        Console.WriteLine($"{Acknowledged}order-{id} {state.Status}");
+    }
+
+    private sealed class BeatWriter(string id) : UntypedPersistentActor
+    {
+        public override string PersistenceId => id;
+
+        protected override void OnCommand(object message) => Persist(message, _ => Sender.Tell(true));
+
+        protected override void OnRecover(object message)
+        {
+        }
+    }
+}

@@ -1,0 +1,41 @@
+namespace RaftAkka.Campaigns;
+
+/// <summary>What the program can do.</summary>
+internal static class CampaignVerbs
+{
+    /// <summary>
+    /// Each verb for users starts a line after exactly two spaces. Those for child processes are not listed.
+    /// </summary>
+    public const string Usage = """
+        Runs real processes on this machine and judges them. The exit status is 0 only for a good verdict.
+
+        The key-value store:
+          endurance [--minutes N] [--rate N] [--row SECONDS]
+                                    half of the greatest rate: latencies, memory and disks stay flat, without
+                                    an election or a lost write (default: 30 minutes, a row every minute)
+          steady [--minutes N] [--row SECONDS] [--stopped-follower | --killed-follower]
+                                    full load: no election, and the leader's memory stays flat (default: 10
+                                    minutes, a row every 10 s)
+          soak [--minutes N]        writes in a loop: every disk stays bounded (default: 60 minutes)
+          stress [--seconds N] [--only NAME,NAME]
+                                    heaps of 256 MiB under what wears servers out: slow-disk, hung-disk,
+                                    full-disk, readers, visitors, clients, idle, queries, lists, ids
+                                    (default: 60 s each; disks: root, Linux)
+
+        The store or the journal:
+          healing store|journal [ROUNDS] [MB] [SEED]
+                                    damages three servers in turn, under load (default: 10 rounds, 100 MB)
+
+        Applications:
+          sharding [SECONDS] [SEED]
+                                    Akka.Cluster.Sharding under kills and partitions (default: 600 s)
+          shop [SECONDS] [SEED]     the sample Shop under kills, pauses and partitions (default: 600 s)
+          deploys [stock] [STEP...]
+                                    a web service behind a load balancer; the steps are a number of rolling
+                                    deploys, region, singleton, daemon, projection, view (these not with
+                                    stock), scale, kill, kill-all, pause, partition and events (default: 20,
+                                    and all)
+          year BUILD DIR SEED [STEP...]
+                                    a year of the template's application; start it with tests/year/run.sh
+        """;
+}

@@ -1,0 +1,39 @@
+namespace RaftAkka.Campaigns.Year.Checking;
+
+internal enum SeenStatus { Open, Paid, Expired }
+
+/// <summary>An order, as its entity or its row shows it.</summary>
+internal sealed record SeenOrder(SeenStatus Status, int Amount, string? Customer);
+
+/// <summary>A row of the view. Only the last release has points.</summary>
+internal sealed record SeenRow(string Id, SeenStatus Status, int Amount, string? Customer, int? Points);
+
+internal sealed record SeenCustomer(int PaidOrders, long Spent);
+
+internal sealed record SeenSales(decimal Placed, decimal Paid);
+
+internal sealed record SeenReminder(string Recipient, DateTime Due);
+
+/// <summary>
+/// All that the application shows, read in the order of these members. No client writes meanwhile, but
+/// orders expire.
+/// </summary>
+internal sealed record ShopState
+{
+    public required DateTime Began { get; init; }
+
+    public required IReadOnlyList<SeenReminder> Reminders { get; init; }
+
+    /// <summary>The entities that exist, by their ids.</summary>
+    public required IReadOnlyDictionary<string, SeenOrder> Orders { get; init; }
+
+    public required IReadOnlyDictionary<string, SeenCustomer> Customers { get; init; }
+
+    /// <summary>The totals of the projection.</summary>
+    public required SeenSales Sales { get; init; }
+
+    /// <summary>The rows of each instance, by its name.</summary>
+    public required IReadOnlyDictionary<string, SeenRow[]> Views { get; init; }
+
+    public required DateTime Ended { get; init; }
+}

@@ -1,0 +1,90 @@
+using RaftAkka.Campaigns.Servers;
+using static RaftAkka.Campaigns.Year.Running.Transcript;
+
+namespace RaftAkka.Campaigns.Year.Running;
+
+/// <summary>A machine with an address, a disk and an instance, which it restarts as systemd does.</summary>
+internal sealed class ShopMachine(int index) : IDisposable
+{
+    // As in deploy/application.service.
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(90);
+
+    private readonly Lock _lock = new();
+    private Child? _process;
+    private string[]? _command;
+
+    public int Index => index;
+
+    public string Name => $"shop{index + 1}";
+
+    public string Host => $"127.0.0.{index + 11}";
+
+    public string RaftAddress => $"{Host}:4051";
+
+    public string HttpAddress => $"{Host}:8080";
+
+    /// <summary>The folder with its settings and certificates.</summary>
+    public string Etc => Path.GetFullPath($"{Name}/etc");
+
+    public string Disk => Path.GetFullPath($"{Name}/disk");
+
+    public string Data => Path.Combine(Disk, "shop");
+
+    /// <summary>The environment of its next start, in addition to that of all machines.</summary>
+    public Dictionary<string, string> Variables { get; } = [];
+
+    /// <summary>When its process began; null from the moment at which it is told to end.</summary>
+    public DateTime? Started { get; private set; }
+
+    public void Start(string[] command)
+    {
+        lock (_lock)
+        {
+            _command = command;
+            _process = new Child(Path.GetFullPath($"{Name}.log"), command);
+            Started = DateTime.UtcNow;
+        }
+    }
+
+    /// <summary>Restarts a process that has ended by itself, and returns its status, or null.</summary>
+    public int? RestartIfEnded()
+    {
+        lock (_lock)
+        {
+            if (Started is null || _process?.ExitCode is not { } status) return null;
+
+            _process.Dispose();
+            Start(_command!);
+            return status;
+        }
+    }
+
+    public async Task StopAsync()
+    {
+        if (await EndAsync("TERM") is not 0 and var status)
+            throw new StepFailedException($"After SIGTERM, {Name} has ended with the status {status}.");
+    }
+
+    public Task KillAsync() => EndAsync("KILL");
+
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            Started = null;
+            _process?.Dispose();
+            _process = null;
+        }
+    }
+
+    private async Task<int> EndAsync(string signal)
+    {
+        lock (_lock) Started = null;
+        Say($"$ kill -{signal} {Name}");
+        _process!.Signal(signal);
+        await _process.WaitForExitAsync().WaitAsync(StopTimeout);
+        var status = _process.ExitCode!.Value;
+        Dispose();
+        return status;
+    }
+}

@@ -1,0 +1,61 @@
+using RaftAkka.Campaigns.Year.Running;
+using static RaftAkka.Campaigns.Year.Running.Transcript;
+
+namespace RaftAkka.Campaigns.Year.Steps;
+
+/// <summary>Each release of tests/year/build.sh is rolled out, rolled back, and rolled out again.</summary>
+internal static class ReleaseSteps
+{
+    /// <summary>The first release that has customers and the routes that erase.</summary>
+    public const int WithCustomers = 3;
+
+    public const int Last = 6;
+
+    public static YearStep[] All { get; } =
+    [
+        new("upgrade", UpgradeAsync) { IsPlanned = true, IsRelease = true, Needs = 1 },
+        new("add-entity", AddEntityAsync) { IsPlanned = true, IsRelease = true, Needs = 2 },
+        new("typed-events", DeployAsync) { IsPlanned = true, IsRelease = true, Needs = 3 },
+        new("change-event", DeployAsync) { IsPlanned = true, IsRelease = true, Needs = 4 },
+        new("change-view", DeployAsync) { IsPlanned = true, IsRelease = true, Needs = 5 },
+    ];
+
+    private static async Task UpgradeAsync(ShopSite site, Random random)
+    {
+        await TypeAsync(site.Tool("backup", "before-upgrade.backup"));
+        await DeployAsync(site, random);
+        await TypeAsync(site.Tool("status"));
+    }
+
+    private static async Task AddEntityAsync(ShopSite site, Random random)
+    {
+        // The region's coordinator starts only when the last instance without the region has left.
+        site.Health.Excuse(ProblemTexts.RegionWaits, ProblemTexts.NoCoordinator);
+        await DeployAsync(
+            site, random, first => site.Health.AwaitProblemAsync(first, ProblemTexts.RegionWaits));
+    }
+
+    private static Task DeployAsync(ShopSite site, Random random) =>
+        DeployAsync(site, random, _ => Task.CompletedTask);
+
+    // The rollback begins after one, two or all three instances.
+    private static async Task DeployAsync(ShopSite site, Random random, Func<ShopMachine, Task> afterFirst)
+    {
+        ShopMachine[] servers = [.. site.Servers];
+        random.Shuffle(servers);
+        var reached = servers[..random.Next(1, servers.Length + 1)];
+
+        site.Release++;
+        await site.RollAsync(reached[0]);
+        await afterFirst(reached[0]);
+        await site.RollAsync(reached[1..]);
+        await site.Load.AwaitSuccessesAsync(30);
+
+        site.Release--;
+        await site.RollAsync([.. reached.Reverse()]);
+
+        site.Release++;
+        random.Shuffle(servers);
+        await site.RollAsync(servers);
+    }
+}
