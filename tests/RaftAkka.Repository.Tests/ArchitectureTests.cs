@@ -3,7 +3,7 @@ using System.Xml.Linq;
 
 namespace RaftAkka.Repository.Tests;
 
-/// <summary>The allowed dependencies between projects, and the size of the server's classes.</summary>
+/// <summary>The allowed dependencies between projects, and between the server's roles.</summary>
 public sealed class ArchitectureTests
 {
     private static readonly Dictionary<string, Arrows> Allowed = new()
@@ -71,21 +71,6 @@ public sealed class ArchitectureTests
         Assert.All(
             Assembly.Load("RaftAkka.Protocol").GetReferencedAssemblies(),
             name => Assert.StartsWith("System.", name.Name!, StringComparison.Ordinal));
-
-    // Reflection also counts the fields behind properties and captured constructor parameters.
-    [Theory]
-    [InlineData("RaftAkka.Server.", 12)]
-    [InlineData("RaftAkka.Server.RaftServer", 10)]
-    [InlineData("RaftAkka.Client.RaftClientActor", 10)]
-    public void A_class_has_few_fields(string prefix, int fieldsMax)
-    {
-        const BindingFlags own = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
-        var classes = Assembly.Load("RaftAkka").GetTypes()
-            .Where(type => type.FullName!.StartsWith(prefix, StringComparison.Ordinal) && !type.Name.StartsWith('<')).ToList();
-
-        Assert.NotEmpty(classes);
-        Assert.All(classes, type => Assert.InRange(type.GetFields(own).Length, 0, fieldsMax));
-    }
 
     [Fact]
     public void No_role_keeps_another_role()

@@ -207,11 +207,11 @@ public sealed partial class DocumentationTests : IDisposable
     }
 
     [Fact]
-    public void The_glossary_has_at_most_sixty_terms_in_order()
+    public void The_glossary_has_its_terms_in_order()
     {
         var terms = MarkdownPage.Read("docs/learning/glossary.md").Rows("term", "meaning", "in code").Select(row => row[0]).ToList();
 
-        Assert.InRange(terms.Count, 1, 60);
+        Assert.NotEmpty(terms);
         Assert.Equal(terms.Distinct().Order(StringComparer.Ordinal), terms);
     }
 

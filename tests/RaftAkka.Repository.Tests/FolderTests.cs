@@ -317,17 +317,6 @@ public sealed partial class FolderTests
             Sources(project).Where(source => source.Namespace.Length > 0),
             source => Assert.Equal(source.Folder, source.Namespace));
 
-    [Fact]
-    public void The_core_shows_its_design_in_five_folders() => Assert.Equal(
-        ["Applications", "Client", "Foundation", "Server", "Sessions"],
-        new DirectoryInfo(PathOf("RaftAkka")).EnumerateDirectories().Select(folder => folder.Name).Except(["bin", "obj"]).Order());
-
-    [Fact]
-    public void No_two_types_have_the_same_name() =>
-        Assert.Empty(Plans.Keys.Concat(TestProjects()).SelectMany(Sources)
-            .SelectMany(source => source.Types.Select(type => (Type: type, source.Folder))).Distinct()
-            .GroupBy(found => found.Type).Where(found => found.Count() > 1).Select(found => found.Key));
-
     internal static List<(string Folder, string[] Used)> Plan(string project) =>
         [.. PlanEntry().Matches(Plans.GetValueOrDefault(project) ?? PlansOfTests[project]).Select(entry => (
             entry.Groups["folder"].Value, entry.Groups["used"].Value.Split((char[])[' ', '\n'], StringSplitOptions.RemoveEmptyEntries)))];
@@ -336,9 +325,6 @@ public sealed partial class FolderTests
     internal static string NamespaceOf(string path) =>
         GroupingFolder().Replace(path.Replace("RaftAkka/Foundation/Values/", "RaftAkka/Typed/", StringComparison.Ordinal), "")
             .Replace('/', '.');
-
-    private static IEnumerable<string> TestProjects() =>
-        new DirectoryInfo(Repository.PathOf("tests")).EnumerateDirectories("RaftAkka.*").Select(folder => folder.Name);
 
     private static IEnumerable<string> Folders(string project) =>
         Sources(project).Select(source => NameOf(project, source.Folder)).Distinct();

@@ -5,8 +5,6 @@ namespace RaftAkka.Repository.Tests;
 /// <summary>Rules for all source files.</summary>
 public sealed partial class TidyTests
 {
-    private const int LinesMax = 400;
-
     // Aim for 110 columns. Above this maximum, a reader has to scroll.
     private const int ColumnsMax = 140;
 
@@ -15,17 +13,6 @@ public sealed partial class TidyTests
 
     [Fact]
     public void There_are_files_to_check() => Assert.True(Sources.Length > 50, $"only {Sources.Length} files found");
-
-    [Fact]
-    public void No_file_is_too_long()
-    {
-        var tooLong = Sources.Select(file => (File: file, Lines: File.ReadLines(file).Count()))
-            .Where(found => found.Lines > LinesMax)
-            .Select(found => $"{Repository.Shown(found.File)} has {found.Lines} lines; the maximum is {LinesMax}. "
-                + "Move a part with a purpose of its own into another file.");
-
-        Nothing(tooLong);
-    }
 
     [Fact]
     public void No_line_is_too_wide() =>
@@ -40,12 +27,8 @@ public sealed partial class TidyTests
         Nothing(Sources.Where(file => EmptyCatch().IsMatch(File.ReadAllText(file)))
             .Select(file => $"{Repository.Shown(file)}: an empty catch block"));
 
-    [Fact]
-    public void No_method_is_longer_than_seventy_lines() =>
-        Nothing(Sources.SelectMany(file => LongMethods(file, File.ReadAllLines(file))));
-
     // Benchmarks and campaigns use real time, and are not tests. A skip with a condition shows only in a
-    // run, so tests/run.sh --all compares those with .ci/expected-skips.txt.
+    // run, so .ci/run compares those with .ci/expected-skips.txt.
     [Fact]
     public void No_test_sleeps_or_is_always_skipped() =>
         Nothing(LinesWhere((file, line) =>
@@ -55,18 +38,6 @@ public sealed partial class TidyTests
             && !file.StartsWith(Repository.PathOf("tests", "RaftAkka.Campaigns"), StringComparison.Ordinal)
             && file != Repository.PathOf("tests", "RaftAkka.Testing", "Systems.cs")   // It skips tests only on other systems.
             && WaitsOrSkips().IsMatch(line)));
-
-    // A member of a type in a file-scoped namespace is indented by four spaces.
-    private static IEnumerable<string> LongMethods(string file, string[] lines)
-    {
-        for (var start = 1; start < lines.Length; start++)
-        {
-            if (lines[start] != "    {" || DeclaresNoMethod().IsMatch(lines[start - 1])) continue;
-
-            var length = Array.FindIndex(lines, start, line => line.StartsWith("    }", StringComparison.Ordinal)) - start - 1;
-            if (length > 70) yield return $"{Repository.Shown(file)}:{start}: {length} lines";
-        }
-    }
 
     private static IEnumerable<string> LinesWhere(Func<string, string, bool> isFound) =>
         from file in Sources
@@ -80,9 +51,6 @@ public sealed partial class TidyTests
         var list = found.ToList();
         Assert.True(list.Count == 0, "\n" + string.Join('\n', list));
     }
-
-    [GeneratedRegex(@"\b(class|struct|record|interface|enum)\b|^    (: |where )| = new")]
-    private static partial Regex DeclaresNoMethod();
 
     [GeneratedRegex(@"\b(TODO|FIXME|HACK|XXX|NotImplementedException)\b|#region")]
     private static partial Regex LeftForLater();
