@@ -18,6 +18,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Coordination.Tests;
 
 /// <summary>The lease in an actor system: configuration, self-test, health and shutdown.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class HostedLeaseTests : IDisposable
 {
     private const string Strategy = "akka.cluster.split-brain-resolver.active-strategy";
@@ -39,7 +40,7 @@ public sealed class HostedLeaseTests : IDisposable
             AddServer(services), new RemoteOptions { HostName = "127.0.0.1", Port = _ports[1] },
             [$"akka.tcp://shop@127.0.0.1:{_ports[1]}"]));
 
-        var invoice = await host.Services.GetRequiredService<ActorRegistry>().Get<Invoicer>().Ask<Invoice>("order", Within.Deadline);
+        var invoice = await host.Services.GetRequiredService<ActorRegistry>().Get<Invoicer>().Ask<Invoice>("order", Patience.Limit);
 
         var key = await StoreOf(host).GetAsync("akka/leases/shop-singleton-akka://shop/user/invoicer");
         Assert.Equal(($"shop@127.0.0.1:{_ports[1]}", invoice.FencingToken), (key!.ValueText, key.CreateRevision));
@@ -72,7 +73,7 @@ public sealed class HostedLeaseTests : IDisposable
     {
         using var server = await StartAsync(services => AddServer(services));
         using var system = ActorSystem.Create("app", ClientConfig);
-        var timeouts = new TimeoutSettings(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10), Within.Deadline);
+        var timeouts = new TimeoutSettings(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10), Patience.Limit);
         var lease = new RaftLease(new LeaseSettings("job", "ann", timeouts, Config.Empty), (ExtendedActorSystem)system);
         Exception? loss = null;
         Assert.True(await lease.Acquire(cause => loss = cause));
@@ -99,9 +100,9 @@ public sealed class HostedLeaseTests : IDisposable
             .AddHocon(ClientConfig, HoconAddMode.Prepend)
             .WithActors((system, _) =>
                 system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Listener(warning))), typeof(Akka.Event.Warning)))
-            .WithRaftLease(new RaftLeaseOption { OperationTimeout = Within.Deadline })));
+            .WithRaftLease(new RaftLeaseOption { OperationTimeout = Patience.Limit })));
 
-        Assert.Contains("failed its self-test", await warning.Task.WaitAsync(Within.Deadline), StringComparison.Ordinal);
+        Assert.Contains("failed its self-test", await warning.Task.WaitAsync(Patience.Limit), StringComparison.Ordinal);
         Assert.Equal(HealthStatus.Unhealthy, await HealthAsync());
 
         await StoreOf(server).ConfigureAsync(new KeyValueSettings());
@@ -150,7 +151,7 @@ public sealed class HostedLeaseTests : IDisposable
     {
         var host = Build(configure);
         await host.StartAsync();
-        if (host.Services.GetService<KeyValueClient>() is { } store) await store.StatusAsync(Within.Deadline);
+        if (host.Services.GetService<KeyValueClient>() is { } store) await store.StatusAsync(Patience.Limit);
         return host;
     }
 

@@ -10,6 +10,7 @@ using RaftAkka.Settings;
 namespace RaftAkka.Coordination.Tests;
 
 /// <summary>The contract over three server processes, with real time and TCP. The owners are clients in this process.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class ProcessLeaseTests
 {
     // The cases run side by side, because six of them last as long as a lease.
@@ -31,7 +32,7 @@ public sealed class ProcessLeaseTests
             {
                 var contract = new LeaseContract(
                     await OwnerAsync(name), await OwnerAsync(name), TimeProvider.System, tolerance: TimeSpan.FromSeconds(5));
-                cases.Add(() => contract.RunAsync(name).WaitAsync(Within.Deadline));
+                cases.Add(() => contract.RunAsync(name).WaitAsync(Patience.Limit));
             }
 
             await Task.WhenAll(cases.Select(run => run()));
@@ -54,7 +55,7 @@ public sealed class ProcessLeaseTests
                 await owner.Store.DisposeAsync();
                 await system.Terminate();
             });
-            await new KeyValueClient(client).PutAsync("connected", host, Within.Deadline);
+            await new KeyValueClient(client).PutAsync("connected", host, Patience.Limit);
             return owner;
         }
     });

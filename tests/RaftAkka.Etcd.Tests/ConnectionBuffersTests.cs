@@ -42,7 +42,7 @@ public sealed class ConnectionBuffersTests : IMemoryPoolFeature
         smaller.Add(60 * KiB);
         larger.Add(-6 * KiB);   // A closed connection counts as nothing.
 
-        Assert.StartsWith("larger: it holds 600 KiB", await closed.Task.WaitAsync(Within.Deadline));
+        Assert.StartsWith("larger: it holds 600 KiB", await closed.Task.WaitAsync(Patience.Limit));
         Assert.Equal([0, 0, 420 * KiB], [earlier.Held, larger.Held, smaller.Held]);
 
         ConnectionMemory Open(string name)

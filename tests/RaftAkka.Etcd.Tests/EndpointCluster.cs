@@ -177,7 +177,7 @@ public class EndpointCluster : IAsyncLifetime
             .AddTypedClient<IKeyValueClient, KeyValueClient>()
             .AddEtcdEndpoint(etcd =>
             {
-                (etcd.Listen, etcd.Timeout) = (AddressOf(server), Within.Deadline);
+                (etcd.Listen, etcd.Timeout) = (AddressOf(server), Patience.Limit);
                 Configure?.Invoke(etcd);
             });
         return (_hosts[server] = builder.Build()).StartAsync();

@@ -16,6 +16,7 @@ public sealed class ClusterWithTls : EndpointCluster
         """;
 }
 
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EtcdAccessTests(ClusterWithTls cluster) : IClassFixture<ClusterWithTls>
 {
     private const string Denied = "PermissionDenied: etcdserver: permission denied";

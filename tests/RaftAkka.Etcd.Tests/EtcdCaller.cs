@@ -13,7 +13,7 @@ internal sealed class EtcdCaller : IDisposable
 {
     public EtcdCaller(string url, SslClientAuthenticationOptions tls)
     {
-        Http = new HttpClient(Handler()) { BaseAddress = new Uri(url), Timeout = Within.Deadline };
+        Http = new HttpClient(Handler()) { BaseAddress = new Uri(url), Timeout = Patience.Limit };
         Channel = GrpcChannel.ForAddress(
             url, new() { HttpHandler = Handler(), DisposeHttpClient = true, MaxReceiveMessageSize = null });
 
@@ -64,13 +64,13 @@ internal sealed class EtcdCaller : IDisposable
 
     public static async Task<string> ErrorOf(Task call)
     {
-        var error = await Assert.ThrowsAsync<RpcException>(() => call.WaitAsync(Within.Deadline));
+        var error = await Assert.ThrowsAsync<RpcException>(() => call.WaitAsync(Patience.Limit));
         return $"{error.StatusCode}: {error.Status.Detail}";
     }
 
     public static async Task<T> NextAsync<T>(IAsyncStreamReader<T> responses)
     {
-        Assert.True(await responses.MoveNext(CancellationToken.None).WaitAsync(Within.Deadline));
+        Assert.True(await responses.MoveNext(CancellationToken.None).WaitAsync(Patience.Limit));
         return responses.Current;
     }
 

@@ -11,6 +11,7 @@ using AlarmAction = Etcdserverpb.AlarmRequest.Types.AlarmAction;
 
 namespace RaftAkka.Etcd.Tests;
 
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EtcdClusterTests : IAsyncLifetime
 {
     private EndpointCluster _cluster = null!;   // Each test starts its own.
@@ -96,11 +97,11 @@ public sealed class EtcdClusterTests : IAsyncLifetime
         await backend.Opened;
         await _cluster.Native.PutAsync("key", "old");
         await Within.Eventually(
-            "the own server has the put", () => backend.Reads.RevisionAsync(Within.Deadline, default),
+            "the own server has the put", () => backend.Reads.RevisionAsync(Patience.Limit, default),
             revision => revision == 2);
         await _cluster.StopAsync(1);
         var read = Request.ReadRange(new("key"));
-        await backend.Reads.QueryAsync(read, Within.Deadline, default);
+        await backend.Reads.QueryAsync(read, Patience.Limit, default);
 
         backend.Member.Header(3);
 

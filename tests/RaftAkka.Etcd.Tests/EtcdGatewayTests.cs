@@ -6,6 +6,7 @@ namespace RaftAkka.Etcd.Tests;
 
 // In base64, "Z3c=" is the key "gw", "Z3d3" is "gww", and "dg==" is the value "v".
 [Collection(nameof(SharedEndpoint))]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed partial class EtcdGatewayTests(EndpointCluster cluster)
 {
     private readonly EtcdCaller _etcd = cluster.Connect();
@@ -87,7 +88,7 @@ public sealed partial class EtcdGatewayTests(EndpointCluster cluster)
         Assert.Contains("""{"type":"DELETE","kv":{"key":"Z3d3","mod_revision":""", events);
 
         async Task<string> NextAsync() =>
-            Header().Replace((await lines.ReadLineAsync().WaitAsync(Within.Deadline))!, "H");
+            Header().Replace((await lines.ReadLineAsync().WaitAsync(Patience.Limit))!, "H");
     }
 
     [Fact]

@@ -13,6 +13,7 @@ namespace RaftAkka.Etcd.Tests;
 public sealed class SharedEndpoint : ICollectionFixture<EndpointCluster>;
 
 [Collection(nameof(SharedEndpoint))]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EtcdKeyTests(EndpointCluster cluster)
 {
     private readonly EtcdCaller _etcd = cluster.Connect();

@@ -5,6 +5,7 @@ using static RaftAkka.Etcd.Tests.EtcdCaller;
 namespace RaftAkka.Etcd.Tests;
 
 [Collection(nameof(SharedEndpoint))]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EtcdLeaseAndLockTests(EndpointCluster cluster)
 {
     private readonly EtcdCaller _etcd = cluster.Connect();
@@ -66,7 +67,7 @@ public sealed class EtcdLeaseAndLockTests(EndpointCluster cluster)
         await _etcd.Locks.UnlockAsync(new() { Key = held.Key });
 
         Assert.Equal($"lock/{lease:x}", held.Key.ToStringUtf8());
-        Assert.NotEqual(held.Key, (await patient.WaitAsync(Within.Deadline)).Key);
+        Assert.NotEqual(held.Key, (await patient.WaitAsync(Patience.Limit)).Key);
     }
 
     [Fact]

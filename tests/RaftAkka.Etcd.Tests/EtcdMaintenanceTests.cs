@@ -10,6 +10,7 @@ using AlarmAction = Etcdserverpb.AlarmRequest.Types.AlarmAction;
 
 namespace RaftAkka.Etcd.Tests;
 
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EtcdMaintenanceTests : IAsyncLifetime
 {
     private const string Size = "etcd_mvcc_db_total_size_in_bytes";

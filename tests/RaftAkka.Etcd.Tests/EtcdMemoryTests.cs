@@ -6,6 +6,7 @@ using static RaftAkka.Etcd.Tests.EtcdCaller;
 namespace RaftAkka.Etcd.Tests;
 
 /// <summary>An endpoint with the least memory that it accepts.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EtcdMemoryTests : IAsyncLifetime
 {
     private readonly EndpointCluster _cluster = new(1) { Configure = etcd => etcd.MemoryMax = 32 << 20 };

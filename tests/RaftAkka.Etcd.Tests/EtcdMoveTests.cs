@@ -14,6 +14,7 @@ using static RaftAkka.Etcd.Tests.UserCalls;
 namespace RaftAkka.Etcd.Tests;
 
 /// <summary>Servers that start from a snapshot of a real etcd.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EtcdMoveTests : IAsyncLifetime
 {
     private EndpointCluster _cluster = null!;

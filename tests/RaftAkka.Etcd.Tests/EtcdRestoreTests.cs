@@ -6,6 +6,7 @@ using static RaftAkka.Etcd.Tests.EtcdCaller;
 namespace RaftAkka.Etcd.Tests;
 
 /// <summary>How clients recover from "compacted" after a restore, while nobody writes.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EtcdRestoreTests : IAsyncLifetime
 {
     private readonly EndpointCluster _old = new(servers: 1);
@@ -58,7 +59,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
     {
         await using var file = File.Create(path);
         using var snapshot = cluster.Connect().Maintenance.Snapshot(new SnapshotRequest());
-        while (await snapshot.ResponseStream.MoveNext(default).WaitAsync(Within.Deadline))
+        while (await snapshot.ResponseStream.MoveNext(default).WaitAsync(Patience.Limit))
             await file.WriteAsync(snapshot.ResponseStream.Current.Blob.Memory);
     }
 

@@ -7,6 +7,7 @@ using static RaftAkka.Etcd.Tests.UserCalls;
 namespace RaftAkka.Etcd.Tests;
 
 /// <summary>What a change of roles does to the calls that are running.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EtcdRightsChangeTests(ClusterWithUsers cluster) : IClassFixture<ClusterWithUsers>
 {
     private const string RightLost = "Unavailable: etcdserver: permission denied";
@@ -43,7 +44,7 @@ public sealed class EtcdRightsChangeTests(ClusterWithUsers cluster) : IClassFixt
         await renewals.RequestStream.WriteAsync(new() { ID = lease });
         Assert.Equal(600, (await NextAsync(renewals.ResponseStream)).TTL);
         await Root.Locks.UnlockAsync(new() { Key = held.Key });
-        var owner = await waiting.ResponseAsync.WaitAsync(Within.Deadline);
+        var owner = await waiting.ResponseAsync.WaitAsync(Patience.Limit);
         Assert.Equal($"{name}/lock/{lease:x}", owner.Key.ToStringUtf8());
     }
 

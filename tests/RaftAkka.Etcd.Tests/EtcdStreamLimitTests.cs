@@ -10,6 +10,7 @@ namespace RaftAkka.Etcd.Tests;
 /// The streams that Kestrel keeps after their calls, at an endpoint with 32 MiB. A stream that has had large
 /// headers counts as 16 KiB, and a request that Kestrel refuses as 160 KiB.
 /// </summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
 {
     private const byte Data = 0, Headers = 1, Reset = 3, Settings = 4, Ping = 6, GoAway = 7, WindowUpdate = 8;
@@ -133,7 +134,7 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
     }
 
     private Task SendAsync(byte[] bytes) =>
-        _client.GetStream().WriteAsync(bytes).AsTask().WaitAsync(Within.Deadline);
+        _client.GetStream().WriteAsync(bytes).AsTask().WaitAsync(Patience.Limit);
 
     private async Task ReceiveAsync(byte type, int? stream = null)
     {
@@ -153,7 +154,7 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
     private async Task<byte[]> ReadAsync(int count)
     {
         var bytes = new byte[count];
-        await _client.GetStream().ReadExactlyAsync(bytes).AsTask().WaitAsync(Within.Deadline);
+        await _client.GetStream().ReadExactlyAsync(bytes).AsTask().WaitAsync(Patience.Limit);
         return bytes;
     }
 }

@@ -20,6 +20,7 @@ using static RaftAkka.Etcd.Tests.UserCalls;
 namespace RaftAkka.Etcd.Tests;
 
 /// <summary>Users with certificates, and across restarts. Each test needs a cluster of its own.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EtcdUserSetupTests : IAsyncLifetime
 {
     private EndpointCluster _cluster = null!;
@@ -56,7 +57,7 @@ public sealed class EtcdUserSetupTests : IAsyncLifetime
         Assert.Equal(Denied, await ErrorOf(writer.GrantAsync()));
         await Assert.ThrowsAsync<NotPermittedException>(
             () => _cluster.Raft.ExecuteAsync(RecordChange.None.Encode()));
-        Assert.Empty((await _cluster.Raft.StatusAsync(Within.Deadline)).Servers[0].Status!.Problems);
+        Assert.Empty((await _cluster.Raft.StatusAsync(Patience.Limit)).Servers[0].Status!.Problems);
     }
 
     [Fact]
@@ -94,8 +95,8 @@ public sealed class EtcdUserSetupTests : IAsyncLifetime
         await _cluster.StopAsync(2);
 
         // With a second for each, they would miss the deadline.
-        var count = (int)Within.Deadline.TotalSeconds + 10;
-        await AddRolesAsync().WaitAsync(Within.Deadline);
+        var count = (int)Patience.Limit.TotalSeconds + 10;
+        await AddRolesAsync().WaitAsync(Patience.Limit);
         Assert.Equal(1 + count, (await root.Users.RoleListAsync(new())).Roles.Count);
 
         async Task AddRolesAsync()
@@ -168,7 +169,7 @@ public sealed class EtcdUserSetupTests : IAsyncLifetime
         await using var backend = _cluster.NewBackend();
         await backend.Opened;
         _cluster.HideRecords(server: 0);
-        var caller = new EndpointCaller(backend, new(IPAddress.Loopback), null, false, Within.Deadline);
+        var caller = new EndpointCaller(backend, new(IPAddress.Loopback), null, false, Patience.Limit);
         using var guest = new EndpointCall(backend, caller, backend.Memory, default);
         using var watch = kind == "watch" ? new LocalWatch(guest, new("secret") { From = 2 }) : null;
 

@@ -33,6 +33,7 @@ public sealed class ClusterWithUsers() : EndpointCluster(servers: 2), IAsyncLife
     }
 }
 
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<ClusterWithUsers>
 {
     private EtcdCaller Root => cluster.Root;
@@ -315,7 +316,7 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
     [Fact]
     public async Task The_status_warns_that_the_native_port_is_open()
     {
-        var status = await cluster.Raft.StatusAsync(Within.Deadline);
+        var status = await cluster.Raft.StatusAsync(Patience.Limit);
 
         Assert.Contains(
             status.Find(new("n0"))!.Status!.Problems, one => one.Contains("passwords do not guard"));

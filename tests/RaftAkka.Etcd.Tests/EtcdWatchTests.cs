@@ -4,6 +4,7 @@ using static RaftAkka.Etcd.Tests.EtcdCaller;
 namespace RaftAkka.Etcd.Tests;
 
 [Collection(nameof(SharedEndpoint))]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EtcdWatchTests(EndpointCluster cluster)
 {
     private static readonly WatchRequest Progress = new() { ProgressRequest = new() };

@@ -9,6 +9,7 @@ using static RaftAkka.Etcd.Tests.EtcdCaller;
 namespace RaftAkka.Etcd.Tests;
 
 /// <summary>gRPC's rules for HTTP/2, with requests that its libraries do not send.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class GrpcFramingTests(EndpointCluster cluster) : IClassFixture<EndpointCluster>
 {
     private const string PutPath = "/etcdserverpb.KV/Put";
@@ -149,7 +150,7 @@ public sealed class GrpcFramingTests(EndpointCluster cluster) : IClassFixture<En
             foreach (var (body, response) in stalled)
             {
                 await body.Writer.CompleteAsync();
-                Assert.StartsWith("200 13 ", await StatusOf(response).WaitAsync(Within.Deadline));
+                Assert.StartsWith("200 13 ", await StatusOf(response).WaitAsync(Patience.Limit));
             }
         }
         finally

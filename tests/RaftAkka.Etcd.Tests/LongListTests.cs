@@ -9,6 +9,7 @@ using static RaftAkka.Etcd.Tests.EtcdCaller;
 namespace RaftAkka.Etcd.Tests;
 
 /// <summary>A range that exceeds the endpoint's memory, and so is sent as fast as its client reads.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class LongListTests : IAsyncLifetime
 {
     private const string EndedRange = """grpc_code="(\w+)",grpc_method="Range".* 1\n""";
@@ -46,7 +47,7 @@ public sealed class LongListTests : IAsyncLifetime
         await Etcd.Keys.CompactAsync(new() { Revision = await Etcd.PutAsync("list/9") });
 
         await Assert.ThrowsAsync<HttpRequestException>(response.Content.LoadIntoBufferAsync);
-        Assert.Equal("OutOfRange", await CountedCodeAsync(Within.Deadline));
+        Assert.Equal("OutOfRange", await CountedCodeAsync(Patience.Limit));
     }
 
     private static HttpRequestMessage OverGrpc()

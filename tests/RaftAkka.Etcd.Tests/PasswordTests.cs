@@ -80,5 +80,5 @@ public sealed class PasswordTests
 
     private Task<bool> LogInAsync(CallOrigin origin, string password) =>
         _passwords.VerifyAsync(origin, "ann", password, Hash, CancellationToken.None)
-            .WaitAsync(Within.Deadline);
+            .WaitAsync(Patience.Limit);
 }

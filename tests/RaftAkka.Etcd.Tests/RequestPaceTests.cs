@@ -29,7 +29,7 @@ public sealed class RequestPaceTests
 
         pool.Queued.First()();
 
-        var passed = (await next.WaitAsync(Within.Deadline)).Buffer.Length;
+        var passed = (await next.WaitAsync(Patience.Limit)).Buffer.Length;
         Assert.InRange(passed / Request.Length, 1, 32);
     }
 
@@ -71,7 +71,7 @@ public sealed class RequestPaceTests
         }
 
         await pipe.Writer.CompleteAsync();
-        await reading.WaitAsync(Within.Deadline);
+        await reading.WaitAsync(Patience.Limit);
 
         Assert.Equal(sent, received);
         Assert.Equal(requests, counted);

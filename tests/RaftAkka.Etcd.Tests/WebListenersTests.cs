@@ -5,6 +5,7 @@ using RaftAkka.Etcd.Http;
 
 namespace RaftAkka.Etcd.Tests;
 
+[Needs(Need.Sockets)]
 public sealed class WebListenersTests
 {
     [Fact]

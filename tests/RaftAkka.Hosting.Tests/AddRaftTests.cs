@@ -11,6 +11,7 @@ using RaftAkka.Testing;
 namespace RaftAkka.Hosting.Tests;
 
 /// <summary>Servers and clients in actor systems of their own, by <c>AddRaft</c> and <c>AddRaftClient</c>.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class AddRaftTests : HostedApplication
 {
     [Fact]
@@ -86,7 +87,7 @@ public sealed class AddRaftTests : HostedApplication
         }));
         await application.StartAsync();
 
-        var status = await application.Services.GetRequiredService<RaftClient>().StatusAsync(Within.Deadline);
+        var status = await application.Services.GetRequiredService<RaftClient>().StatusAsync(Patience.Limit);
 
         Assert.True(Assert.Single(status.Servers).IsReachable);
         await application.StopAsync();

@@ -8,6 +8,7 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Hosting.Tests;
 
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class BackupOptionTests : HostedApplication
 {
     [Fact]

@@ -7,6 +7,7 @@ using RaftAkka.Typed;
 namespace RaftAkka.Hosting.Tests;
 
 /// <summary>The bank of the documentation, on a real server.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class BankTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("raftakka-bank-").FullName;

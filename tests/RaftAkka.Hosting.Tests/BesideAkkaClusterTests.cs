@@ -11,6 +11,7 @@ using AkkaCluster = Akka.Cluster.Cluster;
 namespace RaftAkka.Hosting.Tests;
 
 /// <summary>Raft in applications that use Akka.Cluster, with Akka's default serializer for their own messages.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class BesideAkkaClusterTests : HostedApplication
 {
     [Fact]

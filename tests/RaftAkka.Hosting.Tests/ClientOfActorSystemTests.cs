@@ -10,6 +10,7 @@ using RaftAkka.Settings;
 namespace RaftAkka.Hosting.Tests;
 
 /// <summary>The ways in which an application's actor system gets a client.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class ClientOfActorSystemTests : HostedApplication
 {
     private const string StockRemoting = """
@@ -18,8 +19,6 @@ public sealed class ClientOfActorSystemTests : HostedApplication
         akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
 
         """;
-
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private string ClientHocon => $"raft {{ cluster-id = hosted, client.seeds = [\"{Address}\"] }}";
 
@@ -34,9 +33,9 @@ public sealed class ClientOfActorSystemTests : HostedApplication
         var client = RaftClient.For(system);
 
         // Larger than a frame of the application's transport.
-        await store.Ask<KeyVersion>(new Put("a", new byte[200_000]), Patience);
+        await store.Ask<KeyVersion>(new Put("a", new byte[200_000]), Patience.Limit);
         var echo = other.ActorOf<Echo>().Path.ToStringWithAddress(other.Provider.DefaultAddress);
-        Assert.Equal(new Note("hi"), await system.ActorSelection(echo).Ask(new Note("hi"), Patience));
+        Assert.Equal(new Note("hi"), await system.ActorSelection(echo).Ask(new Note("hi"), Patience.Limit));
 
         Assert.Same(client, RaftClient.For(system));
         await system.Terminate();
@@ -57,7 +56,7 @@ public sealed class ClientOfActorSystemTests : HostedApplication
 
         var store = system.ActorOf(KeyValueClientActor.Props(system));
 
-        Assert.Equal(1, (await store.Ask<KeyVersion>(new Put("a", "1"), Patience)).Version);
+        Assert.Equal(1, (await store.Ask<KeyVersion>(new Put("a", "1"), Patience.Limit)).Version);
     }
 
     [Fact]
@@ -88,7 +87,7 @@ public sealed class ClientOfActorSystemTests : HostedApplication
 
         var store = await host.Services.GetRequiredService<IRequiredActor<KeyValueMachine>>().GetAsync();
 
-        Assert.Equal(1, (await store.Ask<KeyVersion>(new Put("a", "1"), Patience)).Version);
+        Assert.Equal(1, (await store.Ask<KeyVersion>(new Put("a", "1"), Patience.Limit)).Version);
         await host.StopAsync();
     }
 

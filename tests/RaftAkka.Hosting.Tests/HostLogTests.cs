@@ -11,6 +11,7 @@ using LogLevel = Microsoft.Extensions.Logging.LogLevel;
 namespace RaftAkka.Hosting.Tests;
 
 /// <summary>What an application's <see cref="ILogger"/> gets from an embedded server.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class HostLogTests : HostedApplication
 {
     private readonly ConcurrentQueue<HostLine> _lines = new();
@@ -40,7 +41,7 @@ public sealed class HostLogTests : HostedApplication
         }));
         await host.StartAsync();
 
-        await host.Services.GetRequiredService<Client.IRaftClient>().QueryAsync(default, Within.Deadline);
+        await host.Services.GetRequiredService<Client.IRaftClient>().QueryAsync(default, Patience.Limit);
 
         foreach (var text in (string[])["starting RaftAkka", "elected leader", "connected to leader"])
             Assert.StartsWith(start, (await LineAsync(text)).Text, StringComparison.Ordinal);

@@ -10,6 +10,7 @@ using RaftAkka.Testing;
 namespace RaftAkka.Hosting.Tests;
 
 /// <summary>Each way to start a server or client takes <c>raft.servers</c>.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class HostedDiscoveryTests : HostedApplication
 {
     [Fact]
@@ -34,10 +35,10 @@ public sealed class HostedDiscoveryTests : HostedApplication
         await Task.WhenAll(configured.StartAsync(), inCode.StartAsync(), client.StartAsync());
         var admin = new RaftAdminClient(configured.Services.GetRequiredService<RaftClient>());
 
-        Assert.True(await admin.InitAsync(timeout: Within.Deadline));
+        Assert.True(await admin.InitAsync(timeout: Patience.Limit));
 
         var members = await new RaftAdminClient(client.Services.GetRequiredService<RaftClient>())
-            .MembersAsync(Within.Deadline);
+            .MembersAsync(Patience.Limit);
         Assert.Equal(
             servers.Replace(':', '-').Split(',').Order(),
             members.Members.Select(member => member.Server.Value).Order());

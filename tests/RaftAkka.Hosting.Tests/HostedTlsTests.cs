@@ -9,6 +9,7 @@ using RaftAkka.KeyValue;
 
 namespace RaftAkka.Hosting.Tests;
 
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class HostedTlsTests : HostedApplication
 {
     [Fact]

@@ -76,15 +76,16 @@ public sealed class InspectedHostTests : IDisposable
     }
 
     [Theory, MemberData(nameof(WaysOfHosting))]
+    [Needs(Need.RealTime)]
     public async Task The_generator_of_documents_starts_no_server_and_no_client(string way)
     {
         var running = HostShare.All;
         using var host = BuildAs("GetDocument.Insider", way);
 
-        await host.StartAsync().WaitAsync(Within.Deadline);
+        await host.StartAsync().WaitAsync(Patience.Limit);
 
         Assert.Empty(HostShare.All.Except(running));
-        await host.StopAsync().WaitAsync(Within.Deadline);
+        await host.StopAsync().WaitAsync(Patience.Limit);
         Assert.Empty(Directory.GetFileSystemEntries(_folder));
     }
 

@@ -13,6 +13,7 @@ using RaftAkka.Typed;
 namespace RaftAkka.Hosting.Tests;
 
 /// <summary><c>AddRaft</c> and <c>WithRaft</c> can do the same.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class OneHostingPathTests : HostedApplication
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(1);

@@ -13,6 +13,7 @@ using RaftAkka.Testing;
 namespace RaftAkka.Hosting.Tests;
 
 /// <summary>However a server is hosted, its backups have its last write when it has stopped.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class OrderlyStopTests : HostedApplication
 {
     // No regular piece comes during a test.
@@ -30,7 +31,7 @@ public sealed class OrderlyStopTests : HostedApplication
             ?? host.Services.GetRequiredService<RaftClient>();
         await FirstBackupAsync();
         await new KeyValueClient(client).PutAsync("last", "write");
-        var written = (await client.StatusAsync(timeout: Within.Deadline)).Servers[0].Status!.CommitIndex;
+        var written = (await client.StatusAsync(timeout: Patience.Limit)).Servers[0].Status!.CommitIndex;
 
         await host.StopAsync();
 
@@ -55,7 +56,7 @@ public sealed class OrderlyStopTests : HostedApplication
         system.ActorOf(RaftNode.Props(settings, () => new KeyValueMachine()), "raft");
         await FirstBackupAsync();
         var server = new LocalServer(system.ActorSelection("/user/raft/server"));
-        var written = await server.ClaimAsync(Within.Deadline, default);
+        var written = await server.ClaimAsync(Patience.Limit, default);
 
         await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
         await system.Terminate();

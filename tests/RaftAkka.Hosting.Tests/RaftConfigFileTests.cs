@@ -198,6 +198,7 @@ public sealed class RaftConfigFileTests : IDisposable
     private static string Sample(string name) => Path.Combine(AppContext.BaseDirectory, "hocon", name);
 
     [Fact]
+    [Needs(Need.Machine)]
     public void A_substitution_may_come_from_the_environment()
     {
         using var set = new Variables(("RAFT_TEST_ID", "n7"), ("RAFT_TEST_PORT", "4057"), ("RAFT_TEST_ODD", "a \"b\" \\c"));
@@ -234,6 +235,7 @@ public sealed class RaftConfigFileTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.Machine)]
     public void A_key_in_the_file_overrides_the_environment()
     {
         using var set = new Variables(("RAFT_TEST_NAME", "of-environment"));

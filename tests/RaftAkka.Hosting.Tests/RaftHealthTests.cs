@@ -7,6 +7,7 @@ using RaftAkka.Typed;
 
 namespace RaftAkka.Hosting.Tests;
 
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class RaftHealthTests : HostedApplication
 {
     [Fact]

@@ -6,6 +6,7 @@ using RaftAkka.Client;
 namespace RaftAkka.Hosting.Tests;
 
 /// <summary>Where options come from, and how their mistakes are reported.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Machine)]
 public sealed class RaftOptionsTests : HostedApplication
 {
     [Fact]

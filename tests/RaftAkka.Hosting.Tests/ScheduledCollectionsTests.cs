@@ -7,6 +7,7 @@ using RaftAkka.KeyValue;
 namespace RaftAkka.Hosting.Tests;
 
 /// <summary>The collector belongs to the process, so no other tests may ask for the schedule.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class ScheduledCollectionsTests : HostedApplication
 {
     [Theory]

@@ -12,6 +12,7 @@ namespace RaftAkka.Hosting.Tests;
 /// <summary>
 /// Each group on a port has its own access rules, and they apply with and without a socket.
 /// </summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class SharedPortRolesTests : HostedApplication
 {
     public enum Route
@@ -30,8 +31,8 @@ public sealed class SharedPortRolesTests : HostedApplication
         using var orders = Client("orders");
         using var stock = Client("stock");
 
-        await new KeyValueClient(orders).PutAsync("mine/key", "1", Within.Deadline);
-        Assert.Null(await new KeyValueClient(stock).GetAsync("mine/key", Within.Deadline));
+        await new KeyValueClient(orders).PutAsync("mine/key", "1", Patience.Limit);
+        Assert.Null(await new KeyValueClient(stock).GetAsync("mine/key", Patience.Limit));
         await Assert.ThrowsAsync<NotPermittedException>(
             () => new KeyValueClient(orders).PutAsync("theirs", "1"));
         await Assert.ThrowsAsync<NotPermittedException>(() => new KeyValueClient(orders).GetAsync("theirs"));
@@ -59,7 +60,7 @@ public sealed class SharedPortRolesTests : HostedApplication
     {
         using var host = await StartAsync();
         await new KeyValueClient(host.Services.GetRequiredKeyedService<RaftClient>("orders"))
-            .PutAsync("mine/key", "1", Within.Deadline);
+            .PutAsync("mine/key", "1", Patience.Limit);
         WriteCertificate("foreign.pem");
         using var system = ActorSystem.Create("other", "akka.loglevel = OFF");
         using var client = RaftClient.StartBeside(system, ClientHocon("orders", "foreign.pem"));
@@ -87,8 +88,8 @@ public sealed class SharedPortRolesTests : HostedApplication
         foreach (var host in (IHost[])[one, other])
         {
             var store = new KeyValueClient(host.Services.GetRequiredService<IRaftClient>());
-            await store.PutAsync("key", "1", Within.Deadline);
-            await Assert.ThrowsAsync<NotPermittedException>(() => store.GetAsync("key", Within.Deadline));
+            await store.PutAsync("key", "1", Patience.Limit);
+            await Assert.ThrowsAsync<NotPermittedException>(() => store.GetAsync("key", Patience.Limit));
         }
 
         await Task.WhenAll(one.StopAsync(), other.StopAsync());

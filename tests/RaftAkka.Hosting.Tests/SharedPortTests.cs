@@ -15,6 +15,7 @@ using RaftAkka.Testing;
 namespace RaftAkka.Hosting.Tests;
 
 /// <summary>Groups in one host: on one port, with their clients, and stopped and started alone.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class SharedPortTests : HostedApplication
 {
     private static readonly string[] Groups = ["orders", "stock"];
@@ -34,7 +35,7 @@ public sealed class SharedPortTests : HostedApplication
         var system = host.Services.GetRequiredService<ActorSystem>();
         var another = RaftClient.For(system);
 
-        await new KeyValueClient(system.GetRaftClient()).PutAsync("greeting", "hello", Within.Deadline);
+        await new KeyValueClient(system.GetRaftClient()).PutAsync("greeting", "hello", Patience.Limit);
         var existed = await RaftPersistence.Get(system).EraseAsync("nobody");
 
         Assert.False(existed);
@@ -64,7 +65,7 @@ public sealed class SharedPortTests : HostedApplication
         await RaftPersistence.Get(system).GetServer().StopAsync();
 
         Assert.False(await RaftPersistence.Get(system).EraseAsync("nobody", "akka.persistence.journal.two"));
-        await new KeyValueClient(RaftClient.For(system)).PutAsync("greeting", "hello", Within.Deadline);
+        await new KeyValueClient(RaftClient.For(system)).PutAsync("greeting", "hello", Patience.Limit);
         await RaftPersistence.Get(system).GetServer().StartAsync();
         Assert.False(await RaftPersistence.Get(system).EraseAsync("nobody"));
         await host.StopAsync();
@@ -87,9 +88,9 @@ public sealed class SharedPortTests : HostedApplication
         });
         await host.StartAsync();
 
-        await Store(host, "orders").PutAsync("key", "1", Within.Deadline);
+        await Store(host, "orders").PutAsync("key", "1", Patience.Limit);
 
-        Assert.Null(await Store(host, "stock").GetAsync("key", Within.Deadline));
+        Assert.Null(await Store(host, "stock").GetAsync("key", Patience.Limit));
         var clients = host.Services.GetServices<IHostedService>().OfType<HostedClient>();
         Assert.Single(clients.Select(client => client.System).Distinct());
         await host.StopAsync();
@@ -103,7 +104,7 @@ public sealed class SharedPortTests : HostedApplication
         await host.StartAsync();
         using var system = ActorSystem.Create("other", ClientHocon("hosted", "raft"));
 
-        await new KeyValueClient(RaftClient.For(system)).PutAsync("greeting", "hello", Within.Deadline);
+        await new KeyValueClient(RaftClient.For(system)).PutAsync("greeting", "hello", Patience.Limit);
         await RaftClient.For(system).BackupAsync(Address, PathOf("backup"));
 
         Assert.Empty(ConnectionsToServer());
@@ -117,12 +118,12 @@ public sealed class SharedPortTests : HostedApplication
         using var host = TwoGroups("n1", [Address]);
         await host.StartAsync();
         var server = host.Services.GetRequiredKeyedService<IRaftServer>("orders");
-        await Store(host, "orders").PutAsync("before", "1", Within.Deadline);
+        await Store(host, "orders").PutAsync("before", "1", Patience.Limit);
 
         await server.StopAsync();
         await server.StopAsync();
-        var waiting = Store(host, "orders").PutAsync("meanwhile", "2", Within.Deadline);
-        await Store(host, "stock").PutAsync("other", "3", Within.Deadline);
+        var waiting = Store(host, "orders").PutAsync("meanwhile", "2", Patience.Limit);
+        await Store(host, "stock").PutAsync("other", "3", Patience.Limit);
         Assert.False(waiting.IsCompleted);
         Directory.Move(PathOf("n1/orders"), PathOf("aside"));
         using (var alone = Host(services => services.AddRaft(options =>
@@ -162,7 +163,7 @@ public sealed class SharedPortTests : HostedApplication
 
         await server.StartAsync();
         var store = new KeyValueClient(host.Services.GetRequiredService<IRaftClient>());
-        Assert.Equal(1, (await store.PutAsync("key", "1", Within.Deadline)).ModRevision);
+        Assert.Equal(1, (await store.PutAsync("key", "1", Patience.Limit)).ModRevision);
         await host.StopAsync();
     }
 
@@ -173,14 +174,14 @@ public sealed class SharedPortTests : HostedApplication
         string[] addresses = [Address, FreeAddress(), FreeAddress()];
         var hosts = addresses.Select((_, at) => TwoGroups($"n{at + 1}", addresses)).ToArray();
         foreach (var host in hosts) await host.StartAsync();
-        await Store(hosts[0], "stock").PutAsync("first", "founds the cluster", Within.Deadline);
+        await Store(hosts[0], "stock").PutAsync("first", "founds the cluster", Patience.Limit);
 
         foreach (var (at, host) in hosts.Index())
         {
             var server = host.Services.GetRequiredKeyedService<IRaftServer>("stock");
             await server.StopAsync();
-            await Store(host, "stock").PutAsync($"without {at}", "1", Within.Deadline);
-            await Store(host, "orders").PutAsync($"beside {at}", "1", Within.Deadline);
+            await Store(host, "stock").PutAsync($"without {at}", "1", Patience.Limit);
+            await Store(host, "orders").PutAsync($"beside {at}", "1", Patience.Limit);
             await server.StartAsync();
         }
 
@@ -200,8 +201,8 @@ public sealed class SharedPortTests : HostedApplication
         {
             using var coming = TwoGroups("n1", [Address]);
             await coming.StartAsync();
-            var entry = await Store(coming, "orders").GetAsync("key", Within.Deadline);
-            await Store(coming, "orders").PutAsync("key", "kept", Within.Deadline);
+            var entry = await Store(coming, "orders").GetAsync("key", Patience.Limit);
+            await Store(coming, "orders").PutAsync("key", "kept", Patience.Limit);
             await coming.StopAsync();
             Assert.Equal(before, entry is null ? null : Text(entry));
         }
@@ -230,7 +231,7 @@ public sealed class SharedPortTests : HostedApplication
 
         Assert.Contains(error, refused.Message, StringComparison.Ordinal);
         var store = new KeyValueClient(first.Services.GetRequiredService<IRaftClient>());
-        await store.PutAsync("still", "serves", Within.Deadline);
+        await store.PutAsync("still", "serves", Patience.Limit);
         await first.StopAsync();
     }
 

@@ -12,6 +12,7 @@ using RaftAkka.Testing;
 namespace RaftAkka.Hosting.Tests;
 
 /// <summary>Raft in the application's own actor system, by <c>WithRaftInSharedSystem</c> and <c>WithRaftClientInSharedSystem</c>.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class SharedSystemTests : HostedApplication
 {
     [Fact]
@@ -65,7 +66,7 @@ public sealed class SharedSystemTests : HostedApplication
             })));
         await application.StartAsync();
 
-        var status = await application.Services.GetRequiredService<ActorSystem>().GetRaftClient().StatusAsync(Within.Deadline);
+        var status = await application.Services.GetRequiredService<ActorSystem>().GetRaftClient().StatusAsync(Patience.Limit);
 
         var leader = Assert.Single(status.Servers);
         Assert.True(leader.IsReachable);

@@ -11,6 +11,7 @@ using RaftAkka.Testing;
 namespace RaftAkka.Hosting.Tests;
 
 /// <summary>Groups of an application's actor system that stop, fail, or start while it ends.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class StopAndStartTests : HostedApplication
 {
     [Fact]
@@ -21,11 +22,11 @@ public sealed class StopAndStartTests : HostedApplication
         await host.StartAsync();
         var system = host.Services.GetRequiredService<ActorSystem>();
         var (server, store) = (system.GetRaftServer(), new KeyValueClient(system.GetRaftClient()));
-        await store.PutAsync("before", "1", Within.Deadline);
+        await store.PutAsync("before", "1", Patience.Limit);
 
         await server.StopAsync();
-        var waiting = store.PutAsync("meanwhile", "2", Within.Deadline);
-        await system.ActorSelection("/user/raft").ResolveOne(Within.Deadline);
+        var waiting = store.PutAsync("meanwhile", "2", Patience.Limit);
+        await system.ActorSelection("/user/raft").ResolveOne(Patience.Limit);
         Assert.False(waiting.IsCompleted);
         await server.StartAsync();
 
@@ -54,7 +55,7 @@ public sealed class StopAndStartTests : HostedApplication
 
         await server.Group.StopAsync();
         _ = server.Group.StartAsync();
-        await server.Group.Failed.WaitAsync(Within.Deadline);
+        await server.Group.Failed.WaitAsync(Patience.Limit);
 
         var refused = await Assert.ThrowsAsync<InvalidOperationException>(() => server.Group.StartAsync());
         Assert.EndsWith("IOException: no licence file", refused.Message, StringComparison.Ordinal);

@@ -6,6 +6,7 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Hosting.Tests;
 
+[Needs(Need.RealTime)]
 public sealed class StopStepsTests
 {
     private const string WithoutShutdown = """
@@ -26,7 +27,7 @@ public sealed class StopStepsTests
         var system = SystemWith(StopSteps.InOrder.Reverse());
         system.RegisterOnTermination(() => { });   // Akka waits only for the last callback.
 
-        await system.Terminate().WaitAsync(Within.Deadline);
+        await system.Terminate().WaitAsync(Patience.Limit);
 
         Assert.Equal(StopSteps.InOrder.Select(MomentOf), _ran.Select(MomentOf));
         Assert.Equal(StopSteps.InOrder.ToHashSet(), _ran.ToHashSet());
@@ -40,7 +41,7 @@ public sealed class StopStepsTests
     {
         var system = SystemWith(StopSteps.InOrder.Reverse(), WithoutShutdown);
 
-        await system.Terminate().WaitAsync(Within.Deadline);
+        await system.Terminate().WaitAsync(Patience.Limit);
 
         Assert.Equal(StopSteps.InOrder.Where(step => step is not InPhase { IsRequired: false }), _ran);
     }
@@ -57,7 +58,7 @@ public sealed class StopStepsTests
             runtime.OnStop(step, () => throw new IOException("The disk is gone."), configured: -step.Limit);
         }
 
-        await system.Terminate().WaitAsync(Within.Deadline);
+        await system.Terminate().WaitAsync(Patience.Limit);
 
         Assert.Equal([StopSteps.StopClusterGroups], _ran);
     }
@@ -67,7 +68,7 @@ public sealed class StopStepsTests
     {
         var system = SystemWith([StopSteps.StopViews]);
         var runtime = NodeRuntime.Of(system);
-        await system.Terminate().WaitAsync(Within.Deadline);
+        await system.Terminate().WaitAsync(Patience.Limit);
 
         Assert.Throws<InvalidOperationException>(
             () => runtime.OnStop(StopSteps.StopJournals, () => _ran.Enqueue(StopSteps.StopJournals)));

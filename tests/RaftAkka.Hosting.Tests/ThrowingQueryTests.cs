@@ -11,6 +11,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Hosting.Tests;
 
 /// <summary>Three servers in applications of their own, whose state machine throws if a query is not a number.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class ThrowingQueryTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("raftakka-throwing-").FullName;
@@ -43,7 +44,7 @@ public sealed class ThrowingQueryTests : IDisposable
             Assert.Equal("42", Text(await good));
         }
 
-        var status = await client.StatusAsync(Within.Deadline);
+        var status = await client.StatusAsync(Patience.Limit);
         Assert.All(status.Servers, server => Assert.True(server.IsReachable));
         Assert.Equal("2", Text(await client.ExecuteAsync("two"u8.ToArray())));
         foreach (var host in _hosts) await host.StopAsync();

@@ -10,6 +10,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Hosting.Tests;
 
 /// <summary>Raft beside the application's actor system, by <c>WithRaft</c> and <c>WithRaftClient</c>.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class WithRaftTests : HostedApplication
 {
     [Fact]

@@ -43,6 +43,7 @@ public sealed class DescendingListTests
     }
 
     [Fact]
+    [Needs(Need.Machine)]
     public void A_page_does_not_copy_the_range()
     {
         var query = new RangeQuery(KeyRange.All) { Descending = true, Limit = 1 };

@@ -28,6 +28,7 @@ public sealed class HistoryTests
 
     // Otherwise it would need as much memory as the deleted values, on all servers at once.
     [Fact]
+    [Needs(Need.Machine)]
     public void Deleting_a_large_range_keeps_no_more_history_than_the_limit()
     {
         _store.Apply(Request.Configure(new KeyValueSettings { HistoryBytesMax = 100_000 }));

@@ -3,7 +3,7 @@ using RaftAkka.Client;
 namespace RaftAkka.KeyValue.Tests;
 
 /// <summary>The typed client with a probe in its actor's place and a machine behind the probe.</summary>
-public sealed class KeyValueClientTests : Akka.TestKit.Xunit2.TestKit
+public sealed class KeyValueClientTests : TimerlessTestKit
 {
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(7);
 

@@ -2,6 +2,7 @@ using RaftAkka.TestKit;
 
 namespace RaftAkka.KeyValue.Tests;
 
+[Needs(Need.RealTime)]
 public sealed class LargeValueTests
 {
     [Fact]

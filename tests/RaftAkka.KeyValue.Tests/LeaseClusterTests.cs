@@ -3,6 +3,7 @@ using RaftAkka.TestKit;
 namespace RaftAkka.KeyValue.Tests;
 
 /// <summary>Leases of a cluster, whose leader writes the ticks.</summary>
+[Needs(Need.RealTime)]
 public sealed class LeaseClusterTests
 {
     [Fact]

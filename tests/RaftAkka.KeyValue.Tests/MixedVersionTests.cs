@@ -3,6 +3,7 @@ using RaftAkka.TestKit;
 namespace RaftAkka.KeyValue.Tests;
 
 /// <summary>This version of the store beside a later one, which has one more command.</summary>
+[Needs(Need.RealTime)]
 public sealed class MixedVersionTests
 {
     private const byte NextLevel = Request.FeatureLevelMax + 1;

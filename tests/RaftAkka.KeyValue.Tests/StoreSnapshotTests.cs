@@ -192,6 +192,7 @@ public sealed class StoreSnapshotTests
 
     // The snapshot's file has checksums; here it is enough that nothing worse happens than a refusal.
     [Fact]
+    [Needs(Need.Machine)]
     public void A_damaged_snapshot_never_allocates_more_than_its_size()
     {
         var bytes = Snapshot(Small()).ToArray();

@@ -5,6 +5,7 @@ using RaftAkka.TestKit;
 namespace RaftAkka.KeyValue.Tests;
 
 /// <summary>Watches of a cluster, whose servers fail.</summary>
+[Needs(Need.RealTime)]
 public sealed class WatchClusterTests
 {
     private const int Watchers = 6;

@@ -6,6 +6,7 @@ using RaftAkka.Campaigns.Servers;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
+using RaftAkka.Tiers;
 
 namespace RaftAkka.Persistence.Benchmarks;
 
@@ -76,9 +77,9 @@ internal sealed class ReminderRun(JournalCluster cluster, Application applicatio
         var actor = application.System.ActorOf(Props.Create<Acknowledger>(late));
         _reminders.Register(name, actor);
         await ScheduleAsync(name, count, due);
-        var deadline = due(count) - DateTimeOffset.UtcNow + (5 * Within.Deadline);
+        var deadline = due(count) - DateTimeOffset.UtcNow + (5 * Patience.Limit);
         await Within.Eventually("all reminders arrive", () => late.Count == count, deadline);
-        await actor.GracefulStop(Within.Deadline);
+        await actor.GracefulStop(Patience.Limit);
         return [.. late.Values];
     }
 

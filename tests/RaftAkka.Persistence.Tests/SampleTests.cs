@@ -3,6 +3,7 @@ using System.Reflection;
 
 namespace RaftAkka.Persistence.Tests;
 
+[Needs(Need.Processes)]
 public sealed class SampleTests
 {
     [Fact]

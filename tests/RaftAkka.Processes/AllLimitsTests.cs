@@ -10,6 +10,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Processes;
 
 /// <summary>One process with a heap of 256 MiB, all of whose parts want their memory at once.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes | Need.LongRun)]
 public sealed class AllLimitsTests : IAsyncLifetime, IDisposable
 {
     private const int Rounds = 3;
@@ -75,7 +76,6 @@ public sealed class AllLimitsTests : IAsyncLifetime, IDisposable
 
     private async Task<OneServer> ServerAsync()
     {
-        Skip.If(Environment.GetEnvironmentVariable("ALL_LIMITS") is null, "it takes minutes; set ALL_LIMITS");
         Skip.IfNot(await DiskFailureTests.CanTraceAsync(), "strace is missing; it holds the snapshot up");
         return new OneServer(
             more: $"snapshots.every-entries = {SnapshotAt}, etcd.listen = \"127.0.0.1:{_etcdPort}\"");

@@ -5,6 +5,7 @@ using RaftAkka.Campaigns.Servers;
 namespace RaftAkka.Processes;
 
 /// <summary>One copy of the service in <c>tests/wallets</c>, which is the only server of its list.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class ApplicationSignalTests : IDisposable
 {
     // No lease expires during a test.
@@ -49,7 +50,7 @@ public sealed class ApplicationSignalTests : IDisposable
 
         copy.Signal("TERM");
 
-        await copy.WaitForExitAsync().WaitAsync(Within.Deadline);
+        await copy.WaitForExitAsync().WaitAsync(Patience.Limit);
         Assert.DoesNotContain(_log, line => line.Contains("Unhandled exception", StringComparison.Ordinal));
         Assert.DoesNotContain(_log, line => line.Contains("failed to start", StringComparison.Ordinal));
         Assert.Equal(0, copy.ExitCode);
@@ -64,7 +65,7 @@ public sealed class ApplicationSignalTests : IDisposable
 
         copy.Signal("TERM");
 
-        await copy.WaitForExitAsync().WaitAsync(Within.Deadline);
+        await copy.WaitForExitAsync().WaitAsync(Patience.Limit);
         Assert.Equal(0, copy.ExitCode);
     }
 
@@ -76,7 +77,7 @@ public sealed class ApplicationSignalTests : IDisposable
 
         copy.Signal("HUP");
 
-        await copy.WaitForExitAsync().WaitAsync(Within.Deadline);
+        await copy.WaitForExitAsync().WaitAsync(Patience.Limit);
         Assert.Equal(0, copy.ExitCode);
     }
 

@@ -6,6 +6,7 @@ namespace RaftAkka.Processes;
 /// <summary>
 /// The load generator against a real server. The measured figures depend on the machine, so the tests ignore them.
 /// </summary>
+[Needs(Need.Sockets | Need.Processes)]
 public sealed class BenchTests
 {
     [Theory]

@@ -5,6 +5,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Processes;
 
 /// <summary>What an operator sees of a CA near its end.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class CertificateExpiryTests : IDisposable
 {
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
@@ -20,7 +21,7 @@ public sealed class CertificateExpiryTests : IDisposable
         var end = DateTimeOffset.UtcNow + Day;
         CertifyUntil(end);
         var address = $"127.0.0.1:{FreePorts.Find(1)[0]}";
-        using var http = new HttpClient { Timeout = Within.Deadline };
+        using var http = new HttpClient { Timeout = Patience.Limit };
 
         using var node = await _server.StartAsync("--http", address);
 

@@ -6,6 +6,7 @@ namespace RaftAkka.Processes;
 /// An acknowledged write outlives what happens to the processes, and reads show it: a judge checks everything that
 /// the clients saw.
 /// </summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class CrashTests
 {
     // Enough that the cluster serves again, and not just answers what was under way.
@@ -30,10 +31,9 @@ public sealed class CrashTests
         AssertHistory.IsLinearizable(history);
     }
 
-    [SkippableFact]
+    [Fact, Needs(Need.LongRun)]
     public async Task Writes_survive_a_rolling_restart()
     {
-        LongRun.SkipUnlessAskedFor();
         using var cluster = await Cluster.StartThreeAsync();
         await using var client = new TestClient(cluster.ClientFile);
         var recorder = new Recorder(client.Keys);

@@ -8,6 +8,7 @@ using RaftAkka.Tool.Certificates;
 namespace RaftAkka.Processes;
 
 /// <summary>A server whose log is damaged. <c>NodeStartTests</c> has the lone server, which stops.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class DamagedServerTests : IDisposable
 {
     private static readonly ServerId N2 = new("n2");

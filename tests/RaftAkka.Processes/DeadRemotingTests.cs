@@ -5,6 +5,7 @@ using RaftAkka.Processes.Support;
 
 namespace RaftAkka.Processes;
 
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class DeadRemotingTests
 {
     [Fact]

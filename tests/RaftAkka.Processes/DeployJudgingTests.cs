@@ -44,6 +44,7 @@ public sealed class DeployJudgingTests
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public void Instances_may_follow_each_other_and_different_jobs_may_overlap()
     {
         JobRecord[] records = [.. Worked(0, 1, 5), .. Worked(1, 6, 9), .. Worked("worker-0", "w", 2, 1, 9)];
@@ -52,6 +53,7 @@ public sealed class DeployJudgingTests
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public void An_instance_that_begins_before_another_has_ended_is_a_violation()
     {
         var judge = new JobJudge([.. Worked(1, 4, 9), .. Worked(0, 1, 5)], []);
@@ -61,6 +63,7 @@ public sealed class DeployJudgingTests
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public void A_long_instance_overlaps_each_short_one()
     {
         var judge = new JobJudge([.. Worked(0, 1, 9), .. Worked(1, 2, 3), .. Worked(2, 5, 6)], []);
@@ -69,6 +72,7 @@ public sealed class DeployJudgingTests
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public void Two_instances_on_one_copy_are_a_violation()
     {
         JobRecord[] records = [.. Worked("worker-1", "x", 0, 1, 5), .. Worked("worker-1", "y", 0, 4, 9)];
@@ -77,6 +81,7 @@ public sealed class DeployJudgingTests
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public void Work_just_after_a_pause_is_counted_and_is_no_violation()
     {
         var judge = new JobJudge([.. Worked(0, 1, 9, 41), .. Worked(1, 25, 50)], [PauseOfCopy0]);
@@ -90,10 +95,12 @@ public sealed class DeployJudgingTests
         Assert.Empty(new JobJudge(Worked(0, 1, 9, 41, 50), [PauseOfCopy0]).LateWork());
 
     [Fact]
+    [Needs(Need.RealTime)]
     public void Work_that_continues_after_a_pause_is_a_violation() => Assert.Single(
         new JobJudge([.. Worked(0, 1, 41, 43), .. Worked(1, 25, 50)], [PauseOfCopy0]).Violations());
 
     [Fact]
+    [Needs(Need.RealTime)]
     public void A_pause_excuses_no_other_copy() =>
         Assert.Single(new JobJudge([.. Worked(2, 1, 41), .. Worked(1, 25, 50)], [PauseOfCopy0]).Violations());
 
@@ -106,6 +113,7 @@ public sealed class DeployJudgingTests
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public void Only_a_fault_may_fail_a_request_and_no_step_may_have_a_violation()
     {
         Assert.True(Report(DeployStepKind.Planned, failure: null).HasPassed);
@@ -126,6 +134,7 @@ public sealed class DeployJudgingTests
         [.. seconds.Select(second => JobRecord.Parse(copy, $"work {job} {instance} {At(second).Ticks}")!)];
 
     [Fact]
+    [Needs(Need.RealTime)]
     public void A_planned_step_fails_if_a_copy_does_not_end_cleanly() =>
         Assert.False(
             (Report(DeployStepKind.Planned, failure: null) with { Exits = [new(0, 137)] }).HasPassed);

@@ -4,6 +4,7 @@ using RaftAkka.Processes.Support;
 namespace RaftAkka.Processes;
 
 /// <summary>A disk that fails: nothing is acknowledged any more, and the node stops and says why.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class DiskFailureTests
 {
     // After the operations of the start, so that the node becomes ready and acknowledges some writes first.

@@ -8,6 +8,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Processes;
 
 /// <summary>The commands of the documentation, run as a reader would run them.</summary>
+[Needs(Need.Sockets | Need.Processes)]
 public sealed partial class DocumentedCommandsTests : IDisposable
 {
     private const string Prompt = "raftakka> ";

@@ -5,6 +5,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Processes;
 
 /// <summary>The ways in which the executable starts etcd's API.</summary>
+[Needs(Need.Sockets | Need.Processes)]
 public sealed class EtcdEndpointTests : IDisposable
 {
     private const string KeyAndValue = """{"key":"aw==","value":"dg=="}""";   // k and v

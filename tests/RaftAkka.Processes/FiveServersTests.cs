@@ -3,6 +3,7 @@ using RaftAkka.Protocol;
 
 namespace RaftAkka.Processes;
 
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class FiveServersTests
 {
     [Fact]

@@ -5,6 +5,7 @@ using RaftAkka.Processes.Support;
 namespace RaftAkka.Processes;
 
 /// <summary>What strangers send to a server's port changes nothing.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class ForeignTrafficTests(SharedServer shared) : IClassFixture<SharedServer>
 {
     [Fact]

@@ -15,6 +15,7 @@ namespace RaftAkka.Processes;
 /// A stranger who knows everything (cluster, group, ids, terms, the encoding) sends well-formed messages of Raft: no process
 /// ends, no disk has anything of them, and the cluster serves.
 /// </summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class ForgedMessagesTests
 {
     private static readonly ClusterId Cluster = new("demo");
@@ -70,7 +71,7 @@ public sealed class ForgedMessagesTests
         var session = await stranger.BecomeClientAsync("demo");
 
         // A session has the index of the entry that registered it, and the client's next command has the number 2.
-        var last = (await client.Raft.StatusAsync(Within.Deadline)).Servers.Single().Status!.LastIndex.Value;
+        var last = (await client.Raft.StatusAsync(Patience.Limit)).Servers.Single().Status!.LastIndex.Value;
         var batch = 0;
         foreach (var token in new[] { SessionToken.None, new SessionToken(1, 2) })
             for (var index = 1L; index <= last; index++)

@@ -3,6 +3,7 @@ using RaftAkka.Processes.Support;
 namespace RaftAkka.Processes;
 
 /// <summary>A program under <c>raftakka lock</c>, with real signals. All tests share one server.</summary>
+[Needs(Need.Sockets | Need.Processes)]
 public sealed class GuardedProgramTests(SharedServer server) : IClassFixture<SharedServer>
 {
     // A trap interrupts "wait", but no other command.
@@ -94,7 +95,7 @@ public sealed class GuardedProgramTests(SharedServer server) : IClassFixture<Sha
         using var holder = RunningTool.Start(Lock("(setsid sleep 100 &); echo running; exec sleep 100"));
         await holder.SaysAsync("running");
 
-        await holder.KillAsync().WaitAsync(Within.Deadline);
+        await holder.KillAsync().WaitAsync(Patience.Limit);
     }
 
     [FactOn(Systems.Linux)]

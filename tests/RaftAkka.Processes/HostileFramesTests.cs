@@ -9,6 +9,7 @@ namespace RaftAkka.Processes;
 /// A process that reaches a server's port can neither stop the server nor exhaust its memory with Akka.Remote's own messages.
 /// The server has 256 MB, so a leak would end it.
 /// </summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class HostileFramesTests
 {
     private const string Heap = "DOTNET_GCHeapHardLimit=0x10000000";

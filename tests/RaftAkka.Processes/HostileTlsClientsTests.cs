@@ -9,6 +9,7 @@ namespace RaftAkka.Processes;
 /// <summary>
 /// What the owner of a client's certificate can do to a server beyond its roles, and what strangers can do without one: nothing.
 /// </summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class HostileTlsClientsTests(TlsServer server) : IClassFixture<TlsServer>
 {
     private const int IdleConnections = 300;

@@ -6,10 +6,11 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Processes;
 
 /// <summary>What monitoring sees of a node process.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class HttpTests : IDisposable
 {
     private readonly string _address = $"127.0.0.1:{FreePorts.Find(1)[0]}";
-    private readonly HttpClient _http = new() { Timeout = Within.Deadline };
+    private readonly HttpClient _http = new() { Timeout = Patience.Limit };
     private readonly OneServer _server = new();
 
     public void Dispose()
@@ -77,7 +78,7 @@ public sealed class HttpTests : IDisposable
 
         const string Counts = """{"revision":1,"keys":1,"bytes":8,"leases":0,"watches":0,"hosts":[{"host":"127.0.0.1","clients":1}]}""";
         await Within.Eventually(
-            "a picture with the counts", () => events.ReadLineAsync().WaitAsync(Within.Deadline),
+            "a picture with the counts", () => events.ReadLineAsync().WaitAsync(Patience.Limit),
             line => line!.Contains(Counts, StringComparison.Ordinal));
     }
 

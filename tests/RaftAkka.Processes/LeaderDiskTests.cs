@@ -8,6 +8,7 @@ namespace RaftAkka.Processes;
 /// A leader whose disk is full or hangs, while its process and its network are well: another server leads, clients notice
 /// nothing, and the operator is told which disk it is.
 /// </summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes | Need.Machine)]
 public sealed class LeaderDiskTests
 {
     private static readonly Lazy<string?> Obstacle = new(SmallDisk.Obstacle);

@@ -6,6 +6,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Processes;
 
 /// <summary>Servers that listen elsewhere than others reach them, as in containers.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class ListeningTests
 {
     private static readonly IPAddress Outside = IPAddress.Parse("127.0.0.2");

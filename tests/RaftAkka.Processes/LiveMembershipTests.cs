@@ -4,6 +4,7 @@ using RaftAkka.Processes.Support;
 namespace RaftAkka.Processes;
 
 /// <summary>Servers come and go while a cluster of real processes serves.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class LiveMembershipTests : IDisposable
 {
     // Enough that the cluster serves, and not just answers what was under way.
@@ -33,10 +34,9 @@ public sealed class LiveMembershipTests : IDisposable
         await EndedAsync(up);
     }
 
-    [SkippableFact]
+    [Fact, Needs(Need.LongRun)]
     public async Task All_servers_are_replaced_under_load_and_removed_ones_do_no_harm()
     {
-        LongRun.SkipUnlessAskedFor();
         using var up = await UpAsync(nodes: 3);
         await using var client = new TestClient(_folder["client.conf"]);
         var recorder = new Recorder(client.Keys);

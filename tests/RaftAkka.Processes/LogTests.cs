@@ -3,6 +3,7 @@ using RaftAkka.Processes.Support;
 namespace RaftAkka.Processes;
 
 /// <summary>What an operator reads in the logs of real servers, at the default level.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class LogTests
 {
     private const int User1 = 10;

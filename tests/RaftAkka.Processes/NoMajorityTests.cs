@@ -3,6 +3,7 @@ using RaftAkka.Processes.Support;
 namespace RaftAkka.Processes;
 
 /// <summary>The client verbs against the two servers that are left of five.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class NoMajorityTests(NoMajorityTests.Servers servers) : IClassFixture<NoMajorityTests.Servers>
 {
     private readonly string[] _config = ["--config", servers.Cluster.ClientFile];

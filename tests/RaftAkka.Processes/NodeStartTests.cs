@@ -4,6 +4,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Processes;
 
 /// <summary>How a node process starts and ends, and what it says when it cannot start.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class NodeStartTests
 {
     [FactOn(Systems.Unix)]

@@ -4,6 +4,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Processes;
 
 /// <summary>Servers and clients that all read <c>hocon/local.conf</c>.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class OneFileTests : IDisposable
 {
     private readonly TempFolder _folder = new();

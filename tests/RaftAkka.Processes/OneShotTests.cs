@@ -5,6 +5,7 @@ using RaftAkka.Processes.Support;
 namespace RaftAkka.Processes;
 
 /// <summary>The client verbs against real servers.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class OneShotTests(SharedServer shared) : IClassFixture<SharedServer>
 {
     [Fact]

@@ -7,6 +7,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Processes;
 
 /// <summary>Clients cannot use up a server's file descriptors, and a lack of them ends nothing.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class OpenFilesTests : IDisposable
 {
     private const int Limit = 512;

@@ -4,6 +4,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Processes;
 
 /// <summary>What an operator does with a cluster of node processes that serves meanwhile.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class OperatingTests
 {
     private const int Some = 50;

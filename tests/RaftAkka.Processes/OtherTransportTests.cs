@@ -2,6 +2,7 @@ using RaftAkka.Processes.Support;
 
 namespace RaftAkka.Processes;
 
+[Needs(Need.Sockets | Need.Processes)]
 public sealed class OtherTransportTests
 {
     [Fact]

@@ -41,10 +41,9 @@ public abstract class PausedLeaderTests(string settings)
         }
     }
 
-    [SkippableFact]
+    [SkippableFact, Needs(Need.LongRun)]
     public async Task Histories_with_pausing_leaders_are_linearizable()
     {
-        LongRun.SkipUnlessAskedFor();
         Skip.If(OperatingSystem.IsWindows(), FactOnAttribute.ReasonToSkip(Systems.Unix));
         using var cluster = await Cluster.StartThreeAsync(settings);
         await using var client = new TestClient(cluster.ClientFile, given => given with { ReadFrom = ReadFrom.Any });
@@ -62,7 +61,9 @@ public abstract class PausedLeaderTests(string settings)
         AssertHistory.IsLinearizable(history);
     }
 
+    [Needs(Need.RealTime | Need.Sockets | Need.Processes)]
     public sealed class WithQuorumReads() : PausedLeaderTests("");
 
+    [Needs(Need.RealTime | Need.Sockets | Need.Processes)]
     public sealed class WithLeaseReads() : PausedLeaderTests("reads = lease");
 }

@@ -5,6 +5,7 @@ using RaftAkka.Processes.Support;
 namespace RaftAkka.Processes;
 
 /// <summary>Snapshots every few dozen entries, on real disks and between real processes.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class SnapshotTests
 {
     private const string Often =
@@ -50,7 +51,7 @@ public sealed class SnapshotTests
         await cluster.StartAsync(away);
 
         await AllHaveTheSame(client);
-        var status = (await client.Raft.StatusAsync(Within.Deadline)).Servers.Single(server => server.Server?.Value == away).Status!;
+        var status = (await client.Raft.StatusAsync(Patience.Limit)).Servers.Single(server => server.Server?.Value == away).Status!;
         Assert.True(status.FirstIndex.Value > 300, $"its log begins with {status.FirstIndex}, so it was not sent a snapshot");
 
         // The server counts for the quorum: the cluster serves without the other follower.
@@ -59,10 +60,9 @@ public sealed class SnapshotTests
         Assert.Equal("1", (await client.Keys.GetAsync("before"))?.ValueText);
     }
 
-    [SkippableFact]
+    [Fact, Needs(Need.LongRun)]
     public async Task Writes_survive_kills_while_snapshots_are_taken()
     {
-        LongRun.SkipUnlessAskedFor();
         using var cluster = await Cluster.StartThreeAsync(Often);
         await using var client = new TestClient(cluster.ClientFile);
         await client.Keys.ConfigureAsync(NoHistory);
@@ -79,10 +79,9 @@ public sealed class SnapshotTests
         await AllHaveTheSame(client);
     }
 
-    [SkippableFact]
+    [Fact, Needs(Need.LongRun)]
     public async Task Writes_survive_kills_of_the_sender_and_receiver_of_a_snapshot()
     {
-        LongRun.SkipUnlessAskedFor();
         using var cluster = await Cluster.StartThreeAsync(Often);
         await using var client = new TestClient(cluster.ClientFile);
         await client.Keys.ConfigureAsync(NoHistory);

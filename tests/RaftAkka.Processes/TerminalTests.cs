@@ -3,6 +3,7 @@ using RaftAkka.Processes.Support;
 namespace RaftAkka.Processes;
 
 /// <summary><c>raftakka up</c> at a terminal: a pseudo-terminal of the <c>script</c> program.</summary>
+[Needs(Need.Processes)]
 public sealed class TerminalTests : IDisposable
 {
     private const string CtrlC = "\u0003";

@@ -6,6 +6,7 @@ using RaftAkka.Testing.Network;
 namespace RaftAkka.Processes;
 
 /// <summary>Tests that stop no server, and so share one cluster. Each has its own keys.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class ThreeServersTests(SharedCluster servers) : IClassFixture<SharedCluster>
 {
     private const int Some = 50;

@@ -8,6 +8,7 @@ namespace RaftAkka.Processes;
 /// A server process refuses each kind of bad peer with one line, and serves its client before and after. Each peer has an address of
 /// its own, because a server warns of one host only every ten seconds.
 /// </summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class TlsMatrixTests(TlsServer server) : IClassFixture<TlsServer>
 {
     [TheoryOn(Systems.WithLoopbackRange)]

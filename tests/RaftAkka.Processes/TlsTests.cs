@@ -8,6 +8,7 @@ namespace RaftAkka.Processes;
 /// <summary>
 /// Servers and clients with certificates: the example in <c>hocon/tls</c>, a second address for clients, and <c>up --tls</c>.
 /// </summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class TlsTests : IDisposable
 {
     private static readonly TimeSpan Year = TimeSpan.FromDays(365);

@@ -4,6 +4,7 @@ using RaftAkka.Processes.Support;
 namespace RaftAkka.Processes;
 
 /// <summary><c>raftakka up</c>: a script of lines, its end, and what it leaves behind.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class UpTests : IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -148,7 +149,7 @@ public sealed class UpTests : IDisposable
             using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
             using var events = new StreamReader(await http.GetStreamAsync(new Uri($"{url}/events")));
             return await Within.Eventually(
-                text, () => events.ReadLineAsync().WaitAsync(Within.Deadline), line => line!.Contains(text, StringComparison.Ordinal));
+                text, () => events.ReadLineAsync().WaitAsync(Patience.Limit), line => line!.Contains(text, StringComparison.Ordinal));
         }
     }
 

@@ -28,6 +28,7 @@ public sealed class YearJudgingTests
     }
 
     [Fact]
+    [Needs(Need.RealTime | Need.Processes)]
     public void Each_seed_has_its_own_order_of_all_steps_and_their_names_repeat_it()
     {
         var years = Enumerable.Range(1, 100).Select(YearPlan.Draw).ToList();
@@ -47,6 +48,7 @@ public sealed class YearJudgingTests
     [InlineData("upgrade change-view", null)]
     [InlineData("erase-customer add-entity", null)]
     [InlineData("holiday", null)]
+    [Needs(Need.RealTime | Need.Processes)]
     public void Chosen_steps_begin_with_the_release_that_they_need(string names, int? release) =>
         Assert.Equal(release, YearPlan.Of(names.Split(' '))?.FirstRelease);
 

@@ -19,6 +19,7 @@ public sealed class BuildTests
     }
 
     [Fact]
+    [Needs(Need.Processes)]
     public void A_clone_in_a_folder_named_tests_builds_packages_and_only_warns_of_advisories()
     {
         using var sdk = new SdkFolder();

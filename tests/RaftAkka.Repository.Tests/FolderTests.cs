@@ -191,7 +191,7 @@ public sealed partial class FolderTests
             Disks   :
             Judging :
             Model   :
-            Network : .
+            Network :
             .       :
             """,
         ["RaftAkka.Tests"] = """

@@ -7,6 +7,7 @@ namespace RaftAkka.Repository.Tests;
 
 /// <summary>The packages of this build, as their users get them.</summary>
 [Collection(nameof(PackedFeed))]
+[Needs(Need.RealTime | Need.Sockets | Need.Processes | Need.LongRun)]
 public sealed partial class PackageTests(PackedFeed feed)
 {
     public static TheoryData<string> Projects => [.. Repository.ProjectsWithCode];

@@ -22,6 +22,7 @@ public sealed partial class ReleasedApiTests : IDisposable
     public void Dispose() => _sdk.Dispose();
 
     [Fact]
+    [Needs(Need.Processes)]
     public void ApiCompat_finds_no_break_in_any_package()
     {
         Assert.NotEmpty(Directory.EnumerateFiles(_released, "*.dll"));

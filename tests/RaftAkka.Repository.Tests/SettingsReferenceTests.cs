@@ -9,6 +9,7 @@ public sealed class SettingsReferenceTests
     private static readonly MarkdownPage Page = MarkdownPage.Read("docs/reference/settings-reference.md");
 
     [Fact]
+    [Needs(Need.Processes)]
     public void It_is_up_to_date()
     {
         using var folder = new SdkFolder();

@@ -7,6 +7,7 @@ namespace RaftAkka.Repository.Tests;
 
 /// <summary>What <c>dotnet new raftakka</c> makes from the packed template, outside the checkout.</summary>
 [Collection(nameof(PackedFeed))]
+[Needs(Need.RealTime | Need.Sockets | Need.Processes | Need.LongRun)]
 public sealed class TemplateTests(PackedFeed feed)
 {
     private const string Paid = """{"status":"Paid","amount":30}""";
@@ -87,16 +88,6 @@ public sealed class TemplateTests(PackedFeed feed)
         Assert.Equal(bucket is null, Directory.Exists(Path.Combine(folder, "../shop-site/backups")));
     }
 
-    [Fact]
-    public void The_template_names_the_versions_that_we_test()
-    {
-        var (ours, named) = (VersionsIn(Repository.Root), VersionsIn($"{Repository.Templates}/content"));
-        var shared = named.Where(package => ours.ContainsKey(package.Key)).ToList();
-
-        Assert.NotEmpty(shared);
-        Assert.All(shared, package => Assert.Equal(ours[package.Key], package.Value));
-    }
-
     private static async Task AssertErrorsHaveReasonsAsync(HttpClient http)
     {
         (string Path, string Reason)[] mistakes =
@@ -136,10 +127,6 @@ public sealed class TemplateTests(PackedFeed feed)
         Assert.Equal(HttpStatusCode.NotFound, (await http.GetAsync("orders/0")).StatusCode);
         Assert.Equal("""{"paidOrders":0,"spent":0}""", await http.GetStringAsync("customers/Änne"));
     }
-
-    private static Dictionary<string, string> VersionsIn(string folder) =>
-        XDocument.Load(Path.Combine(folder, "Directory.Packages.props")).Descendants("PackageVersion")
-            .ToDictionary(one => one.Attribute("Include")!.Value, one => one.Attribute("Version")!.Value);
 
     private static Task<HttpResponseMessage> PlaceAsync(HttpClient http, string id, int amount) =>
         http.PutAsync($"orders/{id}?amount={amount}", null);

@@ -7,6 +7,7 @@ using RaftAkka.Typed;
 
 namespace RaftAkka.TestKit.Tests;
 
+[Needs(Need.RealTime)]
 public sealed class RaftTestClusterTests
 {
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(300);

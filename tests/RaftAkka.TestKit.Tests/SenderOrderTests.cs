@@ -7,14 +7,13 @@ using RaftAkka.Typed;
 
 namespace RaftAkka.TestKit.Tests;
 
-/// <summary>The client actor under all faults of the simulator. ORDER_SEEDS runs more seeds.</summary>
+/// <summary>The client actor under all faults of the simulator.</summary>
 public sealed class SenderOrderTests
 {
     [Fact]
     public void Each_request_gets_one_reply_and_takes_effect_in_the_order_of_its_sender()
     {
-        var seeds = Environment.GetEnvironmentVariable("ORDER_SEEDS") ?? "8";
-        var options = new SimulationOptions { Seeds = int.Parse(seeds, CultureInfo.InvariantCulture) };
+        var options = new SimulationOptions { Seeds = Sweep.Of(whole: 500, part: 8) };
 
         var report = Simulator.Run(() => new Dispenser(), AddSenders, options);
 

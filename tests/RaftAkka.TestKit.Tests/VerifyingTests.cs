@@ -3,6 +3,7 @@ using RaftAkka.Protocol;
 
 namespace RaftAkka.TestKit.Tests;
 
+[Needs(Need.RealTime)]
 public sealed class VerifyingTests
 {
     // A stall of this machine must not change the leader, or leave a silent server out of a comparison.

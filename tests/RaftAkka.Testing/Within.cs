@@ -3,16 +3,13 @@ namespace RaftAkka.Testing;
 /// <summary>Waits for a condition, with a time limit.</summary>
 internal static class Within
 {
-    /// <summary>Long enough for a busy machine.</summary>
-    public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(60);
-
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Polls until a condition holds, and fails when the time is up.</summary>
     public static async Task<T> Eventually<T>(
         string what, Func<Task<T>> look, Func<T, bool> holds, TimeSpan? deadline = null)
     {
-        var limit = deadline ?? Deadline;
+        var limit = deadline ?? Patience.Limit;
         using var timer = new PeriodicTimer(Interval);
         var started = TimeProvider.System.GetTimestamp();
         var seen = await look();

@@ -12,7 +12,8 @@ using RaftAkka.Tests.Support;
 
 namespace RaftAkka.Tests;
 
-public sealed class RaftNodeTests() : Akka.TestKit.Xunit2.TestKit(ReferenceConfig.Default)
+[Needs(Need.RealTime)]
+public sealed class RaftNodeTests() : PatientTestKit(ReferenceConfig.Default)
 {
     private static readonly ServerId Ann = new("ann");
 
@@ -69,7 +70,7 @@ public sealed class RaftNodeTests() : Akka.TestKit.Xunit2.TestKit(ReferenceConfi
             healing: isPlanted ? new HealsAnyFailure() : ServerRules.Default);
 
         var first = FishForMessage(
-            seen => seen is RaftNodeFailed || $"{seen}".Contains("Reading it again"), Testing.Within.Deadline);
+            seen => seen is RaftNodeFailed || $"{seen}".Contains("Reading it again"), Patience.Limit);
         Assert.IsType(expected, first);
     }
 
@@ -85,9 +86,9 @@ public sealed class RaftNodeTests() : Akka.TestKit.Xunit2.TestKit(ReferenceConfi
         long DiskOfNewLog()
         {
             var node = Watch(Sys.ActorOf(props));
-            ExpectMsg<RaftNodeReady>(Testing.Within.Deadline);
+            ExpectMsg<RaftNodeReady>(Patience.Limit);
             Sys.Stop(node);
-            ExpectTerminated(node, Testing.Within.Deadline);
+            ExpectTerminated(node, Patience.Limit);
             var header = File.ReadAllBytes(Path.Combine(folder["data"], SegmentHeader.NameOf(1)));
             Directory.Delete(folder["data"], recursive: true);
             return BitConverter.ToInt64(header, 264);

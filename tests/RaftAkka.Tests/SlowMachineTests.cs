@@ -13,7 +13,7 @@ using RaftAkka.TestKit.Disks;
 namespace RaftAkka.Tests;
 
 /// <summary>A node whose state machine blocks: the server and the log continue.</summary>
-public abstract class SlowMachineTests : Akka.TestKit.Xunit2.TestKit
+public abstract class SlowMachineTests : PatientTestKit
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
     private static readonly ServerId Ann = new("ann");
@@ -170,9 +170,11 @@ public abstract class SlowMachineTests : Akka.TestKit.Xunit2.TestKit
 }
 
 /// <summary>In an application.</summary>
+[Needs(Need.RealTime)]
 public sealed class SlowMachineInAnApplicationTests() : SlowMachineTests(ReferenceConfig.Default);
 
 /// <summary>In a process that does nothing but Raft.</summary>
+[Needs(Need.RealTime)]
 public sealed class SlowMachineInANodeTests() : SlowMachineTests(
     ConfigurationFactory.ParseString("akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }")
         .WithFallback(ReferenceConfig.Node));

@@ -12,7 +12,8 @@ using RaftAkka.Tests.Support;
 namespace RaftAkka.Tests;
 
 /// <summary>The metrics and traces of a whole server and its client in one process.</summary>
-public sealed class TelemetryTests : Akka.TestKit.Xunit2.TestKit
+[Needs(Need.RealTime)]
+public sealed class TelemetryTests : PatientTestKit
 {
     // Other tests of this process are observed, too. Only these have this name.
     private const string Cluster = "observed";
@@ -48,7 +49,7 @@ public sealed class TelemetryTests : Akka.TestKit.Xunit2.TestKit
         await client.ExecuteAsync(new byte[] { 1 });
         _meters.RecordObservableInstruments();
 
-        var status = Assert.Single((await client.StatusAsync(Testing.Within.Deadline)).Servers).Status!;
+        var status = Assert.Single((await client.StatusAsync(Patience.Limit)).Servers).Status!;
         Assert.Equal(1, status.Clients);
         Assert.True(status.CommitDuration > TimeSpan.Zero);
         Assert.Contains(_measured, found => found is { Name: "raft.elections", Value: 1, Tags: "timeout" });

@@ -35,6 +35,7 @@ public sealed class CertificateVerbTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public void An_expired_CA_issues_no_certificate()
     {
         new CertificateDirectory(_folder, new Past()).CreateAuthority("old", TimeSpan.FromDays(3650));

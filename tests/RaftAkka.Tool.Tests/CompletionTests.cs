@@ -4,6 +4,7 @@ using RaftAkka.Testing;
 namespace RaftAkka.Tool.Tests;
 
 /// <summary>What the Tab key offers in a shell.</summary>
+[Needs(Need.Processes)]
 public sealed class CompletionTests
 {
     private readonly Calling _call = new();

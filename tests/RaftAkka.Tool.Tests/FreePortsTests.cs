@@ -2,6 +2,7 @@ using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Tool.Tests;
 
+[Needs(Need.Sockets)]
 public sealed class FreePortsTests
 {
     // The kernel holds the reservation, so another process gets the same answer.

@@ -5,6 +5,7 @@ using RaftAkka.TestKit;
 namespace RaftAkka.Tool.Tests;
 
 /// <summary>The verbs <c>lock</c> and <c>elect</c>, with real commands and a server in memory.</summary>
+[Needs(Need.RealTime)]
 public sealed class LockVerbTests : IAsyncLifetime
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(1);

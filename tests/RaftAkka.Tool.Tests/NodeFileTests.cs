@@ -43,6 +43,7 @@ public sealed class NodeFileTests : IDisposable
     }
 
     [FactOn(Systems.WithLoopbackRange)]
+    [Needs(Need.Sockets)]
     public async Task Two_members_with_names_of_the_same_address_are_refused()
     {
         var port = FreePorts.Find(1)[0];
@@ -57,6 +58,7 @@ public sealed class NodeFileTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.Sockets)]
     public async Task A_server_that_listens_on_a_wildcard_need_not_resolve_its_own_name()
     {
         var settings = With("no-such-host.invalid:4051", "h:1");

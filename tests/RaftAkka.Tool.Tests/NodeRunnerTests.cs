@@ -38,6 +38,7 @@ public sealed class NodeRunnerTests : IDisposable
     [InlineData("127.0.0.1", "192.0.2.1:4061", false, 1)]
     [InlineData("192.0.2.1", "192.0.2.1:4061", true, 0)]
     [InlineData("127.0.0.1", "127.0.0.1:4061", false, 0)]
+    [Needs(Need.RealTime | Need.Sockets)]
     public async Task A_node_that_others_can_reach_without_TLS_says_so_once(
         string host, string listenClients, bool usesTls, int warnings)
     {

@@ -74,6 +74,7 @@ public sealed class UpDirectoryTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.Sockets)]
     public async Task If_a_port_is_in_use_the_files_get_new_ports()
     {
         string before;

@@ -1,4 +1,5 @@
 using RaftAkka.Testing;
+using RaftAkka.Tiers;
 using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Campaigns.Servers;
@@ -35,7 +36,7 @@ internal sealed class JournalCluster : IDisposable
     /// <summary>Further lines of the section <c>raft</c>, for the servers that start from now on.</summary>
     public string Settings { get; set; } = "";
 
-    public TimeSpan StartTimeout { get; init; } = Within.Deadline;
+    public TimeSpan StartTimeout { get; init; } = Patience.Limit;
 
     public IEnumerable<string> Seeds => _addresses.Take(_founders);
 

@@ -5,6 +5,7 @@ namespace RaftAkka.Cluster.Tests.Entities;
 
 /// <summary>How an erase meets the snapshots and the messages of entities.</summary>
 [Collection(nameof(Notepads))]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EntityEraseTests(Notepads notepads)
 {
     [Fact]

@@ -10,6 +10,7 @@ namespace RaftAkka.Cluster.Tests.Entities;
 
 /// <summary>A failure without an answer would end as a timeout, whose message differs.</summary>
 [Collection(nameof(Notepads))]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EntityFailureTests(Notepads notepads)
 {
     [Theory]

@@ -7,6 +7,7 @@ using RaftAkka.Testing;
 namespace RaftAkka.Cluster.Tests.Entities;
 
 [Collection(nameof(Notepads))]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EntityTests(Notepads notepads)
 {
     private RaftReminders Reminders => RaftReminders.Get(notepads.Sys);

@@ -7,7 +7,8 @@ using RaftAkka.TestKit;
 namespace RaftAkka.Cluster.Tests.Entities;
 
 /// <summary>An actor system with Akka.Remote and a test region, which the tests of entities share.</summary>
-public sealed class Notepads : Akka.TestKit.Xunit2.TestKit
+[Needs(Need.Sockets)]
+public sealed class Notepads : PatientTestKit
 {
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
@@ -15,7 +16,6 @@ public sealed class Notepads : Akka.TestKit.Xunit2.TestKit
         """
         akka {
           loglevel = OFF, stdout-loglevel = OFF, loggers = []
-          test.single-expect-default = 60 s
           actor.provider = remote
           remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
         }

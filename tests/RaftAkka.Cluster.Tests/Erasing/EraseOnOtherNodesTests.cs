@@ -7,6 +7,7 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Cluster.Tests.Erasing;
 
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EraseOnOtherNodesTests
 {
     [Fact]

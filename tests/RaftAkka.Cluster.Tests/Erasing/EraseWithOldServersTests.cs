@@ -12,13 +12,14 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Cluster.Tests.Erasing;
 
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EraseWithOldServersTests(ShardingSystem node) : IClassFixture<ShardingSystem>
 {
     [Fact]
     public async Task A_node_whose_poll_is_refused_checks_its_entities_itself()
     {
         var journal = new JournalClient(new WithoutPolls(RaftPersistence.Get(node.Sys).GetClient()));
-        await node.Sys.ActorOf(WordBook.Props("a")).Ask<string>(new WordBook.Write("old"), Within.Deadline);
+        await node.Sys.ActorOf(WordBook.Props("a")).Ask<string>(new WordBook.Write("old"), Patience.Limit);
 
         // The entity has another id, so that only the watch of this test takes it for "a".
         var sharding = ClusterSharding.Get(node.Sys);

@@ -14,6 +14,7 @@ using static RaftAkka.Cluster.Tests.Erasing.WordBook;
 namespace RaftAkka.Cluster.Tests.Erasing;
 
 /// <summary>What a running sharded entity answers after its id is erased.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class ErasedEntityTests(ShardingSystem node) : IClassFixture<ShardingSystem>
 {
     private readonly TestProbe _user = node.CreateTestProbe();
@@ -43,7 +44,7 @@ public sealed class ErasedEntityTests(ShardingSystem node) : IClassFixture<Shard
     {
         StartRegion("entity", id => WordBook.Props(id));
         var other = new ShardingEnvelope($"other{_id}", new Write("kept"));
-        Assert.Equal("kept", await _region.Ask<string>(other, Within.Deadline));
+        Assert.Equal("kept", await _region.Ask<string>(other, Patience.Limit));
 
         foreach (var word in (string[])["first", "second"])
         {
@@ -52,7 +53,7 @@ public sealed class ErasedEntityTests(ShardingSystem node) : IClassFixture<Shard
             await Within.Eventually("it is empty", () => AskAsync(new Read()), words => words == "");
         }
 
-        Assert.Equal("keptkept", await _region.Ask<string>(other, Within.Deadline));
+        Assert.Equal("keptkept", await _region.Ask<string>(other, Patience.Limit));
     }
 
     [Fact]
@@ -72,7 +73,7 @@ public sealed class ErasedEntityTests(ShardingSystem node) : IClassFixture<Shard
         await EraseWithoutWaitingAsync();
         second.Open();
 
-        Assert.Equal(["a", "ab", "abc", "abcd", "abcde"], _user.ReceiveN(5, Within.Deadline));
+        Assert.Equal(["a", "ab", "abc", "abcd", "abcde"], _user.ReceiveN(5, Patience.Limit));
     }
 
     [Fact]
@@ -86,7 +87,7 @@ public sealed class ErasedEntityTests(ShardingSystem node) : IClassFixture<Shard
             [new Write("old"), new Postpone(), new EraseYourself(), new Read(), new Write("new")];
         foreach (var command in commands) _user.Send(_region, new ShardingEnvelope(_id, command));
 
-        Assert.Equal(["old", $"erased {_id}", "postponed", "", "new"], _user.ReceiveN(5, Within.Deadline));
+        Assert.Equal(["old", $"erased {_id}", "postponed", "", "new"], _user.ReceiveN(5, Patience.Limit));
         Assert.False(unexpected.HasMessages);
     }
 
@@ -96,7 +97,7 @@ public sealed class ErasedEntityTests(ShardingSystem node) : IClassFixture<Shard
     public async Task An_entity_that_recovers_during_the_erase_stops_without_an_answer(bool hasSnapshot)
     {
         var writer = node.Sys.ActorOf(WordBook.Props(_id));
-        await writer.Ask<string>(new Write("old"), Within.Deadline);
+        await writer.Ask<string>(new Write("old"), Patience.Limit);
         if (hasSnapshot)
         {
             node.Sys.EventStream.Subscribe(_user, typeof(SaveSnapshotSuccess));
@@ -140,12 +141,12 @@ public sealed class ErasedEntityTests(ShardingSystem node) : IClassFixture<Shard
     public async Task A_plain_actor_keeps_its_state_until_its_next_write_fails()
     {
         var plain = node.Sys.ActorOf(WordBook.Props(_id));
-        await plain.Ask<string>(new Write("old"), Within.Deadline);
+        await plain.Ask<string>(new Write("old"), Patience.Limit);
         _user.Watch(plain);
 
         await RaftPersistence.Get(node.Sys).EraseAsync(_id);
 
-        Assert.Equal("old", await plain.Ask<string>(new Read(), Within.Deadline));
+        Assert.Equal("old", await plain.Ask<string>(new Read(), Patience.Limit));
         _user.Send(plain, new Write("new"));
         _user.ExpectTerminated(plain);
     }
@@ -162,10 +163,10 @@ public sealed class ErasedEntityTests(ShardingSystem node) : IClassFixture<Shard
     }
 
     private Task<string> AskAsync(object command) =>
-        _region.Ask<string>(new ShardingEnvelope(_id, command), Within.Deadline);
+        _region.Ask<string>(new ShardingEnvelope(_id, command), Patience.Limit);
 
     private Task<string> StoredAsync() =>
-        node.Sys.ActorOf(WordBook.Props(_id)).Ask<string>(new Read(), Within.Deadline);
+        node.Sys.ActorOf(WordBook.Props(_id)).Ask<string>(new Read(), Patience.Limit);
 
     private async Task<IActorRef> FindEntityAsync()
     {

@@ -86,7 +86,7 @@ internal sealed class WordBook : ReceivePersistentActor
         public void Pass()
         {
             _reached.TrySetResult();
-            _opened.Task.Wait(Testing.Within.Deadline);
+            _opened.Task.Wait(Patience.Limit);
         }
     }
 }

@@ -5,6 +5,7 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Cluster.Tests.Formation;
 
+[Needs(Need.RealTime)]
 public sealed class AkkaNodeTests
 {
     private const string Settings = """

@@ -21,7 +21,7 @@ public sealed class DepartureTests
         Assert.False(waiting.IsCompleted);
 
         await second.Leases.DisposeAsync();
-        await Task.WhenAll(waiting, second.Departure.WaitForOthersAsync()).WaitAsync(Within.Deadline);
+        await Task.WhenAll(waiting, second.Departure.WaitForOthersAsync()).WaitAsync(Patience.Limit);
     }
 
     [Fact]
@@ -30,8 +30,8 @@ public sealed class DepartureTests
         var (first, _) = (await StopAsync(port: 1), await StopAsync(port: 2));
         _world.HasMajority = false;
 
-        await first.Departure.WaitForOthersAsync().WaitAsync(Within.Deadline);
-        await (await StopAsync(port: 3)).Departure.WaitForOthersAsync().WaitAsync(Within.Deadline);
+        await first.Departure.WaitForOthersAsync().WaitAsync(Patience.Limit);
+        await (await StopAsync(port: 3)).Departure.WaitForOthersAsync().WaitAsync(Patience.Limit);
     }
 
     private async Task<(Departure Departure, LeaseStore Leases)> StopAsync(int port)

@@ -19,6 +19,7 @@ using RaftAkka.Tool.Verbs;
 
 namespace RaftAkka.Cluster.Tests.Groups;
 
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class ClusterBackupTests : IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -96,7 +97,7 @@ public sealed class ClusterBackupTests : IDisposable
         {
             var application = new DiaryApplication(node.System);
             await application.WriteAsync("diary", "first");
-            await BackupsTakeVerb.RunAsync(application.Client, Within.Deadline, CancellationToken.None);
+            await BackupsTakeVerb.RunAsync(application.Client, Patience.Limit, CancellationToken.None);
             await application.WriteAsync("other", "last");
             written = await CommitOfAsync(application.Client);
         }
@@ -105,7 +106,7 @@ public sealed class ClusterBackupTests : IDisposable
     }
 
     private static async Task<LogIndex> CommitOfAsync(RaftClient group) =>
-        (await group.StatusAsync(timeout: Within.Deadline)).Servers[0].Status!.CommitIndex;
+        (await group.StatusAsync(timeout: Patience.Limit)).Servers[0].Status!.CommitIndex;
 
     private LogIndex Latest(string group)
     {

@@ -50,5 +50,5 @@ internal sealed class CountingEntity : ReceivePersistentActor
 
     public static Task<int> AddAsync(IHost host, string id) =>
         host.Services.GetRequiredService<ActorRegistry>().Get<CountingEntity>()
-            .Ask<int>(id, Within.Deadline);
+            .Ask<int>(id, Patience.Limit);
 }

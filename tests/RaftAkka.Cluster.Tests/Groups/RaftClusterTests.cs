@@ -36,6 +36,7 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Needs(Need.RealTime | Need.Sockets)]
     public async Task An_embedded_node_grows_to_three_servers_and_a_client_with_the_same_code()
     {
         var alone = await StartAsync(akka => akka.WithRaftCluster(_folder["0"]));
@@ -62,7 +63,7 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
                 found => found.Members.Count(member => member.Role == MemberRole.Voter) == 3);
 
         var found = await Within.Eventually(
-            "all are announced", () => Discovery.Get(client).Default.Lookup("shop", Within.Deadline),
+            "all are announced", () => Discovery.Get(client).Default.Lookup("shop", Patience.Limit),
             resolved => resolved.Addresses.Count == 4);
         Assert.Equal(
             nodes.Select(node => Akka.Cluster.Cluster.Get(SystemOf(node)).SelfAddress.Port).Order(),
@@ -70,6 +71,7 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Needs(Need.RealTime | Need.Sockets)]
     public async Task Empty_servers_found_their_groups_and_stay_servers()
     {
         var addresses = FreeAddresses(3);
@@ -97,6 +99,7 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public async Task Plain_hocon_starts_all_parts_and_a_closed_gate_holds_back_writes()
     {
         await File.WriteAllTextAsync(_folder["raft.conf"], "raft.snapshots.every-entries = 4321");
@@ -136,6 +139,7 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
     [InlineData("akka.coordination.lease.raft.heartbeat-timeout = 30 s", "stable-after is below")]
     [InlineData("akka.persistence.journal.raft.data-directory = x", "already says where the journal is")]
     [InlineData("akka.raft-cluster.election-timout.min = 1 s", "raft.election-timout is not a setting")]
+    [Needs(Need.RealTime)]
     public async Task A_mistake_stops_the_start(string hocon, string expected)
     {
         var refusal = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync(

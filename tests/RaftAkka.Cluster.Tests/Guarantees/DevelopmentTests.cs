@@ -13,6 +13,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Cluster.Tests.Guarantees;
 
 /// <summary>A node that is alone, with embedded servers.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class DevelopmentTests : IDisposable
 {
     private const int ThreeHours = 3 * 3600;
@@ -29,7 +30,7 @@ public sealed class DevelopmentTests : IDisposable
         await using var alone = await HostedNode.StartAsync(
             akka => akka.WithRaftCluster(_folder.Path).WithRaftDiscovery()
                 .WithSingleton<Echo>("single", Echo.Props));
-        await alone.Actor<Echo>().Ask("a", Within.Deadline);
+        await alone.Actor<Echo>().Ask("a", Patience.Limit);
         var store = StoreOf(alone);
         var announcements = store.ListAsync($"{Prefix}#discovery/");
         await Within.Eventually("it is announced", () => announcements.AnyAsync().AsTask(), seen => seen);

@@ -7,6 +7,7 @@ using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Cluster.Tests.Guarantees;
 
+[Needs(Need.RealTime)]
 public sealed class DiscoveryTests : IDisposable
 {
     private const string Folder = "akka/leases/#discovery";
@@ -31,7 +32,7 @@ public sealed class DiscoveryTests : IDisposable
         foreach (var name in (string[])["MyShop", "myshop"])
         {
             var found = await Within.Eventually(
-                "it answers", () => discovery.Lookup(name, Within.Deadline), one => one.Addresses.Count > 0);
+                "it answers", () => discovery.Lookup(name, Patience.Limit), one => one.Addresses.Count > 0);
             Assert.Equal(port, Assert.Single(found.Addresses).Port);
         }
 
@@ -40,6 +41,6 @@ public sealed class DiscoveryTests : IDisposable
             new Announcements(store, TimeSpan.FromHours(1)).FindAsync("old", TimeSpan.FromSeconds(2.5)));
         Assert.Contains("unknown whether original:2", unknown.Message, StringComparison.Ordinal);
         Assert.Equal(
-            ["original:2"], await new Announcements(store, TimeSpan.Zero).FindAsync("old", Within.Deadline));
+            ["original:2"], await new Announcements(store, TimeSpan.Zero).FindAsync("old", Patience.Limit));
     }
 }

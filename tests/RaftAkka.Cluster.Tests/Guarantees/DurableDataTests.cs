@@ -13,6 +13,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Cluster.Tests.Guarantees;
 
 /// <summary>What Akka's Distributed Data keeps on disk survives a restart.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class DurableDataTests : IDisposable
 {
     private const string Projection = "raft-projection-p";
@@ -62,7 +63,7 @@ public sealed class DurableDataTests : IDisposable
             }));
 
         await Within.Eventually("the projection has its region", () => HasProjection(node.System));
-        await node.Actor<Echo>().Ask("a", Within.Deadline);
+        await node.Actor<Echo>().Ask("a", Patience.Limit);
 
         var log = await node.ReadLogAsync();
         Assert.Contains("Stored shard-echoes-0", log, StringComparison.Ordinal);

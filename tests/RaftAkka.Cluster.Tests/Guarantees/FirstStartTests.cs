@@ -6,6 +6,7 @@ using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Cluster.Tests.Guarantees;
 
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class FirstStartTests : IDisposable
 {
     // A self-test of the lease would fail before the servers say what they wait for.

@@ -12,6 +12,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Cluster.Tests.Guarantees;
 
 /// <summary>The target has only an application's leases, and the operator does what the log says.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed partial class MissingJournalTests : IDisposable
 {
     private readonly TempFolder _folder = new();

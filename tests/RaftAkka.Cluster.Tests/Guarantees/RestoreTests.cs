@@ -15,6 +15,7 @@ using RaftAkka.Tool.Verbs;
 namespace RaftAkka.Cluster.Tests.Guarantees;
 
 /// <summary>An application whose directory is lost, with and without backups.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class RestoreTests : IDisposable
 {
     private const string Warning = "takes no backups";

@@ -18,6 +18,7 @@ using RaftAkka.Testing.Disks;
 namespace RaftAkka.Cluster.Tests.Guarantees;
 
 /// <summary>What moves away from a downed node has a lease, or waits as long as Akka would.</summary>
+[Needs(Need.RealTime)]
 public sealed class TakeoverTests : IDisposable
 {
     private const string Provider = "akka.cluster.downing-provider-class";

@@ -12,7 +12,8 @@ using RaftAkka.TestKit;
 namespace RaftAkka.Cluster.Tests.HandOver;
 
 /// <summary>Akka's sharding with its default stop message, and what it would lose.</summary>
-public sealed class HandOverTests() : Akka.TestKit.Xunit2.TestKit(Settings(), "shop")
+[Needs(Need.RealTime)]
+public sealed class HandOverTests() : PatientTestKit(Settings(), "shop")
 {
     private const int Commands = 50;
 
@@ -61,7 +62,7 @@ public sealed class HandOverTests() : Akka.TestKit.Xunit2.TestKit(Settings(), "s
             .WithLeaseSettings(new LeaseUsageSettings("refused-lease", TimeSpan.FromHours(1)));
         var region = await StartRegionAsync(Sys, stuck);
         region.Tell("add");
-        var asked = region.Ask<int>("add", Testing.Within.Deadline);
+        var asked = region.Ask<int>("add", Patience.Limit);
         await Testing.Within.Eventually(
             "the shard has started", () => RefusedLease.WasAsked("shop-shard-counters-0"));
 
@@ -69,7 +70,7 @@ public sealed class HandOverTests() : Akka.TestKit.Xunit2.TestKit(Settings(), "s
         await StartRegionAsync(next, ClusterShardingSettings.Create(next));
         await Testing.Within.Eventually(
             "both regions are known",
-            () => region.Ask<CurrentRegions>(GetCurrentRegions.Instance, Testing.Within.Deadline),
+            () => region.Ask<CurrentRegions>(GetCurrentRegions.Instance, Patience.Limit),
             known => known.Regions.Count == 2);
         region.Tell(GracefulShutdown.Instance);
 
@@ -80,7 +81,6 @@ public sealed class HandOverTests() : Akka.TestKit.Xunit2.TestKit(Settings(), "s
     private static Config Settings() => ConfigurationFactory.ParseString($$"""
         akka {
           loglevel = ERROR, stdout-loglevel = OFF, loggers = []
-          test.single-expect-default = 60 s
           actor.provider = cluster
           remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
           cluster { gossip-interval = 100 ms, leader-actions-interval = 100 ms }

@@ -9,6 +9,7 @@ using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Cluster.Tests.HandOver;
 
+[Needs(Need.RealTime)]
 public sealed class ManyShardsTests
 {
     private const int Shards = 1000;
@@ -21,11 +22,11 @@ public sealed class ManyShardsTests
             .WithRaftCluster(folder.Path)
             .WithShardRegion<Echo>("echoes", _ => Echo.Props, new ShardForEach(), new ShardOptions()));
         var (region, store) = (node.Actor<Echo>(), RaftLeases.Get(node.System).Store);
-        await Task.WhenAll(Enumerable.Range(0, Shards).Select(id => region.Ask($"{id}", Within.Deadline)));
+        await Task.WhenAll(Enumerable.Range(0, Shards).Select(id => region.Ask($"{id}", Patience.Limit)));
         Assert.Equal(Shards, await CountLeasesAsync());
         var linesOfStart = node.Log.Count();
 
-        await region.GracefulStop(Within.Deadline, GracefulShutdown.Instance);
+        await region.GracefulStop(Patience.Limit, GracefulShutdown.Instance);
 
         // The leases of a node that is alone last for hours, so none has expired.
         await Within.Eventually("all are released", CountLeasesAsync, count => count == 0);

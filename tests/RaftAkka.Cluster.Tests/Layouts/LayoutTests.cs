@@ -11,6 +11,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Cluster.Tests.Layouts;
 
 /// <summary>Every way of hosting or importing, in the directories around a journal of every origin.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class LayoutTests : IAsyncLifetime, IDisposable
 {
     private readonly Site _site = new();
@@ -167,7 +168,7 @@ public sealed class LayoutTests : IAsyncLifetime, IDisposable
     private static async Task<string> RefusalAsync(params string[] command)
     {
         // A server that is not refused runs until it is ready.
-        using var stop = new CancellationTokenSource(Within.Deadline / 10);
+        using var stop = new CancellationTokenSource(Patience.Limit / 10);
         var (status, _, error) = await new JournalTool { Stop = stop.Token }.RunAsync(command);
         return status == 2 ? error : $"status {status}";
     }

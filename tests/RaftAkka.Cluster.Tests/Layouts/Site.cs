@@ -40,7 +40,7 @@ internal sealed class Site : IDisposable
 
     public static async Task BackUpAsync(DiaryApplication application, string file)
     {
-        var status = await application.Client.StatusAsync(Within.Deadline);
+        var status = await application.Client.StatusAsync(Patience.Limit);
         await application.Client.BackupAsync(status.Servers[0].Address, file);
     }
 

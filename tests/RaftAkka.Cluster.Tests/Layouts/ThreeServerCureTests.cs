@@ -11,6 +11,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Cluster.Tests.Layouts;
 
 /// <summary>Does what a refusal or the manual says, and then recovers the events on three servers.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class ThreeServerCureTests : IAsyncLifetime, IDisposable
 {
     private const string ClusterId = "akka.raft-cluster.cluster-id = journal";

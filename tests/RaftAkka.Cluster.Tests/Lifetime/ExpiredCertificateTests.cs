@@ -9,6 +9,7 @@ using RaftAkka.Tool.Certificates;
 namespace RaftAkka.Cluster.Tests.Lifetime;
 
 /// <summary>Readiness when the certificate of a running server ends, or is replaced by a bad one.</summary>
+[Needs(Need.RealTime)]
 public sealed class ExpiredCertificateTests
 {
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);

@@ -12,6 +12,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Cluster.Tests.Lifetime;
 
 /// <summary>Each way of hosting a server reports the same problems, with the same status.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes | Need.Machine)]
 public sealed class HostingHealthTests : IDisposable
 {
     // Akka's own transport ignores raft.tls.

@@ -13,6 +13,7 @@ using RaftAkka.Testing.Disks;
 namespace RaftAkka.Cluster.Tests.Lifetime;
 
 /// <summary>One embedded node in this process. The process tests send the signals.</summary>
+[Needs(Need.RealTime)]
 public sealed class ReadinessTests : IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -76,7 +77,7 @@ public sealed class ReadinessTests : IDisposable
         host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
 
         // Hosted services may use the actors for all that time. A slow machine only adds to it.
-        await system.WhenTerminated.WaitAsync(Within.Deadline);
+        await system.WhenTerminated.WaitAsync(Patience.Limit);
         Assert.True(servedFor > 0.9 * timeout, $"The actors were stopped after {servedFor}.");
         Assert.IsType<CoordinatedShutdown.ClrExitReason>(CoordinatedShutdown.Get(system).ShutdownReason);
     }

@@ -14,6 +14,7 @@ using static Microsoft.Extensions.Diagnostics.HealthChecks.HealthStatus;
 namespace RaftAkka.Cluster.Tests.Lifetime;
 
 /// <summary>Readiness while the copies of an application run releases with different parts.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class RolloutTests
 {
     private const string Ready = "raft-cluster";

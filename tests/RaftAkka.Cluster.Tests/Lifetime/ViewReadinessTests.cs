@@ -16,6 +16,7 @@ namespace RaftAkka.Cluster.Tests.Lifetime;
 
 /// <summary>A copy waits for a view only while another copy can answer for it.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "xunit calls DisposeAsync.")]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class ViewReadinessTests : IAsyncLifetime
 {
     private const string Ready = "raft-cluster";

@@ -5,6 +5,7 @@ using RaftAkka.Testing;
 namespace RaftAkka.Cluster.Tests.Operating;
 
 /// <summary>The tool takes a cluster's name from its servers, and another cluster is within reach.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class ForeignClusterTests : IDisposable
 {
     private readonly OperatedShop _shop = new();

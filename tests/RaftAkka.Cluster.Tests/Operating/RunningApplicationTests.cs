@@ -12,6 +12,7 @@ using RaftAkka.Views;
 namespace RaftAkka.Cluster.Tests.Operating;
 
 /// <summary>An operator gives raftakka-journal one address of an application.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class RunningApplicationTests : IAsyncLifetime, IDisposable
 {
     private const string OldCopy = "5f0c9a17e2d3", GoneCopy = "0123456789ab";
@@ -194,7 +195,7 @@ public sealed class RunningApplicationTests : IAsyncLifetime, IDisposable
     {
         var views = RaftViews.Get(_shop.Copy(copy).System);
         views.Start<SumBook, Bookkeeper>("sums", _shop[$"views-{copy}"]);
-        return views.WaitForEndAsync("sums", Within.Deadline);
+        return views.WaitForEndAsync("sums", Patience.Limit);
     }
 
     private async Task ReportAsOldReleaseAsync(params string[] copies)

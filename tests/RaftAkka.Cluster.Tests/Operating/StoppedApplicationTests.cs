@@ -8,6 +8,7 @@ using RaftAkka.Testing;
 namespace RaftAkka.Cluster.Tests.Operating;
 
 /// <summary>An operator gives raftakka-journal one directory of an application.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class StoppedApplicationTests : IAsyncLifetime, IDisposable
 {
     private static readonly object Opened = Site.Deposit;

@@ -12,6 +12,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Cluster.Tests.Plans;
 
 /// <summary>Running nodes of <c>WithRaftCluster</c> whose TLS comes only from their section.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class ConfiguredTlsTests : IDisposable
 {
     private readonly TempFolder _folder = new();

@@ -6,6 +6,7 @@ namespace RaftAkka.Cluster.Tests.Plans;
 /// Each way of hosting takes each row of the tables of settings from each of its sources, alone and over
 /// all weaker sources.
 /// </summary>
+[Needs(Need.Machine)]
 public sealed class EverySettingTests : IDisposable
 {
     private static readonly string[] Sources =

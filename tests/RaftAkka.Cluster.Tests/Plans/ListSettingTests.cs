@@ -8,6 +8,7 @@ using RaftAkka.Testing.Disks;
 namespace RaftAkka.Cluster.Tests.Plans;
 
 /// <summary>A setting that is a text in one source of .NET's configuration, and a list in another.</summary>
+[Needs(Need.Machine)]
 public sealed class ListSettingTests : IDisposable
 {
     private const string One = "127.0.0.1:4051";

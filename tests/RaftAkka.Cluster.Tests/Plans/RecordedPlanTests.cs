@@ -7,6 +7,7 @@ namespace RaftAkka.Cluster.Tests.Plans;
 /// <c>plans.txt</c> has the plans of each way of hosting for a grid of inputs: first for its least inputs,
 /// and then what each addition changes. Applications rely on these, so a difference has to be meant.
 /// </summary>
+[Needs(Need.Machine)]
 public sealed class RecordedPlanTests : IDisposable
 {
     private readonly TempFolder _folder = new();

@@ -4,6 +4,7 @@ using RaftAkka.Testing.Disks;
 namespace RaftAkka.Cluster.Tests.Plans;
 
 /// <summary>What each way of hosting makes of a text as its backup target.</summary>
+[Needs(Need.Machine)]
 public sealed class TargetSettingTests : IDisposable
 {
     private static readonly string[] Sources = ["code", "config", "hocon", "file"];

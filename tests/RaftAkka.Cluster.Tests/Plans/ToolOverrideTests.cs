@@ -23,6 +23,7 @@ public sealed class ToolOverrideTests : IDisposable
     [Theory]
     [InlineData("Tls:CheckHost", "tls.check-host"), InlineData("TLS:CHECKHOST", "tls.check-host")]
     [InlineData("Tls:check-host", "tls.check-host")]
+    [Needs(Need.Machine)]
     public void A_flag_beats_a_variable_however_that_is_spelt(string variable, string key)
     {
         var arguments = Arguments($"environment: {variable}=off", $"{key}=on");
@@ -31,6 +32,7 @@ public sealed class ToolOverrideTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.Machine)]
     public void A_misspelt_key_gets_the_nearest_key()
     {
         var arguments = Arguments("", "healing.replace-emty=on");
@@ -41,6 +43,7 @@ public sealed class ToolOverrideTests : IDisposable
     }
 
     [Theory, InlineData(1, true), InlineData(3, false)]
+    [Needs(Need.Machine)]
     public void Fewer_members_than_in_the_file_get_a_warning(int count, bool warns)
     {
         var members = Enumerable.Range(1, count).Select(n => $"members.n{n}=127.0.0.{n}:4051");
@@ -52,6 +55,7 @@ public sealed class ToolOverrideTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.Machine)]
     public void A_server_takes_its_section_of_appsettings_json()
     {
         var json = """{ /* A comment. */ "RaftNode": { "ReplacesEmpty": true } }""";
@@ -63,6 +67,7 @@ public sealed class ToolOverrideTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.Machine)]
     public void A_variable_in_another_case_renames_no_member_of_appsettings_json()
     {
         const string Inputs =

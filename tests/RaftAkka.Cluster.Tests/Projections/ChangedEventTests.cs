@@ -185,7 +185,7 @@ public sealed class ChangedEventTests(SerializingSystem system) : IClassFixture<
     [Fact]
     public void A_long_text_is_stored_if_the_applications_serializer_shrinks_it()
     {
-        using var shrinking = (ExtendedActorSystem)ActorSystem.Create("shrinking", $$"""
+        using var shrinking = TimerlessSystem.Create("shrinking", $$"""
             akka { loglevel = OFF, stdout-loglevel = OFF }
             akka.actor.serializers.runs = "{{typeof(RunLength).AssemblyQualifiedName}}"
             akka.actor.serialization-bindings { "System.String" = runs }

@@ -18,6 +18,7 @@ using static RaftAkka.Cluster.Tests.Projections.ProjectingApplication;
 namespace RaftAkka.Cluster.Tests.Projections;
 
 /// <summary>Projections across restarts, versions and nodes.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class DeployedProjectionTests : IDisposable
 {
     private const string InCluster = """
@@ -87,7 +88,7 @@ public sealed class DeployedProjectionTests : IDisposable
             context.Add("count", 100);
         }, new() { Tag = "r", Workers = 1 });
         await first.WriteNumbersAsync("r", ids: 1, first: 1, count: 1);
-        await entered.Task.WaitAsync(Within.Deadline);
+        await entered.Task.WaitAsync(Patience.Limit);
 
         second.Projections.Start("r", Copy, new() { Tag = "r", Workers = 1 });
         await second.Projections.WaitForEndAsync("r");

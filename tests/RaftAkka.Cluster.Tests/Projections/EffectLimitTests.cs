@@ -5,6 +5,7 @@ using RaftAkka.Cluster.Reminders;
 namespace RaftAkka.Cluster.Tests.Projections;
 
 /// <summary>The effects of an event stop at their first excess. A story runs on one thread.</summary>
+[Needs(Need.Machine)]
 public sealed class EffectLimitTests(SerializingSystem system) : IClassFixture<SerializingSystem>
 {
     private const int MiB = 1 << 20;

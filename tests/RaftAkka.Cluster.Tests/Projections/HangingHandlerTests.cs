@@ -8,6 +8,7 @@ using RaftAkka.Persistence.Projections;
 namespace RaftAkka.Cluster.Tests.Projections;
 
 /// <summary>A handler that runs long is named, can be canceled, and cannot hold its worker.</summary>
+[Needs(Need.RealTime)]
 public sealed class HangingHandlerTests(SerializingSystem system) : IClassFixture<SerializingSystem>
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

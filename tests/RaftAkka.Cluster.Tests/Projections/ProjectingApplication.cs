@@ -55,7 +55,7 @@ internal sealed class ProjectingApplication(ActorSystem system) : IAsyncDisposab
     {
         var actor = Open(id);
         foreach (var next in events)
-            Assert.IsType<long>(await actor.Ask<object>(new Tagged(next, [tag]), Within.Deadline));
+            Assert.IsType<long>(await actor.Ask<object>(new Tagged(next, [tag]), Patience.Limit));
     }
 
     /// <summary>Gives each of the ids from "tag0" on the same numbers as events.</summary>
@@ -64,7 +64,7 @@ internal sealed class ProjectingApplication(ActorSystem system) : IAsyncDisposab
 
     public async Task AssertCopiedAsync(string tag, int ids, int count)
     {
-        await Projections.WaitForEndAsync(tag, Within.Deadline);
+        await Projections.WaitForEndAsync(tag, Patience.Limit);
         Assert.Equal(ids * count, await Projections.GetTotalAsync(tag, "count"));
         for (var id = 0; id < ids; id++)
             Assert.Equal(Numbers(1, count), await EventsAsync($"copy-{tag}{id}"));

@@ -8,6 +8,7 @@ using static Akka.Actor.CoordinatedShutdown;
 
 namespace RaftAkka.Cluster.Tests.Projections;
 
+[Needs(Need.RealTime)]
 public sealed class ProjectionStopTests
 {
     // A worker that outlasts the journal logs its failed calls as warnings.

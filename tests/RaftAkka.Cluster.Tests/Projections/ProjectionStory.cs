@@ -178,7 +178,7 @@ internal sealed class ProjectionStory(SimulatedUser user, ExtendedActorSystem sy
 public sealed class SerializingSystem : IDisposable
 {
     public ExtendedActorSystem System { get; } =
-        (ExtendedActorSystem)ActorSystem.Create("story", "akka { loglevel = OFF, stdout-loglevel = OFF }");
+        TimerlessSystem.Create("story", "akka { loglevel = OFF, stdout-loglevel = OFF }");
 
     public void Dispose() => System.Dispose();
 }

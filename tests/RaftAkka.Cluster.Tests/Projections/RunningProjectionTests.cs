@@ -18,6 +18,7 @@ namespace RaftAkka.Cluster.Tests.Projections;
 /// <summary>
 /// Projections on one embedded server. Each test has a tag of its own, and names its projection so.
 /// </summary>
+[Needs(Need.RealTime)]
 public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embedded)
     : IClassFixture<RunningProjectionTests.Embedded>
 {
@@ -91,13 +92,13 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
     public async Task An_emitted_event_stops_a_live_actor_of_its_id_and_the_successor_continues()
     {
         var live = _app.Open("copy-shared");
-        await live.Ask("before", Within.Deadline);
+        await live.Ask("before", Patience.Limit);
         await _app.WriteAsync("shared", "shared", "emitted");
         Projections.Start("shared", Copy, new() { Tag = "shared" });
         await Projections.WaitForEndAsync("shared");
 
-        Assert.IsType<WriterConflictException>(await live.Ask<object>("unaware", Within.Deadline));
-        await _app.Open("copy-shared").Ask("after", Within.Deadline);
+        Assert.IsType<WriterConflictException>(await live.Ask<object>("unaware", Patience.Limit));
+        await _app.Open("copy-shared").Ask("after", Patience.Limit);
 
         Assert.Equal(["before", "emitted", "after"], await _app.EventsAsync("copy-shared"));
     }
@@ -213,13 +214,13 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
             await Copy(envelope, context);
         }, new() { Tag = "busy" });
         await _app.WriteNumbersAsync("busy", ids: 1, first: 1, count: 1);
-        await entered.Task.WaitAsync(Within.Deadline);
+        await entered.Task.WaitAsync(Patience.Limit);
 
         var early = await Assert.ThrowsAsync<TimeoutException>(() => Projections.PauseAsync("busy", Soon));
         Assert.Contains("is paused, but worker", early.Message);
 
         released.SetResult();
-        await Projections.PauseAsync("busy", Within.Deadline);
+        await Projections.PauseAsync("busy", Patience.Limit);
         await Projections.ResumeAsync("busy");
         await _app.AssertCopiedAsync("busy", ids: 1, count: 1);
     }
@@ -231,7 +232,7 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
         await _app.WriteAsync("blocked\n", "blocked", "blocks", "second");
         Projections.Start("blocked", (envelope, context) =>
         {
-            if (envelope.Event is "blocks") released.Wait(Within.Deadline);
+            if (envelope.Event is "blocks") released.Wait(Patience.Limit);
             return Copy(envelope, context);
         }, new() { Tag = "blocked", MaxLag = Soon });
 
@@ -244,10 +245,10 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
         await Projections.SkipAsync("blocked", status.Offset + 1);
         await Assert.ThrowsAsync<TimeoutException>(() => Projections.PauseAsync("blocked", 100 * Soon));
         await Projections.ResumeAsync("blocked");
-        await Projections.WaitForEndAsync("blocked", Within.Deadline);
+        await Projections.WaitForEndAsync("blocked", Patience.Limit);
 
         released.Set();
-        await Projections.PauseAsync("blocked", Within.Deadline);
+        await Projections.PauseAsync("blocked", Patience.Limit);
         Assert.Equal(["second"], await _app.EventsAsync("copy-blocked\n"));
     }
 

@@ -22,7 +22,7 @@ namespace RaftAkka.Cluster.Tests.Projections;
 
 /// <summary>
 /// The real workers against simulated servers, under all faults. Workers crash, hang, fail and replace each
-/// other, while their number changes and an operator skips events. JOURNAL_SEEDS sets the number of seeds.
+/// other, while their number changes and an operator skips events.
 /// </summary>
 public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDisposable
 {
@@ -33,7 +33,7 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
     private static readonly byte[] Name = "copy"u8.ToArray();
 
     // Only for its serializers.
-    private readonly ActorSystem _system = ActorSystem.Create(
+    private readonly ExtendedActorSystem _system = TimerlessSystem.Create(
         "simulated", "akka { loglevel = OFF, stdout-loglevel = OFF }");
     private long _checked;
     private long _skipped;
@@ -46,8 +46,7 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
     [Fact]
     public void Emitted_events_and_totals_are_exact()
     {
-        var seeds =
-            int.TryParse(Environment.GetEnvironmentVariable("JOURNAL_SEEDS"), out var count) ? count : 3;
+        var seeds = Sweep.Of(whole: 200, part: 3);
 
         var report = Run(seeds, PlantedBug.None);
 

@@ -13,6 +13,7 @@ using RaftAkka.Testing.Disks;
 namespace RaftAkka.Cluster.Tests.Projections;
 
 /// <summary>The manual's recipe for SQL, with EF Core and SQLite. An adapter splits "10+5".</summary>
+[Needs(Need.RealTime)]
 public sealed class SqlRecipeTests : IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -43,7 +44,7 @@ public sealed class SqlRecipeTests : IDisposable
         await Within.Eventually(
             "it fails", () => application.Projections.GetStatusAsync("sql"), seen => seen.Failures.Count > 0);
         _books.Database.ExecuteSqlRaw("DROP TRIGGER refuse");
-        await application.Projections.WaitForEndAsync("sql", Within.Deadline);
+        await application.Projections.WaitForEndAsync("sql", Patience.Limit);
 
         Assert.Equal(16, Cents);
     }
@@ -56,7 +57,7 @@ public sealed class SqlRecipeTests : IDisposable
         Refuse("UPDATE", 15);
 
         await application.WriteAsync("ann", "t", "10", "5", "1");
-        var status = await application.Projections.WaitForEndAsync("sql", Within.Deadline);
+        var status = await application.Projections.WaitForEndAsync("sql", Patience.Limit);
 
         Assert.Equal((1, 11), (status.Skipped, Cents));
     }
@@ -73,7 +74,7 @@ public sealed class SqlRecipeTests : IDisposable
 
         Assert.Equal(17, Cents);
         await using var second = Start<Balances>();
-        await second.Projections.WaitForEndAsync("sql", Within.Deadline);
+        await second.Projections.WaitForEndAsync("sql", Patience.Limit);
 
         Assert.Equal(18, Cents);
     }
@@ -83,15 +84,15 @@ public sealed class SqlRecipeTests : IDisposable
     {
         await using var application = Start<Balances>();
         await application.WriteAsync("ann", "t", "10", "5");
-        await application.Projections.WaitForEndAsync("sql", Within.Deadline);
+        await application.Projections.WaitForEndAsync("sql", Patience.Limit);
 
         await RaftPersistence.Get(application.System).EraseAsync("ann");
         await application.WriteAsync("ann", "t", "1+2");
-        await application.Projections.WaitForEndAsync("sql", Within.Deadline);
+        await application.Projections.WaitForEndAsync("sql", Patience.Limit);
         Assert.Equal(18, Cents);
 
         await application.Projections.ResetAsync("sql");
-        await application.Projections.WaitForEndAsync("sql", Within.Deadline);
+        await application.Projections.WaitForEndAsync("sql", Patience.Limit);
         Assert.Equal(18, Cents);
     }
 

@@ -6,6 +6,7 @@ using RaftAkka.Cluster.Reminders;
 namespace RaftAkka.Cluster.Tests.Reminders;
 
 /// <summary>The application changes a reminder's message after it has handed over the change.</summary>
+[Needs(Need.RealTime)]
 public sealed class ChangedMessageTests : IClassFixture<RemindingSystem>
 {
     private readonly Recipient _to = Recipient.Actor($"{Guid.NewGuid():N}");

@@ -6,10 +6,10 @@ using RaftAkka.TestKit;
 namespace RaftAkka.Cluster.Tests.Reminders;
 
 /// <summary>The journal's section names another plugin, which knows nothing of reminders.</summary>
-public sealed class ForeignPluginTests() : Akka.TestKit.Xunit2.TestKit(ConfigurationFactory.ParseString(
+[Needs(Need.RealTime)]
+public sealed class ForeignPluginTests() : PatientTestKit(ConfigurationFactory.ParseString(
     """
     akka.loglevel = OFF
-    akka.test.single-expect-default = 60 s
     akka.persistence.journal.raft.class = "Akka.Persistence.Journal.MemoryJournal, Akka.Persistence"
     """).WithFallback(JournalTestKit.Config()))
 {

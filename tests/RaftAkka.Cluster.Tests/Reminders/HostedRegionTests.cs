@@ -11,6 +11,7 @@ using RaftAkka.Testing;
 namespace RaftAkka.Cluster.Tests.Reminders;
 
 /// <summary>Reminders find the extractor of a region however Akka.Hosting has started it.</summary>
+[Needs(Need.RealTime)]
 public sealed class HostedRegionTests : IAsyncLifetime, IDisposable
 {
     private readonly Site _site = new();
@@ -38,7 +39,7 @@ public sealed class HostedRegionTests : IAsyncLifetime, IDisposable
         foreach (var type in reached.Keys) await ScheduleAsync(type);
 
         foreach (var entity in reached.Values)
-            Assert.Equal("42", await entity.Task.WaitAsync(Within.Deadline));
+            Assert.Equal("42", await entity.Task.WaitAsync(Patience.Limit));
         var refusal = await Assert.ThrowsAsync<ReminderRefusedException>(() => ScheduleAsync("blind"));
         Assert.Contains("gives no shard", refusal.Message, StringComparison.Ordinal);
 

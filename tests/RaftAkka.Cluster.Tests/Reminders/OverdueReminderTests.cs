@@ -18,6 +18,7 @@ using RaftAkka.Testing.Disks;
 namespace RaftAkka.Cluster.Tests.Reminders;
 
 /// <summary>A hosted application with an embedded journal, in the time of the test kit.</summary>
+[Needs(Need.RealTime)]
 public sealed class OverdueReminderTests : IAsyncLifetime, IDisposable
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);

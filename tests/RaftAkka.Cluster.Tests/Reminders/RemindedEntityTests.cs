@@ -22,6 +22,7 @@ public sealed class RemindedEntityTests : IDisposable
         Channel.CreateUnbounded<(Reminder, string, DateTimeOffset)>();
 
     [Fact]
+    [Needs(Need.RealTime | Need.Sockets)]
     public async Task Reminders_wake_entities_on_two_nodes_and_reach_the_named_actor_of_a_client()
     {
         var members = $"members = [{{ id = n1, address = \"127.0.0.1:{FreePorts.Find(1)[0]}\" }}]";
@@ -57,6 +58,7 @@ public sealed class RemindedEntityTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public async Task Overdue_reminders_outlast_a_restart_and_come_at_the_rate_of_the_options()
     {
         var to = Recipient.Actor("mailer");
@@ -93,7 +95,7 @@ public sealed class RemindedEntityTests : IDisposable
     private string Data => HoconPath.Quoted(_folder.Path);
 
     private Task<(Reminder Reminder, string Path, DateTimeOffset At)> NextAsync() =>
-        _arrived.Reader.ReadAsync().AsTask().WaitAsync(Within.Deadline);
+        _arrived.Reader.ReadAsync().AsTask().WaitAsync(Patience.Limit);
 
     private async Task<IHost> HostAsync(bool startsActor)
     {
@@ -134,7 +136,7 @@ public sealed class RemindedEntityTests : IDisposable
             """).WithFallback(ClusterSharding.DefaultConfig()));
         var cluster = Akka.Cluster.Cluster.Get(system);
         await cluster.JoinAsync(Akka.Cluster.Cluster.Get(seed ?? system).SelfAddress)
-            .WaitAsync(Within.Deadline);
+            .WaitAsync(Patience.Limit);
         await ClusterSharding.Get(system).StartAsync(
             "orders", Props.Create<Listener>(_arrived.Writer), ClusterShardingSettings.Create(system),
             HashCodeMessageExtractor.Create(10, _ => null));

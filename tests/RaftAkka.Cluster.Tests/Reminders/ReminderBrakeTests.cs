@@ -8,6 +8,7 @@ using RaftAkka.Testing;
 namespace RaftAkka.Cluster.Tests.Reminders;
 
 /// <summary>Real recipients whose mailbox is empty, while their reminders are not acknowledged.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class ReminderBrakeTests(ShardingSystem shared) : IClassFixture<ShardingSystem>
 {
     private const int Limit = 5000, Batch = 500, Due = 7000;

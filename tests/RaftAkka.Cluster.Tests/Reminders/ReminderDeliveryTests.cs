@@ -15,10 +15,9 @@ using static RaftAkka.Cluster.Tests.Reminders.Planner;
 namespace RaftAkka.Cluster.Tests.Reminders;
 
 /// <summary>One embedded journal without Akka.Cluster, in the time of the test kit.</summary>
-public sealed class RemindingSystem() : Akka.TestKit.Xunit2.TestKit(ConfigurationFactory.ParseString(
+public sealed class RemindingSystem() : PatientTestKit(ConfigurationFactory.ParseString(
     $$"""
     akka.loglevel = OFF
-    akka.test.single-expect-default = 60 s
     akka.raft-reminders.max-pending = 3
     akka.persistence.journal.raft {
       event-adapters.tagger = "{{typeof(Tagger).AssemblyQualifiedName}}"
@@ -26,6 +25,7 @@ public sealed class RemindingSystem() : Akka.TestKit.Xunit2.TestKit(Configuratio
     }
     """).WithFallback(JournalTestKit.Config()));
 
+[Needs(Need.RealTime)]
 public sealed class ReminderDeliveryTests : IClassFixture<RemindingSystem>
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1), Tick = TimeSpan.FromTicks(1);
@@ -266,7 +266,7 @@ public sealed class ReminderDeliveryTests : IClassFixture<RemindingSystem>
 
     private async Task NothingAsync(TimeSpan time)
     {
-        await _kit.AdvanceAsync(time).WaitAsync(Within.Deadline);
+        await _kit.AdvanceAsync(time).WaitAsync(Patience.Limit);
         Assert.False(_probe.HasMessages);
     }
 

@@ -8,6 +8,7 @@ using static RaftAkka.Cluster.Reminders.ReminderChange;
 namespace RaftAkka.Cluster.Tests.Reminders;
 
 /// <summary>A refusal takes little memory, and repeats the user's text only in escaped form.</summary>
+[Needs(Need.RealTime | Need.Machine)]
 public sealed class ReminderLimitTests : IClassFixture<RemindingSystem>
 {
     private const int MiB = 1 << 20;
@@ -107,7 +108,7 @@ public sealed class ReminderLimitTests : IClassFixture<RemindingSystem>
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, bytesMax);
 
         Assert.True(call.IsCompleted);
-        var refusal = await Assert.ThrowsAsync<ArgumentException>(() => call.WaitAsync(Within.Deadline));
+        var refusal = await Assert.ThrowsAsync<ArgumentException>(() => call.WaitAsync(Patience.Limit));
         Assert.Contains(words, refusal.Message, StringComparison.Ordinal);
     }
 

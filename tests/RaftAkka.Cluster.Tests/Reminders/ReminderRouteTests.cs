@@ -14,6 +14,7 @@ using RaftAkka.Testing;
 namespace RaftAkka.Cluster.Tests.Reminders;
 
 /// <summary>A correct extractor gets its reminders. A wrong one is refused, or gets a warning.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class ReminderRouteTests(ShardingSystem shared) : IClassFixture<ShardingSystem>
 {
     private static readonly Dictionary<string, Extractor> Routing = new()
@@ -216,7 +217,7 @@ public sealed class ReminderRouteTests(ShardingSystem shared) : IClassFixture<Sh
 
         region.Tell(new ShardingEnvelope("7", "inner"), ActorRefs.NoSender);
 
-        Assert.Equal("inner", await asked.Task.WaitAsync(Within.Deadline));
+        Assert.Equal("inner", await asked.Task.WaitAsync(Patience.Limit));
     }
 
     private static string? IdOf(object message) => (message as Letter)?.Id;
@@ -236,7 +237,7 @@ public sealed class ReminderRouteTests(ShardingSystem shared) : IClassFixture<Sh
     private static string? OfOwn(object message) => OfLetter(message) ?? OfStart(message);
 
     private static Task<IActorRef> AskAsync(IActorRef region, string id) =>
-        region.Ask<IActorRef>(new Letter(id, "acme"), Within.Deadline);
+        region.Ask<IActorRef>(new Letter(id, "acme"), Patience.Limit);
 
     private Task ScheduleAsync(string id, TimeSpan delay = default) =>
         _reminders.ScheduleAsync(Recipient.Entity(_type, id), "k", new Letter(id, "acme"), delay);

@@ -10,8 +10,7 @@ using Xunit.Abstractions;
 namespace RaftAkka.Cluster.Tests.Reminders;
 
 /// <summary>
-/// The real delivery on the simulator's clock, against simulated servers. JOURNAL_SEEDS sets the number of
-/// seeds under faults.
+/// The real delivery on the simulator's clock, against simulated servers.
 /// </summary>
 public sealed class SimulatedDeliveryTests(ITestOutputHelper output) : IDisposable
 {
@@ -33,7 +32,7 @@ public sealed class SimulatedDeliveryTests(ITestOutputHelper output) : IDisposab
     private static readonly ReminderSettings WithCredit = Settings with { StallCreditBytes = 100_000 };
 
     // Only for its serializers.
-    private readonly ActorSystem _system = ActorSystem.Create(
+    private readonly ExtendedActorSystem _system = TimerlessSystem.Create(
         "simulated", "akka { loglevel = OFF, stdout-loglevel = OFF }");
     private int _delivered;
     private int _braked;
@@ -43,8 +42,7 @@ public sealed class SimulatedDeliveryTests(ITestOutputHelper output) : IDisposab
     [Fact]
     public void No_reminder_is_early_or_lost_and_the_brake_holds()
     {
-        var seeds =
-            int.TryParse(Environment.GetEnvironmentVariable("JOURNAL_SEEDS"), out var count) ? count : 3;
+        var seeds = Sweep.Of(whole: 200, part: 3);
 
         var report = Run(seeds, PlantedBug.None);
 

@@ -6,6 +6,7 @@ using static RaftAkka.Cluster.Tests.Serializing.ShopReleases;
 
 namespace RaftAkka.Cluster.Tests.Serializing;
 
+[Needs(Need.RealTime)]
 public sealed class TypedJournalTests : IDisposable
 {
     private static readonly Recipient Clerk = Recipient.Actor("clerk");
@@ -42,7 +43,7 @@ public sealed class TypedJournalTests : IDisposable
         // This release lacks Shipped, which the projection has no use for.
         rolledBack.Projections.Start(
             "paid", ProjectingApplication.Copy, new() { Tag = "orders", EventTypes = [typeof(First.Paid)] });
-        await rolledBack.Projections.WaitForEndAsync("paid", Within.Deadline);
+        await rolledBack.Projections.WaitForEndAsync("paid", Patience.Limit);
         Assert.Equal([new First.Paid(30)], await rolledBack.EventsAsync("copy-other"));
     }
 

@@ -92,12 +92,12 @@ public sealed class TypedValueHostingTests : IAsyncLifetime
             echo.Path.ToSerializationFormatWithAddress(there.Provider.DefaultAddress));
         var labeled = new First.Placed(30, ["gift"], First.Wrapping.Gift);
 
-        var answer = await remote.Ask<object>(replyTo => new First.Query(replyTo), Within.Deadline, default);
+        var answer = await remote.Ask<object>(replyTo => new First.Query(replyTo), Patience.Limit, default);
         var envelope =
-            await remote.Ask<ShardingEnvelope>(new ShardingEnvelope("a", labeled), Within.Deadline);
-        var success = await remote.Ask<Status.Success>(new Status.Success(labeled), Within.Deadline);
+            await remote.Ask<ShardingEnvelope>(new ShardingEnvelope("a", labeled), Patience.Limit);
+        var success = await remote.Ask<Status.Success>(new Status.Success(labeled), Patience.Limit);
         var failure = await Record.ExceptionAsync(
-            () => remote.Ask<int>(new Status.Failure(new ArgumentException("tea")), Within.Deadline));
+            () => remote.Ask<int>(new Status.Failure(new ArgumentException("tea")), Patience.Limit));
 
         Assert.Equal(First.Wrapping.Gift, answer);
         Assert.Equivalent(labeled, envelope.Message, strict: true);

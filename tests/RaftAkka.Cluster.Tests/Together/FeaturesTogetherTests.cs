@@ -10,11 +10,10 @@ namespace RaftAkka.Cluster.Tests.Together;
 /// <summary>
 /// Rejections, snapshots, moves, deletes, erases, reminders, emitted events and restores at the same time,
 /// under all faults. After each command, the state must keep its invariants and match a plain model.
-/// JOURNAL_SEEDS sets the number of seeds.
 /// </summary>
 public sealed class FeaturesTogetherTests(ITestOutputHelper output) : IDisposable
 {
-    private readonly ActorSystem _system = ActorSystem.Create(
+    private readonly ExtendedActorSystem _system = TimerlessSystem.Create(
         "simulated", "akka { loglevel = OFF, stdout-loglevel = OFF }");
 
     private readonly List<JournalModel> _models = [];
@@ -22,8 +21,7 @@ public sealed class FeaturesTogetherTests(ITestOutputHelper output) : IDisposabl
     [Fact]
     public void No_acknowledged_event_is_lost_where_features_meet()
     {
-        var seeds =
-            int.TryParse(Environment.GetEnvironmentVariable("JOURNAL_SEEDS"), out var count) ? count : 6;
+        var seeds = Sweep.Of(whole: 1000, part: 6);
 
         var report = Run(seeds, PlantedFault.None);
 

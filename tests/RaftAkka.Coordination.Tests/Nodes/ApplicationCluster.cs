@@ -20,7 +20,7 @@ internal sealed class ApplicationCluster : IDisposable
     {
         _hosts = [.. Enumerable.Range(0, setup.Nodes).Select(_ => _network.AddHost())];
         Resources = [ApplicationNode.Singleton, .. setup.ShardNames()];
-        _deadline = Within.Deadline * (setup.HasDefaultTimings ? 4 : 1);
+        _deadline = Patience.Limit * (setup.HasDefaultTimings ? 4 : 1);
     }
 
     public string[] Resources { get; }

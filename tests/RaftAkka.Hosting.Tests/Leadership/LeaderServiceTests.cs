@@ -8,6 +8,7 @@ using RaftAkka.Protocol;
 namespace RaftAkka.Hosting.Tests.Leadership;
 
 /// <summary>A leader service in three applications.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class LeaderServiceTests : HostedApplication
 {
     private readonly string[] _addresses = [FreeAddress(), FreeAddress(), FreeAddress()];

@@ -15,6 +15,7 @@ namespace RaftAkka.Hosting.Tests.ReleasedData;
 /// Gives the samples of all versions to everything that reads stored data. A new reader gets a test here.
 /// </summary>
 [Collection(nameof(SharedSamples))]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class FormatReadersTests(FormatSamples samples)
 {
     public static TheoryData<string> All => [.. FormatSamples.All];

@@ -9,6 +9,7 @@ namespace RaftAkka.Hosting.Tests.ReleasedData;
 /// What a release stored opens whole. The releases themselves wrote <c>tests/compatibility/data</c>, so if a
 /// test fails, correct the product and not the fixture.
 /// </summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class ReleasedDataTests
 {
     public static TheoryData<string, string> Fixtures => FixturesWhere(_ => true);

@@ -3,6 +3,7 @@ using RaftAkka.Compatibility;
 namespace RaftAkka.Hosting.Tests.ReleasedData;
 
 /// <summary>A release's export of a journal imports whole, and shows what its log must replay to.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class ReleasedExportTests
 {
     [Theory]

@@ -4,6 +4,7 @@ using RaftAkka.Operations;
 
 namespace RaftAkka.Hosting.Tests.ReleasedData;
 
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class RevisionsAfterLossTests
 {
     private const long ExactInLua = 100_000_000_000_000;

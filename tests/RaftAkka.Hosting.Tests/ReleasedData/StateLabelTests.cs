@@ -22,6 +22,7 @@ public sealed class StateLabelTests : IDisposable
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Fact]
+    [Needs(Need.RealTime)]
     public async Task A_journal_is_recognized_although_its_full_backup_precedes_its_first_write()
     {
         await using (var cluster = new LoopbackCluster(_root, () => new JournalMachine()))
@@ -44,6 +45,7 @@ public sealed class StateLabelTests : IDisposable
 
     // The page "#" with one visit has the bytes of a journal's counters.
     [Fact]
+    [Needs(Need.RealTime)]
     public async Task A_machine_of_an_application_is_never_taken_for_a_journal()
     {
         var file = Path.Combine(_root, FixtureWriter.BackupName);
@@ -60,6 +62,7 @@ public sealed class StateLabelTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public async Task The_backup_of_an_unwritten_journal_has_no_last_offset()
     {
         await using var cluster = new LoopbackCluster(_root, () => new JournalMachine());
@@ -72,6 +75,7 @@ public sealed class StateLabelTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.RealTime | Need.Sockets)]
     public async Task A_journal_that_release_0_4_0_has_restored_is_recognized()
     {
         using var fixture = new Fixture("460a43d6", "journal-views");

@@ -44,6 +44,7 @@ public sealed partial class StoredFormatTests(FormatSamples samples)
     }
 
     [Theory, MemberData(nameof(Formats))]
+    [Needs(Need.RealTime | Need.Sockets)]
     public async Task Each_version_that_the_code_declares_has_its_sample(string name)
     {
         var format = StoredFormat.All.Single(one => one.Name == name);
@@ -58,6 +59,7 @@ public sealed partial class StoredFormatTests(FormatSamples samples)
 
     // This also finds a new version that has no constant.
     [Theory, MemberData(nameof(OfThisBuild))]
+    [Needs(Need.RealTime | Need.Sockets)]
     public async Task This_build_writes_no_version_without_a_sample(string sample)
     {
         using var fixture = await samples.OpenAsync(sample);

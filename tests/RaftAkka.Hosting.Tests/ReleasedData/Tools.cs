@@ -21,7 +21,7 @@ internal static class Tools
     {
         using MemoryStream output = new(), error = new();
         var status = await Task.Run(() => program(new ToolConsole(Stream.Null, output, error))
-            .RunAsync(arguments)).WaitAsync(Within.Deadline);
+            .RunAsync(arguments)).WaitAsync(Patience.Limit);
 
         var text = Encoding.UTF8.GetString([.. output.ToArray(), .. error.ToArray()]);
         var expected = text.Contains("\nnot replayed:", StringComparison.Ordinal) ? 3 : 0;

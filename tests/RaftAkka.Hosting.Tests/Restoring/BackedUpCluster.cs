@@ -50,7 +50,7 @@ internal sealed class BackedUpCluster(int size, bool listsMembers = false) : IAs
     public async Task FoundAsync()
     {
         await StartAllAsync();
-        await new RaftAdminClient(Client(0)).InitAsync(timeout: Within.Deadline);
+        await new RaftAdminClient(Client(0)).InitAsync(timeout: Patience.Limit);
     }
 
     /// <returns>

@@ -7,6 +7,7 @@ using RaftAkka.Targets;
 namespace RaftAkka.Hosting.Tests.Restoring;
 
 /// <summary>Servers that have lost their directories, beside their backups.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class LostVolumesTests
 {
     private const string Restored = "It has restored group raft of cluster shop";

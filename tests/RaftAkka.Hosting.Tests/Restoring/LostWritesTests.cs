@@ -8,6 +8,7 @@ using RaftAkka.Targets;
 namespace RaftAkka.Hosting.Tests.Restoring;
 
 /// <summary>A cluster that comes back without its newest writes, beside backups that have them.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class LostWritesTests
 {
     private readonly Channel<long> _tokens = Channel.CreateUnbounded<long>();
@@ -90,7 +91,7 @@ public sealed class LostWritesTests
         cluster.More = raft => raft.AddLeaderService<Reporter>(stopTimeout: TimeSpan.Zero)
             .Services.AddSingleton(_tokens);
         await cluster.StartAllAsync();
-        var token = await _tokens.Reader.ReadAsync().AsTask().WaitAsync(Testing.Within.Deadline);
+        var token = await _tokens.Reader.ReadAsync().AsTask().WaitAsync(Patience.Limit);
         await cluster.StopAllAsync();
         return token;
     }

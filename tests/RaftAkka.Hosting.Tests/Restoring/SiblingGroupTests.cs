@@ -73,6 +73,7 @@ public sealed class SiblingGroupTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.RealTime | Need.Sockets)]
     public async Task The_first_of_two_calls_of_WithRaft_does_not_begin_empty_beside_backups_of_the_second()
     {
         Directory.CreateDirectory(_folder["backups"]);
@@ -106,6 +107,7 @@ public sealed class SiblingGroupTests : IDisposable
     [Theory]
     [InlineData("AddRaft", "WithRaft"), InlineData("journal", "WithRaft"), InlineData("AddRaft", "journal")]
     [InlineData("AddRaft", "WithRaftCluster")]
+    [Needs(Need.RealTime | Need.Sockets)]
     public async Task Groups_that_are_added_in_different_ways_know_each_other(string one, string other)
     {
         Directory.CreateDirectory(_folder["backups"]);

@@ -7,7 +7,7 @@ using RaftAkka.KeyValue.Actors;
 namespace RaftAkka.KeyValue.Tests.Actors;
 
 /// <summary>Replies, turns and watches of a client actor, while a probe plays the client below it.</summary>
-public sealed class ClientActorTests : Akka.TestKit.Xunit2.TestKit
+public sealed class ClientActorTests : TimerlessTestKit
 {
     private static readonly Put PutA = new("a", "1");
 
@@ -17,7 +17,6 @@ public sealed class ClientActorTests : Akka.TestKit.Xunit2.TestKit
     private readonly IActorRef _store;
 
     public ClientActorTests()
-        : base("akka.test.single-expect-default = 30 s")
     {
         _cluster = CreateTestProbe();
         _raft = new RaftClient(_cluster.Ref, TimeSpan.FromMinutes(1));

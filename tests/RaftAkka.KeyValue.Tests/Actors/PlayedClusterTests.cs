@@ -7,8 +7,7 @@ using RaftAkka.Typed;
 namespace RaftAkka.KeyValue.Tests.Actors;
 
 /// <summary>A probe plays the cluster for code that uses tasks.</summary>
-public sealed class PlayedClusterTests()
-    : Akka.TestKit.Xunit2.TestKit("akka.test.single-expect-default = 30 s")
+public sealed class PlayedClusterTests : TimerlessTestKit
 {
     private StateMachineClient<Rename, int> Names => TestActor.AsStateMachineClient<Rename, int>();
 

@@ -7,8 +7,8 @@ using RaftAkka.TestKit;
 namespace RaftAkka.KeyValue.Tests.Actors;
 
 /// <summary>The key-value client actor with three real servers.</summary>
-public sealed class StoreActorClusterTests()
-    : Akka.TestKit.Xunit2.TestKit("akka.test.single-expect-default = 30 s"), IAsyncLifetime
+[Needs(Need.RealTime)]
+public sealed class StoreActorClusterTests : PatientTestKit, IAsyncLifetime
 {
     private RaftTestCluster<KeyValueMachine> _cluster = null!;
     private IActorRef _store = null!;

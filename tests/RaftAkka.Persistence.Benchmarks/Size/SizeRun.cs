@@ -93,7 +93,7 @@ internal static class SizeRun
     {
         var server = (await client.StatusAsync()).Leader == new ServerId("n2") ? 3 : 2;
         var address = cluster.AddressOf(server);
-        var index = await client.TakeSnapshotAsync(address, Within.Deadline);
+        var index = await client.TakeSnapshotAsync(address, Tiers.Patience.Limit);
         cluster.Kill(server);
         var clock = Stopwatch.StartNew();
         await cluster.StartAsync(server);

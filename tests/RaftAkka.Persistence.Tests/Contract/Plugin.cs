@@ -81,7 +81,7 @@ public abstract class Plugin : IAsyncLifetime
         FoundWhenEmpty = await ((ICurrentAllEventsQuery)Queries).CurrentAllEvents(Offset.NoOffset())
             .Select(object (envelope) => envelope)
             .Concat(((ICurrentPersistenceIdsQuery)Queries).CurrentPersistenceIds().Select(object (id) => id))
-            .RunWith(Sink.Seq<object>(), System.Materializer()).WaitAsync(Within.Deadline);
+            .RunWith(Sink.Seq<object>(), System.Materializer()).WaitAsync(Patience.Limit);
     }
 
     public async Task DisposeAsync()

@@ -60,7 +60,7 @@ internal sealed class PluginCalls(ActorSystem system)
 
     public async Task<T> AskStoreAsync<T>(object request)
     {
-        var answer = await _persistence.SnapshotStoreFor(null).Ask(request, Within.Deadline);
+        var answer = await _persistence.SnapshotStoreFor(null).Ask(request, Patience.Limit);
         Assert.True(answer is T, $"expected {typeof(T).Name}, but got {answer}");
         return (T)answer;
     }

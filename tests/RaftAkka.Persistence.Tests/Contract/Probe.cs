@@ -13,7 +13,7 @@ internal sealed class Probe
 
     public IActorRef Ref { get; }
 
-    public Task<object> NextAsync() => _messages.Reader.ReadAsync().AsTask().WaitAsync(Within.Deadline);
+    public Task<object> NextAsync() => _messages.Reader.ReadAsync().AsTask().WaitAsync(Patience.Limit);
 
     public async Task<T> ExpectAsync<T>()
     {

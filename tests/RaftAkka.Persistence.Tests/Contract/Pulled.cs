@@ -22,7 +22,7 @@ internal sealed class Pulled<T> : IDisposable
     {
         List<T> taken = [];
         while (taken.Count < count
-            && await _queue.PullAsync().WaitAsync(Within.Deadline) is { HasValue: true } next)
+            && await _queue.PullAsync().WaitAsync(Patience.Limit) is { HasValue: true } next)
             taken.Add(next.Value);
         return taken;
     }

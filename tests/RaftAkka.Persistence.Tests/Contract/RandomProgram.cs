@@ -75,7 +75,7 @@ internal sealed class RandomProgram(ActorSystem system, int seed, bool isSql)
 
     private async Task RestartAsync(Recovery recovery)
     {
-        if (_actor is not null) await _actor.GracefulStop(Within.Deadline, new Quit());
+        if (_actor is not null) await _actor.GracefulStop(Patience.Limit, new Quit());
         _actor = system.ActorOf(Props.Create(() => new Subject(Id, recovery)));
         await AskAsync(
             $"recover from {recovery.FromSnapshot.MaxSequenceNr} to {recovery.ToSequenceNr}, "
@@ -84,7 +84,7 @@ internal sealed class RandomProgram(ActorSystem system, int seed, bool isSql)
 
     private async Task AskAsync(object step)
     {
-        var answer = await _actor.Ask<string>(step, Within.Deadline);
+        var answer = await _actor.Ask<string>(step, Patience.Limit);
         Trace.Add($"{Id} {step}: {answer}");
         if (answer == "write failed") _actor = null;
     }

@@ -12,6 +12,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Persistence.Tests.Contract;
 
 /// <summary>The same random actors run on this plugin and on Akka.Persistence.Sql.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class RandomProgramTests
 {
     private const int Seeds = 16;
@@ -70,7 +71,7 @@ public sealed class RandomProgramTests
             $"{name}: " + string.Join(' ', await source
                 .Select(found => (found.PersistenceId, found.SequenceNr, found.Event))
                 .RunWith(Sink.Seq<(string, long, object)>(), plugin.System.Materializer())
-                .WaitAsync(Within.Deadline));
+                .WaitAsync(Patience.Limit));
     }
 
     private static async Task RenameTablesAsync(SqlPlugin plugin, bool isDown)

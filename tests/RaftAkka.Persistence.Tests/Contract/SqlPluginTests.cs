@@ -4,13 +4,17 @@ namespace RaftAkka.Persistence.Tests.Contract;
 public sealed class SqlPluginTests : ICollectionFixture<SqlPlugin>;
 
 [Collection(nameof(SqlPlugin))]
+[Needs(Need.RealTime)]
 public sealed class SqlJournalContract(SqlPlugin plugin) : JournalContract(plugin);
 
 [Collection(nameof(SqlPlugin))]
+[Needs(Need.RealTime)]
 public sealed class SqlSnapshotContract(SqlPlugin plugin) : SnapshotContract(plugin);
 
 [Collection(nameof(SqlPlugin))]
+[Needs(Need.RealTime)]
 public sealed class SqlSerializationContract(SqlPlugin plugin) : SerializationContract(plugin);
 
 [Collection(nameof(SqlPlugin))]
+[Needs(Need.RealTime)]
 public sealed class SqlQueryContract(SqlPlugin plugin) : QueryContract(plugin);

@@ -12,6 +12,7 @@ using RaftAkka.Persistence.Tests.Tool;
 
 namespace RaftAkka.Persistence.Tests.Copying;
 
+[Needs(Need.RealTime)]
 public sealed class ExportFileTests : Moving
 {
     private string Export => Folder["export.jsonl"];

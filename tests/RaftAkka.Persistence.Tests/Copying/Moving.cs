@@ -44,7 +44,7 @@ public abstract class Moving : IDisposable
 
     private protected static async Task<string> AssertRefusedAsync(string reason, Task copy)
     {
-        var e = await Assert.ThrowsAsync<InvalidOperationException>(() => copy.WaitAsync(Within.Deadline));
+        var e = await Assert.ThrowsAsync<InvalidOperationException>(() => copy.WaitAsync(Patience.Limit));
         Assert.Contains(reason, e.Message, StringComparison.Ordinal);
         return e.Message;
     }

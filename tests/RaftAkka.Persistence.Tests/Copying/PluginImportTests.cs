@@ -7,6 +7,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 namespace RaftAkka.Persistence.Tests.Copying;
 
 /// <summary>Sources other than Akka.Persistence.Sql.</summary>
+[Needs(Need.RealTime)]
 public sealed class PluginImportTests : Moving
 {
     private const string Memory = "akka.persistence.journal.inmem";

@@ -6,6 +6,7 @@ using static RaftAkka.Persistence.Tests.Machine.ReminderStateTests;
 
 namespace RaftAkka.Persistence.Tests.Copying;
 
+[Needs(Need.RealTime)]
 public sealed class ReminderCopyTests : Moving
 {
     private static readonly DateTimeOffset Past = new(2001, 2, 3, 4, 5, 6, TimeSpan.Zero);

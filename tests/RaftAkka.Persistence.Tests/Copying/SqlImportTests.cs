@@ -5,6 +5,7 @@ using RaftAkka.Persistence.Tests.Plugins;
 
 namespace RaftAkka.Persistence.Tests.Copying;
 
+[Needs(Need.RealTime)]
 public sealed class SqlImportTests : Moving
 {
     private const string Csv = "tag-write-mode = Csv, tag-read-mode = Csv";

@@ -40,6 +40,7 @@ public sealed class EventFamilyTests : IDisposable
     }
 
     [SkippableFact]
+    [Needs(Need.Processes | Need.Machine)]
     public void On_a_full_disk_the_family_waits_for_room()
     {
         var obstacle = SmallDisk.Obstacle();
@@ -90,6 +91,7 @@ public sealed class EventFamilyTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public async Task Tables_of_events_count_as_backlog_and_reach_the_last_level_without_a_rewrite()
     {
         _state.AllAreUpgraded();
@@ -123,6 +125,7 @@ public sealed class EventFamilyTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public async Task A_purge_removes_deleted_bytes_from_both_families()
     {
         // No four bytes occur twice, so compression leaves these as they are.
@@ -142,6 +145,7 @@ public sealed class EventFamilyTests : IDisposable
     }
 
     [Theory, InlineData(true), InlineData(false)]
+    [Needs(Need.RealTime)]
     public async Task Deleted_events_free_their_disk_space_without_further_writes(bool isRange)
     {
         _state.AllAreUpgraded();

@@ -48,6 +48,7 @@ public sealed class RandomFamilyTests : IDisposable
     }
 
     [Theory, MemberData(nameof(Seeds))]
+    [Needs(Need.RealTime)]
     public async Task A_journal_has_the_results_answers_and_digest_of_the_model(int seed)
     {
         var (random, requests) = (new Random(seed), new RandomFrames(seed));

@@ -42,6 +42,7 @@ public sealed class RocksBacklogTests : IDisposable
         Assert.Equal(isWorth, new PendingWork(tables, leftMiB * MiB, 0).IsFarBelow(new(60, 1000L * MiB, 0)));
 
     [Fact]
+    [Needs(Need.RealTime)]
     public async Task Tables_never_stop_a_write_and_their_compaction_asks_for_a_checkpoint()
     {
         var (state, database) = Open(_folder.Path);
@@ -51,7 +52,7 @@ public sealed class RocksBacklogTests : IDisposable
         {
             state.Put(KeyOf(0), NoiseOf(number, 8));
             state.Flush();
-        })).WaitAsync(Within.Deadline);
+        })).WaitAsync(Patience.Limit);
         using var owned = state;
         state.Checkpoint(At(1));
         Assert.Equal((155, false), (state.Backlog.Percent, state.WantsCheckpoint));
@@ -66,12 +67,13 @@ public sealed class RocksBacklogTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public async Task Memtables_never_stop_a_write_and_ask_the_server_to_pause()
     {
         var (state, database) = Open(_folder.Path);
         Call("rocksdb_pause_background_work", database);
 
-        await Task.Run(() => Fill(state, megabytes: 110)).WaitAsync(Within.Deadline);
+        await Task.Run(() => Fill(state, megabytes: 110)).WaitAsync(Patience.Limit);
         using var owned = state;
         Assert.True(state.Backlog.IsMemoryFull);
 
@@ -80,6 +82,7 @@ public sealed class RocksBacklogTests : IDisposable
     }
 
     [Theory, InlineData(65, false), InlineData(97, true)]
+    [Needs(Need.RealTime)]
     public async Task One_value_that_is_a_backlog_is_flushed_without_another_write(int megabytes, bool pauses)
     {
         using var state = Open(_folder.Path).State;
@@ -91,6 +94,7 @@ public sealed class RocksBacklogTests : IDisposable
     }
 
     [SkippableFact]
+    [Needs(Need.RealTime | Need.Processes | Need.Machine)]
     public async Task A_flush_that_fails_on_a_full_disk_is_an_error_and_no_endless_pause()
     {
         var obstacle = SmallDisk.Obstacle();

@@ -17,6 +17,7 @@ public sealed class RocksDbEngineTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Needs(Need.Processes)]
     public async Task A_killed_process_leaves_whole_checkpoints_and_the_next_engine_deletes_the_rest()
     {
         foreach (var checkpoints in new[] { 1, 3, 6 })
@@ -42,11 +43,12 @@ public sealed class RocksDbEngineTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.Processes)]
     public async Task A_process_exits_with_its_status_while_threads_use_the_engine()
     {
         using var process = EngineProcess.Start("exit", _folder.Path);
 
-        await process.WaitForExitAsync().WaitAsync(Within.Deadline);
+        await process.WaitForExitAsync().WaitAsync(Patience.Limit);
 
         Assert.Equal(EngineProcess.Status, process.ExitCode);
     }
@@ -163,6 +165,7 @@ public sealed class RocksDbEngineTests : IDisposable
     }
 
     [SkippableFact]
+    [Needs(Need.Processes | Need.Machine)]
     public void A_full_disk_is_reported_as_such_and_loses_no_checkpoint()
     {
         var obstacle = SmallDisk.Obstacle();
@@ -202,6 +205,7 @@ public sealed class RocksDbEngineTests : IDisposable
     [Theory]
     [InlineData("range", 20_000, 512), InlineData("keys", 20_000, 512), InlineData("keys", 10, MiB)]
     [InlineData("range and restart", 10, MiB)]
+    [Needs(Need.RealTime)]
     public async Task Deletes_free_disk_space_without_further_writes(string how, int count, int valueBytes)
     {
         using var engine = new RocksDbEngine(_folder.Path);

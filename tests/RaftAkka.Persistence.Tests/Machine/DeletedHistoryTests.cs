@@ -58,6 +58,7 @@ public sealed class DeletedHistoryTests : IDisposable
     [Theory]
     [InlineData("offset", true), InlineData("tag", false), InlineData("rewind", false)]
     [InlineData("snapshot", true)]
+    [Needs(Need.RealTime)]
     public async Task A_read_across_deleted_history_soon_passes_none_of_it(string by, bool restartsFirst)
     {
         JournalQuery query = by switch

@@ -75,7 +75,7 @@ public sealed class EraseTests : IDisposable
         await _journal.Client.EraseAsync(Name("a"), default);
         WriteMany("a", 2);
 
-        await Assert.ThrowsAsync<InvalidOperationException>(() => next.WaitAsync(Within.Deadline));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => next.WaitAsync(Patience.Limit));
     }
 
     [Theory, InlineData(true), InlineData(false)]
@@ -94,6 +94,7 @@ public sealed class EraseTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.Machine)]
     public void An_erase_keeps_the_buffers_of_the_live_queries()
     {
         var query = new PollPage(Source.All, default, 0).Encode();

@@ -12,7 +12,7 @@ namespace RaftAkka.Persistence.Tests.Machine;
 public sealed class JournalCallsTests : IDisposable
 {
     private static readonly Payloads Payloads =
-        new((ExtendedActorSystem)ActorSystem.Create("serializers"), null);
+        new(TimerlessSystem.Create("serializers"), null);
 
     private readonly DirectJournal _journal = new();
     private readonly EventWriter _writer;

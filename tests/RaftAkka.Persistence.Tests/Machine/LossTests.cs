@@ -267,7 +267,7 @@ public sealed class LossTests : IDisposable
     private static async Task<List<long>> TakeAsync(Reader reader, int count)
     {
         var positions = new List<long>();
-        while (positions.Count < count && await reader.MoveNextAsync().AsTask().WaitAsync(Within.Deadline))
+        while (positions.Count < count && await reader.MoveNextAsync().AsTask().WaitAsync(Patience.Limit))
             positions.Add(reader.Current.Position);
         Assert.Equal(count, positions.Count);
         return positions;

@@ -42,6 +42,7 @@ public sealed class RandomJournalTests : IDisposable
     }
 
     [Theory, Numbers(1, 4)]
+    [Needs(Need.RealTime)]
     public async Task Live_queries_get_each_event_once_also_beyond_the_tail_and_across_snapshots(int seed)
     {
         var random = new Random(seed);

@@ -14,7 +14,8 @@ namespace RaftAkka.Persistence.Tests.Machine;
 /// <summary>The events that come with a snapshot. The tests send an actor's two requests for it.</summary>
 public sealed class ReadAheadTests : IAsyncLifetime, IDisposable
 {
-    private readonly DiaryApplication _application = new(ActorSystem.Create("ahead", "akka.loglevel = OFF"));
+    private readonly DiaryApplication _application =
+        new(TimerlessSystem.Create("ahead", "akka.loglevel = OFF"));
     private readonly DirectJournal _journal = new();
     private readonly EventReplays _replays;
     private readonly SnapshotCalls _snapshots;
@@ -82,7 +83,7 @@ public sealed class ReadAheadTests : IAsyncLifetime, IDisposable
     public async Task An_actor_may_stop_before_its_request_is_handled()
     {
         var actor = _application.System.ActorOf(Props.Empty);
-        await actor.GracefulStop(Within.Deadline);
+        await actor.GracefulStop(Patience.Limit);
 
         Assert.Null(await LoadAsync(actor));
     }

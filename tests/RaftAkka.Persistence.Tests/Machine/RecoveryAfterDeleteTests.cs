@@ -11,7 +11,7 @@ namespace RaftAkka.Persistence.Tests.Machine;
 /// <summary>A predecessor saves a snapshot and deletes events between the steps of a recovery.</summary>
 public sealed class RecoveryAfterDeleteTests : IDisposable
 {
-    private readonly ActorSystem _system = ActorSystem.Create("deleted", "akka.loglevel = OFF");
+    private readonly ExtendedActorSystem _system = TimerlessSystem.Create("deleted", "akka.loglevel = OFF");
     private readonly DirectJournal _journal = new();
     private readonly EventReplays _replays;
     private readonly SnapshotCalls _snapshots;

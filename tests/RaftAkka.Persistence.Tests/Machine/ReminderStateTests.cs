@@ -201,6 +201,6 @@ public sealed class ReminderStateTests : IDisposable
     private async Task<long> PollAsync(DateTimeOffset known)
     {
         var poll = new PollReminders(Name("a"), known.UtcTicks);
-        return (await _journal.Client.PollAsync(poll, default).WaitAsync(Within.Deadline)).First;
+        return (await _journal.Client.PollAsync(poll, default).WaitAsync(Patience.Limit)).First;
     }
 }

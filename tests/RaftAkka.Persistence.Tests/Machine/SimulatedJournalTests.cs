@@ -10,16 +10,14 @@ using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
 namespace RaftAkka.Persistence.Tests.Machine;
 
 /// <summary>
-/// The machine on simulated servers, under all faults. JOURNAL_SEEDS sets the number of seeds.
+/// The machine on simulated servers, under all faults.
 /// </summary>
 public sealed class SimulatedJournalTests
 {
     [Fact]
     public void Two_writers_never_share_a_number_and_a_live_reader_sees_each_event_once()
     {
-        var seeds = int.TryParse(Environment.GetEnvironmentVariable("JOURNAL_SEEDS"), out var count)
-            ? count
-            : 3;
+        var seeds = Sweep.Of(whole: 200, part: 3);
         var pushed = 0L;
 
         var report = Simulator.Run(

@@ -11,8 +11,7 @@ using RaftAkka.TestKit;
 namespace RaftAkka.Persistence.Tests.Machine;
 
 /// <summary>
-/// Writers race to store an event with a reminder that has the same token, under all faults. JOURNAL_SEEDS
-/// sets the number of seeds.
+/// Writers race to store an event with a reminder that has the same token, under all faults.
 /// </summary>
 public sealed class SimulatedReminderTests
 {
@@ -21,8 +20,7 @@ public sealed class SimulatedReminderTests
     [Fact]
     public void An_event_and_its_reminder_are_stored_together_and_no_reminder_is_lost_or_early()
     {
-        var seeds =
-            int.TryParse(Environment.GetEnvironmentVariable("JOURNAL_SEEDS"), out var count) ? count : 3;
+        var seeds = Sweep.Of(whole: 200, part: 3);
         var seen = new HashSet<string>();
 
         Simulator.Run(

@@ -64,13 +64,13 @@ public abstract class DamagedFiles : IAsyncLifetime, IDisposable
         await Task.WhenAll(Enumerable.Range(1, servers).Select(StartAsync));
         for (var number = 1; number <= Values; number++)
         {
-            await Client.ExecuteAsync(ValueOf(number), Within.Deadline);
+            await Client.ExecuteAsync(ValueOf(number), Patience.Limit);
             if (number % 4 != 0) continue;
 
             for (var server = 1; server <= servers; server++)
             {
                 await AsksForAsync(server, number);
-                await Client.TakeSnapshotAsync(_addresses[server - 1], Within.Deadline);
+                await Client.TakeSnapshotAsync(_addresses[server - 1], Patience.Limit);
             }
         }
     }
@@ -121,7 +121,7 @@ public abstract class DamagedFiles : IAsyncLifetime, IDisposable
 
     private async Task AsksForAsync(int server, int number)
     {
-        var value = await Client.QueryAsync(new[] { (byte)number }, timeout: Within.Deadline);
+        var value = await Client.QueryAsync(new[] { (byte)number }, timeout: Patience.Limit);
         Assert.True(value.Span.SequenceEqual(ValueOf(number)), $"value {number}");
         var committed = (await Client.StatusAsync()).Servers.Max(member => member.Status?.CommitIndex);
         await StatusAsync(server, "it has applied the value", status => status.AppliedIndex >= committed);

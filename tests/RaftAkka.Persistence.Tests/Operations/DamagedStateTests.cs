@@ -4,6 +4,7 @@ using RaftAkka.Testing;
 namespace RaftAkka.Persistence.Tests.Operations;
 
 /// <summary>One of two servers has a damaged state, and gets the other's.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class DamagedStateTests : DamagedFiles
 {
     [Fact]

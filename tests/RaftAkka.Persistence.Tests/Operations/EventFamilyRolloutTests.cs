@@ -15,6 +15,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Persistence.Tests.Operations;
 
 /// <summary>Real servers give a journal's events their column family only after a whole rollout.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EventFamilyRolloutTests : IAsyncLifetime, IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -52,13 +53,13 @@ public sealed class EventFamilyRolloutTests : IAsyncLifetime, IDisposable
     private async Task<bool[]> WriteAndSeeFamiliesAsync()
     {
         await Client.ExecuteAsync(
-            DirectJournal.WriteOf("a", known: _events, (++_events, 10, [])).Encode(), Within.Deadline);
+            DirectJournal.WriteOf("a", known: _events, (++_events, 10, [])).Encode(), Patience.Limit);
         await Within.Eventually(
             "both have applied the event", () => Client.StatusAsync(),
             all => all.Servers.Select(server => server.Status?.AppliedIndex).Distinct().Count() == 1);
         return await Task.WhenAll(_addresses.Select(async (address, server) =>
         {
-            await Client.TakeSnapshotAsync(address, Within.Deadline);
+            await Client.TakeSnapshotAsync(address, Patience.Limit);
             var checkpoints = Directory.GetDirectories(_folder[$"n{server}/state"], "checkpoint-*");
             return CheckpointContents.ReadAndCheck(checkpoints.Max(StringComparer.Ordinal)!).HasTwoFamilies;
         }));

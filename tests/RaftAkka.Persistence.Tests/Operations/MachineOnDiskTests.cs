@@ -13,6 +13,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Persistence.Tests.Operations;
 
 /// <summary>An operator's work on real servers whose state is in RocksDB.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class MachineOnDiskTests : IAsyncLifetime, IDisposable
 {
     // More than one step of a sender's first pass.
@@ -31,7 +32,7 @@ public sealed class MachineOnDiskTests : IAsyncLifetime, IDisposable
         for (var number = 1; number <= Values; number++)
         {
             await AppendsAsync(_first, number);
-            if (number % 10 == 0) await _first.TakeSnapshotAsync(_addresses[0], Within.Deadline);
+            if (number % 10 == 0) await _first.TakeSnapshotAsync(_addresses[0], Patience.Limit);
         }
     }
 
@@ -39,9 +40,9 @@ public sealed class MachineOnDiskTests : IAsyncLifetime, IDisposable
     public async Task A_server_joins_has_the_same_state_and_recovers_the_cluster_alone()
     {
         var admin = new RaftAdminClient(_first);
-        await admin.AddAsync(new ServerId("n2"), _addresses[1], timeout: Within.Deadline);
+        await admin.AddAsync(new ServerId("n2"), _addresses[1], timeout: Patience.Limit);
         var second = await StartAsync("old", 2, "n2");
-        using var deadline = new CancellationTokenSource(Within.Deadline);
+        using var deadline = new CancellationTokenSource(Patience.Limit);
         await admin.CaughtUpAsync(new ServerId("n2"), cancellationToken: deadline.Token);
         await AppendsAsync(second, Values + 1);
 
@@ -77,9 +78,9 @@ public sealed class MachineOnDiskTests : IAsyncLifetime, IDisposable
     public async Task A_command_that_lacks_a_file_descriptor_half_way_is_applied_once()
     {
         var admin = new RaftAdminClient(_first);
-        await admin.AddAsync(new ServerId("n2"), _addresses[1], timeout: Within.Deadline);
+        await admin.AddAsync(new ServerId("n2"), _addresses[1], timeout: Patience.Limit);
         await StartAsync("old", 2, "n2");
-        using var deadline = new CancellationTokenSource(Within.Deadline);
+        using var deadline = new CancellationTokenSource(Patience.Limit);
         await admin.CaughtUpAsync(new ServerId("n2"), cancellationToken: deadline.Token);
         _failure = new StorageException("read 000009.sst: Too many open files");
 
@@ -101,13 +102,13 @@ public sealed class MachineOnDiskTests : IAsyncLifetime, IDisposable
     }
 
     private static async Task AppendsAsync(RaftClient client, int number) =>
-        Assert.Equal(number, (await client.ExecuteAsync(ValueOf(number), Within.Deadline)).Span[0]);
+        Assert.Equal(number, (await client.ExecuteAsync(ValueOf(number), Patience.Limit)).Span[0]);
 
     private static async Task HasAllAsync(RaftClient client, int count)
     {
         for (var number = 1; number <= count; number++)
         {
-            var value = await client.QueryAsync(new[] { (byte)number }, timeout: Within.Deadline);
+            var value = await client.QueryAsync(new[] { (byte)number }, timeout: Patience.Limit);
             Assert.True(value.Span.SequenceEqual(ValueOf(number)), $"value {number}");
         }
 

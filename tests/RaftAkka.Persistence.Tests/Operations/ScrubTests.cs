@@ -3,6 +3,7 @@ using RaftAkka.Testing;
 namespace RaftAkka.Persistence.Tests.Operations;
 
 /// <summary>A lone server, which has only its live state to mend its files from.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class ScrubTests : DamagedFiles
 {
     [Theory]
@@ -12,7 +13,7 @@ public sealed class ScrubTests : DamagedFiles
     {
         await BeginAsync(servers: 1);
         var segment = Newest(1, "", "*.seg");
-        await Client.ExecuteAsync(new byte[] { 99 }, Within.Deadline);
+        await Client.ExecuteAsync(new byte[] { 99 }, Patience.Limit);
 
         Flip(segment, at);
 
@@ -100,7 +101,7 @@ public sealed class ScrubTests : DamagedFiles
 
         await StatusAsync(1, "it is reported", status => status.Problems.Any(
             problem => problem.Contains(Path.GetFileName(file)) && problem.Contains("leaves the file")));
-        await Client.ExecuteAsync(new byte[] { 99 }, Within.Deadline);
+        await Client.ExecuteAsync(new byte[] { 99 }, Patience.Limit);
         Assert.True(File.Exists(file));
     }
 }

@@ -50,18 +50,18 @@ internal sealed class DiaryApplication(ActorSystem system) : IAsyncDisposable
     public Task<object> WriteAsync(string id, params object[] messages) => SendAsync(Open(id), messages);
 
     public Task<object[]> RecoverAsync(string id) =>
-        Open(id).Ask<object[]>(new Diary.Show(), Within.Deadline);
+        Open(id).Ask<object[]>(new Diary.Show(), Patience.Limit);
 
     /// <summary>Sends messages one after the other, and returns the last answer.</summary>
     public static async Task<object> SendAsync(IActorRef diary, params object[] messages)
     {
         var answer = new object();
-        foreach (var message in messages) answer = await diary.Ask<object>(message, Within.Deadline);
+        foreach (var message in messages) answer = await diary.Ask<object>(message, Patience.Limit);
         return answer;
     }
 
     public async Task<T[]> AllAsync<T>(Source<T, NotUsed> source) =>
-        [.. await source.RunWith(Sink.Seq<T>(), system.Materializer()).WaitAsync(Within.Deadline)];
+        [.. await source.RunWith(Sink.Seq<T>(), system.Materializer()).WaitAsync(Patience.Limit)];
 
     public async ValueTask DisposeAsync() => await system.Terminate();
 }

@@ -17,6 +17,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 namespace RaftAkka.Persistence.Tests.Plugins;
 
 /// <summary>Real servers and actors around a restore and a recovery.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class DisasterTests : IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -39,9 +40,9 @@ public sealed class DisasterTests : IDisposable
         var ofAll = application.Queries.AllEvents().RunWith(Sink.Queue<EventEnvelope>(), application.System);
         await using (Server("n1", members))
         {
-            await reader.Ask<object[]>(new Diary.Show(), Within.Deadline);
+            await reader.Ask<object[]>(new Diary.Show(), Patience.Limit);
             foreach (var actor in new[] { writer, saver, deleter }) await SendAsync(actor, "lost");
-            for (var count = 0; count < 6; count++) await ofAll.PullAsync().WaitAsync(Within.Deadline);
+            for (var count = 0; count < 6; count++) await ofAll.PullAsync().WaitAsync(Patience.Limit);
         }
 
         Assert.Equal("last offset 4", InspectionText.LastOffset(DataDirectory.Inspect(_folder["survivor"])));
@@ -64,7 +65,7 @@ public sealed class DisasterTests : IDisposable
         Assert.Equal(["new"], await application.RecoverAsync("s"));
         Assert.Equal(["kept", "new"], await application.RecoverAsync("d"));
         var lost = await Assert.ThrowsAsync<EventsLostException>(
-            () => ofAll.PullAsync().WaitAsync(Within.Deadline));
+            () => ofAll.PullAsync().WaitAsync(Patience.Limit));
         Assert.Equal(4, lost.LastOffset);
     }
 
@@ -129,7 +130,7 @@ public sealed class DisasterTests : IDisposable
         other.System.EventStream.Subscribe(inbox.Receiver, typeof(Akka.Event.Warning));
         await ReadAsync(other, from: 2);
         Assert.Equal(["third"], await ReadAsync(other, from: 3));
-        var warning = $"{await inbox.ReceiveAsync(Within.Deadline)}";
+        var warning = $"{await inbox.ReceiveAsync(Patience.Limit)}";
         Assert.Contains("after event 2 of \"a\"", warning, StringComparison.Ordinal);
 
         static async Task<IEnumerable<object>> ReadAsync(DiaryApplication reader, long from) =>
@@ -159,7 +160,7 @@ public sealed class DisasterTests : IDisposable
         Assert.Equal(["kept"], await survivor.RecoverAsync("a"));
         var warning = "";
         while (!warning.Contains("last offset", StringComparison.Ordinal))
-            warning = $"{await inbox.ReceiveAsync(Within.Deadline)}";
+            warning = $"{await inbox.ReceiveAsync(Patience.Limit)}";
         Assert.Contains("uncommitted events keep their offsets", warning, StringComparison.Ordinal);
     }
 

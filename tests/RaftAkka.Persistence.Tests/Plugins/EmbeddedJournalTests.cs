@@ -16,6 +16,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Plugins;
 
+[Needs(Need.RealTime)]
 public sealed class EmbeddedJournalTests : IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -166,7 +167,7 @@ public sealed class EmbeddedJournalTests : IDisposable
         var answers = await Task.WhenAll(Enumerable.Range(0, 10_000).Select(at => journal.Ask<object>(
             asker =>
                 new WriteMessages([new AtomicWrite(new Persistent(new byte[600], 1, $"id{at}"))], asker, 1),
-            Within.Deadline, default)));
+            Patience.Limit, default)));
         Assert.All(answers, answer => Assert.IsType<WriteMessagesSuccessful>(answer));
 
         // A query that had read ahead would still deliver this event. It has left the servers' memory.
@@ -177,7 +178,7 @@ public sealed class EmbeddedJournalTests : IDisposable
         var offsets = new List<long>();
         while (offsets.Count < 9_999)
             offsets.Add(
-                ((Sequence)(await stalled.PullAsync().WaitAsync(Within.Deadline)).Value.Offset).Value);
+                ((Sequence)(await stalled.PullAsync().WaitAsync(Patience.Limit)).Value.Offset).Value);
         Assert.Equal(Enumerable.Range(1, 10_000).Where(at => at != 1000).Select(at => (long)at), offsets);
     }
 
@@ -232,7 +233,7 @@ public sealed class EmbeddedJournalTests : IDisposable
 
         Assert.Equal(1L, await application.WriteAsync("id", "one"));
 
-        var address = Assert.Single((await application.Client.StatusAsync(Within.Deadline)).Servers).Address;
+        var address = Assert.Single((await application.Client.StatusAsync(Patience.Limit)).Servers).Address;
         await application.Client.BackupAsync(address, _folder["backup"]);
         Assert.True(Directory.Exists(_folder["data"]) && File.Exists(_folder["backup"]));
     }
@@ -245,7 +246,7 @@ public sealed class EmbeddedJournalTests : IDisposable
         var listener = application.System.ActorOf(Props.Create(() => new Listener(failure)));
         application.System.EventStream.Subscribe(listener, typeof(Exception));
         application.Open("id");
-        return await failure.Task.WaitAsync(Within.Deadline);
+        return await failure.Task.WaitAsync(Patience.Limit);
     }
 
     private static IHost Hosted(Action<AkkaConfigurationBuilder> configure)

@@ -8,6 +8,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Plugins;
 
+[Needs(Need.Processes)]
 public sealed class FileShortageTests
 {
     [FactOn(Systems.Linux)]
@@ -22,7 +23,7 @@ public sealed class FileShortageTests
         })!;
         try
         {
-            var output = await application.StandardOutput.ReadToEndAsync().WaitAsync(2 * Within.Deadline);
+            var output = await application.StandardOutput.ReadToEndAsync().WaitAsync(2 * Patience.Limit);
 
             Assert.Contains("Too many open files. No data is lost", output, StringComparison.Ordinal);
             Assert.Contains("ulimit -n", output, StringComparison.Ordinal);
@@ -51,7 +52,7 @@ public sealed class FileShortageTests
         {
             while (!warned.Task.IsCompleted) await WriteAsync();
         });
-        var warning = await warned.Task.WaitAsync(Within.Deadline);
+        var warning = await warned.Task.WaitAsync(Patience.Limit);
         files.ForEach(file => file.Dispose());
         await writing;
         await WriteAsync();

@@ -13,6 +13,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Plugins;
 
+[Needs(Need.RealTime | Need.Sockets | Need.Processes | Need.Machine)]
 public sealed class FillingDiskTests
 {
     private const long MiB = 1024 * 1024;
@@ -50,7 +51,7 @@ public sealed class FillingDiskTests
         await application.WriteAsync("id", "first");
         var server = (HostedGroup)RaftPersistence.Get(application.System).GetServer();
         var checkpoints = (IInternalActorRef)await server.System
-            .ActorSelection(server.Node.Path / "snapshots").ResolveOne(Within.Deadline);
+            .ActorSelection(server.Node.Path / "snapshots").ResolveOne(Patience.Limit);
 
         checkpoints.Suspend();
         await FillUntilUnhealthyAsync(application, judge: application);
@@ -81,7 +82,7 @@ public sealed class FillingDiskTests
         await using DiaryApplication n1 = Server(1, large), n2 = Server(2, other), n3 = Server(3, small);
         await UntilHealthIsAsync(n1, PersistenceHealthStatus.Healthy);
         var admin = new RaftAdminClient(n1.Client);
-        await admin.TransferAsync(new ServerId("n1"), Within.Deadline);
+        await admin.TransferAsync(new ServerId("n1"), Patience.Limit);
         await Within.Eventually(
             "all servers have reported to the leader", () => admin.MembersAsync(),
             list => list.Members.All(member => member is { IsProgressKnown: true, Behind: 0 }));

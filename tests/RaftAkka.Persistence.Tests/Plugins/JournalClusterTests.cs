@@ -14,6 +14,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Plugins;
 
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class JournalClusterTests : IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -57,12 +58,12 @@ public sealed class JournalClusterTests : IDisposable
         await using var client = Start($"{Members(3)}, client-host = localhost");
         var admin = new RaftAdminClient(n1.Client);
         await Within.Eventually(
-            "n1 has its address", () => admin.MembersAsync(Within.Deadline),
+            "n1 has its address", () => admin.MembersAsync(Patience.Limit),
             members => members.IsSettled && members.Members[0].Address == Address(1));
         foreach (var number in new[] { 2, 3 })
         {
-            await admin.AddAsync(new ServerId($"n{number}"), Address(number), timeout: Within.Deadline);
-            await admin.CaughtUpAsync(new ServerId($"n{number}")).WaitAsync(Within.Deadline);
+            await admin.AddAsync(new ServerId($"n{number}"), Address(number), timeout: Patience.Limit);
+            await admin.CaughtUpAsync(new ServerId($"n{number}")).WaitAsync(Patience.Limit);
         }
 
         var live = client.AllAsync(client.Queries.EventsByTag("t").TakeWhile(found => found.Event is int));

@@ -7,6 +7,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 namespace RaftAkka.Persistence.Tests.Plugins;
 
 /// <summary>raftakka-journal, and raftakka as its administrator.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class JournalProcessTests : IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -31,7 +32,7 @@ public sealed class JournalProcessTests : IDisposable
         Assert.Contains(address, await ToolAsync("status", "--config", "n1.conf"), StringComparison.Ordinal);
         await ToolAsync("backup", "--config", "n1.conf", "backup.snap");
         server.StandardInput.Close();
-        await server.WaitForExitAsync().WaitAsync(Within.Deadline);
+        await server.WaitForExitAsync().WaitAsync(Patience.Limit);
         Assert.Equal(0, server.ExitCode);
 
         await ToolAsync("restore", "backup.snap", "--data", "restored", "--cluster", "second", "--id", "n1");
@@ -55,7 +56,7 @@ public sealed class JournalProcessTests : IDisposable
     {
         var server = Run(
             "RaftAkka.Persistence.Server", "node", "n1.conf", "--stop-on-stdin-eof", "--log-level", "error");
-        var line = await server.StandardOutput.ReadLineAsync().WaitAsync(Within.Deadline);
+        var line = await server.StandardOutput.ReadLineAsync().WaitAsync(Patience.Limit);
         Assert.StartsWith("raft node n1 is ready", line ?? await server.StandardError.ReadToEndAsync(),
             StringComparison.Ordinal);
         return server;
@@ -66,7 +67,7 @@ public sealed class JournalProcessTests : IDisposable
         var tool = Run("RaftAkka.Tool", arguments);
         var output =
             await Task.WhenAll(tool.StandardOutput.ReadToEndAsync(), tool.StandardError.ReadToEndAsync())
-            .WaitAsync(Within.Deadline);
+            .WaitAsync(Patience.Limit);
         await tool.WaitForExitAsync();
         Assert.True(tool.ExitCode == 0, string.Concat(output));
         return output[0];

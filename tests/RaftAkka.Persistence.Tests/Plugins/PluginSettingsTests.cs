@@ -14,6 +14,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 namespace RaftAkka.Persistence.Tests.Plugins;
 
 /// <summary>The settings that every plugin of Akka.Persistence has.</summary>
+[Needs(Need.RealTime)]
 public sealed class PluginSettingsTests : IDisposable
 {
     private const string Own = """

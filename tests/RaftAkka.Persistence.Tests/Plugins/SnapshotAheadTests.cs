@@ -14,6 +14,7 @@ namespace RaftAkka.Persistence.Tests.Plugins;
 /// <summary>
 /// A rejected event uses up its number, so the next snapshot is ahead of the stored events.
 /// </summary>
+[Needs(Need.RealTime)]
 public sealed class SnapshotAheadTests : IAsyncLifetime, IDisposable
 {
     private static readonly object Rejected = new byte[JournalLimits.WriteBytesMax];

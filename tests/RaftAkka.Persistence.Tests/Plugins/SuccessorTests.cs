@@ -10,6 +10,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 namespace RaftAkka.Persistence.Tests.Plugins;
 
 /// <summary>An actor that lives on beside the next one with its id.</summary>
+[Needs(Need.RealTime)]
 public sealed class SuccessorTests : IDisposable
 {
     private static readonly object Rejected = new byte[JournalLimits.WriteBytesMax];
@@ -45,13 +46,13 @@ public sealed class SuccessorTests : IDisposable
         var plugins = Akka.Persistence.Persistence.Instance.Apply(application.System);
         using var actor = Inbox.Create(application.System);
         actor.Send(plugins.SnapshotStoreFor(""), new LoadSnapshot("a", SnapshotSelectionCriteria.Latest, 9));
-        await actor.ReceiveAsync(Within.Deadline);
+        await actor.ReceiveAsync(Patience.Limit);
 
         await RaftPersistence.Get(application.System).EraseAsync("a");
         await application.WriteAsync("a", "new", "newer");
         actor.Send(plugins.JournalFor(""), new ReplayMessages(2, 9, 9, "a", actor.Receiver));
 
-        var failure = Assert.IsType<ReplayMessagesFailure>(await actor.ReceiveAsync(Within.Deadline));
+        var failure = Assert.IsType<ReplayMessagesFailure>(await actor.ReceiveAsync(Patience.Limit));
         Assert.Contains("was erased", failure.Cause.Message, StringComparison.Ordinal);
     }
 
@@ -160,7 +161,7 @@ public sealed class SuccessorTests : IDisposable
         using var inbox = Inbox.Create(application.System);
         application.System.EventStream.Subscribe(inbox.Receiver, typeof(Akka.Event.Warning));
         Assert.Equal(["three"], await ReadAsync(application, 3));
-        var warning = $"{await inbox.ReceiveAsync(Within.Deadline)}";
+        var warning = $"{await inbox.ReceiveAsync(Patience.Limit)}";
         Assert.Contains("after event 2 of \"a\"", warning, StringComparison.Ordinal);
     }
 

@@ -16,11 +16,11 @@ public sealed class TurnsTests
         Assert.False(second.Begun.IsCompleted);
 
         first.Dispose();
-        await second.Begun.WaitAsync(Within.Deadline);
+        await second.Begun.WaitAsync(Patience.Limit);
         Assert.False(third.Begun.IsCompleted);
 
         second.Dispose();
-        await third.Begun.WaitAsync(Within.Deadline);
+        await third.Begun.WaitAsync(Patience.Limit);
     }
 
     [Fact]
@@ -35,7 +35,7 @@ public sealed class TurnsTests
         failure.SetException(new IOException());
 
         await Assert.ThrowsAsync<IOException>(() => running);
-        await ended.WaitAsync(Within.Deadline);
+        await ended.WaitAsync(Patience.Limit);
         later.Dispose();
         Assert.True(_turns.EndedAsync("a").IsCompleted);
     }

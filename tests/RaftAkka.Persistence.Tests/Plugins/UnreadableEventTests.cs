@@ -11,6 +11,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Plugins;
 
+[Needs(Need.RealTime)]
 public sealed class UnreadableEventTests : IDisposable
 {
     private readonly TempFolder _folder = new();

@@ -11,6 +11,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 namespace RaftAkka.Persistence.Tests.Tool;
 
 /// <summary>The export as a file: who may read it, what it may be called, and how users edit it.</summary>
+[Needs(Need.RealTime)]
 public sealed class ExportPathTests : IDisposable
 {
     private const UnixFileMode OfOwner =
@@ -30,7 +31,7 @@ public sealed class ExportPathTests : IDisposable
         {
             await application.WriteAsync("a", "secret", new Diary.Save("secret"));
             await new JournalExport(application.System).ToFileAsync(_folder["code.jsonl"]);
-            var server = (await application.Client.StatusAsync(Within.Deadline)).Servers[0];
+            var server = (await application.Client.StatusAsync(Patience.Limit)).Servers[0];
             await application.Client.BackupAsync(server.Address, _folder["backup"]);
         }
 

@@ -25,7 +25,7 @@ internal sealed class JournalTool(params string[] target)
             OutIsBrokenPipe = () => IsPipeBroken(Text(output)),
         };
         var status = await Task.Run(() => Program(console, Stop).RunAsync([.. arguments, .. target], Stop))
-            .WaitAsync(Within.Deadline);
+            .WaitAsync(Patience.Limit);
         return (status, Text(output), Text(error));
     }
 

@@ -15,6 +15,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Tool;
 
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class LookingInsideTests : IDisposable
 {
     private readonly TempFolder _folder = new();

@@ -7,6 +7,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Persistence.Tests.Tool;
 
 /// <summary>No id can break a line of the tool, reorder it, or command the terminal.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class PlainTextTests : IDisposable
 {
     private const string Marks = "\r\e\u007f\u009b\u061c\u200e\u200f\u2028\u2029\u202a\u202e\u2066\u2069";

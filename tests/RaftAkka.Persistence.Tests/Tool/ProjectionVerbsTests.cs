@@ -7,6 +7,7 @@ using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Persistence.Tests.Tool;
 
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class ProjectionVerbsTests
 {
     [Fact]

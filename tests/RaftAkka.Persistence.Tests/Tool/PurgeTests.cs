@@ -13,6 +13,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Tool;
 
+[Needs(Need.RealTime | Need.Sockets | Need.Processes | Need.Machine)]
 public sealed class PurgeTests : IDisposable
 {
     // No four bytes occur twice, so compression leaves these as they are. The tag is the last key of its
@@ -39,7 +40,7 @@ public sealed class PurgeTests : IDisposable
             Assert.All(secrets, secret => Assert.Superset(logAndTables, KindsOfFilesWith("n1", secret)));
             Assert.Contains("", KindsOfFilesWith("n1", Tag));
 
-            await persistence.PurgeAsync().WaitAsync(Within.Deadline);
+            await persistence.PurgeAsync().WaitAsync(Patience.Limit);
 
             Assert.All(secrets, secret => Assert.Empty(KindsOfFilesWith("n1", secret)));
             Assert.False(await persistence.EraseAsync("never"));
@@ -77,7 +78,7 @@ public sealed class PurgeTests : IDisposable
 
         Assert.Contains("set-aside", failed.Message, StringComparison.Ordinal);
         copy.Delete();
-        await persistence.PurgeAsync().WaitAsync(Within.Deadline);
+        await persistence.PurgeAsync().WaitAsync(Patience.Limit);
     }
 
     [Fact]
@@ -159,7 +160,7 @@ public sealed class PurgeTests : IDisposable
         var old = Directory.CreateDirectory(Path.Combine(_folder["n1"], "state", "work-old")).FullName;
         await RunAsync("mount", "-t", "tmpfs", "tmpfs", old);
         var failure = await Record.ExceptionAsync(
-            () => RaftPersistence.Get(application.System).PurgeAsync().WaitAsync(Within.Deadline));
+            () => RaftPersistence.Get(application.System).PurgeAsync().WaitAsync(Patience.Limit));
         await RunAsync("umount", old);
 
         Assert.Contains(old, Assert.IsType<PurgeFailedException>(failure).Message, StringComparison.Ordinal);
@@ -182,7 +183,7 @@ public sealed class PurgeTests : IDisposable
 
     private static async Task SnapshotAsync(RaftClient client)
     {
-        var status = await client.StatusAsync(Within.Deadline);
+        var status = await client.StatusAsync(Patience.Limit);
         await client.TakeSnapshotAsync(
             status.Servers.Single(server => server.Server == status.Leader).Address);
     }

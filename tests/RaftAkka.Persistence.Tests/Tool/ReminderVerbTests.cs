@@ -3,6 +3,7 @@ using static RaftAkka.Persistence.Tests.Machine.ReminderStateTests;
 
 namespace RaftAkka.Persistence.Tests.Tool;
 
+[Needs(Need.RealTime)]
 public sealed class ReminderVerbTests : Copying.Moving
 {
     [Fact]

@@ -19,6 +19,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 namespace RaftAkka.Persistence.Tests.Unreadable;
 
 /// <summary>The journal has events that an earlier release has stored without reading them back.</summary>
+[Needs(Need.RealTime)]
 public sealed class EventMenderTests : IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -70,7 +71,7 @@ public sealed class EventMenderTests : IDisposable
 
         Task<object[]> RecoverAsync(Recovery recovery) => application.System
             .ActorOf(Props.Create(() => new Diary("a", recovery)))
-            .Ask<object[]>(new Diary.Show(), Within.Deadline);
+            .Ask<object[]>(new Diary.Show(), Patience.Limit);
     }
 
     [Theory]

@@ -49,7 +49,7 @@ public sealed class MendedSampleTests(MendedSampleTests.MendingSystem release)
 
     public sealed class MendingSystem : IDisposable
     {
-        public ActorSystem System { get; } = ActorSystem.Create(
+        public ActorSystem System { get; } = TimerlessSystem.Create(
             "shop",
             BootstrapSetup.Create().WithConfig("akka { loglevel = OFF, stdout-loglevel = OFF }")
                 .And(new EventMenderSetup(Mend)));

@@ -127,7 +127,7 @@ public sealed class ReadBackTests(ReadBackTests.Serializers serializers)
     public sealed class Serializers : IDisposable
     {
         public ExtendedActorSystem System { get; } =
-            (ExtendedActorSystem)ActorSystem.Create("json", "akka { loglevel = OFF, stdout-loglevel = OFF }");
+            TimerlessSystem.Create("json", "akka { loglevel = OFF, stdout-loglevel = OFF }");
 
         public void Dispose() => System.Dispose();
     }

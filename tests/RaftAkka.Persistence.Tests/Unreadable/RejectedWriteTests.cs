@@ -8,6 +8,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Unreadable;
 
+[Needs(Need.RealTime)]
 public sealed class RejectedWriteTests : IDisposable
 {
     private readonly TempFolder _folder = new();

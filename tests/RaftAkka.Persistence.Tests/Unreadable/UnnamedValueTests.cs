@@ -65,7 +65,7 @@ public sealed class UnnamedValueTests(UnnamedValueTests.Systems systems)
     public async Task An_unchanged_value_of_a_library_is_stored_also_with_an_actor_that_has_stopped()
     {
         var stopped = systems.Typed.ActorOf(Props.Empty);
-        await stopped.GracefulStop(Within.Deadline);
+        await stopped.GracefulStop(Patience.Limit);
 
         Assert.Equal(new Library(3), Stored(new Library(3), systems.Typed));
         Assert.Equal(stopped.Path, ((Reply)Stored(new Reply(stopped), systems.Typed)).To.Path);
@@ -119,7 +119,7 @@ public sealed class UnnamedValueTests(UnnamedValueTests.Systems systems)
                 ReadOnly = readOnly,
             };
             var quiet = BootstrapSetup.Create().WithConfig("akka { loglevel = OFF, stdout-loglevel = OFF }");
-            return (ExtendedActorSystem)ActorSystem.Create("shop", options.ToSetup().And(quiet));
+            return TimerlessSystem.Create("shop", options.ToSetup().And(quiet));
         }
     }
 

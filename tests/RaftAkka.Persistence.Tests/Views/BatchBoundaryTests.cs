@@ -9,6 +9,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 namespace RaftAkka.Persistence.Tests.Views;
 
 /// <summary>A copy that gets events in one batch ends like a copy that gets them one at a time.</summary>
+[Needs(Need.RealTime)]
 public sealed class BatchBoundaryTests : IAsyncLifetime, IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -35,7 +36,7 @@ public sealed class BatchBoundaryTests : IAsyncLifetime, IDisposable
         var (entered, release) = (new TaskCompletionSource(), new TaskCompletionSource());
         _copy.Handler.After = (_, _) => entered.TrySetResult() ? release.Task : Task.CompletedTask;
         await using var rows = Start().CreateDbContext();
-        await entered.Task.WaitAsync(Within.Deadline);
+        await entered.Task.WaitAsync(Patience.Limit);
 
         await _copy.Application.WriteAsync("a", "close red", "found red");
         release.SetResult();

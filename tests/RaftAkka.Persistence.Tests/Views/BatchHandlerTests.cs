@@ -9,6 +9,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 namespace RaftAkka.Persistence.Tests.Views;
 
 /// <summary>A view whose handler takes many events at once.</summary>
+[Needs(Need.RealTime)]
 public sealed class BatchHandlerTests : IAsyncLifetime, IDisposable
 {
     private const int Bad = 100;
@@ -25,7 +26,7 @@ public sealed class BatchHandlerTests : IAsyncLifetime, IDisposable
         var (entered, release) = (new TaskCompletionSource(), new TaskCompletionSource());
         _copy.Handler.After = (_, _) => entered.TrySetResult() ? release.Task : Task.CompletedTask;
         _copy.Start<SumBook, BatchKeeper>(LedgerCopy.Options with { EventTypes = [typeof(Booked)] });
-        await entered.Task.WaitAsync(Within.Deadline);
+        await entered.Task.WaitAsync(Patience.Limit);
 
         await _copy.BookAsync("b", 4, 8);
         await _copy.Journal.EraseAsync("a");

@@ -8,6 +8,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 namespace RaftAkka.Persistence.Tests.Views;
 
 /// <summary>Synchronous queries in a process whose thread pool has limits.</summary>
+[Needs(Need.Processes)]
 public sealed class BlockedThreadsTests : IDisposable
 {
     private const string FixedMinimum = "DOTNET_ThreadPool_ForceMinWorkerThreads";
@@ -30,7 +31,7 @@ public sealed class BlockedThreadsTests : IDisposable
     public static int RunStarved(string directory)
     {
         var copy = new LedgerCopy(At($"{directory}/journal"), $"{directory}/views").Start();
-        copy.Views.WaitForEndAsync(LedgerCopy.Name, Within.Deadline).Wait();
+        copy.Views.WaitForEndAsync(LedgerCopy.Name, Patience.Limit).Wait();
         var diary = copy.Application.Open("a");
 
         var answered = Enumerable.Range(1, StarvedQueries)
@@ -47,7 +48,7 @@ public sealed class BlockedThreadsTests : IDisposable
         {
             try
             {
-                return BlockedThreads.Wait(answer.Task, Within.Deadline);
+                return BlockedThreads.Wait(answer.Task, Patience.Limit);
             }
             catch (LastThreadException)
             {
@@ -162,14 +163,14 @@ public sealed class BlockedThreadsTests : IDisposable
         var others = Enumerable.Range(0, Threads - 1).Select(_ => Task.Run(() =>
         {
             begun.Signal();
-            second.TrySetResult(BlockedThreads.Wait(first.Task, Within.Deadline));
+            second.TrySetResult(BlockedThreads.Wait(first.Task, Patience.Limit));
         })).ToArray();
         begun.Wait();
 
         var last = Task.Run(() =>
         {
             first.SetResult(1);
-            BlockedThreads.Wait(second.Task, Within.Deadline);
+            BlockedThreads.Wait(second.Task, Patience.Limit);
         });
         Task.WaitAll([last, .. others]);
     }
@@ -185,7 +186,7 @@ public sealed class BlockedThreadsTests : IDisposable
         using var child = Process.Start(start)!;
         try
         {
-            return await child.StandardOutput.ReadLineAsync().WaitAsync(Within.Deadline);
+            return await child.StandardOutput.ReadLineAsync().WaitAsync(Patience.Limit);
         }
         finally
         {

@@ -15,7 +15,7 @@ namespace RaftAkka.Persistence.Tests.Views;
 
 public sealed class EventTypeFilterTests : IDisposable
 {
-    private readonly ExtendedActorSystem _system = (ExtendedActorSystem)ActorSystem.Create("types", $$"""
+    private readonly ExtendedActorSystem _system = TimerlessSystem.Create("types", $$"""
         akka.loglevel = OFF
         akka.stdout-loglevel = OFF
         akka.actor.serializers.own = "{{typeof(OwnSerializer).AssemblyQualifiedName}}"
@@ -79,7 +79,7 @@ public sealed class EventTypeFilterTests : IDisposable
     [Fact]
     public void A_mender_gets_each_unreadable_event_because_it_may_return_a_named_one()
     {
-        using var system = (ExtendedActorSystem)ActorSystem.Create(
+        using var system = TimerlessSystem.Create(
             "mended",
             BootstrapSetup.Create().WithConfig(_system.Settings.Config).And(new EventMenderSetup(Mend)));
         var adapters = EventAdapters.Create(system, Config.Empty);
@@ -107,7 +107,7 @@ public sealed class EventTypeFilterTests : IDisposable
     public void An_unreadable_event_of_a_renamed_class_is_reported_and_hides_no_later_one(Type named)
     {
         var typed = new TypedValueOptions(GetType().Assembly) { Includes = type => type == typeof(Reserved) };
-        using var system = (ExtendedActorSystem)ActorSystem.Create(
+        using var system = TimerlessSystem.Create(
             "typed", typed.ToSetup().And(BootstrapSetup.Create().WithConfig(_system.Settings.Config)));
         var adapters = named == typeof(Reserved)
             ? EventAdapters.Create(system, Config.Empty)

@@ -30,8 +30,8 @@ internal sealed class LedgerCopy(string journal, string directory, string more =
     /// <summary>Waits long for queries and batches, and briefly after failures.</summary>
     public static ViewOptions Options => new()
     {
-        QueryTimeout = Within.Deadline,
-        BatchTimeMax = Within.Deadline,
+        QueryTimeout = Patience.Limit,
+        BatchTimeMax = Patience.Limit,
         MinBackoff = TimeSpan.FromMilliseconds(5),
         MaxBackoff = TimeSpan.FromMilliseconds(50),
     };

@@ -7,6 +7,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 namespace RaftAkka.Persistence.Tests.Views;
 
 /// <summary>A copy that is upgraded to another model ends with the same file as a new copy.</summary>
+[Needs(Need.RealTime)]
 public sealed class ModelChangeTests : IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -60,7 +61,7 @@ public sealed class ModelChangeTests : IDisposable
     {
         Depot.Release.Value = Depot.With(features);
         copy.Views.Start<Depot, Depot.Packer>(name, _folder["views"], LedgerCopy.Options);
-        await copy.Views.WaitForEndAsync(name, Within.Deadline);
+        await copy.Views.WaitForEndAsync(name, Patience.Limit);
         await Within.Eventually("other files are deleted", () => FilesOf(name).Length == 1);
     }
 

@@ -11,6 +11,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 namespace RaftAkka.Persistence.Tests.Views;
 
 /// <summary>The connections of the handler, of queries, of checks and of purges behave alike.</summary>
+[Needs(Need.RealTime)]
 public sealed class ViewConnectionTests : IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -27,7 +28,7 @@ public sealed class ViewConnectionTests : IDisposable
 
         await using var copy = Copy().Start<PreparedLedger, ErasingBookkeeper>();
         await copy.Journal.EraseAsync("gone");
-        await copy.Journal.PurgeAsync().WaitAsync(Within.Deadline);
+        await copy.Journal.PurgeAsync().WaitAsync(Patience.Limit);
 
         await using var ledger = copy.Open();
         foreach (var id in ids) Assert.NotNull(await ledger.Sums.FindAsync(id));

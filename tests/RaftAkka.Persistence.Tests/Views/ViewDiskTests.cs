@@ -8,6 +8,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 namespace RaftAkka.Persistence.Tests.Views;
 
 /// <summary>A view leaves the journal its space. Each event here stores as many KiB as it books.</summary>
+[Needs(Need.RealTime | Need.Processes | Need.Machine)]
 public sealed class ViewDiskTests
 {
     private const int KiB = 1024;

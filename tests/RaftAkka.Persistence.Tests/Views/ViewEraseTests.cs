@@ -7,6 +7,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 namespace RaftAkka.Persistence.Tests.Views;
 
 /// <summary>No erase keeps a view from being built.</summary>
+[Needs(Need.RealTime)]
 public sealed class ViewEraseTests : IAsyncLifetime, IDisposable
 {
     private readonly TempFolder _folder = new();

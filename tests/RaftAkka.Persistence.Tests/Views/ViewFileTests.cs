@@ -14,6 +14,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 namespace RaftAkka.Persistence.Tests.Views;
 
 /// <summary>A view's file through restarts, deploys, clean-ups, erases and restores.</summary>
+[Needs(Need.RealTime)]
 public sealed class ViewFileTests : IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -25,7 +26,7 @@ public sealed class ViewFileTests : IDisposable
         {
             await first.BookAsync("a", 1, 2);
             Assert.Equal("a=3", await first.ShowAsync());
-            await first.Journal.PurgeAsync().WaitAsync(Within.Deadline);
+            await first.Journal.PurgeAsync().WaitAsync(Patience.Limit);
         }
 
         await using (var unfinished = Copy())
@@ -147,7 +148,7 @@ public sealed class ViewFileTests : IDisposable
         Assert.Equal("b=2", await copy.ShowAsync());
         Assert.Equal(hasMethod ? 0 : 1, copy.Handler.Seen.Count);
 
-        await copy.Journal.PurgeAsync().WaitAsync(Within.Deadline);
+        await copy.Journal.PurgeAsync().WaitAsync(Patience.Limit);
         Assert.Equal("b=2", await copy.ShowAsync());
         Assert.Equal(hasMethod ? 0 : 1, copy.Handler.Seen.Count);
         var stored = Directory.GetFiles(_folder["views"], "*.db*", SearchOption.AllDirectories);

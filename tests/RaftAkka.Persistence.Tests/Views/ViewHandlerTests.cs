@@ -9,6 +9,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 namespace RaftAkka.Persistence.Tests.Views;
 
 /// <summary>A view whose handler or whose queries misbehave.</summary>
+[Needs(Need.RealTime)]
 public sealed class ViewHandlerTests : IAsyncLifetime, IDisposable
 {
     private const int Bad = 100;
@@ -91,7 +92,7 @@ public sealed class ViewHandlerTests : IAsyncLifetime, IDisposable
         Assert.Equal("a=101", await _copy.ShowAsync());
 
         release.SetResult();
-        Assert.NotNull(await lateWrite.Task.WaitAsync(Within.Deadline));
+        Assert.NotNull(await lateWrite.Task.WaitAsync(Patience.Limit));
         Assert.Equal("a=101", await _copy.ShowAsync());
     }
 

@@ -12,6 +12,7 @@ public sealed class ViewIndexTests : IDisposable
     private readonly TempFolder _folder = new();
 
     [Fact]
+    [Needs(Need.RealTime)]
     public async Task A_new_index_keeps_the_rows_but_a_unique_one_is_checked_against_all_events()
     {
         await using (var first = Copy().Start())

@@ -12,6 +12,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 namespace RaftAkka.Persistence.Tests.Views;
 
 /// <summary>What can happen to a view while it starts, builds or answers.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class ViewMishapTests : IDisposable
 {
     private const int Slow = 100;
@@ -176,7 +177,7 @@ public sealed class ViewMishapTests : IDisposable
             await release.Task;
         };
         start();
-        await waits.Task.WaitAsync(Within.Deadline);
+        await waits.Task.WaitAsync(Patience.Limit);
         return release;
     }
 

@@ -13,6 +13,7 @@ using RaftAkka.Views.Models;
 namespace RaftAkka.Persistence.Tests.Views;
 
 /// <summary>The fingerprint of a model, and the models that a view refuses.</summary>
+[Needs(Need.RealTime | Need.Processes)]
 public sealed class ViewModelTests
 {
     private static readonly DateTime FirstUse = new(DateTime.UtcNow.Ticks | 1, DateTimeKind.Utc);
@@ -44,7 +45,7 @@ public sealed class ViewModelTests
 
         var here = FingerprintOfAllFeatures();
 
-        Assert.Equal(here, (await child.StandardOutput.ReadToEndAsync().WaitAsync(Within.Deadline)).Trim());
+        Assert.Equal(here, (await child.StandardOutput.ReadToEndAsync().WaitAsync(Patience.Limit)).Trim());
     }
 
     [Fact]

@@ -11,6 +11,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 namespace RaftAkka.Persistence.Tests.Views;
 
 /// <summary>A purge confirms only what is gone, and one that fails can be repeated.</summary>
+[Needs(Need.RealTime)]
 public sealed class ViewPurgeTests : IDisposable
 {
     private const string Secret = "quuxington";
@@ -44,7 +45,7 @@ public sealed class ViewPurgeTests : IDisposable
         await copy.ShowAsync();
         await copy.BookAsync("a", 1);
 
-        await copy.Journal.PurgeAsync().WaitAsync(Within.Deadline);
+        await copy.Journal.PurgeAsync().WaitAsync(Patience.Limit);
 
         await using var ledger = copy.Open();
         var searches = tables.Select(table => $"SELECT rowid FROM {table.Name} WHERE Name MATCH 'ann'");
@@ -70,7 +71,7 @@ public sealed class ViewPurgeTests : IDisposable
         await copy.FailsWithAsync("A connection still has a former file open");
 
         await open.Database.CloseConnectionAsync();
-        await copy.Journal.PurgeAsync().WaitAsync(Within.Deadline);
+        await copy.Journal.PurgeAsync().WaitAsync(Patience.Limit);
     }
 
     [Theory, InlineData("copy"), InlineData("copy of 0.4.0"), InlineData("clone")]
@@ -156,7 +157,7 @@ public sealed class ViewPurgeTests : IDisposable
         {
             await first.BookAsync("a", 1);
             await first.ShowAsync();
-            await first.Journal.PurgeAsync().WaitAsync(Within.Deadline);
+            await first.Journal.PurgeAsync().WaitAsync(Patience.Limit);
             var address = (await first.Application.Client.StatusAsync()).Servers[0].Address;
             await first.Application.Client.BackupAsync(address, _folder["backup"]);
             await first.BookAsync(Secret, 2);

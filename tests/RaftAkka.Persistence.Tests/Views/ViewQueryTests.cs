@@ -11,6 +11,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 namespace RaftAkka.Persistence.Tests.Views;
 
 /// <summary>Every way to query a view sees the acknowledged writes, and harms nothing else.</summary>
+[Needs(Need.RealTime)]
 public sealed class ViewQueryTests : IAsyncLifetime, IDisposable
 {
     private const string Total = "SELECT sum(Total) FROM Sums";

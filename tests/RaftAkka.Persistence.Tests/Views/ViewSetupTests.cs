@@ -19,6 +19,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 namespace RaftAkka.Persistence.Tests.Views;
 
 /// <summary>Views in a host, in the test kit, on clients, and in the tool.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class ViewSetupTests : IDisposable
 {
     private readonly TempFolder _folder = new();

@@ -10,6 +10,7 @@ using RaftAkka.Testing.Disks;
 namespace RaftAkka.Persistence.Tests.Writes;
 
 /// <summary>The plugin's own handling of writes, compared with that of Akka's journal.</summary>
+[Needs(Need.RealTime)]
 public sealed class DirectWritesTests(DirectWritesTests.Journals journals)
     : IClassFixture<DirectWritesTests.Journals>
 {
@@ -48,7 +49,7 @@ public sealed class DirectWritesTests(DirectWritesTests.Journals journals)
 
         var journal = Akka.Persistence.Persistence.Instance.Apply(application.System).JournalFor("");
         var recovery = await journal.Ask<ReplayMessagesFailure>(
-            actor => new ReplayMessages(1, 9, 9, "b", actor), Within.Deadline, CancellationToken.None);
+            actor => new ReplayMessages(1, 9, 9, "b", actor), Patience.Limit, CancellationToken.None);
         Assert.IsType<OpenCircuitException>(recovery.Cause);
     }
 

@@ -80,7 +80,7 @@ internal sealed class WriteProgram(ActorSystem system, string plugin, int seed, 
             Send([.. Enumerable.Range(0, _random.Next(5)).Select(_ => NextEnvelope(id))]);
         }
 
-        await _journal.Ask<ActorIdentity>(new Identify(null), Within.Deadline);
+        await _journal.Ask<ActorIdentity>(new Identify(null), Patience.Limit);
     }
 
     private void Send(List<IPersistentEnvelope> envelopes)
@@ -91,7 +91,7 @@ internal sealed class WriteProgram(ActorSystem system, string plugin, int seed, 
 
     private async Task ReceiveAllAsync()
     {
-        using var deadline = new CancellationTokenSource(Within.Deadline);
+        using var deadline = new CancellationTokenSource(Patience.Limit);
         for (; _expected > 0; _expected--) _transcript.Add(await _received.Reader.ReadAsync(deadline.Token));
     }
 

@@ -6,6 +6,7 @@ using RaftAkka.Processes.Support;
 namespace RaftAkka.Processes.S3;
 
 /// <summary>A bucket with a certificate that only the file in <c>AWS_CA_BUNDLE</c> vouches for.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class CaBundleTests : IDisposable
 {
     private readonly TempFolder _folder = new();

@@ -63,7 +63,7 @@ internal static class LoopbackS3
 
     /// <summary>A target that repeats no request only because the machine is busy.</summary>
     public static S3Target Target(int port, string location, string secret = Secret) =>
-        Target(port, location, Within.Deadline, secret);
+        Target(port, location, Patience.Limit, secret);
 
     public static S3Target Target(int port, string location, TimeSpan silence, string secret = Secret)
     {

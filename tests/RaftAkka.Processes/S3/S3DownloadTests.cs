@@ -5,6 +5,7 @@ using static RaftAkka.Processes.S3.PlayedAnswer;
 namespace RaftAkka.Processes.S3;
 
 /// <summary>A download whose first answer ends half-way is whole or refused.</summary>
+[Needs(Need.Sockets | Need.Machine)]
 public sealed class S3DownloadTests
 {
     private const string Whole = "half rest";

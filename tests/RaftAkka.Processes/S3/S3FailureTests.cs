@@ -10,6 +10,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Processes.S3;
 
 /// <summary>The S3 target with bad settings, and with a server that the test plays.</summary>
+[Needs(Need.Sockets | Need.Machine)]
 public sealed class S3FailureTests : IDisposable
 {
     private const string Location = "s3://backups/shop";
@@ -92,7 +93,7 @@ public sealed class S3FailureTests : IDisposable
         using var server = new StallingServer(status);
         using var target = LoopbackS3.Target(server.Port, Location, silence: TimeSpan.FromMilliseconds(30));
 
-        var listing = Task.Run(() => target.List("", Never)).WaitAsync(Within.Deadline);
+        var listing = Task.Run(() => target.List("", Never)).WaitAsync(Patience.Limit);
 
         var failure = await Assert.ThrowsAsync<BackupTargetException>(() => listing);
         Assert.Contains("no answer within", failure.Message);
@@ -159,7 +160,7 @@ public sealed class S3FailureTests : IDisposable
     // Returns the request's head.
     private Task<List<string>> AnswerAsync(string answer) => Task.Run(async () =>
     {
-        using var client = await _server.AcceptTcpClientAsync().WaitAsync(Within.Deadline);
+        using var client = await _server.AcceptTcpClientAsync().WaitAsync(Patience.Limit);
         var stream = client.GetStream();
         using var request = new StreamReader(stream);
         List<string> head = [];

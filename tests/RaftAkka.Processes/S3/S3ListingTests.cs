@@ -4,6 +4,7 @@ using static RaftAkka.Processes.S3.PlayedAnswer;
 namespace RaftAkka.Processes.S3;
 
 /// <summary>A listing is whole or refused, whatever the server answers.</summary>
+[Needs(Need.Sockets | Need.Machine)]
 public sealed class S3ListingTests
 {
     private const string More = "<IsTruncated>true</IsTruncated>";

@@ -6,6 +6,7 @@ namespace RaftAkka.Processes.S3;
 
 /// <summary>The S3 target with a real server.</summary>
 [Collection(nameof(Seaweed))]
+[Needs(Need.RealTime | Need.Sockets | Need.Processes | Need.Machine)]
 public sealed class S3TargetTests(Seaweed server) : TargetContract, IDisposable
 {
     private static readonly byte[] TwoParts = new byte[S3Upload.FirstPartBytes + 1];

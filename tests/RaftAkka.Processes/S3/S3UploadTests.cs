@@ -5,6 +5,7 @@ using static RaftAkka.Processes.S3.PlayedAnswer;
 namespace RaftAkka.Processes.S3;
 
 /// <summary>What uploads send, and what they make of a lost answer.</summary>
+[Needs(Need.Sockets | Need.Machine)]
 public sealed class S3UploadTests
 {
     private const string Encryption = "x-amz-server-side-encryption";

@@ -17,6 +17,7 @@ public sealed class SilenceTests
     private readonly ManualClock _clock = new();
 
     [SkippableFact]
+    [Needs(Need.Sockets | Need.Machine)]
     public void A_write_without_an_answer_is_sent_again_with_the_same_bytes()
     {
         using var bucket = new PlayedBucket(request => request.IsFirst ? Silence : Ok());
@@ -29,6 +30,7 @@ public sealed class SilenceTests
     }
 
     [SkippableFact]
+    [Needs(Need.Sockets | Need.Machine)]
     public void A_listing_that_stalls_half_way_is_asked_for_again()
     {
         using var bucket = new PlayedBucket(request => StallsFirst(request, Ok(Listing)));
@@ -38,6 +40,7 @@ public sealed class SilenceTests
     }
 
     [SkippableFact]
+    [Needs(Need.Sockets | Need.Machine)]
     public void A_download_that_stalls_half_way_continues()
     {
         using var bucket = new PlayedBucket(request => StallsFirst(request, Ok("half rest")));

@@ -5,6 +5,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Processes.S3;
 
 /// <summary>A server process whose AWS SDK waits for the body of an answer.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class StalledServiceTests : IDisposable
 {
     private const string InlineCompletions = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
@@ -112,7 +113,7 @@ public sealed class StalledServiceTests : IDisposable
         await node.SaysAsync("raft node n1 is ready");
         await using var client = new TestClient(_server.ClientFile);
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        http.Timeout = Within.Deadline;
+        http.Timeout = Patience.Limit;
         for (var number = 0; number < 20; number++)
         {
             await client.Keys.PutAsync("a", $"{number}");

@@ -30,7 +30,7 @@ internal sealed class StallingServer : IDisposable
     public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
     /// <summary>Waits until the first request has got its headers, and returns its first line.</summary>
-    public Task<string> FirstRequestAsync() => _firstRequest.Task.WaitAsync(Within.Deadline);
+    public Task<string> FirstRequestAsync() => _firstRequest.Task.WaitAsync(Patience.Limit);
 
     public void Dispose()
     {

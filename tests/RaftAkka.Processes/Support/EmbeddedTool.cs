@@ -12,6 +12,7 @@ namespace RaftAkka.Processes.Support;
 /// a process, which takes most of a second. Use <see cref="RunningTool"/> where the process itself matters:
 /// its signals, streams, environment or end. <c>DocumentedCommandsTests</c> runs the verbs as processes.
 /// </summary>
+[Needs(Need.RealTime | Need.Sockets)]
 internal static class EmbeddedTool
 {
     public static async Task<Ended> RunAsync(params IReadOnlyList<string> arguments)

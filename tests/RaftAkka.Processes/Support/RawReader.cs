@@ -65,7 +65,7 @@ internal sealed class RawReader
 
     private async Task<Heard> NextAsync()
     {
-        using var end = new CancellationTokenSource(Within.Deadline);
+        using var end = new CancellationTokenSource(Patience.Limit);
         return await _heard.Reader.ReadAsync(end.Token);
     }
 

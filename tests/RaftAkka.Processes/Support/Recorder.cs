@@ -69,7 +69,7 @@ internal sealed class Recorder(KeyValueClient keys)
             _awaited.Add((_acknowledged + count, completion));
             reached = completion.Task;
         }
-        await reached.WaitAsync(Within.Deadline);
+        await reached.WaitAsync(Patience.Limit);
     }
 
     /// <summary>Waits for a process to start, which fast writers would only delay.</summary>

@@ -92,7 +92,7 @@ internal sealed class RunningTool : IDisposable
     {
         try
         {
-            await _process.WaitForExitAsync().WaitAsync(within ?? Within.Deadline);
+            await _process.WaitForExitAsync().WaitAsync(within ?? Patience.Limit);
         }
         catch (TimeoutException)
         {
@@ -131,7 +131,7 @@ internal sealed class RunningTool : IDisposable
         try
         {
             // The last output may arrive after the process has exited.
-            await Task.WhenAny(shown, _read).WaitAsync(Within.Deadline);
+            await Task.WhenAny(shown, _read).WaitAsync(Patience.Limit);
         }
         catch (TimeoutException)
         {

@@ -9,9 +9,6 @@ namespace RaftAkka.Processes.Support;
 /// <summary>A client in an actor system of its own, in the test's process.</summary>
 internal sealed class TestClient : IAsyncDisposable
 {
-    // Longer than any fault of these tests lasts: what is not acknowledged by then never will be.
-    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
-
     private const string Akka = """
         akka {
           actor.provider = remote
@@ -27,13 +24,16 @@ internal sealed class TestClient : IAsyncDisposable
     public TestClient(string clientFile, Func<RaftClientSettings, RaftClientSettings>? change = null)
     {
         var file = RaftConfigFile.Load(clientFile);
-        _settings = file.ClientSettings() with { Timeout = WaitMax };
+        _settings = file.ClientSettings() with { Timeout = Patience.Limit };
         if (change is not null) _settings = change(_settings);
         _system = ActorSystem.Create(
-            "test-client", ConfigurationFactory.ParseString(Akka).WithFallback(file.Config).WithFallback(ReferenceConfig.Default));
+            "test-client", ConfigurationFactory.ParseString(Patience.Akka + Akka)
+                .WithFallback(file.Config).WithFallback(ReferenceConfig.Default));
         Raft = RaftClient.Start(_system, _settings);
         Keys = new KeyValueClient(Raft);
     }
+
+    public ActorSystem System => _system;
 
     public RaftClient Raft { get; }
 

@@ -188,6 +188,7 @@ public sealed class SessionTableSnapshotTests
 
     // The snapshot's file has checksums; here it is enough that nothing worse happens than a refusal.
     [Fact]
+    [Needs(Need.Machine)]
     public void A_damaged_table_never_allocates_more_than_its_size()
     {
         var session = _sessions.Register();

@@ -6,6 +6,7 @@ using RaftAkka.Testing.Judging;
 namespace RaftAkka.Simulation.Cli;
 
 /// <summary>Runs seeds as the command line says.</summary>
+[Exempt(Need.RealTime, "The clock only ends a campaign, and times the summary.")]
 internal static class SimulateCommand
 {
     public const int Held = 0;

@@ -57,6 +57,7 @@ internal sealed record SimulatorArguments
     }
 
     /// <exception cref="FormatException">The arguments make no sense; the message says which.</exception>
+    [Exempt(Need.RealTime, "The date only chooses the first seed of a campaign.")]
     public static SimulatorArguments Parse(IReadOnlyList<string> arguments)
     {
         var line = new SimulatorArguments();

@@ -4,7 +4,7 @@ namespace RaftAkka.Simulation.Exhaustive;
 
 /// <summary>
 /// The promises hold in every state of each model. <c>docs/internals/rules.md</c> lists these bounds.
-/// EXHAUSTIVE=1 adds the larger ones.
+/// The long runs have the larger ones.
 /// </summary>
 /// <remarks>
 /// The models of the bootstrap lose any number of disks, but only "losses" of them while an election runs.
@@ -59,30 +59,24 @@ public sealed class SearchTests(ITestOutputHelper output)
     public void Init_founds_only_with_agreement_whatever_discovery_finds() =>
         Holds(new InitModel(voters: 2, spares: 0, terms: 2, losses: 1) { FindsAll = false });
 
-    [SkippableFact]
+    [Fact, Needs(Need.LongRun)]
     public void Doubtful_votes_are_safe_within_larger_bounds() =>
-        HoldsInLongRun(new JointDoubtModel("abc", "abd", new Bounds(Terms: 3, Commands: 1, Faults: 1)));
+        Holds(new JointDoubtModel("abc", "abd", new Bounds(Terms: 3, Commands: 1, Faults: 1)));
 
-    [SkippableFact]
+    [Fact, Needs(Need.LongRun)]
     public void Repairs_are_safe_within_larger_bounds()
     {
-        HoldsInLongRun(new IdentityModel(voters: 3, new Bounds(Terms: 3, Commands: 1, Faults: 1)));
-        HoldsInLongRun(new IdentityModel(voters: 3, new Bounds(Terms: 3, Commands: 0, Faults: 2)));
-        HoldsInLongRun(new SpareModel(voters: 3, spares: 1, new Bounds(Terms: 3, Commands: 1, Faults: 0)));
+        Holds(new IdentityModel(voters: 3, new Bounds(Terms: 3, Commands: 1, Faults: 1)));
+        Holds(new IdentityModel(voters: 3, new Bounds(Terms: 3, Commands: 0, Faults: 2)));
+        Holds(new SpareModel(voters: 3, spares: 1, new Bounds(Terms: 3, Commands: 1, Faults: 0)));
     }
 
-    [SkippableFact]
+    [Fact, Needs(Need.LongRun)]
     public void Founding_is_safe_within_larger_bounds()
     {
-        HoldsInLongRun(new MembersListModel(servers: 4, terms: 1, losses: 0));
-        HoldsInLongRun(new InitModel(voters: 3, spares: 1, terms: 2, losses: 0));
-        HoldsInLongRun(new InitModel(voters: 3, spares: 0, terms: 1, losses: 0) { FindsAll = false });
-    }
-
-    private void HoldsInLongRun<TState>(IModel<TState> model) where TState : class
-    {
-        Skip.If(Environment.GetEnvironmentVariable("EXHAUSTIVE") is null, "a long run; set EXHAUSTIVE");
-        Holds(model);
+        Holds(new MembersListModel(servers: 4, terms: 1, losses: 0));
+        Holds(new InitModel(voters: 3, spares: 1, terms: 2, losses: 0));
+        Holds(new InitModel(voters: 3, spares: 0, terms: 1, losses: 0) { FindsAll = false });
     }
 
     private void Holds<TState>(IModel<TState> model) where TState : class

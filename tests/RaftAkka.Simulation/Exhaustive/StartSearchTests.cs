@@ -17,12 +17,9 @@ public sealed class StartSearchTests(ITestOutputHelper output)
         Finds(null, new StartModel(nodes, groups, losses) { IsSourceForeign = true });
     }
 
-    [SkippableFact]
-    public void Two_groups_are_safe_within_larger_bounds()
-    {
-        Skip.If(Environment.GetEnvironmentVariable("EXHAUSTIVE") is null, "a long run; set EXHAUSTIVE");
+    [Fact, Needs(Need.LongRun)]
+    public void Two_groups_are_safe_within_larger_bounds() =>
         Empty_servers_get_one_whole_state_or_none(nodes: 2, groups: 2, losses: 2);
-    }
 
     [Fact]
     public void A_target_that_has_not_answered_is_not_empty() => Finds(

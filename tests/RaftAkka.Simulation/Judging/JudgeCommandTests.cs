@@ -2,6 +2,7 @@ using RaftAkka.Testing.Judging;
 
 namespace RaftAkka.Simulation.Judging;
 
+[Needs(Need.RealTime)]
 public sealed class JudgeCommandTests : IDisposable
 {
     private readonly string path = Path.GetTempFileName();

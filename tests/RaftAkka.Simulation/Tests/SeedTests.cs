@@ -81,6 +81,7 @@ public sealed class SeedTests
 
     // Hashes of strings and references differ between processes, so that an order that comes from them would show.
     [Fact]
+    [Needs(Need.Processes)]
     public void Two_processes_give_the_same_trace_to_the_byte()
     {
         var folder = Directory.CreateTempSubdirectory("raftakka-simulation-");

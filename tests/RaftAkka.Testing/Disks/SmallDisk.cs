@@ -7,6 +7,7 @@ namespace RaftAkka.Testing.Disks;
 /// A file system of its own for one server's data, which can be filled and frozen. Disposing it unmounts it, also where a
 /// process still uses it.
 /// </summary>
+[Needs(Need.Machine)]
 internal sealed class SmallDisk : IDisposable
 {
     private static readonly string[] Programs = ["mount", "umount", "mkfs.ext4", "fsfreeze", "fallocate", "truncate"];

@@ -34,6 +34,7 @@ internal sealed class Budget
     public bool Exhausted { get; private set; }
 
     /// <summary>Returns false once the budget is spent; the caller then stops without a verdict.</summary>
+    [Exempt(Need.RealTime, "Only a budget of time has a clock.")]
     public bool Spend(long steps = 1)
     {
         StepsSpent += steps;

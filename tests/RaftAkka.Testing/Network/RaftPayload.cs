@@ -4,6 +4,7 @@ using Akka.Serialization;
 namespace RaftAkka.Testing.Network;
 
 /// <summary>Raft's messages in their real encoding, as an attacker could send them.</summary>
+[Exempt(Need.RealTime, "Its actor system only lends a serializer.")]
 internal static class RaftPayload
 {
     private static readonly Lazy<ActorSystem> System = new(() => ActorSystem.Create("encoder", ReferenceConfig.Default));

@@ -149,7 +149,7 @@ internal sealed partial class Stranger : IDisposable
     public async Task ClosedAsync()
     {
         var buffer = new byte[64 * 1024];
-        using var end = new CancellationTokenSource(Within.Deadline);
+        using var end = new CancellationTokenSource(Patience.Limit);
         try
         {
             while (await ReceiveAsync(buffer, end.Token) > 0)
@@ -179,7 +179,7 @@ internal sealed partial class Stranger : IDisposable
     public async Task EncryptAsync(X509Certificate2? certificate)
     {
         _tls = new SslStream(new NetworkStream(_socket, ownsSocket: false));
-        using var end = new CancellationTokenSource(Within.Deadline);
+        using var end = new CancellationTokenSource(Patience.Limit);
         await _tls.AuthenticateAsClientAsync(
             new SslClientAuthenticationOptions
             {
@@ -195,7 +195,7 @@ internal sealed partial class Stranger : IDisposable
     private async Task<byte[]> ReadAsync(int count)
     {
         var bytes = new byte[count];
-        using var end = new CancellationTokenSource(Within.Deadline);
+        using var end = new CancellationTokenSource(Patience.Limit);
         for (var at = 0; at < count;)
         {
             var some = await ReceiveAsync(bytes.AsMemory(at), end.Token);

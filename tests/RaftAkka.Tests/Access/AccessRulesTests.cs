@@ -28,6 +28,7 @@ public sealed class AccessRulesTests
     [InlineData("DNS:orders", false)]   // The common name is not a host name.
     [InlineData("URI:spiffe://example.com/*/orders", true)]
     [InlineData("URI:spiffe://example.com/prod", false)]
+    [Needs(Need.RealTime)]
     public void A_rule_matches_names_and_parts_of_names(string name, bool matches)
     {
         using var certificate = Certificate();
@@ -39,6 +40,7 @@ public sealed class AccessRulesTests
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public void A_certificate_has_the_roles_of_all_its_rules_and_without_one_none()
     {
         using var certificate = Certificate();
@@ -53,6 +55,7 @@ public sealed class AccessRulesTests
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public void A_rule_without_keys_lifts_the_limit_of_another_one()
     {
         using var certificate = Certificate();

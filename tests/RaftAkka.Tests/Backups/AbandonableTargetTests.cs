@@ -34,12 +34,12 @@ public sealed class AbandonableTargetTests : IDisposable
             if (step != TargetStep.Commit) return false;
 
             stopping.Cancel();
-            return mount.Task.Wait(2 * Within.Deadline);
+            return mount.Task.Wait(2 * Patience.Limit);
         };
 
         var put = Task.Run(() => target.Put("a", [1], stopping.Token));
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => put.WaitAsync(Within.Deadline));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => put.WaitAsync(Patience.Limit));
         mount.SetResult();
     }
 }

@@ -93,6 +93,7 @@ public sealed class BackupReportTests
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public async Task A_stop_that_is_cut_short_is_logged()
     {
         using var system = ActorSystem.Create("stopping", "akka.loglevel = OFF");
@@ -101,7 +102,7 @@ public sealed class BackupReportTests
         var stop = system.ActorOf(Props.Create(() => new BackupStop(context, null!)));
 
         stop.Tell(new FinishBackups());
-        await stop.GracefulStop(Within.Deadline);
+        await stop.GracefulStop(Patience.Limit);
 
         Assert.Contains("may lack acknowledged writes", Assert.Single(log.All));
     }

@@ -6,6 +6,7 @@ using RaftAkka.Server.Messages;
 
 namespace RaftAkka.Tests.Backups;
 
+[Needs(Need.RealTime)]
 public sealed class NodeShutdownTests
 {
     // What Akka's own transport gives when a TLS handshake has failed.

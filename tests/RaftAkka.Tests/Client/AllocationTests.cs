@@ -10,6 +10,7 @@ namespace RaftAkka.Tests.Client;
 /// What the client allocates from a call to its message's bytes, and from the answer's bytes to the result.
 /// All of it runs on the test's thread and is counted there, so other tests and the clock have no influence.
 /// </summary>
+[Needs(Need.Machine)]
 public sealed class AllocationTests
 {
     private const int Calls = 200;

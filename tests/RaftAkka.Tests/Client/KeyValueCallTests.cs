@@ -36,10 +36,12 @@ public sealed class KeyValueCallTests : StillTestKit
 
     // The margins are smaller than another task for each call.
     [Fact]
+    [Needs(Need.Machine)]
     public void A_put_stays_within_its_budget() =>
         Assert.InRange(BytesEach(() => _store.PutAsync(_key, _value), Reply.Put(Version)), 1, 300);
 
     [Fact]
+    [Needs(Need.Machine)]
     public void A_get_stays_within_its_budget()
     {
         var writer = new GrowingWriter();

@@ -60,6 +60,7 @@ public sealed class StartingTests : ClientTest
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public async Task Without_the_serializer_the_error_names_it()
     {
         using var system = ActorSystem.Create("app", ConfigurationFactory.ParseString(

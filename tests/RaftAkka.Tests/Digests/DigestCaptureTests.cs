@@ -6,7 +6,7 @@ using RaftAkka.Snapshots;
 namespace RaftAkka.Tests.Digests;
 
 /// <summary>A machine is promised that it never has two snapshots at once.</summary>
-public sealed class DigestCaptureTests : Akka.TestKit.Xunit2.TestKit
+public sealed class DigestCaptureTests : TimerlessTestKit
 {
     private static readonly AskDigest Ask = new(new(new("c"), new("g"), new("n1"), new(1)), 1, new(1));
 
@@ -14,7 +14,7 @@ public sealed class DigestCaptureTests : Akka.TestKit.Xunit2.TestKit
     private readonly IActorRef _host;
 
     public DigestCaptureTests()
-        : base("raft.snapshot-dispatcher.type = PinnedDispatcher, akka.test.single-expect-default = 30s")
+        : base("raft.snapshot-dispatcher.type = PinnedDispatcher")
     {
         var snapshots = MachineSnapshots.None with { Writer = TestActor };
         _host = Sys.ActorOf(MachineActor.Props(() => new SlowSnapshots(_mayWrite.Task), snapshots));

@@ -51,13 +51,14 @@ public sealed class ApplicationSchedulerTests : IDisposable
         Actions.ScheduleOnce(Hour, Note("late"));
 
         var start = _scheduler.HighResMonotonicClock;
-        await _scheduler.AfterAsync(2.5 * Tick).WaitAsync(Within.Deadline);
+        await _scheduler.AfterAsync(2.5 * Tick).WaitAsync(Patience.Limit);
 
         Assert.True(_scheduler.HighResMonotonicClock - start >= 2.5 * Tick);
         Assert.Empty(_ran);
     }
 
     [Theory, MemberData(nameof(Both))]
+    [Needs(Need.RealTime)]
     public async Task A_cancelled_timer_runs_no_more(Type type)
     {
         Start(type);
@@ -131,6 +132,7 @@ public sealed class ApplicationSchedulerTests : IDisposable
     }
 
     [Theory, MemberData(nameof(Both))]
+    [Needs(Need.RealTime)]
     public async Task The_runs_that_a_slow_action_has_delayed_follow_it(Type type)
     {
         Start(type);
@@ -200,6 +202,7 @@ public sealed class ApplicationSchedulerTests : IDisposable
     }
 
     [Theory, MemberData(nameof(Both))]
+    [Needs(Need.RealTime)]
     public async Task A_repeating_timer_that_runs_during_the_shutdown_remains(Type type)
     {
         Start(type);
@@ -216,6 +219,7 @@ public sealed class ApplicationSchedulerTests : IDisposable
     }
 
     [Theory, MemberData(nameof(Both))]
+    [Needs(Need.RealTime)]
     public async Task The_shutdown_gives_up_on_an_action_that_hangs(Type type)
     {
         Start(type, shutdownTimeout: "10 ms");
@@ -247,7 +251,7 @@ public sealed class ApplicationSchedulerTests : IDisposable
     // Each timer runs in a later tick than the one before it.
     private async Task TicksAsync(int count)
     {
-        for (var tick = 0; tick < count; tick++) await _scheduler.AfterAsync(Now).WaitAsync(Within.Deadline);
+        for (var tick = 0; tick < count; tick++) await _scheduler.AfterAsync(Now).WaitAsync(Patience.Limit);
     }
 
     private bool IsShutDown() =>

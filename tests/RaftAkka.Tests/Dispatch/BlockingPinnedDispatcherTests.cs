@@ -3,7 +3,8 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Tests.Dispatch;
 
-public sealed class BlockingPinnedDispatcherTests() : Akka.TestKit.Xunit2.TestKit(
+[Needs(Need.RealTime)]
+public sealed class BlockingPinnedDispatcherTests() : PatientTestKit(
     """
     own.type = "RaftAkka.Dispatch.BlockingPinnedDispatcherConfigurator, RaftAkka"
     own.shutdown-timeout = 1 ms

@@ -6,7 +6,8 @@ using RaftAkka.Dispatch;
 
 namespace RaftAkka.Tests.Dispatch;
 
-public sealed class CallerRunsDispatcherTests() : Akka.TestKit.Xunit2.TestKit(
+[Needs(Need.RealTime)]
+public sealed class CallerRunsDispatcherTests() : PatientTestKit(
     """
     akka { loglevel = ERROR, stdout-loglevel = OFF }
     # With a long spill-after, the thread on which an actor runs does not depend on the speed of this machine.

@@ -5,6 +5,7 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Tests.Dispatch;
 
+[Needs(Need.RealTime)]
 public sealed class PoolExecutorTests
 {
     [Theory]
@@ -20,7 +21,7 @@ public sealed class PoolExecutorTests
         system.Dispatchers.Lookup(CallerRunsDispatcher.MachineName)
             .Schedule(() => thread.SetResult(Thread.CurrentThread.Name));
 
-        var name = await thread.Task.WaitAsync(Within.Deadline);
+        var name = await thread.Task.WaitAsync(Patience.Limit);
         Assert.StartsWith(CallerRunsDispatcher.MachineName, name, StringComparison.Ordinal);
     }
 }

@@ -32,9 +32,9 @@ public sealed class PoolWorkTests
         _work.Run(earlier.SetResult);
 
         using var blocking = _work.Block();
-        await earlier.Task.WaitAsync(Within.Deadline);
+        await earlier.Task.WaitAsync(Patience.Limit);
         _work.Run(later.SetResult);
-        await later.Task.WaitAsync(Within.Deadline);
+        await later.Task.WaitAsync(Patience.Limit);
 
         // A second SetResult would throw.
         Assert.All(_queued, item => item.Execute());
@@ -44,11 +44,11 @@ public sealed class PoolWorkTests
     public async Task Work_that_blocks_delays_no_other()
     {
         var (first, second) = (new TaskCompletionSource<bool>(), new TaskCompletionSource());
-        _work.Run(() => first.SetResult(second.Task.Wait(Within.Deadline)));
+        _work.Run(() => first.SetResult(second.Task.Wait(Patience.Limit)));
         _work.Run(second.SetResult);
 
         using var blocking = _work.Block();
 
-        Assert.True(await first.Task.WaitAsync(Within.Deadline));
+        Assert.True(await first.Task.WaitAsync(Patience.Limit));
     }
 }

@@ -12,7 +12,8 @@ namespace RaftAkka.Tests.Dispatch;
 /// With the dispatchers of <c>reference.conf</c> and real threads, actors with long work block no other actor. The test
 /// decides when the long work ends.
 /// </summary>
-public sealed class ReferenceDispatchersTests() : Akka.TestKit.Xunit2.TestKit(ReferenceConfig.Default.WithFallback(
+[Needs(Need.RealTime)]
+public sealed class ReferenceDispatchersTests() : PatientTestKit(ReferenceConfig.Default.WithFallback(
     """
     shared { type = "RaftAkka.Dispatch.CallerRunsDispatcherConfigurator, RaftAkka", deferred = on, throughput = 1 }
     """))

@@ -8,6 +8,7 @@ using RaftAkka.Testing;
 namespace RaftAkka.Tests.Dispatch;
 
 /// <summary>What an actor gets from Akka's scheduler, and from the one that the template names.</summary>
+[Needs(Need.RealTime)]
 public sealed class ScheduledMessageTests
 {
     [Theory]
@@ -20,7 +21,7 @@ public sealed class ScheduledMessageTests
             noting.mailbox-type = "{{typeof(NotingMailbox).AssemblyQualifiedName}}"
             """);
         var actor = system.ActorOf(Props.Create<Reporter>().WithMailbox("noting"), "actor");
-        await actor.Ask<ActorIdentity>(new Identify(null), Within.Deadline);
+        await actor.Ask<ActorIdentity>(new Identify(null), Patience.Limit);
 
         Assert.Equal("wrapped, from actor", await SendAsync(actor, new Note(), actor));
         Assert.Equal("wrapped, from deadLetters", await SendAsync(actor, new Note(), ActorRefs.NoSender));
@@ -29,13 +30,13 @@ public sealed class ScheduledMessageTests
         Assert.Equal("bare, from actor", await SendAsync(selection, new Note(), actor));
 
         system.Scheduler.ScheduleTellOnce(TimeSpan.Zero, actor, PoisonPill.Instance, ActorRefs.NoSender);
-        await actor.WatchAsync().WaitAsync(Within.Deadline);
+        await actor.WatchAsync().WaitAsync(Patience.Limit);
         await system.Terminate();
 
         Task<string> SendAsync(ICanTell receiver, Note note, IActorRef? sender)
         {
             system.Scheduler.ScheduleTellOnce(TimeSpan.Zero, receiver, note, sender);
-            return note.Report.Task.WaitAsync(Within.Deadline);
+            return note.Report.Task.WaitAsync(Patience.Limit);
         }
     }
 

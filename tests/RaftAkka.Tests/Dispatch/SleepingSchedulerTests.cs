@@ -29,7 +29,7 @@ public sealed class SleepingSchedulerTests : IDisposable
         for (var round = 0; round < 3; round++)
         {
             var start = _scheduler.HighResMonotonicClock;
-            await _scheduler.AfterAsync(Moment).WaitAsync(Within.Deadline);
+            await _scheduler.AfterAsync(Moment).WaitAsync(Patience.Limit);
             Assert.True(_scheduler.HighResMonotonicClock - start >= Moment);
         }
 
@@ -37,6 +37,7 @@ public sealed class SleepingSchedulerTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public async Task An_action_that_throws_stops_no_timer()
     {
         var runs = 0;
@@ -48,15 +49,16 @@ public sealed class SleepingSchedulerTests : IDisposable
 
     // An application's timer may block on a call of a client.
     [Fact]
+    [Needs(Need.RealTime)]
     public async Task An_action_can_wait_for_an_actor_that_runs_on_its_senders_thread()
     {
         var system = ActorSystem.Create("timers", ReferenceConfig.Default);
         var echo = system.ActorOf(Props.Create<Echo>().WithDispatcher(CallerRunsDispatcher.Name));
         var answered = new TaskCompletionSource<bool>();
-        await echo.Ask<string>("started", Within.Deadline);
+        await echo.Ask<string>("started", Patience.Limit);
 
         _scheduler.RunAfter(
-            Moment, () => answered.SetResult(echo.Ask<string>("hello").Wait(Within.Deadline)));
+            Moment, () => answered.SetResult(echo.Ask<string>("hello").Wait(Patience.Limit)));
 
         Assert.True(await answered.Task);
         await system.Terminate();
@@ -72,7 +74,7 @@ public sealed class SleepingSchedulerTests : IDisposable
 
         _scheduler.Dispose();
 
-        await last.WaitAsync(Within.Deadline);
+        await last.WaitAsync(Patience.Limit);
         Assert.Equal(1, runs);
         Assert.Throws<SchedulerException>(() => _scheduler.RunAfter(Moment, () => { }));
     }

@@ -9,7 +9,8 @@ namespace RaftAkka.Tests.Inbound;
 
 /// <summary>Closed connections leak almost no memory, in this transport or in Akka.</summary>
 [Collection(Alone.Name)]
-public sealed class ComingAndGoingTests() : Akka.TestKit.Xunit2.TestKit(ConfigurationFactory.ParseString(
+[Needs(Need.RealTime | Need.Sockets | Need.Machine)]
+public sealed class ComingAndGoingTests() : PatientTestKit(ConfigurationFactory.ParseString(
     """
     akka {
       loglevel = OFF

@@ -5,7 +5,8 @@ using RaftAkka.Testing.Network;
 namespace RaftAkka.Tests.Inbound;
 
 /// <summary>An application's actor system, which also receives other messages than Raft's.</summary>
-public sealed class LeavingClientsTests() : Akka.TestKit.Xunit2.TestKit(ConfigurationFactory.ParseString(
+[Needs(Need.RealTime | Need.Sockets)]
+public sealed class LeavingClientsTests() : PatientTestKit(ConfigurationFactory.ParseString(
     """
     akka {
       actor.provider = remote
@@ -21,13 +22,13 @@ public sealed class LeavingClientsTests() : Akka.TestKit.Xunit2.TestKit(Configur
     public async Task A_client_that_leaves_an_application_leaves_no_actor_behind(bool saysSo)
     {
         using var client = await Stranger.WithHandshakeAsync(((ExtendedActorSystem)Sys).Provider.DefaultAddress.Port!.Value);
-        var manager = (ActorRefWithCell)await Sys.ActorSelection("/system/endpointManager").ResolveOne(Testing.Within.Deadline);
+        var manager = (ActorRefWithCell)await Sys.ActorSelection("/system/endpointManager").ResolveOne(Patience.Limit);
         Assert.NotEmpty(manager.Children);
 
         if (saysSo) await client.SendAsync(AkkaFrames.Command(AkkaFrames.Disassociate));
         await client.LeaveAsync();
 
         // Akka's actors stop after the socket has closed.
-        await AwaitConditionAsync(() => Task.FromResult(!manager.Children.Any()), Testing.Within.Deadline);
+        await AwaitConditionAsync(() => Task.FromResult(!manager.Children.Any()), Patience.Limit);
     }
 }

@@ -4,7 +4,7 @@ using RaftAkka.Inbound;
 
 namespace RaftAkka.Tests.Inbound;
 
-public sealed class RemoteWarningsTests : Akka.TestKit.Xunit2.TestKit
+public sealed class RemoteWarningsTests : TimerlessTestKit
 {
     private readonly RemoteWarnings _warnings;
     private TimeSpan _now = TimeSpan.FromHours(1);

@@ -4,7 +4,8 @@ using RaftAkka.TestKit.Disks;
 
 namespace RaftAkka.Tests.Log;
 
-public sealed class DurableLogCompactionTests() : Akka.TestKit.Xunit2.TestKit(DurableLogTests.Config)
+[Needs(Need.RealTime)]
+public sealed class DurableLogCompactionTests() : PatientTestKit(DurableLogTests.Config)
 {
     private readonly MemoryDisk _disk = new();
     private WriteTicket _ticket;

@@ -7,7 +7,8 @@ using RaftAkka.Testing;
 namespace RaftAkka.Tests.Log;
 
 /// <summary>The operating system refuses an operation, although the disk is healthy.</summary>
-public sealed class DurableLogRefusalTests() : Akka.TestKit.Xunit2.TestKit(DurableLogTests.Config)
+[Needs(Need.RealTime)]
+public sealed class DurableLogRefusalTests() : PatientTestKit(DurableLogTests.Config)
 {
     private static readonly LogSettings Settings = new()
     {

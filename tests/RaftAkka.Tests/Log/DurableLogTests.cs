@@ -7,7 +7,8 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Tests.Log;
 
-public sealed class DurableLogTests() : Akka.TestKit.Xunit2.TestKit(Config)
+[Needs(Need.RealTime)]
+public sealed class DurableLogTests() : PatientTestKit(Config)
 {
     internal static readonly Config Config = ConfigurationFactory
         .ParseString("""

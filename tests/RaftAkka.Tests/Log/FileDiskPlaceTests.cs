@@ -135,6 +135,7 @@ public sealed class FileDiskPlaceTests : IDisposable
     }
 
     [FactOn(Systems.Unix)]
+    [Needs(Need.Processes)]
     public void A_named_pipe_in_place_of_a_file_is_refused_without_waiting()
     {
         using var disk = FileDisk.At(Data);
@@ -158,6 +159,7 @@ public sealed class FileDiskPlaceTests : IDisposable
     }
 
     [FactOn(Systems.Unix)]
+    [Needs(Need.Sockets)]
     public void A_socket_in_place_of_a_file_is_refused()
     {
         using var disk = FileDisk.At(Data);
@@ -223,6 +225,7 @@ public sealed class FileDiskPlaceTests : IDisposable
     }
 
     [FactOn(Systems.Linux)]
+    [Needs(Need.Processes)]
     public void A_child_process_inherits_no_open_file()
     {
         using var disk = FileDisk.At(Data);

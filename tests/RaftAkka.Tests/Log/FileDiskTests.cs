@@ -199,6 +199,7 @@ public sealed class FileDiskTests : IDisposable
     }
 
     [SkippableFact]
+    [Needs(Need.Processes | Need.Machine)]
     public void An_allocation_larger_than_the_disk_fails_for_lack_of_space()
     {
         // Not the disk of the other tests: ext4 takes all its free space before it fails.

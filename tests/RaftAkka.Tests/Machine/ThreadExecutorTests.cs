@@ -25,7 +25,7 @@ public sealed class ThreadExecutorTests
             var read = new TaskCompletionSource<(bool, bool)>(
                 TaskCreationOptions.RunContinuationsAsynchronously);
             executor.Run(() => read.SetResult(
-                (together.SignalAndWait(Within.Deadline), Thread.CurrentThread.IsThreadPoolThread)));
+                (together.SignalAndWait(Patience.Limit), Thread.CurrentThread.IsThreadPoolThread)));
             return read.Task;
         }
     }

@@ -161,6 +161,7 @@ public sealed class InspectionTests : IDisposable
     }
 
     [FactOn(Systems.Unix)]
+    [Needs(Need.Processes)]
     public void A_named_pipe_in_place_of_a_segment_is_reported_without_waiting()
     {
         var segment = _data.Segments()[^1];

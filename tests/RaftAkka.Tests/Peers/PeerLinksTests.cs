@@ -212,7 +212,8 @@ internal sealed class Elsewhere(ActorPath path) : MinimalActorRef
 }
 
 /// <summary>Two systems over Akka.Remote, as untrusted as nodes are.</summary>
-public sealed class PeerLinksOverRemotingTests() : Akka.TestKit.Xunit2.TestKit(Remoting)
+[Needs(Need.RealTime)]
+public sealed class PeerLinksOverRemotingTests() : PatientTestKit(Remoting)
 {
     private const string Remoting =
         """

@@ -57,6 +57,7 @@ public sealed class ChildProcessTests : IDisposable
     }
 
     [FactOn(Systems.Linux)]
+    [Needs(Need.Sockets)]
     public void A_closed_port_is_free_at_once()
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);

@@ -125,7 +125,7 @@ public sealed class AddressSearchTests : IDisposable
     public void A_server_waits_for_its_record_and_says_so(string servers, string name, string address)
     {
         // Only the log line brings the record.
-        var patient = Machine with { Timeout = Within.Deadline, Log = _ => _records.Add(name, "10.0.0.1") };
+        var patient = Machine with { Timeout = Patience.Limit, Log = _ => _records.Add(name, "10.0.0.1") };
 
         Assert.Equal(address, patient.Resolve(With(servers), "test").OwnAddress);
         Assert.Contains(name, _records);
@@ -135,7 +135,7 @@ public sealed class AddressSearchTests : IDisposable
     public void A_stop_ends_the_wait()
     {
         using var stop = new CancellationTokenSource();
-        var patient = Machine with { Timeout = Within.Deadline, Stop = stop.Token, Log = _ => stop.Cancel() };
+        var patient = Machine with { Timeout = Patience.Limit, Stop = stop.Token, Log = _ => stop.Cancel() };
 
         Assert.ThrowsAny<OperationCanceledException>(() => patient.Resolve(With("dns:late:4051"), "test"));
     }

@@ -9,7 +9,7 @@ using RaftAkka.Tests.Log;
 namespace RaftAkka.Tests.Snapshots;
 
 /// <summary>A file that is missing for a moment is not damaged. The test plays log and server.</summary>
-public sealed class MissingFileTests : Akka.TestKit.Xunit2.TestKit
+public sealed class MissingFileTests : TimerlessTestKit
 {
     private readonly SnapshotRig _rig = SnapshotRig.Opened();
     private readonly LogRig _segments = new(segmentBytes: 4096);

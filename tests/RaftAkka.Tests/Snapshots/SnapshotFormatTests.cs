@@ -125,6 +125,7 @@ public sealed class SnapshotFormatTests
     [InlineData(uint.MaxValue)]
     [InlineData(65_521u)]
     [InlineData(0u)]
+    [Needs(Need.Machine)]
     public void A_block_of_an_impossible_length_is_refused_before_anything_is_allocated(uint length)
     {
         var bytes = _rig.Bytes(_rig.Write(7, [], SnapshotRig.Pattern(200_000, 1)));

@@ -8,7 +8,7 @@ namespace RaftAkka.Tests.Support;
 /// A deterministic TestKit: only the test advances the time, and every actor runs on the test's thread. A message is
 /// handled when <c>Tell</c> returns, so probes never have to wait.
 /// </summary>
-public abstract class StillTestKit : Akka.TestKit.Xunit2.TestKit
+public abstract class StillTestKit : PatientTestKit
 {
     private static readonly Config Still = ConfigurationFactory.ParseString(
         """
@@ -20,6 +20,7 @@ public abstract class StillTestKit : Akka.TestKit.Xunit2.TestKit
         raft.snapshot-dispatcher.type = "Akka.TestKit.CallingThreadDispatcherConfigurator, Akka.TestKit"
         """);
 
+    [Exempt(Need.RealTime, "Only the test advances its scheduler.")]
     protected StillTestKit() : base(Still)
     {
     }

@@ -7,13 +7,14 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Tests.Tcp;
 
 /// <summary>An application's own messages fare the same with this transport and with Akka's.</summary>
-public sealed class ApplicationTrafficTests() : Akka.TestKit.Xunit2.TestKit(
+[Needs(Need.RealTime | Need.Sockets)]
+public sealed class ApplicationTrafficTests() : PatientTestKit(
     "akka { loglevel = OFF, stdout-loglevel = OFF }")
 {
     private const string Ours = "RaftAkka.Tcp.TcpTransport, RaftAkka";
     private const string Akkas = "Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote";
 
-    private static readonly TimeSpan WaitMax = Testing.Within.Deadline;
+    private static readonly TimeSpan WaitMax = Patience.Limit;
 
     private readonly List<ActorSystem> _systems = [];
     private readonly Relay _relay = new();

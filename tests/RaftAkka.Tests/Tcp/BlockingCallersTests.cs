@@ -14,8 +14,9 @@ namespace RaftAkka.Tests.Tcp;
 /// because a server anywhere in the process makes calls take another way.
 /// </summary>
 [Collection(Alone.Name)]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class BlockingCallersTests()
-    : Akka.TestKit.Xunit2.TestKit("akka { loglevel = OFF, stdout-loglevel = OFF }")
+    : PatientTestKit("akka { loglevel = OFF, stdout-loglevel = OFF }")
 {
     // More than there are standby threads.
     private const int Callers = 6;

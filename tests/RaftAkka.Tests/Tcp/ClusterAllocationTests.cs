@@ -18,8 +18,9 @@ namespace RaftAkka.Tests.Tcp;
 /// because an election, a small batch or a growing queue only adds to a round.
 /// </summary>
 [Collection(Alone.Name)]
+[Needs(Need.RealTime | Need.Sockets | Need.Machine)]
 public sealed class ClusterAllocationTests(ITestOutputHelper output)
-    : Akka.TestKit.Xunit2.TestKit("akka { loglevel = OFF, stdout-loglevel = OFF }")
+    : PatientTestKit("akka { loglevel = OFF, stdout-loglevel = OFF }")
 {
     private const int Rounds = 10;
     private const int Megabyte = 1024 * 1024;

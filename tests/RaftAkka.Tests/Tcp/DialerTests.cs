@@ -11,6 +11,7 @@ using RaftAkka.Wire;
 namespace RaftAkka.Tests.Tcp;
 
 /// <summary>Names with several addresses, with those of the other family, and with none.</summary>
+[Needs(Need.Sockets)]
 public sealed class DialerTests : IDisposable
 {
     private static readonly IPAddress First = IPAddress.Parse("127.0.0.2");

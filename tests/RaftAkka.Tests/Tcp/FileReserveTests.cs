@@ -5,6 +5,7 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Tests.Tcp;
 
+[Needs(Need.Sockets)]
 public sealed class FileReserveTests : IDisposable
 {
     private static readonly IPAddress Ann = IPAddress.Parse("10.0.0.1");

@@ -6,7 +6,8 @@ using RaftAkka.Tcp;
 namespace RaftAkka.Tests.Tcp;
 
 /// <summary>Akka.Remote over this transport, also with peers that use Akka's own transport.</summary>
-public sealed class RemotingOverTcpTests() : Akka.TestKit.Xunit2.TestKit("akka { loglevel = WARNING, stdout-loglevel = OFF }")
+[Needs(Need.RealTime)]
+public sealed class RemotingOverTcpTests() : PatientTestKit("akka { loglevel = WARNING, stdout-loglevel = OFF }")
 {
     private const string Ours = "RaftAkka.Tcp.TcpTransport, RaftAkka";
     private const string AkkaTransport = "Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote";

@@ -20,7 +20,8 @@ namespace RaftAkka.Tests.Tcp;
 /// A whole server, and a client whose network changes. The server's side of the old connection stays open,
 /// and no timeout ends it. tests/operations/roaming.sh changes real addresses.
 /// </summary>
-public sealed class RoamingClientTests : Akka.TestKit.Xunit2.TestKit
+[Needs(Need.RealTime | Need.Sockets)]
+public sealed class RoamingClientTests : PatientTestKit
 {
     private static readonly ClusterId Cluster = new("demo");
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(60);

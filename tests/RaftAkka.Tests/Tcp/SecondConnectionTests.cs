@@ -6,7 +6,8 @@ using RaftAkka.Testing.Network;
 namespace RaftAkka.Tests.Tcp;
 
 /// <summary>On a starved machine, the handshake of a connection that the peer has given up can arrive after that of a live one.</summary>
-public sealed class SecondConnectionTests() : Akka.TestKit.Xunit2.TestKit(Remoting)
+[Needs(Need.RealTime | Need.Sockets)]
+public sealed class SecondConnectionTests() : PatientTestKit(Remoting)
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
 

@@ -9,8 +9,9 @@ using RaftAkka.Testing.Network;
 namespace RaftAkka.Tests.Tcp;
 
 /// <summary>A connection under a server's host name must come from that host.</summary>
-public sealed class ServerNamesTests() : Akka.TestKit.Xunit2.TestKit(
-    "akka { loglevel = OFF, stdout-loglevel = OFF, test.single-expect-default = 20 s, test.default-timeout = 20 s }")
+[Needs(Need.RealTime | Need.Sockets)]
+public sealed class ServerNamesTests() : PatientTestKit(
+    "akka { loglevel = OFF, stdout-loglevel = OFF }")
 {
     private readonly TaskCompletionSource<IPAddress[]> _found = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

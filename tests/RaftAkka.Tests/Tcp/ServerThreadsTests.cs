@@ -13,8 +13,9 @@ namespace RaftAkka.Tests.Tcp;
 
 /// <summary>A thread of the pool would spin after each heartbeat. These tests need an idle pool.</summary>
 [Collection(Alone.Name)]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class ServerThreadsTests()
-    : Akka.TestKit.Xunit2.TestKit("akka { loglevel = OFF, stdout-loglevel = OFF }")
+    : PatientTestKit("akka { loglevel = OFF, stdout-loglevel = OFF }")
 {
     private readonly TempFolder _files = new();
     private readonly int _port = FreePorts.Find(1)[0];
@@ -50,13 +51,13 @@ public sealed class ServerThreadsTests()
         async Task<string> TickAsync()
         {
             system.Scheduler.TellAfter(TimeSpan.Zero, actor, "tick");
-            return await ExpectMsgAsync<string>(Testing.Within.Deadline);
+            return await ExpectMsgAsync<string>(Patience.Limit);
         }
     }
 
     protected override void AfterAll()
     {
-        _server?.LeaveAsync().Wait(Testing.Within.Deadline);
+        _server?.LeaveAsync().Wait(Patience.Limit);
         _files.Dispose();
         base.AfterAll();
     }

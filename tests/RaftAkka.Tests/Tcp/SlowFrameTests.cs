@@ -10,7 +10,8 @@ using RaftAkka.Wire;
 
 namespace RaftAkka.Tests.Tcp;
 
-public sealed class SlowFrameTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single-expect-default = 60 s")
+[Needs(Need.RealTime | Need.Sockets)]
+public sealed class SlowFrameTests : PatientTestKit
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(60);
 

@@ -3,6 +3,7 @@ using RaftAkka.Tcp;
 
 namespace RaftAkka.Tests.Tcp;
 
+[Needs(Need.Sockets)]
 public sealed class SocketCallbacksTests
 {
     // The switch for one socket is not public. Without it all works, but each message wakes the pool again.

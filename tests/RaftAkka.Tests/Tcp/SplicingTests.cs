@@ -10,8 +10,9 @@ using RaftAkka.Wire;
 namespace RaftAkka.Tests.Tcp;
 
 /// <summary>Large messages between whole actor systems.</summary>
+[Needs(Need.RealTime)]
 public sealed class SplicingTests()
-    : Akka.TestKit.Xunit2.TestKit("akka { loglevel = OFF, stdout-loglevel = OFF }")
+    : PatientTestKit("akka { loglevel = OFF, stdout-loglevel = OFF }")
 {
     private const string Ours = "";
     private const string Throttled = "akka.remote.dot-netty.tcp.applied-adapters = [trttl]";

@@ -13,9 +13,10 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Tests.Tcp;
 
-public sealed class TcpTransportTests() : Akka.TestKit.Xunit2.TestKit(
+[Needs(Need.RealTime | Need.Sockets)]
+public sealed class TcpTransportTests() : PatientTestKit(
     """
-    akka { loglevel = WARNING, stdout-loglevel = OFF, test.single-expect-default = 20 s, test.default-timeout = 20 s }
+    akka { loglevel = WARNING, stdout-loglevel = OFF }
     """)
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(20);

@@ -4,6 +4,7 @@ using RaftAkka.Telemetry;
 
 namespace RaftAkka.Tests.Telemetry;
 
+[Needs(Need.RealTime)]
 public sealed class ForwardingLoggerTests
 {
     private const int Lines = 20_000;

@@ -9,6 +9,7 @@ namespace RaftAkka.Tests.Tls;
 /// <summary>
 /// Certificates as a company has them: <c>ca.pem</c> is the root, and an intermediate CA issues them.
 /// </summary>
+[Exempt(Need.RealTime, "It only dates certificates, which last for days.")]
 internal sealed class CertificateFolder : IDisposable
 {
     public const string ServerAuth = "1.3.6.1.5.5.7.3.1";

@@ -16,6 +16,7 @@ namespace RaftAkka.Tests.Tls;
 /// Which certificates are accepted, from the process that connects and from the one that is connected to: the table of
 /// <c>docs/operating/security.md</c>. <see cref="TlsConnectionTests"/> has what a refused process does to others.
 /// </summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class CertificateMatrixTests : IDisposable
 {
     // A name, because .NET resumes no TLS session with an IP address.
@@ -175,7 +176,7 @@ public sealed class CertificateMatrixTests : IDisposable
 
         var refusals = await Task.WhenAll(
             RefusalAsync(server, async socket => await to.AcceptAsync(socket, CancellationToken.None)), RefusalAsync(client, shake))
-            .WaitAsync(Within.Deadline);
+            .WaitAsync(Patience.Limit);
         return (refusals[0], refusals[1]);
     }
 

@@ -5,6 +5,7 @@ using RaftAkka.Tls;
 
 namespace RaftAkka.Tests.Tls;
 
+[Needs(Need.Sockets)]
 public sealed class ReadAheadStreamTests : IDisposable
 {
     private readonly Socket _sender = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);

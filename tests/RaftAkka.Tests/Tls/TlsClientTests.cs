@@ -12,6 +12,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Tests.Tls;
 
 /// <summary>A whole server and its client, with a host name and an intermediate CA.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class TlsClientTests : IAsyncLifetime, IDisposable
 {
     private const string Host = "localhost";
@@ -115,7 +116,7 @@ public sealed class TlsClientTests : IAsyncLifetime, IDisposable
     }
 
     private RaftClient StartClient(ActorSystem system) => RaftClient.Start(
-        system, new RaftClientSettings { Cluster = Cluster, Seeds = [Address], Timeout = Within.Deadline });
+        system, new RaftClientSettings { Cluster = Cluster, Seeds = [Address], Timeout = Patience.Limit });
 
     private ActorSystem StartServerSystem() => Start("raftakka", $$"""
         {{_files.Settings("n1")}}

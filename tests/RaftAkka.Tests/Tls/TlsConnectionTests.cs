@@ -7,7 +7,8 @@ using Akka.Remote;
 namespace RaftAkka.Tests.Tls;
 
 /// <summary>Which processes connect with mutual TLS, and what a refused one does to the others: nothing.</summary>
-public sealed class TlsConnectionTests() : Akka.TestKit.Xunit2.TestKit("akka { loglevel = WARNING, stdout-loglevel = OFF }")
+[Needs(Need.RealTime | Need.Sockets)]
+public sealed class TlsConnectionTests() : PatientTestKit("akka { loglevel = WARNING, stdout-loglevel = OFF }")
 {
     private const string Host = "localhost";
     private const string Server = "raftakka";

@@ -13,8 +13,7 @@ namespace RaftAkka.Tests.Typed;
 
 /// <summary>
 /// Composes types of scalars, containers and member styles. Each layer prints its value through its own
-/// public members, so the verdict does not depend on the codec's comparison. To try more types, set the
-/// variable RAFTAKKA_TYPE_SEEDS, for example to 500.
+/// public members, so the verdict does not depend on the codec's comparison.
 /// </summary>
 public sealed class ComposedTypeTests
 {
@@ -39,12 +38,11 @@ public sealed class ComposedTypeTests
         new Composed<Random>(_ => new Random(1), _ => "", IsStorable: false),
     ];
 
-    private static IEnumerable<int> Seeds => Enumerable.Range(0, int.Parse(
-        Environment.GetEnvironmentVariable("RAFTAKKA_TYPE_SEEDS") ?? $"{Layers}",
-        CultureInfo.InvariantCulture));
+    private static IEnumerable<int> Seeds => Enumerable.Range(0, Sweep.Of(whole: 500, part: Layers));
 
     // The other process has other hash codes, and has never seen the values.
     [Fact]
+    [Needs(Need.Processes)]
     public async Task Everyday_types_come_back_exactly_in_another_process_and_the_others_are_refused()
     {
         var host = Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet";

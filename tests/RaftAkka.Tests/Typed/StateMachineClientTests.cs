@@ -7,7 +7,7 @@ using RaftAkka.Typed;
 namespace RaftAkka.Tests.Typed;
 
 /// <summary>A typed client, with a probe in the place of the cluster.</summary>
-public sealed class StateMachineClientTests : Akka.TestKit.Xunit2.TestKit
+public sealed class StateMachineClientTests : TimerlessTestKit
 {
     private readonly StateMachineClient<Order, Confirmation> _shop;
 

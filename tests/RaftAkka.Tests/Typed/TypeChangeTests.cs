@@ -61,6 +61,7 @@ public sealed class TypeChangeTests
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public void A_new_member_gets_its_default_or_what_the_constructor_derives()
     {
         Keeps<int, Later.Constant>(5, "5 EUR 7 1");
@@ -69,6 +70,7 @@ public sealed class TypeChangeTests
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public void A_new_member_without_one_sure_value_is_refused()
     {
         Refuses<int, Later.Required>(5, "Required.Owner is required");
@@ -191,6 +193,7 @@ public sealed class TypeChangeTests
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public void Computed_properties_of_release_70fefb1_are_not_taken_for_data() => Assert.Equal(
         2, Receive<Line>("""{"Count":2,"Double":4,"Text":"2,00","Year":1999,"All":[9]}"""u8.ToArray()).Count);
 
@@ -201,6 +204,7 @@ public sealed class TypeChangeTests
             () => Replayed<Later.Renamed>(Request(new AsRecord<int>(5)))).Message);
 
     [Fact]
+    [Needs(Need.RealTime)]
     public void A_changed_formula_does_not_matter_where_it_is_marked() =>
         Assert.Equal(2, Receive<Line>("""{"Count":2,"Double" :5}"""u8.ToArray()).Count);
 
@@ -234,6 +238,7 @@ public sealed class TypeChangeTests
         Assert.Equal("Ann", Replayed<Person>("""{"Id":1,"Name":"Ann"}"""u8.ToArray()).Name);
 
     [Fact]
+    [Needs(Need.RealTime)]
     public void A_new_member_that_is_derived_from_the_clock_of_a_stored_one_is_refused() =>
         Refuses<DateTime, Expiring>(Noon, "Expiring.Expires was not stored");
 

@@ -9,7 +9,8 @@ using Envelope = RaftAkka.Typed.Envelope;
 namespace RaftAkka.Tests.Typed;
 
 /// <summary>The warning of a possible rename reaches the log of each server and client, once.</summary>
-public sealed class TypeWarningTests : Akka.TestKit.Xunit2.TestKit
+[Needs(Need.RealTime)]
+public sealed class TypeWarningTests : TimerlessTestKit
 {
     private static readonly byte[] Released = """{"IsActive" :false} """u8.ToArray();
 

@@ -20,7 +20,7 @@ public sealed class TypedSystem : IDisposable
         }
         """;
 
-    public ExtendedActorSystem System { get; } = (ExtendedActorSystem)ActorSystem.Create(
+    public ExtendedActorSystem System { get; } = TimerlessSystem.Create(
         "typed", Within(typeof(Mall)).ToSetup().And(BootstrapSetup.Create().WithConfig(Bindings)));
 
     public static TypedValueOptions Within(params Type[] owners) =>
@@ -120,7 +120,7 @@ public sealed class TypedValueSerializerTests(TypedSystem typed) : IClassFixture
             akka.actor.serialization-bindings { "System.Object" = none }
             """);
         var setup = TypedSystem.Within(typeof(Mall)).ToSetup().And(config);
-        using var system = ActorSystem.Create("strict", setup);
+        using var system = TimerlessSystem.Create("strict", setup);
         var all = system.Serialization;
 
         Assert.IsType<TypedValueSerializer>(all.FindSerializerForType(typeof(Mall.Line)));

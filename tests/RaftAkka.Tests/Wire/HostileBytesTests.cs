@@ -19,6 +19,7 @@ public sealed class HostileBytesTests
     private readonly RaftSerializer _serializer = new(null!);
 
     [Theory, MemberData(nameof(Names))]
+    [Needs(Need.Machine)]
     public void Random_bytes_are_decoded_or_refused_with_a_reason(string type)
     {
         var manifest = ManifestOf(type);
@@ -28,6 +29,7 @@ public sealed class HostileBytesTests
     }
 
     [Theory, MemberData(nameof(Names))]
+    [Needs(Need.Machine)]
     public void Damaged_messages_are_decoded_or_refused_with_a_reason(string type)
     {
         var random = new Random(1234);
@@ -39,6 +41,7 @@ public sealed class HostileBytesTests
     }
 
     [Fact]
+    [Needs(Need.Machine)]
     public void A_wrong_manifest_is_decoded_or_refused_with_a_reason()
     {
         var pairs = from message in WireMessages.Golden
@@ -68,6 +71,7 @@ public sealed class HostileBytesTests
     }
 
     [Fact]
+    [Needs(Need.Machine)]
     public void A_length_beyond_the_message_is_refused_before_anything_is_allocated()
     {
         byte[] entriesOfTwoGigabytes = [15 << 3 | 2, 0xff, 0xff, 0xff, 0xff, 0x07];
@@ -78,6 +82,7 @@ public sealed class HostileBytesTests
     }
 
     [Fact]
+    [Needs(Need.Machine)]
     public void A_message_larger_than_a_frame_is_neither_encoded_nor_decoded()
     {
         Refused(Manifests.SendCommands, new byte[WireLimits.MessageBytesMax + 1], "the maximum is");
@@ -86,12 +91,14 @@ public sealed class HostileBytesTests
     }
 
     [Fact]
+    [Needs(Need.Machine)]
     public void A_control_message_is_small()
     {
         Refused(Manifests.VoteReply, new byte[WireLimits.ControlBytesMax + 1], "at most");
     }
 
     [Fact]
+    [Needs(Need.Machine)]
     public void A_view_with_too_many_members_is_refused()
     {
         var view = new Proto.ClusterView();
@@ -101,6 +108,7 @@ public sealed class HostileBytesTests
     }
 
     [Fact]
+    [Needs(Need.Machine)]
     public void More_results_than_a_batch_can_have_are_refused()
     {
         byte[] emptyResult = [15 << 3 | 2, 0];
@@ -111,6 +119,7 @@ public sealed class HostileBytesTests
 
     [Theory]
     [InlineData(-1), InlineData(long.MinValue), InlineData(long.MaxValue), InlineData((1L << 60) + 1)]
+    [Needs(Need.Machine)]
     public void An_impossibly_high_number_is_refused(long number)
     {
         var header = Header();
@@ -139,6 +148,7 @@ public sealed class HostileBytesTests
     [Theory]
     [InlineData(""), InlineData("a b"), InlineData("a\nERROR b"), InlineData("ä")]
     [InlineData("aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa")]
+    [Needs(Need.Machine)]
     public void An_invalid_name_is_refused_and_not_quoted(string name)
     {
         var header = Header();
@@ -152,6 +162,7 @@ public sealed class HostileBytesTests
     [Theory]
     [InlineData(""), InlineData("host"), InlineData(":1"), InlineData("host:"), InlineData("host:0"), InlineData("host:65536")]
     [InlineData("ho st:1"), InlineData("host:1\n"), InlineData("host:-1")]
+    [Needs(Need.Machine)]
     public void An_invalid_address_is_refused(string address)
     {
         var view = new Proto.ClusterView { Members = { new Proto.MemberAddress { Server = "a", Address = address } } };
@@ -160,6 +171,7 @@ public sealed class HostileBytesTests
     }
 
     [Fact]
+    [Needs(Need.Machine)]
     public void An_impossible_session_is_refused()
     {
         Refused(Manifests.KeepAlive, new Proto.KeepAlive { Session = -1 }.ToByteArray(), "the session");
@@ -167,6 +179,7 @@ public sealed class HostileBytesTests
     }
 
     [Fact]
+    [Needs(Need.Machine)]
     public void A_missing_required_field_is_refused()
     {
         Refused(Manifests.VoteReply, [], "header is missing");
@@ -178,6 +191,7 @@ public sealed class HostileBytesTests
 
     // Values in a client's request must be known. LaterReleaseTests covers the servers' answers.
     [Fact]
+    [Needs(Need.Machine)]
     public void A_consistency_of_a_later_release_is_refused() =>
         Refused(Manifests.SendQueries,
             new Proto.SendQueries { Consistency = (Proto.ReadConsistency)7 }.ToByteArray(), "the consistency");
@@ -197,6 +211,7 @@ public sealed class HostileBytesTests
     }
 
     [Fact]
+    [Needs(Need.Machine)]
     public void Entries_that_do_not_follow_the_previous_one_are_refused()
     {
         var entry = LogEntry.Create(new(new(5), new(10)), EntryKind.NoOp, []);
@@ -214,6 +229,7 @@ public sealed class HostileBytesTests
     }
 
     [Fact]
+    [Needs(Need.Machine)]
     public void A_flipped_bit_in_an_entry_is_detected()
     {
         var append = WireMessages.Golden.OfType<AppendEntries>().Single();
@@ -252,6 +268,7 @@ public sealed class HostileBytesTests
     [InlineData(9, 4, 4, 1_000_000, 0, InstallSnapshot.ChunkBytesMax + 1, "its chunk has")]
     [InlineData(9, 4, 4, 1000, 991, 10, "beyond the end of the snapshot")]
     [InlineData(9, 4, 4, 5, 0, 10, "beyond the end of the snapshot")]
+    [Needs(Need.Machine)]
     public void An_impossible_chunk_of_a_snapshot_is_refused(
         int index, int term, int leaderTerm, long bytes, long offset, int chunk, string reason)
     {
@@ -262,6 +279,7 @@ public sealed class HostileBytesTests
     }
 
     [Fact]
+    [Needs(Need.Machine)]
     public void A_checksum_of_more_than_32_bits_is_refused()
     {
         var message = new Proto.InstallSnapshot
@@ -274,6 +292,7 @@ public sealed class HostileBytesTests
     }
 
     [Fact]
+    [Needs(Need.Machine)]
     public void An_impossible_backup_is_refused()
     {
         Proto.BackupOpened Opened() =>
@@ -297,6 +316,7 @@ public sealed class HostileBytesTests
     [Theory]
     [InlineData(0, 0, "its chunk has 0 bytes"), InlineData(0, BackupChunk.ChunkBytesMax + 1, "expected 1 to")]
     [InlineData(-1, 1, "the offset"), InlineData(long.MaxValue, 1, "the offset")]
+    [Needs(Need.Machine)]
     public void An_impossible_chunk_of_a_backup_is_refused(long offset, int chunk, string reason)
     {
         var message = new Proto.BackupChunk { Offset = offset, Chunk = ByteString.CopyFrom(new byte[chunk]) };

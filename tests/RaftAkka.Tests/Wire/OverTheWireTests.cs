@@ -4,6 +4,7 @@ using Akka.TestKit;
 
 namespace RaftAkka.Tests.Wire;
 
+[Needs(Need.RealTime)]
 public sealed class OverTheWireTests() : TwoSystems(ReferenceConfig.Default)
 {
     [Fact]

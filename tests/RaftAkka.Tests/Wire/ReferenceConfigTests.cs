@@ -39,6 +39,7 @@ public sealed class ReferenceConfigTests
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public void The_settings_take_effect_in_an_actor_system()
     {
         using var system = ActorSystem.Create("raftakka", ConfigurationFactory
@@ -63,6 +64,7 @@ public sealed class ReferenceConfigTests
             ReferenceConfig.Default.GetByteSize("akka.remote.dot-netty.tcp.maximum-frame-size"));
 
     [Fact]
+    [Needs(Need.RealTime)]
     public void Every_message_is_bound_to_the_serializer()
     {
         using var system = ActorSystem.Create("plain", ConfigurationFactory

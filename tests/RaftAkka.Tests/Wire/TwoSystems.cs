@@ -10,7 +10,8 @@ namespace RaftAkka.Tests.Wire;
 /// Two actor systems that talk over real sockets on free ports of this machine: the test kit's own, which
 /// sends, and <see cref="Node"/>, configured as a node process is.
 /// </summary>
-public abstract class TwoSystems : Akka.TestKit.Xunit2.TestKit
+[Needs(Need.Sockets)]
+public abstract class TwoSystems : PatientTestKit
 {
     private static readonly Config Here = ConfigurationFactory.ParseString(
         """
@@ -21,9 +22,6 @@ public abstract class TwoSystems : Akka.TestKit.Xunit2.TestKit
           loggers = ["Akka.TestKit.TestEventListener, Akka.TestKit"]
           # The serializer and Akka itself have to bear what a stranger sends, also without the gate in front of them.
           remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0, inbound-messages = any }
-
-          # How long to wait before a message counts as lost: long, because the machine may be busy.
-          test { single-expect-default = 20 s, default-timeout = 20 s }
         }
         """);
 

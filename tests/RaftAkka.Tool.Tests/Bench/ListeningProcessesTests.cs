@@ -57,6 +57,7 @@ public sealed class ListeningProcessesTests
     }
 
     [SkippableFact]
+    [Needs(Need.Sockets)]
     public void A_process_is_found_only_at_the_address_where_it_listens()
     {
         Skip.IfNot(OperatingSystem.IsLinux(), "only Linux shows who listens");

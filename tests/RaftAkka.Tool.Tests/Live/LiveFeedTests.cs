@@ -5,6 +5,7 @@ using RaftAkka.Tool.Live;
 
 namespace RaftAkka.Tool.Tests.Live;
 
+[Needs(Need.RealTime)]
 public sealed class LiveFeedTests : IDisposable
 {
     private static readonly TimeSpan Never = Timeout.InfiniteTimeSpan;

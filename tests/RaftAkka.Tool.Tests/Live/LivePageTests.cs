@@ -7,6 +7,7 @@ using RaftAkka.Tool.Live;
 
 namespace RaftAkka.Tool.Tests.Live;
 
+[Needs(Need.RealTime)]
 public sealed partial class LivePageTests : IDisposable
 {
     private readonly LiveFeed _feed = new(

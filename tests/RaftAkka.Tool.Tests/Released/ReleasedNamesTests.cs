@@ -37,12 +37,13 @@ public sealed class ReleasedNamesTests
     }
 
     [Fact]
+    [Needs(Need.RealTime | Need.Sockets)]
     public async Task Every_released_route_still_answers()
     {
         var address = new IPEndPoint(IPAddress.Loopback, FreePorts.Find(1)[0]);
         var cluster = Task.FromResult(Observed.Cluster(commit: 1, term: 1, "n1"));
         var feed = new LiveFeed(new(new("orders"), new("n1")), () => cluster, TimeProvider.System);
-        using var system = ActorSystem.Create("routes");
+        using var system = TimerlessSystem.Create("routes");
         var failed = new GroupHealth(RaftHost.Of(system), new("raft"))
         {
             Name = "n1",

@@ -7,6 +7,7 @@ using Xunit;
 
 namespace Manual;
 
+[Needs(Need.RealTime)]
 public sealed class ClerkTests : TestKit
 {
     [Fact]

@@ -3,6 +3,7 @@ using RaftAkka.KeyValue.Actors;
 
 namespace Manual;
 
+[Needs(Need.RealTime)]
 public sealed class GreeterTests : Akka.TestKit.Xunit2.TestKit
 {
     [Xunit.Fact]

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Manual;
 
+[Needs(Need.Processes)]
 public sealed class TheaterTests
 {
     [Fact]

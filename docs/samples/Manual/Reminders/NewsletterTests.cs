@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Manual;
 
+[Needs(Need.RealTime)]
 public sealed class NewsletterTests() : Akka.TestKit.Xunit2.TestKit(JournalTestKit.Config())
 {
     [Fact]

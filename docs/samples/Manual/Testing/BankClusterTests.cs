@@ -5,6 +5,7 @@ using Xunit;
 namespace Manual;
 
 /// <summary>Your own state machine on three servers in one process.</summary>
+[Needs(Need.RealTime)]
 public sealed class BankClusterTests
 {
     [Fact]

@@ -13,6 +13,7 @@ namespace Manual;
 /// Your own code and the real client, tested without any server: a probe plays the server's <c>sessions</c>
 /// actor, and so every answer that a cluster may give.
 /// </summary>
+[Needs(Need.RealTime)]
 public sealed class PlayingTheServerTests : Akka.TestKit.Xunit2.TestKit
 {
     private static readonly ServerId N1 = new("n1");

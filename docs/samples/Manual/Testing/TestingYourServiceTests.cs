@@ -5,6 +5,7 @@ using Xunit;
 namespace Manual;
 
 /// <summary>Your own code, tested without any server: a probe plays the client's actor.</summary>
+[Needs(Need.RealTime)]
 public sealed class TestingYourServiceTests : Akka.TestKit.Xunit2.TestKit
 {
     private readonly TicketDesk _desk;

@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Manual;
 
+[Needs(Need.RealTime)]
 public sealed class VisitMachineTests
 {
     [Fact]
