@@ -23,34 +23,20 @@
 set -eu -o pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 root=$here/../..
-KUBERNETES=${KUBERNETES:-${XDG_CACHE_HOME:-$HOME/.cache}/raftakka/kubernetes-1.34}
-
-debian() {
-  local missing=() sudo=""
-  for package in "$@"; do
-    [ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || missing+=("$package")
-  done
-  [ ${#missing[@]} != 0 ] || return 0
-  [ "$(id -u)" = 0 ] || sudo=sudo
-  $sudo apt-get update -qq
-  $sudo env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
-}
-
-kubernetes() {
-  debian python3 openssl
-  if [ ! -x "$KUBERNETES/bin/kube-apiserver" ]; then
-    command -v micromamba >/dev/null || { echo "Install micromamba, which installs Kubernetes." >&2; return 1; }
-    micromamba create -y -q -p "$KUBERNETES" -c conda-forge kubernetes-server=1.34 kubernetes-client=1.34
-  fi
-  export KUBERNETES
-}
+. "$root/tests/tools.sh"
 
 # Debian's modules are for Debian's Python.
 python() { /usr/bin/python3 -B -u "$here/$1" "${@:2}"; }
 
 differential() {
-  debian etcd-server
+  debian etcd-server || return
   dotnet run -c Release ${BUILT:+--no-build} --project "$root/tests/RaftAkka.Etcd.Differential" -- --requests "$1" --seed 1
+}
+
+has_etcdutl() {
+  PATH=${NEWER_ETCD:+$NEWER_ETCD:}$PATH command -v etcdutl >/dev/null && return
+  echo "There is no etcdutl. Put etcd 3.5.10 or later on the PATH, or name its folder in NEWER_ETCD." >&2
+  return 1
 }
 
 run() {
@@ -59,7 +45,7 @@ run() {
     openstack) debian python3-etcd3gw python3-oslotest && python openstack.py ;;
     runbook) debian etcd-client etcd-server && python runbook.py ;;
     users) debian etcd-client openssl && python users.py ;;
-    moving) debian etcd-client etcd-server && python moving.py ;;
+    moving) debian etcd-client etcd-server && has_etcdutl && python moving.py ;;
     differential) differential "${REQUESTS:-100000}" ;;
     limits) debian python3-etcd3 && python limits.py && python one_connection.py ;;
     kubernetes) kubernetes && python kube_checks.py ;;

@@ -1,0 +1,44 @@
+# shellcheck shell=bash
+# Functions that install the programs which the checks need, from Debian and from conda-forge.
+# Each does nothing if its program is there, and fails with a reason if it cannot install it.
+#
+#   . tests/tools.sh
+
+tools_cache=${XDG_CACHE_HOME:-$HOME/.cache}/raftakka
+
+# Debian has ip, tc and iptables in folders that an ordinary user's PATH lacks.
+export PATH=$PATH:/usr/sbin:/sbin
+
+# debian PACKAGE...
+debian() {
+  local package missing=() sudo=""
+  for package in "$@"; do
+    [ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || missing+=("$package")
+  done
+  [ ${#missing[@]} != 0 ] || return 0
+
+  command -v apt-get >/dev/null || { echo "There is no apt-get to install ${missing[*]}." >&2; return 1; }
+  [ "$(id -u)" = 0 ] || sudo=sudo
+  $sudo apt-get update -qq &&
+    $sudo env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
+}
+
+# conda_forge FOLDER PACKAGE...
+conda_forge() {
+  command -v micromamba >/dev/null || { echo "Install micromamba, which installs ${*:2}." >&2; return 1; }
+  micromamba create --yes --quiet --prefix "$1" --channel conda-forge "${@:2}"
+}
+
+# Puts SeaweedFS's program weed on the PATH. It is the S3 server of the tests.
+seaweed() {
+  local folder=$tools_cache/seaweedfs-4.18
+  export PATH=$PATH:$folder/bin
+  command -v weed >/dev/null || conda_forge "$folder" seaweedfs=4.18
+}
+
+# Installs Kubernetes (600 MB) into the folder KUBERNETES, and exports that variable.
+kubernetes() {
+  export KUBERNETES=${KUBERNETES:-$tools_cache/kubernetes-1.34}
+  debian python3 openssl || return
+  [ -x "$KUBERNETES/bin/kube-apiserver" ] || conda_forge "$KUBERNETES" kubernetes-server=1.34 kubernetes-client=1.34
+}
