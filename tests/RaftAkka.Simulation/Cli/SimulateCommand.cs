@@ -37,10 +37,27 @@ internal static class SimulateCommand
             return WrongArguments;
         }
 
-        return Simulate(line, output, new ProgressBar(errors, isShown: IsTerminal(errors)));
+        using var interrupted = new CancellationTokenSource();
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal =>
+        {
+            signal.Cancel = true;   // Print the summary of the seeds so far.
+            interrupted.Cancel();
+        });
+
+        var progress = new ProgressBar(errors, isShown: IsTerminal(errors));
+        var status = Held;
+        foreach (var part in line.ByWorkload())
+        {
+            if (interrupted.IsCancellationRequested) break;
+            if (line.HasAllWorkloads) output.WriteLine($"Workload {part.Workload}:");
+            if (Simulate(part, output, progress, interrupted.Token) == Broken) status = Broken;
+        }
+
+        return status;
     }
 
-    private static int Simulate(SimulatorArguments line, TextWriter output, ProgressBar progress)
+    private static int Simulate(
+        SimulatorArguments line, TextWriter output, ProgressBar progress, CancellationToken interrupted)
     {
         var watch = Stopwatch.StartNew();
         var campaign = new Campaign(line.Run, line.First, line.Campaign is null ? line.Last : ulong.MaxValue)
@@ -54,11 +71,7 @@ internal static class SimulateCommand
             if (watch.Elapsed >= line.Campaign) campaign.Stop();
             if (line.First == line.Last && line.Campaign is null) output.WriteLine($"Seed {result.Seed}: {result.Plan}");
         };
-        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal =>
-        {
-            signal.Cancel = true;   // Print the summary of the seeds so far.
-            campaign.Stop();
-        });
+        using var stop = interrupted.Register(campaign.Stop);
         campaign.Run();
 
         progress.Clear();

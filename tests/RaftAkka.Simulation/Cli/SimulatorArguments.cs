@@ -15,6 +15,7 @@ internal sealed record SimulatorArguments
     public static string Usage => $"""
         --seeds FIRST..LAST | N     the seeds to run; default 1..200
         --campaign MINUTES          fresh seeds, from FIRST or where the clock says, until the time is up or Ctrl+C
+                                    (without --workload or --break, all workloads share the time)
         --workload NAME             what the clients do: {string.Join(", ", AllWorkloads.Names)}; default {AllWorkloads.Default}
         --servers N                 how many servers; default: each seed chooses 3 or 5
         --steps N                   how long the faults last, in steps; default {RunSettings.DefaultSteps}
@@ -40,9 +41,21 @@ internal sealed record SimulatorArguments
 
     public string Workload { get; init; } = AllWorkloads.Default;
 
+    /// <summary>Whether this is a campaign for which nobody has chosen a workload.</summary>
+    public bool HasAllWorkloads { get; init; }
+
     public string? Break { get; init; }
 
     public RunSettings Run { get; init; } = AllWorkloads.Registers;
+
+    /// <summary>The runs that these arguments ask for, each with one workload.</summary>
+    public IEnumerable<SimulatorArguments> ByWorkload()
+    {
+        if (!HasAllWorkloads) return [this];
+
+        var share = this with { Campaign = Campaign / AllWorkloads.Names.Count };
+        return AllWorkloads.Names.Select(name => share.With("--workload", name));
+    }
 
     /// <summary>The command that runs one seed again in the same way.</summary>
     public string Replay(ulong seed)
@@ -71,6 +84,9 @@ internal sealed record SimulatorArguments
         if (line.Break is not null && !arguments.Contains("--workload")) line = line.With("--workload", AllBreaks.WorkloadOf(line.Break));
         if (line.Break is { } @break && !arguments.Contains("--faults"))
             line = line with { Run = line.Run with { Faults = AllBreaks.FaultsOf(@break) } };
+
+        if (line.Campaign is not null && line.Break is null && !arguments.Contains("--workload"))
+            line = line with { HasAllWorkloads = true };
 
         // The clock runs through its numbers faster than any campaign, so that no two of them share a seed.
         if (line.Campaign is not null && !arguments.Contains("--seeds"))

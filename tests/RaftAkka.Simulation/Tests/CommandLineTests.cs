@@ -1,5 +1,6 @@
 using RaftAkka.Simulation.Breaks;
 using RaftAkka.Simulation.Cli;
+using RaftAkka.Simulation.Workloads;
 using RaftAkka.TestKit.Faults;
 
 namespace RaftAkka.Simulation.Tests;
@@ -68,6 +69,28 @@ public sealed class CommandLineTests
     {
         Assert.True(SimulatorArguments.Parse(["--campaign", "1"]).First > 1_000_000);
         Assert.Equal(7ul, SimulatorArguments.Parse(["--campaign", "1", "--seeds", "7..7"]).First);
+    }
+
+    [Fact]
+    public void A_campaign_shares_its_time_among_all_workloads()
+    {
+        var line = SimulatorArguments.Parse(["--campaign", $"{AllWorkloads.Names.Count}"]);
+
+        var parts = line.ByWorkload().ToList();
+
+        Assert.Equal(AllWorkloads.Names, parts.Select(part => part.Workload));
+        Assert.All(parts, part => Assert.Equal(TimeSpan.FromMinutes(1), part.Campaign));
+        Assert.All(parts, part => Assert.Same(AllWorkloads.Named(part.Workload), part.Run.Workload));
+    }
+
+    [Theory]
+    [InlineData("--workload", "registers")]
+    [InlineData("--break", "double-apply")]
+    public void A_campaign_keeps_a_chosen_workload(string option, string value)
+    {
+        var part = Assert.Single(SimulatorArguments.Parse(["--campaign", "1", option, value]).ByWorkload());
+
+        Assert.Equal(("registers", TimeSpan.FromMinutes(1)), (part.Workload, part.Campaign));
     }
 
     [Fact]
