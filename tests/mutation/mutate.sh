@@ -5,6 +5,7 @@
 #   tests/mutation/mutate.sh AREA NAME...               mutants by their ids, or whole files: VoteRule.cs
 #
 # TESTS replaces the area's tests: a regular expression for the full names of test methods.
+# SCORE_MIN is the percentage of the mutants that must be killed or equivalent; default 100.
 set -eu -o pipefail
 cd "$(dirname "$0")/../.."
 
@@ -16,10 +17,11 @@ sweeps='at_any_operation|with_a_model|million|every_size|flipped_bit|Refused_wri
 case "$1" in
   protocol) project=$PWD/src/RaftAkka.Protocol; sources=$project; tests=RaftAkka.Protocol.Tests; pattern=. ;;
   server)   sources=$project/Server; pattern='\.(Server|TelemetryTests)\.' ;;
-  log)      sources=$project/Log; pattern="\.(Log|Operations)\.(?!.*($sweeps))" ;;
+  log)      sources=$project/Foundation/Storage/Log; pattern="\.(Log|Operations)\.(?!.*($sweeps))" ;;
   sessions) sources=$project/Sessions; pattern='\.(Sessions|Access|TelemetryTests)\.' ;;
   *) echo "unknown area '$1': expected protocol, server, log or sessions" >&2; exit 2 ;;
 esac
+[ -d "$sources" ] || { echo "the sources of '$1' are no longer in $sources: mend $0" >&2; exit 2; }
 shift
 
 options=(-p:Configuration=Release -p:RunAnalyzers=false -m:1 -v:q -nologo)
