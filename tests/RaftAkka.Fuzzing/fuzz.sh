@@ -20,6 +20,7 @@ dotnet publish RaftAkka.Fuzzing.csproj -c Release -p:PublishReadyToRun=false -o 
 
 targets=("$@")
 [ "${#targets[@]}" -gt 0 ] || mapfile -t targets < <(dotnet "$work/bin/RaftAkka.Fuzzing.dll" --list)
+[ "${#targets[@]}" -gt 0 ] || { echo "The program lists no target." >&2; exit 1; }
 
 (cd ../.. && dotnet tool restore >/dev/null)
 for library in RaftAkka RaftAkka.Protocol RaftAkka.KeyValue RaftAkka.Etcd; do
@@ -33,7 +34,7 @@ mkdir -p "$work/found"
 for target in "${targets[@]}"; do
   afl-fuzz -i "$work/seeds/$target" -o "$work/found/$target" -V $((minutes * 60)) -t 10000 -m none \
     -- dotnet "$work/bin/RaftAkka.Fuzzing.dll" "$target" >"$work/$target.log" 2>&1 || { tail -n 20 "$work/$target.log"; failed=1; }
-  [ -f "$work/found/$target/default/fuzzer_stats" ] || continue
+  [ -f "$work/found/$target/default/fuzzer_stats" ] || { echo "$target: the fuzzer has not run"; failed=1; continue; }
   stats=$work/found/$target/default/fuzzer_stats
   value() { sed -n "s/^$1 *: //p" "$stats"; }
   echo "$target: $(value execs_done) runs, $(value corpus_count) inputs, $(value saved_crashes) failures, $(value saved_hangs) hangs"
