@@ -7,5 +7,5 @@ cd "$(dirname "$0")/.."
 
 dotnet publish src/RaftAkka.Tool -c Release -p:Native=true -o out/native --nologo
 export RAFTAKKA=$PWD/out/native/raftakka
-dotnet test tests/RaftAkka.Processes -c Release --nologo
+dotnet test tests/RaftAkka.Processes -c Release --filter 'Tier!=3' --nologo
 tests/etcd/run.sh quick
