@@ -3,4 +3,8 @@
 # Needs Linux, iproute2, and root or unprivileged user namespaces.
 #
 #   tests/isolated.sh COMMAND...
-PATH=$PATH:/usr/sbin:/sbin exec unshare --map-root-user --net sh -c 'ip link set lo up && exec "$@"' isolated "$@"
+
+# A user who may make a network keeps those rights, with which tests also mount small disks.
+as_root=--map-root-user
+! unshare --net true 2>/dev/null || as_root=
+PATH=$PATH:/usr/sbin:/sbin exec unshare $as_root --net sh -c 'ip link set lo up && exec "$@"' isolated "$@"
