@@ -3,6 +3,7 @@ using System.Diagnostics;
 namespace RaftAkka.Repository.Tests;
 
 /// <summary><c>tests/release.sh</c> with a tiny table, in a git repository of its own.</summary>
+[Needs(Need.Processes)]
 public sealed class ReleaseScriptTests : IDisposable
 {
     private const string TwoSteps = """
