@@ -5,7 +5,7 @@
 # Publishes raftakka, and names it in RAFTAKKA.
 published() {
   rm -rf out/published
-  dotnet publish src/RaftAkka.Tool -c Release -o out/published -p:RunAnalyzers=false --nologo -v q
+  dotnet publish src/RaftAkka.Tool -o out/published --nologo -v q
   export RAFTAKKA=$PWD/out/published/raftakka
 }
 
@@ -18,7 +18,7 @@ cluster() {
 # campaign VERB ARGUMENT...
 campaign() {
   published
-  dotnet run -c Release --project tests/RaftAkka.Campaigns -- "$@"
+  dotnet run --project tests/RaftAkka.Campaigns -- "$@"
 }
 
 # without_skips COMMAND...: runs a command that ends with 'dotnet test'. That succeeds even if its filter matches

@@ -42,3 +42,18 @@ kubernetes() {
   debian python3 openssl || return
   [ -x "$KUBERNETES/bin/kube-apiserver" ] || conda_forge "$KUBERNETES" kubernetes-server=1.34 kubernetes-client=1.34
 }
+
+# Unpacks etcd 3.5 of Debian 13, and exports its folder as NEWER_ETCD. Debian 12 has 3.4, without etcdutl.
+# apt reads the other release's list into a folder of its own, so the system stays as it is.
+newer_etcd() {
+  local folder=$tools_cache/etcd-trixie package
+  export NEWER_ETCD=${NEWER_ETCD:-$folder/usr/bin}
+  [ ! -x "$NEWER_ETCD/etcdutl" ] || return 0
+
+  local apt=(apt-get -qq -o "Dir::Etc::SourceList=$folder/sources.list" -o Dir::Etc::SourceParts=-
+    -o "Dir::State::Lists=$folder/lists" -o "Dir::Cache=$folder/cache" -o APT::Sandbox::User=root)
+  mkdir -p "$folder/lists/partial" "$folder/cache/archives/partial"
+  echo "deb http://deb.debian.org/debian trixie main" >"$folder/sources.list"
+  "${apt[@]}" update && (cd "$folder" && "${apt[@]}" download etcd-server etcd-client) || return
+  for package in "$folder"/*.deb; do dpkg-deb --extract "$package" "$folder" || return; done
+}

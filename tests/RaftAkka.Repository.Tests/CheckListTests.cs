@@ -31,6 +31,18 @@ public sealed partial class CheckListTests
         ["speed"] = "It measures, and has no verdict.",
     };
 
+    private static readonly Dictionary<string, string> OtherPrograms = new()
+    {
+        ["tests/RaftAkka.Benchmarks"] = "It measures.",
+        ["tests/RaftAkka.Persistence.Benchmarks"] = "It measures.",
+        ["tests/RaftAkka.Etcd.Differential"] = "It is a part of tests/etcd/run.sh.",
+        ["tests/RaftAkka.Fuzzing"] = "It is a part of fuzz.sh.",
+        ["tests/mutation"] = "It is a part of mutate.sh.",
+        ["tests/RaftAkka.Persistence.Tests"] = "Its tests start it as a second process.",
+        ["tests/RaftAkka.Processes"] = "Its tests start it as a second process.",
+        ["tests/RaftAkka.Tests"] = "Its tests start it as a second process.",
+    };
+
     private static readonly string[] Steps = LinesOf([Table]);
 
     [Fact]
@@ -45,6 +57,19 @@ public sealed partial class CheckListTests
 
         AssertAllRun(
             scripts.Except(Commands), script => lines.Any(line => HasWords(line, script)), OtherScripts);
+    }
+
+    // A project of tests can have a campaign behind its entry point.
+    [Fact]
+    public void Every_program_belongs_to_a_command()
+    {
+        var programs = Repository.Files(Repository.PathOf("tests"), ".csproj")
+            .Where(project => File.ReadAllText(project).Contains("<OutputType>Exe", StringComparison.Ordinal))
+            .Select(project => Repository.Shown(Path.GetDirectoryName(project)!).Replace('\\', '/'));
+        var lines = LinesOf([Table, "tests/release-functions.sh"]);
+
+        AssertAllRun(
+            programs, program => lines.Any(line => HasWords(line, $"--project {program}")), OtherPrograms);
     }
 
     [Fact]

@@ -7,7 +7,7 @@
 #   openstack      the tests of etcd3gw, a client of the JSON gateway
 #   runbook        backups, alarms, metrics and health; NEWER_ETCDCTL names a second etcdctl to use
 #   users          etcdctl with passwords: restarts, a backup, a lost root password, TLS without certificates
-#   moving         the commands of docs/operating/etcd-moving.md; the way back needs etcdutl, on the PATH or in NEWER_ETCD
+#   moving         the commands of docs/operating/etcd-moving.md; NEWER_ETCD names another etcd 3.5 for it
 #   differential   the same random requests for etcd and for RaftAkka; REQUESTS of them, default 100000
 #   limits         large and slow callers of a server with a heap of 256 MiB, and one connection that tries to fill it
 #   kubernetes     kube-apiserver 1.34, with and without its watch cache
@@ -33,19 +33,13 @@ differential() {
   dotnet run -c Release ${BUILT:+--no-build} --project "$root/tests/RaftAkka.Etcd.Differential" -- --requests "$1" --seed 1
 }
 
-has_etcdutl() {
-  PATH=${NEWER_ETCD:+$NEWER_ETCD:}$PATH command -v etcdutl >/dev/null && return
-  echo "There is no etcdutl. Put etcd 3.5.10 or later on the PATH, or name its folder in NEWER_ETCD." >&2
-  return 1
-}
-
 run() {
   case $1 in
     clients) debian etcd-client etcd-server python3-etcd3 curl && python clients.py ;;
     openstack) debian python3-etcd3gw python3-oslotest && python openstack.py ;;
     runbook) debian etcd-client etcd-server && python runbook.py ;;
     users) debian etcd-client openssl && python users.py ;;
-    moving) debian etcd-client etcd-server && has_etcdutl && python moving.py ;;
+    moving) debian etcd-client etcd-server && newer_etcd && python moving.py ;;
     differential) differential "${REQUESTS:-100000}" ;;
     limits) debian python3-etcd3 && python limits.py && python one_connection.py ;;
     kubernetes) kubernetes && python kube_checks.py ;;
