@@ -39,6 +39,15 @@ public sealed partial class TidyTests
             && file != Repository.PathOf("tests", "RaftAkka.Testing", "Systems.cs")   // It skips tests only on other systems.
             && WaitsOrSkips().IsMatch(line)));
 
+    // The applications of earlier releases stay as they were written.
+    [Fact]
+    public void A_probe_has_the_patience_of_all_tests() =>
+        Nothing(LinesWhere((file, line) =>
+                file.StartsWith(Repository.PathOf("tests", "RaftAkka."), StringComparison.Ordinal)
+                && !file.StartsWith(Repository.PathOf("tests", "RaftAkka.Tiers"), StringComparison.Ordinal)
+                && OwnPatience().IsMatch(line))
+            .Select(at => $"{at}: derive from PatientTestKit or TimerlessTestKit, and set no limit"));
+
     private static IEnumerable<string> LinesWhere(Func<string, string, bool> isFound) =>
         from file in Sources
         where !file.EndsWith($"{nameof(TidyTests)}.cs", StringComparison.Ordinal)   // It contains the forbidden words.
@@ -57,6 +66,9 @@ public sealed partial class TidyTests
 
     [GeneratedRegex(@"catch\s*(\([^)]*\)\s*)?(when\s*\([^)]*\)\s*)?\{\s*\}")]
     private static partial Regex EmptyCatch();
+
+    [GeneratedRegex(@"single-expect-default|filter-leeway|: (Akka\.TestKit\.Xunit2\.)?TestKit\b")]
+    private static partial Regex OwnPatience();
 
     [GeneratedRegex(@"Thread\.Sleep|Task\.Delay|\bSkip\s*=")]
     private static partial Regex WaitsOrSkips();

@@ -19,6 +19,7 @@ internal abstract class FuzzTarget(string name)
 
     /// <summary>Runs one input.</summary>
     /// <exception cref="FuzzFailureException">The decoder allocated too much, or does not reproduce what it read.</exception>
+    [Exempt(Need.Machine, "It counts only what its own thread allocates, and allows a wide margin.")]
     public void Run(byte[] input)
     {
         var before = GC.GetAllocatedBytesForCurrentThread();

@@ -4,7 +4,6 @@ using Xunit;
 namespace RaftAkka.Fuzzing.Tests;
 
 /// <summary>The fuzzer's earlier findings and its start inputs pass on every run.</summary>
-[Needs(Need.Machine)]
 public sealed class KeptInputsTests
 {
     public static TheoryData<string> Targets => [.. FuzzTargets.All.Select(target => target.Name)];
