@@ -37,7 +37,7 @@ mount -t tmpfs tmpfs "$folder/bucket"
 export TMPDIR=$folder/tmp PATH=$YEAR_BUILD/tools/RaftAkka.Tool:$YEAR_BUILD/tools/RaftAkka.Persistence.Server:$PATH
 . tests/operations/bucket.sh "$folder/bucket"
 
-# Up to five instances share this machine, and few of them live long: tests/run.sh explains these settings.
+# Up to five instances share this machine, and few of them live long: tests/tests.runsettings explains these.
 export DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=1000
 export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_gcServer=0
 
