@@ -31,7 +31,7 @@ public sealed class EntityEraseTests(Notepads notepads)
         await EraseAsync($"{erased}-{erased}");
         notepads.Region.Tell(Assert.Single(held));
         await notepads.AskAsync(new Notepad.Pass(sender, recipient, ["new"]));
-        await notepads.Kit.RunRemindersAsync();
+        await notepads.RunRemindersAsync();
 
         Assert.Equal(erased == "sender" ? "own new" : "new", await notepads.ReadAsync(recipient));
     }

@@ -94,11 +94,11 @@ public sealed class EntityFailureTests(Notepads notepads)
     public async Task A_write_that_meets_another_writer_is_safe_to_repeat_and_so_is_the_command_behind_it()
     {
         var stale = notepads.Sys.ActorOf(Notepad.Create("twice"));
-        await stale.AskEntityAsync<string>(new Notepad.Read("twice"), Notepads.Timeout);
+        await stale.AskEntityAsync<string>(new Notepad.Read("twice"), Patience.Limit);
         await notepads.NoteAsync("twice", "first");
 
-        var write = stale.AskEntityAsync<string>(new Notepad.Note("twice", "second"), Notepads.Timeout);
-        var behind = stale.AskEntityAsync<string>(new Notepad.Read("twice"), Notepads.Timeout);
+        var write = stale.AskEntityAsync<string>(new Notepad.Note("twice", "second"), Patience.Limit);
+        var behind = stale.AskEntityAsync<string>(new Notepad.Read("twice"), Patience.Limit);
 
         await FailAsync(write, Unavailable, "safe to repeat");
         await FailAsync(behind, Unavailable, "stopped before it got the command");
@@ -110,7 +110,7 @@ public sealed class EntityFailureTests(Notepads notepads)
         using var other = ActorSystem.Create("other", Notepads.Remote);
         var address = ((ExtendedActorSystem)notepads.Sys).Provider.DefaultAddress;
         var path = notepads.Region.Path.ToStringWithAddress(address);
-        var region = await other.ActorSelection(path).ResolveOne(Notepads.Timeout);
+        var region = await other.ActorSelection(path).ResolveOne(Patience.Limit);
 
         await FailAsync(NoteAsync("large event"), Rejected, "has stored nothing");
         await FailAsync(NoteAsync("large answer"), Faulted, "maximum-frame-size");
@@ -118,7 +118,7 @@ public sealed class EntityFailureTests(Notepads notepads)
         await other.Terminate();
 
         Task<string> NoteAsync(string text) =>
-            region.AskEntityAsync<string>(new Notepad.Note("remote", text), Notepads.Timeout);
+            region.AskEntityAsync<string>(new Notepad.Note("remote", text), Patience.Limit);
     }
 
     [Fact]

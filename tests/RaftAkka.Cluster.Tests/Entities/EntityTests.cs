@@ -46,7 +46,7 @@ public sealed class EntityTests(Notepads notepads)
             new Notepad.Pass("ann", "backwards", ["b", "c"]));
 
         foreach (var message in messages.Concat(messages).Reverse()) notepads.Region.Tell(message);
-        await notepads.Kit.RunRemindersAsync();
+        await notepads.RunRemindersAsync();
         messages.ForEach(message => notepads.Region.Tell(message));
 
         Assert.Equal("a b c", await notepads.ReadAsync("backwards"));
@@ -59,7 +59,7 @@ public sealed class EntityTests(Notepads notepads)
             "gap", new Notepad.Pass("bea", "gap", ["a", "ignore", "b"]));
 
         notepads.Region.Tell(messages[2]);
-        await notepads.Kit.RunRemindersAsync();
+        await notepads.RunRemindersAsync();
 
         Assert.Equal("a b", await notepads.ReadAsync("gap"));
     }
@@ -81,10 +81,10 @@ public sealed class EntityTests(Notepads notepads)
         var start = notepads.Kit.Now;
         await notepads.AskAsync(new Notepad.Plan("clock", "tick", TimeSpan.FromMinutes(15)));
 
-        await notepads.Kit.RunRemindersAsync(TimeSpan.FromMinutes(24));
+        await notepads.RunRemindersAsync(TimeSpan.FromMinutes(24));
         Assert.Equal("planned tick", await notepads.ReadAsync("clock"));
 
-        await notepads.Kit.RunRemindersAsync(TimeSpan.FromMinutes(1));
+        await notepads.RunRemindersAsync(TimeSpan.FromMinutes(1));
         Assert.Equal("heard", await notepads.ReadAsync("clock-friend"));
         Assert.Equal(start.AddMinutes(25), notepads.Kit.Now);
     }
@@ -95,7 +95,7 @@ public sealed class EntityTests(Notepads notepads)
         var (recipient, hour) = (Recipient.Entity(Notepad.Region, "hourly"), TimeSpan.FromHours(1));
         await Reminders.ScheduleAsync(recipient, "bell", "ring", hour, interval: hour);
 
-        await notepads.Kit.RunRemindersAsync(3 * hour);
+        await notepads.RunRemindersAsync(3 * hour);
         await Reminders.CancelAsync(recipient, "bell");
 
         Assert.Equal("ring ring ring", await notepads.ReadAsync("hourly"));
@@ -120,6 +120,6 @@ public sealed class EntityTests(Notepads notepads)
     {
         var store = Akka.Persistence.Persistence.Instance.Apply(notepads.Sys).SnapshotStoreFor("");
         var load = new LoadSnapshot("notepad-diary", new SnapshotSelectionCriteria(atMost), atMost);
-        return (await store.Ask<LoadSnapshotResult>(load, Notepads.Timeout)).Snapshot?.Metadata.SequenceNr;
+        return (await store.Ask<LoadSnapshotResult>(load, Patience.Limit)).Snapshot?.Metadata.SequenceNr;
     }
 }

@@ -10,8 +10,6 @@ namespace RaftAkka.Cluster.Tests.Entities;
 [Needs(Need.Sockets)]
 public sealed class Notepads : PatientTestKit
 {
-    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
-
     public static readonly Config Remote = ConfigurationFactory.ParseString(
         """
         akka {
@@ -19,7 +17,7 @@ public sealed class Notepads : PatientTestKit
           actor.provider = remote
           remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
         }
-        """);
+        """).WithFallback(PatientApplication.Journal);
 
     public Notepads() : base(Remote.WithFallback(JournalTestKit.Config())) =>
         Region = TestRegion.Start(Sys, Notepad.Region, Notepad.Create, Notepad.Extractor);
@@ -28,7 +26,9 @@ public sealed class Notepads : PatientTestKit
 
     public JournalTestKit Kit => JournalTestKit.Get(Sys);
 
-    public Task<string> AskAsync(object command) => Region.AskEntityAsync<string>(command, Timeout);
+    public Task<string> AskAsync(object command) => Region.AskEntityAsync<string>(command, Patience.Limit);
+
+    public Task RunRemindersAsync(TimeSpan time = default) => Kit.RunRemindersAsync(time, Patience.Limit);
 
     public Task<string> NoteAsync(string id, string text) => AskAsync(new Notepad.Note(id, text));
 

@@ -8,7 +8,6 @@ using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Entities;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Protocol;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Cluster.Tests.Erasing;
 

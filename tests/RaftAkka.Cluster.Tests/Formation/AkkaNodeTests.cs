@@ -5,7 +5,7 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Cluster.Tests.Formation;
 
-[Needs(Need.RealTime)]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class AkkaNodeTests
 {
     private const string Settings = """
@@ -17,8 +17,8 @@ public sealed class AkkaNodeTests
     [Fact]
     public async Task A_joining_node_shows_no_members_until_it_has_heard_of_all()
     {
-        using var first = ActorSystem.Create("shop", Settings);
-        using var second = ActorSystem.Create("shop", Settings);
+        using var first = ActorSystem.Create("shop", Patience.Akka + Settings);
+        using var second = ActorSystem.Create("shop", Patience.Akka + Settings);
         var (seed, joining) = (Akka.Cluster.Cluster.Get(first), Akka.Cluster.Cluster.Get(second));
         var (founder, node) = (new AkkaNode(seed), new AkkaNode(joining));
         founder.JoinSelf();
@@ -46,8 +46,8 @@ public sealed class AkkaNodeTests
             akka.cluster { gossip-interval = 100 ms, leader-actions-interval = 100 ms }
             akka.cluster.failure-detector.acceptable-heartbeat-pause = 3600 s
             """;
-        using var first = ActorSystem.Create("shop", patient);
-        using var second = ActorSystem.Create("shop", patient);
+        using var first = ActorSystem.Create("shop", Patience.Akka + patient);
+        using var second = ActorSystem.Create("shop", Patience.Akka + patient);
         var survivor = new AkkaNode(Akka.Cluster.Cluster.Get(first));
         var dead = new AkkaNode(Akka.Cluster.Cluster.Get(second));
         survivor.JoinSelf();

@@ -3,7 +3,6 @@ using Akka.Event;
 using RaftAkka.Cluster.Formation;
 using RaftAkka.Coordination.Store;
 using RaftAkka.KeyValue;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Cluster.Tests.Formation;
 

@@ -6,7 +6,6 @@ using Akka.Persistence;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Coordination;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Cluster.Tests.Groups;
 
@@ -31,7 +30,7 @@ internal sealed class CountingEntity : ReceivePersistentActor
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddHealthChecks();
-        builder.Services.AddAkka("shop", akka => configure(akka
+        builder.Services.AddPatientAkka("shop", akka => configure(akka
             .AddHocon(
                 """
                 akka.loglevel = ERROR

@@ -99,16 +99,17 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    [Needs(Need.RealTime)]
+    [Needs(Need.RealTime | Need.Sockets)]
     public async Task Plain_hocon_starts_all_parts_and_a_closed_gate_holds_back_writes()
     {
         await File.WriteAllTextAsync(_folder["raft.conf"], "raft.snapshots.every-entries = 4321");
         using var system = ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""
             akka.loglevel = ERROR
             akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
+            akka.raft-cluster { {{Patience.Calls}} }
             akka.raft-cluster.data-directory = "{{_folder.Path.Replace('\\', '/')}}"
             akka.raft-cluster.config-file = "{{_folder["raft.conf"].Replace('\\', '/')}}"
-            """).WithFallback(RaftCluster.DefaultConfiguration()));
+            """).WithFallback(PatientApplication.Journal).WithFallback(RaftCluster.DefaultConfiguration()));
         var server = (HostedGroup)RaftPersistence.Get(system).GetServer();
         Assert.Equal(4321, server.Settings.SnapshotEveryEntries);
         var journal = JournalConnection.Of(system, RaftPersistence.JournalPluginId).Client;
@@ -139,7 +140,7 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
     [InlineData("akka.coordination.lease.raft.heartbeat-timeout = 30 s", "stable-after is below")]
     [InlineData("akka.persistence.journal.raft.data-directory = x", "already says where the journal is")]
     [InlineData("akka.raft-cluster.election-timout.min = 1 s", "raft.election-timout is not a setting")]
-    [Needs(Need.RealTime)]
+    [Needs(Need.RealTime | Need.Sockets)]
     public async Task A_mistake_stops_the_start(string hocon, string expected)
     {
         var refusal = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync(
@@ -194,6 +195,7 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
 
     private Task<IHost[]> StartCopiesAsync(string[] addresses) => Task.WhenAll(addresses.Select(
         (address, number) => StartAsync(akka => akka
+            .AddHocon(PatientApplication.Elections, HoconAddMode.Prepend)
             .WithRaftCluster(_folder[$"{number}"], string.Join(',', addresses[..3]), address)
             .WithRaftDiscovery())));
 

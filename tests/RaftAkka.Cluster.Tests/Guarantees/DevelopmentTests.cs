@@ -29,7 +29,8 @@ public sealed class DevelopmentTests : IDisposable
     {
         await using var alone = await HostedNode.StartAsync(
             akka => akka.WithRaftCluster(_folder.Path).WithRaftDiscovery()
-                .WithSingleton<Echo>("single", Echo.Props));
+                .WithSingleton<Echo>("single", Echo.Props),
+            hasDefaultLimits: true);
         await alone.Actor<Echo>().Ask("a", Patience.Limit);
         var store = StoreOf(alone);
         var announcements = store.ListAsync($"{Prefix}#discovery/");

@@ -7,7 +7,7 @@ using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Cluster.Tests.Guarantees;
 
-[Needs(Need.RealTime)]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class DiscoveryTests : IDisposable
 {
     private const string Folder = "akka/leases/#discovery";

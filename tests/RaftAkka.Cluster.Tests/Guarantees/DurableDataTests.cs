@@ -77,7 +77,7 @@ public sealed class DurableDataTests : IDisposable
             .WithRaftCluster(_folder.Path)
             .AddHocon("akka.cluster.sharding.remember-entities-store = ddata", HoconAddMode.Prepend)
             .WithProjection("p", (_, _) => Task.CompletedTask)
-            .WithActors((system, _) => RaftProjections.Get(system).WaitForEndAsync("p")));
+            .WithActors((system, _) => RaftProjections.Get(system).WaitForEndAsync("p", Patience.Limit)));
         await Within.Eventually(
             "a worker runs",
             () => HasProjection(node.System) && Coordination.RaftLeases.Get(node.System)

@@ -17,10 +17,17 @@ internal sealed class HostedNode(IHost host) : IAsyncDisposable
     public IEnumerable<string> Log => Events.Select(line => $"{line.Message}");
 
     public static async Task<HostedNode> StartAsync(
-        Action<AkkaConfigurationBuilder> configure, string environment = "Development", string name = "shop")
+        Action<AkkaConfigurationBuilder> configure, string environment = "Development", string name = "shop",
+        bool hasDefaultLimits = false)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = environment });
-        builder.Services.AddAkka(name, akka => configure(akka.AddHocon(
+        if (hasDefaultLimits) builder.Services.AddAkka(name, Configure);
+        else builder.Services.AddPatientAkka(name, Configure);
+        var host = builder.Build();
+        await host.StartAsync();
+        return new HostedNode(host);
+
+        void Configure(AkkaConfigurationBuilder akka) => configure(akka.AddHocon(
             $$"""
             akka { loglevel = WARNING, stdout-loglevel = OFF }
             akka.loggers = ["{{typeof(Logger).AssemblyQualifiedName}}"]
@@ -28,10 +35,7 @@ internal sealed class HostedNode(IHost host) : IAsyncDisposable
             akka.cluster.sharding.retry-interval = 200 ms
             akka.cluster.sharded-daemon-process.sharding.retry-interval = 200 ms
             """,
-            HoconAddMode.Prepend)));
-        var host = builder.Build();
-        await host.StartAsync();
-        return new HostedNode(host);
+            HoconAddMode.Prepend));
     }
 
     public IActorRef Actor<TKey>() => ActorRegistry.For(System).Get<TKey>();

@@ -40,7 +40,8 @@ public sealed partial class MissingJournalTests : IDisposable
         await raftakka.LinesAsync(CommandIn(refusal, "raftakka"));
         Assert.Contains("turn backup.restore off", refusal);
         await using var node = await StartAsync("new", restore: null);
-        await new JournalTool().LinesAsync([.. CommandIn(refusal, "raftakka-journal"), "--timeout", "60s"]);
+        await new JournalTool().LinesAsync(
+            [.. CommandIn(refusal, "raftakka-journal"), "--timeout", PatientApplication.ToolTimeout]);
 
         Assert.NotNull(await StoreOf(node).GetAsync("good"));
         Assert.Null(await StoreOf(node).GetAsync("bad"));

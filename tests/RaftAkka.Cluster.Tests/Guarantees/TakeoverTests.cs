@@ -18,7 +18,7 @@ using RaftAkka.Testing.Disks;
 namespace RaftAkka.Cluster.Tests.Guarantees;
 
 /// <summary>What moves away from a downed node has a lease, or waits as long as Akka would.</summary>
-[Needs(Need.RealTime)]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class TakeoverTests : IDisposable
 {
     private const string Provider = "akka.cluster.downing-provider-class";
@@ -128,7 +128,7 @@ public sealed class TakeoverTests : IDisposable
             akka.coordinated-shutdown.run-by-actor-system-terminate = off
             {{Provider}} = "{{type}}"
             {{more}}
-            """).WithFallback(RaftFormation.DefaultConfiguration());
+            """).WithFallback(Patience.Akka).WithFallback(RaftFormation.DefaultConfiguration());
         var system = ActorSystem.Create("shop", config);
         var provider = Akka.Cluster.Cluster.Get(system).DowningProvider;
         var (actor, margin) = (provider.DowningActorProps?.Type.Name, provider.DownRemovalMargin);

@@ -12,7 +12,7 @@ using RaftAkka.TestKit;
 namespace RaftAkka.Cluster.Tests.HandOver;
 
 /// <summary>Akka's sharding with its default stop message, and what it would lose.</summary>
-[Needs(Need.RealTime)]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class HandOverTests() : PatientTestKit(Settings(), "shop")
 {
     private const int Commands = 50;
@@ -89,6 +89,7 @@ public sealed class HandOverTests() : PatientTestKit(Settings(), "shop")
         }
         {{RefusedLease.Section}}
         """)
+        .WithFallback(PatientApplication.Journal)
         .WithFallback(ConfigSections.Part(RaftFormation.DefaultConfiguration(), "akka.actor.mailbox"))
         .WithFallback(JournalTestKit.Config()).WithFallback(ClusterSharding.DefaultConfig())
         .WithFallback(ClusterSingleton.DefaultConfig());

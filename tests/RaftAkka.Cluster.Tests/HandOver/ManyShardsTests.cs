@@ -9,7 +9,7 @@ using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Cluster.Tests.HandOver;
 
-[Needs(Need.RealTime)]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class ManyShardsTests
 {
     private const int Shards = 1000;

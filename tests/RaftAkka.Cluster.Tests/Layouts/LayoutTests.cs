@@ -168,7 +168,7 @@ public sealed class LayoutTests : IAsyncLifetime, IDisposable
     private static async Task<string> RefusalAsync(params string[] command)
     {
         // A server that is not refused runs until it is ready.
-        using var stop = new CancellationTokenSource(Patience.Limit / 10);
+        using var stop = new CancellationTokenSource(Patience.Limit);
         var (status, _, error) = await new JournalTool { Stop = stop.Token }.RunAsync(command);
         return status == 2 ? error : $"status {status}";
     }
@@ -213,7 +213,7 @@ public sealed class LayoutTests : IAsyncLifetime, IDisposable
             akka { loglevel = OFF, stdout-loglevel = OFF }
             akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
             akka.raft-cluster.data-directory = {{HoconPath.Quoted(place)}}
-            """).WithFallback(RaftCluster.DefaultConfiguration())).Terminate()),
+            """).WithFallback(Patience.Akka).WithFallback(RaftCluster.DefaultConfiguration())).Terminate()),
     };
 
     private async Task LeaveAsync(string origin, string journal)

@@ -6,7 +6,7 @@ using RaftAkka.Settings;
 namespace RaftAkka.Cluster.Tests.Layouts;
 
 /// <summary>Does what a refusal or the manual says, and then recovers the events.</summary>
-[Needs(Need.RealTime)]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class OneServerCureTests : IAsyncLifetime, IDisposable
 {
     private readonly Site _site = new();

@@ -6,7 +6,6 @@ using Microsoft.Extensions.Hosting;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Persistence.Tests.Tool;
-using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool;
 
@@ -58,7 +57,7 @@ internal sealed class Site : IDisposable
     public async Task<DiaryApplication> StartAsync(Action<AkkaConfigurationBuilder> configure)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddAkka(
+        builder.Services.AddPatientAkka(
             "shop", akka => configure(akka.AddHocon((Config)Settings, HoconAddMode.Prepend)));
         var host = builder.Build();
         await host.StartAsync();

@@ -16,6 +16,9 @@ public sealed class ThreeServerCureTests : IAsyncLifetime, IDisposable
 {
     private const string ClusterId = "akka.raft-cluster.cluster-id = journal";
 
+    private static readonly string JournalElections =
+        $"akka.persistence.journal.raft {{ {Patience.Elections} }}";
+
     private static readonly string[] Names = ["n1", "n2", "n3"];
 
     private readonly Site _site = new();
@@ -81,11 +84,12 @@ public sealed class ThreeServerCureTests : IAsyncLifetime, IDisposable
         found => found.Members.Count(member => member.Role == MemberRole.Voter) == 3);
 
     private Action<AkkaConfigurationBuilder> Cluster(string name, string hocon = "akka {}") => akka => akka
+        .AddHocon(PatientApplication.Elections, HoconAddMode.Prepend)
         .AddHocon(hocon, HoconAddMode.Prepend)
         .WithRaftCluster(_site[name], string.Join(',', _addresses.Values), _addresses[name]);
 
     private Action<AkkaConfigurationBuilder> Journal(string name, string cluster) =>
-        akka => akka.WithRaftPersistence(journal =>
+        akka => akka.AddHocon(JournalElections, HoconAddMode.Prepend).WithRaftPersistence(journal =>
         {
             journal.DataDirectory = _site[name];
             journal.Cluster = cluster;

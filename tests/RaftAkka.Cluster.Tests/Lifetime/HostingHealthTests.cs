@@ -114,7 +114,7 @@ public sealed class HostingHealthTests : IDisposable
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddHealthChecks().AddRaft();
         if (hosting == "AddRaft") builder.Services.AddRaft(Server);
-        else builder.Services.AddAkka("shop", akka => AddTo(Copies.Quiet(akka)));
+        else builder.Services.AddPatientAkka("shop", akka => AddTo(Copies.Quiet(akka)));
         var host = builder.Build();
         await host.StartAsync();
         return host;

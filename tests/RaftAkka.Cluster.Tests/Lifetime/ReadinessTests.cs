@@ -13,7 +13,7 @@ using RaftAkka.Testing.Disks;
 namespace RaftAkka.Cluster.Tests.Lifetime;
 
 /// <summary>One embedded node in this process. The process tests send the signals.</summary>
-[Needs(Need.RealTime)]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class ReadinessTests : IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -60,9 +60,9 @@ public sealed class ReadinessTests : IDisposable
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         var timeout = TimeSpan.FromSeconds(2);
-        builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = timeout);
-        builder.Services.AddAkka("shop", akka => akka
+        builder.Services.AddPatientAkka("shop", akka => akka
             .AddHocon("akka.loglevel = ERROR", HoconAddMode.Prepend).WithRaftCluster(_folder.Path));
+        builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = timeout);
         using var host = builder.Build();
         await host.StartAsync();
         var system = host.Services.GetRequiredService<ActorSystem>();

@@ -26,7 +26,7 @@ internal sealed class OperatedShop : IDisposable
     public string Hocon { get; set; } = "akka {}";
 
     /// <summary>The tool, with only the address of the first copy.</summary>
-    public JournalTool Tool => new("--seed", Addresses[0], "--timeout", "30s");
+    public JournalTool Tool => new("--seed", Addresses[0], "--timeout", PatientApplication.ToolTimeout);
 
     public string this[string path] => Path.GetFullPath(_folder[path]);
 
@@ -40,7 +40,8 @@ internal sealed class OperatedShop : IDisposable
     public Task StartAsync(params int[] numbers) => Task.WhenAll(numbers.Select(async number =>
     {
         var servers = string.Join(',', Addresses.Take(Servers));
-        var node = await HostedNode.StartAsync(akka => akka.AddHocon(Hocon, HoconAddMode.Prepend)
+        var hocon = Servers > 1 ? $"{PatientApplication.Elections}\n{Hocon}" : Hocon;
+        var node = await HostedNode.StartAsync(akka => akka.AddHocon(hocon, HoconAddMode.Prepend)
             .WithRaftCluster(DirectoryOf(number), servers, Addresses[number]));
         lock (_running) _running[number] = node;
     }));

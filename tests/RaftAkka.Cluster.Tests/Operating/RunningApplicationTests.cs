@@ -32,7 +32,8 @@ public sealed class RunningApplicationTests : IAsyncLifetime, IDisposable
         await _shop.AwaitVotersAsync(3);
         await _shop.Copy(0).WriteAsync(OperatedShop.Account, "opened");
 
-        var raftakka = new JournalTool("--seed", _shop.Addresses[0], "--cluster", "shop", "--timeout", "1m")
+        var raftakka = new JournalTool(
+            "--seed", _shop.Addresses[0], "--cluster", "shop", "--timeout", PatientApplication.ToolTimeout)
         {
             Program = (console, _) => new(console, new(RaftCommands.ConnectAsync, null!, null!, null!)),
         };
@@ -150,7 +151,8 @@ public sealed class RunningApplicationTests : IAsyncLifetime, IDisposable
             """;
         await File.WriteAllTextAsync(_shop["client.conf"], $"raft {{ {tls} }}");
         var tool = new JournalTool(
-            "--config", _shop["client.conf"], "--seed", _shop.Addresses[0], "--timeout", "1m");
+            "--config", _shop["client.conf"], "--seed", _shop.Addresses[0],
+            "--timeout", PatientApplication.ToolTimeout);
         (_shop.Servers, _shop.Hocon) = (1, $"akka.raft-cluster {{ auto-initialize = off\n{tls} }}");
         await _shop.StartAsync(0);
 

@@ -35,7 +35,9 @@ public sealed class ConfiguredTlsTests : IDisposable
         await using var client = await StartAsync();
 
         // The tool has TLS from a file of its own, and so reaches only servers that have it too.
-        var tool = new JournalTool("--config", _folder["client.conf"], "--seed", _address);
+        var tool = new JournalTool(
+            "--config", _folder["client.conf"], "--seed", _address,
+            "--timeout", PatientApplication.ToolTimeout);
         await Within.Eventually(
             "both groups have a voter", () => tool.RunAsync("member", "list"),
             listed => listed.Out.Split(" voter ").Length == 3);

@@ -91,7 +91,7 @@ public sealed class DeployedProjectionTests : IDisposable
         await entered.Task.WaitAsync(Patience.Limit);
 
         second.Projections.Start("r", Copy, new() { Tag = "r", Workers = 1 });
-        await second.Projections.WaitForEndAsync("r");
+        await second.Projections.WaitForEndAsync("r", Patience.Limit);
         released.SetResult();
         changed.Projections.Start("r", Copy, new() { Workers = 3 });
         var health = await Within.Eventually(
@@ -124,14 +124,14 @@ public sealed class DeployedProjectionTests : IDisposable
         {
             await plain.WriteNumbersAsync("h", ids: 3, first: 1, count: 2);
             await plain.AssertCopiedAsync("h", ids: 3, count: 2);
-            await plain.Projections.PauseAsync("h");
+            await plain.Projections.PauseAsync("h", Patience.Limit);
             await plain.WriteAsync("h0", "h", 3);
         }
 
         var builder = Host.CreateEmptyApplicationBuilder(null);
         var seen = new ConcurrentQueue<object>();
         builder.Services.AddLogging().AddScoped(_ => seen).AddHealthChecks();
-        builder.Services.AddAkka("shop", akka => akka
+        builder.Services.AddPatientAkka("shop", akka => akka
             .AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Prepend)
             .WithProjection<Counting>("h", options => options.Workers = 3)
             .WithRaftPersistence(_folder["n1"]));
@@ -139,7 +139,7 @@ public sealed class DeployedProjectionTests : IDisposable
         await host.StartAsync();
         var projections = RaftProjections.Get(host.Services.GetRequiredService<ActorSystem>());
         await projections.ResumeAsync("h");
-        await projections.WaitForEndAsync("h");
+        await projections.WaitForEndAsync("h", Patience.Limit);
 
         var report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
         Assert.Equal(HealthStatus.Healthy, report.Entries["raft-projection-h"].Status);
@@ -159,7 +159,7 @@ public sealed class DeployedProjectionTests : IDisposable
             """);
         await application.WriteAsync("t", "t", "hangs", "second");
 
-        Assert.Equal(1, (await application.Projections.WaitForEndAsync("t")).Skipped);
+        Assert.Equal(1, (await application.Projections.WaitForEndAsync("t", Patience.Limit)).Skipped);
 
         Assert.Equal(["second"], await application.EventsAsync("copy-t"));
     }
@@ -176,7 +176,7 @@ public sealed class DeployedProjectionTests : IDisposable
             context.ChangeReminder(ReminderChange.Cancel(Recipient.Actor("r"), "k"));
             return Task.CompletedTask;
         }, new() { OnFailure = ProjectionFailure.Skip, Attempts = 1 });
-        await application.Projections.WaitForEndAsync("o");
+        await application.Projections.WaitForEndAsync("o", Patience.Limit);
 
         var skipped = Assert.Single(await application.Projections.GetSkippedAsync("o").ToListAsync());
         Assert.Contains("Set the projection's JournalPluginId or akka.raft-reminders", skipped.Error);
@@ -185,7 +185,8 @@ public sealed class DeployedProjectionTests : IDisposable
     [Fact]
     public async Task The_test_kit_runs_a_projection_to_its_end()
     {
-        await using var application = new ProjectingApplication(JournalTestKit.Config());
+        await using var application =
+            new ProjectingApplication(JournalTestKit.Config().WithFallback(PatientApplication.Journal));
         application.Projections.Start("k", Copy);
         await application.WriteNumbersAsync("k", ids: 2, first: 1, count: 2);
 
@@ -197,7 +198,7 @@ public sealed class DeployedProjectionTests : IDisposable
     [Fact]
     public async Task Mistakes_in_hocon_are_listed()
     {
-        var system = ActorSystem.Create("shop", """
+        var system = ActorSystem.Create("shop", Patience.Akka + """
             akka { loglevel = OFF, stdout-loglevel = OFF }
             akka.raft-projections.sales { handler = "No.Such", worker = 2, on-failure = ignore, attempts = 0 }
             akka.raft-projections.sales.handler-timeout = 0s

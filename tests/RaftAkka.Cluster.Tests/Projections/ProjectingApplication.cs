@@ -37,7 +37,7 @@ internal sealed class ProjectingApplication(ActorSystem system) : IAsyncDisposab
           {{journal}}
         }
         {{more}}
-        """);
+        """).WithFallback(PatientApplication.Journal);
 
     public static string At(string directory) => $"data-directory = {HoconPath.Quoted(directory)}\n";
 

@@ -15,7 +15,7 @@ public sealed class ProjectionStopTests
     [Fact]
     public async Task A_projection_stops_before_the_applications_actors_and_so_before_its_journal()
     {
-        var config = ConfigurationFactory.ParseString("akka.loglevel = WARNING");
+        var config = ConfigurationFactory.ParseString(PatientApplication.Journal + "akka.loglevel = WARNING");
         using var system = ActorSystem.Create("ending", config.WithFallback(JournalTestKit.Config()));
         var (handling, canceled) = (new TaskCompletionSource(), new TaskCompletionSource<Done>());
         RaftProjections.Get(system).Start("sales", (_, context) =>
@@ -25,7 +25,7 @@ public sealed class ProjectionStopTests
             return canceled.Task;
         });
         system.ActorOf(Props.Create<Planner>("ann", system.DeadLetters, "")).Tell(new Planner.Step("one"));
-        await handling.Task.WaitAsync(TimeSpan.FromMinutes(1));
+        await handling.Task.WaitAsync(Patience.Limit);
         var wasStopped = false;
         CoordinatedShutdown.Get(system).AddTask(PhaseBeforeActorSystemTerminate, "wait", () => canceled.Task);
         CoordinatedShutdown.Get(system).AddTask(PhaseActorSystemTerminate, "look", () =>

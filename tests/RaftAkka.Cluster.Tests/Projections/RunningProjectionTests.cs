@@ -48,7 +48,7 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
         await _app.WriteAsync("typed", "typed", 1, "text", new Version(1, 2), 2);
 
         Projections.Start("typed", Copy, new() { Tag = "typed", EventTypes = [typeof(int)] });
-        await Projections.WaitForEndAsync("typed");
+        await Projections.WaitForEndAsync("typed", Patience.Limit);
 
         Assert.Equal([1, 2], await _app.EventsAsync("copy-typed"));
     }
@@ -62,7 +62,7 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
             context.Add((string)envelope.Event, 1);
             return Task.CompletedTask;
         }, new() { Tag = "pages" });
-        await Projections.WaitForEndAsync("pages");
+        await Projections.WaitForEndAsync("pages", Patience.Limit);
 
         Assert.Equal([new("b/", 1), new("b/1", 2)], await Projections.ListTotalsAsync("pages", "b/", 2));
         Assert.Equal([new("b/2", 1)], await Projections.ListTotalsAsync("pages", "b/", 2, after: "b/1"));
@@ -79,10 +79,10 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
             context.Emit("echo-out", new Tagged(envelope.Event, ["echo"]));
             return Task.CompletedTask;
         }, new() { Tag = "echo" });
-        await Projections.WaitForEndAsync("echo");
+        await Projections.WaitForEndAsync("echo", Patience.Limit);
         Projections.Start("listener", Copy, new() { Tag = "echo" });
-        await Projections.WaitForEndAsync("listener");
-        await Projections.WaitForEndAsync("echo");
+        await Projections.WaitForEndAsync("listener", Patience.Limit);
+        await Projections.WaitForEndAsync("echo", Patience.Limit);
 
         Assert.Equal([1, 2], await _app.EventsAsync("echo-out"));
         Assert.Equal([1, 2], await _app.EventsAsync("copy-echo-out"));
@@ -95,7 +95,7 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
         await live.Ask("before", Patience.Limit);
         await _app.WriteAsync("shared", "shared", "emitted");
         Projections.Start("shared", Copy, new() { Tag = "shared" });
-        await Projections.WaitForEndAsync("shared");
+        await Projections.WaitForEndAsync("shared", Patience.Limit);
 
         Assert.IsType<WriterConflictException>(await live.Ask<object>("unaware", Patience.Limit));
         await _app.Open("copy-shared").Ask("after", Patience.Limit);
@@ -127,7 +127,7 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
         await Assert.ThrowsAsync<TimeoutException>(() => Projections.WaitForEndAsync("retry", 20 * Soon));
 
         isRepaired.SetResult();
-        Assert.Empty((await Projections.WaitForEndAsync("retry")).Failures);
+        Assert.Empty((await Projections.WaitForEndAsync("retry", Patience.Limit)).Failures);
         Assert.Equal([1, 2, 3], await _app.EventsAsync("copy-a"));
     }
 
@@ -138,7 +138,7 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
 
         Projections.Start("mended", Copy, new() { Tag = "mended", EventTypes = [typeof(string)] });
 
-        Assert.Equal(0, (await Projections.WaitForEndAsync("mended")).Skipped);
+        Assert.Equal(0, (await Projections.WaitForEndAsync("mended", Patience.Limit)).Skipped);
         Assert.Equal(["first", "second"], await _app.EventsAsync("copy-mended"));
     }
 
@@ -157,7 +157,7 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
             if (envelope.Event is "long id") context.Emit(new string('x', 5000), 1);
         }, new() { Tag = "skip", OnFailure = ProjectionFailure.Skip, Attempts = 2, MinBackoff = Soon });
 
-        Assert.Equal(4, (await Projections.WaitForEndAsync("skip")).Skipped);
+        Assert.Equal(4, (await Projections.WaitForEndAsync("skip", Patience.Limit)).Skipped);
         Assert.Equal(2, calls.Count(call => call is "throws"));
         Assert.Equal(["good"], await _app.EventsAsync("copy-skip"));
         Assert.Equal(1, await Projections.GetTotalAsync("skip", "count"));
@@ -184,22 +184,23 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
             return Task.CompletedTask;
         }, new() { Tag = "pause" });
         await _app.WriteAsync("pause", "pause", 1);
-        var first = (await Projections.WaitForEndAsync("pause")).Offset;
+        var first = (await Projections.WaitForEndAsync("pause", Patience.Limit)).Offset;
 
-        await Projections.PauseAsync("pause");
+        await Projections.PauseAsync("pause", Patience.Limit);
         await _app.WriteAsync("pause", "pause", 2);
         await Within.Eventually("the gauge shows a lag", () => Lag("pause") > 0);
-        await Assert.ThrowsAsync<InvalidOperationException>(() => Projections.WaitForEndAsync("pause"));
+        await Assert.ThrowsAsync<InvalidOperationException>(
+            () => Projections.WaitForEndAsync("pause", Patience.Limit));
         Assert.Equal([1], seen);
 
         await Projections.ResumeAsync("pause");
-        await Projections.WaitForEndAsync("pause");
+        await Projections.WaitForEndAsync("pause", Patience.Limit);
         await Projections.ResetAsync("pause");
-        await Projections.WaitForEndAsync("pause");
+        await Projections.WaitForEndAsync("pause", Patience.Limit);
         Assert.Equal([KeyValuePair.Create("sum", 0.3m)], await Projections.GetTotalsAsync("pause"));
 
         await Projections.ResetAsync("pause", first);
-        await Projections.WaitForEndAsync("pause");
+        await Projections.WaitForEndAsync("pause", Patience.Limit);
         Assert.Equal([1, 2, 1, 2, 2], seen);
     }
 
@@ -272,7 +273,7 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
             });
             return Task.CompletedTask;
         }, new() { Tag = "remind", OnFailure = ProjectionFailure.Skip, Attempts = 1 });
-        await Projections.WaitForEndAsync("remind");
+        await Projections.WaitForEndAsync("remind", Patience.Limit);
 
         Assert.Equal(
             ["a first", "c first"],
@@ -296,7 +297,7 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
             for (var key = 0; key < 200; key++) context.Add($"{envelope.Event} {key}".PadRight(4000), -key);
             return Task.CompletedTask;
         }, new() { Tag = "many" });
-        await Projections.WaitForEndAsync("many");
+        await Projections.WaitForEndAsync("many", Patience.Limit);
 
         var totals = await Projections.GetTotalsAsync("many");
         Assert.Equal((800, -4 * 19_900m), (totals.Count, totals.Values.Sum()));
@@ -314,7 +315,8 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
         var wrong = new ProjectionOptions { Tag = "", Workers = 1025, Attempts = 0, JournalPluginId = "no" };
         var refusal = Assert.Throws<RaftConfigurationException>(() => Projections.Start("x", Copy, wrong));
         Assert.Equal(4, refusal.Mistakes.Count);
-        await Assert.ThrowsAsync<KeyNotFoundException>(() => Projections.PauseAsync("unknown"));
+        await Assert.ThrowsAsync<KeyNotFoundException>(
+            () => Projections.PauseAsync("unknown", Patience.Limit));
         await Assert.ThrowsAsync<KeyNotFoundException>(() => Projections.GetTotalAsync("unknown", "count"));
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(
             () => Projections.ResetAsync("twice", 1_000_000));

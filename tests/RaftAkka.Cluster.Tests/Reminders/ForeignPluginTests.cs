@@ -11,7 +11,7 @@ public sealed class ForeignPluginTests() : PatientTestKit(ConfigurationFactory.P
     """
     akka.loglevel = OFF
     akka.persistence.journal.raft.class = "Akka.Persistence.Journal.MemoryJournal, Akka.Persistence"
-    """).WithFallback(JournalTestKit.Config()))
+    """).WithFallback(PatientApplication.Journal).WithFallback(JournalTestKit.Config()))
 {
     [Fact]
     public void A_write_whose_reminders_do_not_reach_our_plugin_fails()

@@ -4,14 +4,13 @@ using Akka.Cluster.Sharding;
 using Akka.Util;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Cluster.Tests.Layouts;
-using RaftAkka.Testing;
 
 #pragma warning disable CS0618 // Applications still use Akka's obsolete extractors.
 
 namespace RaftAkka.Cluster.Tests.Reminders;
 
 /// <summary>Reminders find the extractor of a region however Akka.Hosting has started it.</summary>
-[Needs(Need.RealTime)]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class HostedRegionTests : IAsyncLifetime, IDisposable
 {
     private readonly Site _site = new();

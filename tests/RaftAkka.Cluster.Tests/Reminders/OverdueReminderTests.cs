@@ -38,7 +38,7 @@ public sealed class OverdueReminderTests : IAsyncLifetime, IDisposable
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddLogging().AddHealthChecks();
-        builder.Services.AddAkka(_name, akka => akka
+        builder.Services.AddPatientAkka(_name, akka => akka
             .AddHocon("akka.loglevel = OFF", HoconAddMode.Prepend)
             .WithRaftPersistence(_folder.Path)
             .WithReminders()

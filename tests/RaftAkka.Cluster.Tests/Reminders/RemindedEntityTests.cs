@@ -100,7 +100,7 @@ public sealed class RemindedEntityTests : IDisposable
     private async Task<IHost> HostAsync(bool startsActor)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddAkka("shop", akka => akka
+        builder.Services.AddPatientAkka("shop", akka => akka
             .AddHocon("akka.loglevel = OFF", HoconAddMode.Prepend)
             .WithReminders()
             .WithReminders(options => (options.AddActor<Listener>("mailer").MaxRate, options.MinBackoff) =
@@ -133,7 +133,7 @@ public sealed class RemindedEntityTests : IDisposable
               persistence.journal.raft { {{journal}} }
               raft-reminders.actors.{{(seed is null ? "other" : "mailer")}} = "/user/mailer"
             }
-            """).WithFallback(ClusterSharding.DefaultConfig()));
+            """).WithFallback(PatientApplication.Journal).WithFallback(ClusterSharding.DefaultConfig()));
         var cluster = Akka.Cluster.Cluster.Get(system);
         await cluster.JoinAsync(Akka.Cluster.Cluster.Get(seed ?? system).SelfAddress)
             .WaitAsync(Patience.Limit);

@@ -8,7 +8,6 @@ using Akka.TestKit;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence;
 using RaftAkka.TestKit;
-using RaftAkka.Testing;
 using static RaftAkka.Cluster.Reminders.ReminderChange;
 using static RaftAkka.Cluster.Tests.Reminders.Planner;
 
@@ -23,7 +22,7 @@ public sealed class RemindingSystem() : PatientTestKit(ConfigurationFactory.Pars
       event-adapters.tagger = "{{typeof(Tagger).AssemblyQualifiedName}}"
       event-adapter-bindings { "{{typeof(Noted).FullName}}, RaftAkka.Cluster.Tests" = tagger }
     }
-    """).WithFallback(JournalTestKit.Config()));
+    """).WithFallback(PatientApplication.Journal).WithFallback(JournalTestKit.Config()));
 
 [Needs(Need.RealTime)]
 public sealed class ReminderDeliveryTests : IClassFixture<RemindingSystem>

@@ -2,7 +2,6 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Persistence;
 using RaftAkka.Cluster.Reminders;
-using RaftAkka.Testing;
 using static RaftAkka.Cluster.Reminders.ReminderChange;
 
 namespace RaftAkka.Cluster.Tests.Reminders;

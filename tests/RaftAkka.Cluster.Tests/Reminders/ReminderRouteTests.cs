@@ -7,7 +7,6 @@ using Akka.TestKit;
 using Akka.Util;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.TestKit;
-using RaftAkka.Testing;
 
 #pragma warning disable CS0618, CS0672 // Applications still use Akka's obsolete extractors.
 

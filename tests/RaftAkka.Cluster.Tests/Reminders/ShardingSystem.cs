@@ -19,7 +19,8 @@ public sealed class ShardingSystem : PatientTestKit
               cluster.sharding.retry-interval = 100 ms
               coordinated-shutdown.run-by-actor-system-terminate = off
             }
-            """).WithFallback(JournalTestKit.Config()).WithFallback(ClusterSharding.DefaultConfig()))
+            """).WithFallback(PatientApplication.Journal)
+            .WithFallback(JournalTestKit.Config()).WithFallback(ClusterSharding.DefaultConfig()))
     {
         var cluster = Akka.Cluster.Cluster.Get(Sys);
         cluster.Join(cluster.SelfAddress);

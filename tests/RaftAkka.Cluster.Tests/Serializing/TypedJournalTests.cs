@@ -1,7 +1,6 @@
 using Akka.Actor;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Cluster.Tests.Projections;
-using RaftAkka.Testing;
 using static RaftAkka.Cluster.Tests.Serializing.ShopReleases;
 
 namespace RaftAkka.Cluster.Tests.Serializing;

@@ -4,7 +4,6 @@ using Akka.Hosting;
 using Akka.Serialization;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Hosting;
-using RaftAkka.Testing;
 using static RaftAkka.Cluster.Tests.Serializing.ShopReleases;
 
 namespace RaftAkka.Cluster.Tests.Serializing;
@@ -84,6 +83,7 @@ public sealed class TypedValueHostingTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs(Need.RealTime | Need.Sockets)]
     public async Task Messages_cross_the_network_within_the_envelopes_of_Akka()
     {
         var (here, there) = (StartRemote(), StartRemote());
@@ -123,7 +123,7 @@ public sealed class TypedValueHostingTests : IAsyncLifetime
     {
         const string Quiet = "akka { loglevel = OFF, stdout-loglevel = OFF }";
         var services = new ServiceCollection().AddLogging()
-            .AddAkka("shop", akka => configure(akka.AddHocon(Quiet, HoconAddMode.Prepend)));
+            .AddPatientAkka("shop", akka => configure(akka.AddHocon(Quiet, HoconAddMode.Prepend)));
         _systems.Add(services.BuildServiceProvider().GetRequiredService<ActorSystem>());
         return (ExtendedActorSystem)_systems[^1];
     }
