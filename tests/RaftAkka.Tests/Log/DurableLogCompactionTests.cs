@@ -4,8 +4,7 @@ using RaftAkka.TestKit.Disks;
 
 namespace RaftAkka.Tests.Log;
 
-[Needs(Need.RealTime)]
-public sealed class DurableLogCompactionTests() : PatientTestKit(DurableLogTests.Config)
+public sealed class DurableLogCompactionTests() : TimerlessTestKit(DurableLogTests.Config)
 {
     private readonly MemoryDisk _disk = new();
     private WriteTicket _ticket;
@@ -45,12 +44,12 @@ public sealed class DurableLogCompactionTests() : PatientTestKit(DurableLogTests
             operations.Add(operation);
             if (operation != DiskOperation.Delete || entered.IsSet) return DiskFault.None;
             entered.Set();
-            leave.Wait(TimeSpan.FromSeconds(30));
+            leave.Wait(Patience.Limit);
             return DiskFault.None;
         };
 
         Compact(log, 12, 1);
-        Assert.True(entered.Wait(TimeSpan.FromSeconds(30)));
+        Assert.True(entered.Wait(Patience.Limit));
         Write(log, null, LogRig.Entry(21, 1));
         leave.Set();
         ExpectMsg<LogWritten>();
@@ -120,17 +119,14 @@ public sealed class DurableLogCompactionTests() : PatientTestKit(DurableLogTests
     [Fact]
     public void A_compaction_frees_space_for_a_write_that_waits_before_it()
     {
-        var log = OpenLog(new LogSettings
-        {
-            NoSpaceRetryInterval = TimeSpan.FromMilliseconds(5),
-            SegmentBytes = 4096,
-        });
+        var log = OpenLog();
         WriteTwenty(log);
         HasNoSpaceForMoreSegments();
         Write(log, null, LogRig.Entry(21, 1, 3000));
         ExpectMsg<LogOutOfSpace>();
 
         Compact(log, 5, 1);
+        this.FireRetries(log);
 
         Assert.Equal(_ticket, ExpectMsg<LogWritten>().Through);
         ExpectMsg<LogHasSpace>();
@@ -160,11 +156,7 @@ public sealed class DurableLogCompactionTests() : PatientTestKit(DurableLogTests
     public void Reads_include_writes_that_wait_for_space(int seed)
     {
         var random = new Random(seed);
-        var log = OpenLog(new LogSettings
-        {
-            NoSpaceRetryInterval = TimeSpan.FromMilliseconds(1),
-            SegmentBytes = 4096,
-        });
+        var log = OpenLog();
         var model = new LogModel();
         for (var round = 0; round < 20; round++)
         {
@@ -179,6 +171,7 @@ public sealed class DurableLogCompactionTests() : PatientTestKit(DurableLogTests
             {
                 if (random.Next(3) == 0) CompactSomewhere(log, model, random);
                 else Write(log, null, Some(model, random));
+                if (step % 4 == 0) this.FireRetries(log);
 
                 var (first, last) = (model.Base.Index.Value + 1, model.Last.Index.Value);
                 Assert.Equal(Ids(model.Entries), Read(log, first, last + 5));
@@ -188,6 +181,7 @@ public sealed class DurableLogCompactionTests() : PatientTestKit(DurableLogTests
             }
 
             _disk.FaultAt = (_, _) => DiskFault.None;
+            this.FireRetries(log);
             ExpectMsg<LogWritten>();
             ExpectMsg<LogHasSpace>();
         }
@@ -302,12 +296,11 @@ public sealed class DurableLogCompactionTests() : PatientTestKit(DurableLogTests
         return Ids(ExpectMsg<LogRead>().Entries);
     }
 
-    private IActorRef StartLog(LogSettings? settings = null) =>
-        Sys.ActorOf(DurableLog.Props(() => _disk, settings ?? new LogSettings { SegmentBytes = 4096 }));
+    private IActorRef StartLog() => Sys.ActorOf(DurableLog.Props(() => _disk, new LogSettings { SegmentBytes = 4096 }));
 
-    private IActorRef OpenLog(LogSettings? settings = null)
+    private IActorRef OpenLog()
     {
-        var log = StartLog(settings);
+        var log = StartLog();
         log.Tell(new OpenLog(LogRig.Ann), TestActor);
         ExpectMsg<LogOpened>();
         return log;

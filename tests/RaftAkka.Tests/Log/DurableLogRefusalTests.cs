@@ -7,14 +7,9 @@ using RaftAkka.Testing;
 namespace RaftAkka.Tests.Log;
 
 /// <summary>The operating system refuses an operation, although the disk is healthy.</summary>
-[Needs(Need.RealTime)]
-public sealed class DurableLogRefusalTests() : PatientTestKit(DurableLogTests.Config)
+public sealed class DurableLogRefusalTests() : TimerlessTestKit(DurableLogTests.Config)
 {
-    private static readonly LogSettings Settings = new()
-    {
-        SegmentBytes = 4096,
-        NoSpaceRetryInterval = TimeSpan.FromMilliseconds(10),
-    };
+    private static readonly LogSettings Settings = new() { SegmentBytes = 4096 };
 
     private readonly MemoryDisk _disk = new();
     private long _ticket;
@@ -65,6 +60,7 @@ public sealed class DurableLogRefusalTests() : PatientTestKit(DurableLogTests.Co
         log.Tell(Write(LogRig.Entry(1, 1, 3000), LogRig.Entry(2, 1, 3000)), TestActor);
 
         Assert.Contains("no file can be opened", ExpectMsg<LogOutOfSpace>().Facts, StringComparison.Ordinal);
+        this.FireRetries(log, times: 3);
         FishForMessage(message => message is LogHasSpace);
         Assert.Equal("1@1 2@1", Read(log, 1, 2));
     }
@@ -78,7 +74,7 @@ public sealed class DurableLogRefusalTests() : PatientTestKit(DurableLogTests.Co
         var left = 2;
         _disk.RefusesToOpen = _ => left-- > 0 ? DiskFailure.OutOfResources : null;
 
-        Assert.Equal("1@1", Read(log, 1, 1));
+        Assert.Equal("1@1", Read(log, 1, 1, retries: 2));
     }
 
     [Fact]
@@ -107,7 +103,7 @@ public sealed class DurableLogRefusalTests() : PatientTestKit(DurableLogTests.Co
         var left = 2;
         _disk.RefusesToOpen = _ => left-- > 0 ? DiskFailure.OutOfResources : null;
 
-        OpenLog();
+        OpenLog(retries: 2);
 
         Assert.True(left <= 0);
     }
@@ -174,17 +170,19 @@ public sealed class DurableLogRefusalTests() : PatientTestKit(DurableLogTests.Co
     private WriteLog Write(params LogEntry[] entries) =>
         new(new WriteTicket(++_ticket), HardState: null, LogSlice.Of(entries));
 
-    private string Read(IActorRef log, long from, long to)
+    private string Read(IActorRef log, long from, long to, int retries = 0)
     {
         log.Tell(new ReadLog(new LogIndex(from), new LogIndex(to), 60_000, "token"), TestActor);
+        if (retries > 0) this.FireRetries(log, retries);
         var read = (LogRead)FishForMessage(message => message is LogRead);
         return string.Join(' ', read.Entries.Select(entry => entry.Id));
     }
 
-    private IActorRef OpenLog()
+    private IActorRef OpenLog(int retries = 0)
     {
         var log = Sys.ActorOf(DurableLog.Props(() => _disk, Settings));
         log.Tell(new OpenLog(LogRig.Ann), TestActor);
+        if (retries > 0) this.FireRetries(log, retries);
         ExpectMsg<LogOpened>();
         return log;
     }

@@ -7,8 +7,7 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Tests.Log;
 
-[Needs(Need.RealTime)]
-public sealed class DurableLogTests() : PatientTestKit(Config)
+public sealed class DurableLogTests() : TimerlessTestKit(Config)
 {
     internal static readonly Config Config = ConfigurationFactory
         .ParseString("""
@@ -58,12 +57,12 @@ public sealed class DurableLogTests() : PatientTestKit(Config)
         {
             if (operation != DiskOperation.Sync) return DiskFault.None;
             entered.Set();
-            leave.Wait(TimeSpan.FromSeconds(30));
+            leave.Wait(Patience.Limit);
             return DiskFault.None;
         };
 
         log.Tell(Write(1, null, LogRig.Entry(1, 1)));
-        Assert.True(entered.Wait(TimeSpan.FromSeconds(30)));
+        Assert.True(entered.Wait(Patience.Limit));
         Repeat.Times(99, n => log.Tell(Write(n + 2, null, LogRig.Entry(n + 2, 1))));
         leave.Set();
 
@@ -99,26 +98,22 @@ public sealed class DurableLogTests() : PatientTestKit(Config)
     [Fact]
     public void A_full_disk_is_reported_once_and_its_writes_complete_when_there_is_space()
     {
-        var log = OpenLog(new LogSettings
-        {
-            NoSpaceRetryInterval = TimeSpan.FromMilliseconds(5),
-            SegmentBytes = 4096,
-        });
+        var log = OpenLog(new LogSettings { SegmentBytes = 4096 });
         var failures = 0;
-        using var enough = new ManualResetEventSlim();
         _disk.FaultAt = (_, operation) =>
         {
             if (operation is not (DiskOperation.Write or DiskOperation.Allocate)) return DiskFault.None;
-            if (++failures == 5) enough.Set();
-            return failures % 2 == 0 ? DiskFault.FailForSpace : DiskFault.FailHalfwayForSpace;
+            return ++failures % 2 == 0 ? DiskFault.FailForSpace : DiskFault.FailHalfwayForSpace;
         };
 
         log.Tell(Write(1, LogRig.State(1), LogRig.Entry(1, 1, 2000), LogRig.Entry(2, 1, 2000)));
         Assert.Contains(
             "are not acknowledged", ExpectMsg<LogOutOfSpace>().Facts, StringComparison.Ordinal);
         log.Tell(Write(2, null, LogRig.Entry(3, 1, 2000)));
-        Assert.True(enough.Wait(TimeSpan.FromSeconds(30)));
+        this.FireRetries(log, times: 4);
+        Assert.InRange(failures, 5, int.MaxValue);
         _disk.FaultAt = (_, _) => DiskFault.None;
+        this.FireRetries(log);
 
         Assert.Equal(new WriteTicket(2), ExpectMsg<LogWritten>().Through);
         ExpectMsg<LogHasSpace>();
