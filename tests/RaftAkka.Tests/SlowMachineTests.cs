@@ -15,7 +15,6 @@ namespace RaftAkka.Tests;
 /// <summary>A node whose state machine blocks: the server and the log continue.</summary>
 public abstract class SlowMachineTests : PatientTestKit
 {
-    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
     private static readonly ServerId Ann = new("ann");
     private static readonly ServerId Bea = new("bea");
     private static readonly ServerId Cid = new("cid");
@@ -50,8 +49,8 @@ public abstract class SlowMachineTests : PatientTestKit
             Incarnation = 1,
             Random = new Random(1),
         }), "raft");
-        ExpectMsg<RaftNodeReady>(WaitMax);
-        _server = Sys.ActorSelection(node.Path / "server").ResolveOne(WaitMax).GetAwaiter().GetResult();
+        ExpectMsg<RaftNodeReady>();
+        _server = Sys.ActorSelection(node.Path / "server").ResolveOne(Patience.Limit).GetAwaiter().GetResult();
         BeaAppends(EntryId.Zero, commit: 2, Entry(1, EntryKind.RegisterSession, [1]), Entry(2, EntryKind.NoOp, []));
     }
 
@@ -72,7 +71,7 @@ public abstract class SlowMachineTests : PatientTestKit
         ContinuesWhileTheMachineIsBusy();
 
         _mayContinue.Set();
-        Assert.Equal(CommandStatus.Done, Assert.Single(_session.ExpectMsg<QueriesAnswered>(WaitMax).Results).Status);
+        Assert.Equal(CommandStatus.Done, Assert.Single(_session.ExpectMsg<QueriesAnswered>().Results).Status);
     }
 
     [Fact]
@@ -87,26 +86,26 @@ public abstract class SlowMachineTests : PatientTestKit
     public void A_slow_capture_delays_neither_appends_nor_votes_nor_status()
     {
         _server.Tell(new ValidatedQueries(new SendQueries(1, EmptyBatch(), ReadConsistency.Stale)), _session.Ref);
-        _session.ExpectMsg<QueriesAnswered>(WaitMax);   // The answer shows that the earlier entries are applied.
+        _session.ExpectMsg<QueriesAnswered>();   // The answer shows that the earlier entries are applied.
         _server.Tell(new TakeSnapshot(_settings.Cluster, _settings.Group), _session.Ref);
 
         ContinuesWhileTheMachineIsBusy();
 
         _mayContinue.Set();
-        Assert.Contains("not today", _session.ExpectMsg<SnapshotTaken>(WaitMax).Problem, StringComparison.Ordinal);
+        Assert.Contains("not today", _session.ExpectMsg<SnapshotTaken>().Problem, StringComparison.Ordinal);
     }
 
     private void ContinuesWhileTheMachineIsBusy(int last = 2)
     {
-        Assert.True(_isBusy.Wait(WaitMax));
+        Assert.True(_isBusy.Wait(Patience.Limit));
 
         BeaAppends(Id(last), commit: last, Entry(last + 1, EntryKind.NoOp, []));
         _server.Tell(new AskStatus(_settings.Cluster, _settings.Group), _session.Ref);
-        Assert.Equal(new LogIndex(last + 1), _session.ExpectMsg<ServerStatus>(WaitMax).LastIndex);
+        Assert.Equal(new LogIndex(last + 1), _session.ExpectMsg<ServerStatus>().LastIndex);
         _server.Tell(
             new RequestVote(Header(Cid, term: 2), new EntryId(new Term(1), new LogIndex(last + 1))) { IsTransfer = true },
             _peers.Ref);
-        Assert.True(_peers.FishForMessage<VoteReply>(_ => true, WaitMax).Granted);
+        Assert.True(_peers.FishForMessage<VoteReply>(_ => true).Granted);
         Assert.False(_mayContinue.IsSet);
     }
 
@@ -114,7 +113,7 @@ public abstract class SlowMachineTests : PatientTestKit
     {
         _server.Tell(
             new AppendEntries(Header(Bea, term: 1), previous, LogSlice.Of(entries), new LogIndex(commit), ReadRound.None), _peers.Ref);
-        _peers.FishForMessage<AppendAccepted>(accepted => accepted.Matched == entries[^1].Index, WaitMax);
+        _peers.FishForMessage<AppendAccepted>(accepted => accepted.Matched == entries[^1].Index);
     }
 
     private MessageHeader Header(ServerId sender, int term) =>
@@ -146,7 +145,7 @@ public abstract class SlowMachineTests : PatientTestKit
         private ReadOnlyMemory<byte> Busy()
         {
             test._isBusy.Set();
-            test._mayContinue.Wait(WaitMax);
+            test._mayContinue.Wait(2 * Patience.Limit);   // Outlasts the waits of the test.
             return default;
         }
     }

@@ -161,7 +161,7 @@ public sealed class TelemetryTests : PatientTestKit
             Random = new Random(1),
         }), "raft");
         return RaftClient.Start(
-            Sys, new RaftClientSettings { Cluster = new ClusterId(Cluster), Seeds = ["127.0.0.1:1"], Timeout = TimeSpan.FromMinutes(1) },
+            Sys, new RaftClientSettings { Cluster = new ClusterId(Cluster), Seeds = ["127.0.0.1:1"], Timeout = Patience.Limit },
             _ => Sys.ActorSelection("/user/raft/sessions"));
     }
 

@@ -1,6 +1,5 @@
 using RaftAkka.Server.Archiving;
 using RaftAkka.Targets;
-using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Tests.Backups;

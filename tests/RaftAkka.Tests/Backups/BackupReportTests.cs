@@ -3,7 +3,6 @@ using Akka.Event;
 using RaftAkka.Server.Archiving;
 using RaftAkka.Server.Messages;
 using RaftAkka.Settings;
-using RaftAkka.Testing;
 using static RaftAkka.Tests.Backups.SampleTarget;
 
 namespace RaftAkka.Tests.Backups;
@@ -96,7 +95,7 @@ public sealed class BackupReportTests
     [Needs(Need.RealTime)]
     public async Task A_stop_that_is_cut_short_is_logged()
     {
-        using var system = ActorSystem.Create("stopping", "akka.loglevel = OFF");
+        using var system = ActorSystem.Create("stopping", Patience.Akka + "akka.loglevel = OFF");
         var log = new Lines();
         var context = new ArchivingContext(Settings, _sample.Target, _health, ActorRefs.Nobody, log, default);
         var stop = system.ActorOf(Props.Create(() => new BackupStop(context, null!)));

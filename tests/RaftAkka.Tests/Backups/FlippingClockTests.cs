@@ -1,5 +1,4 @@
 using RaftAkka.Backups;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Tests.Backups;
 

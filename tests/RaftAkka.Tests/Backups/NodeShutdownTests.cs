@@ -18,10 +18,12 @@ public sealed class NodeShutdownTests
     [Theory, InlineData(true, 0), InlineData(false, 1)]
     public async Task A_node_that_outlives_a_failed_handshake_may_still_lead(bool isOfRemoting, int requests)
     {
-        using var system = ActorSystem.Create("outliving", """
+        using var system = ActorSystem.Create("outliving", Patience.Akka + $$"""
             akka.loglevel = OFF
             akka.coordinated-shutdown { terminate-actor-system = off, run-by-actor-system-terminate = off }
-            akka.coordinated-shutdown.phases.before-actor-system-terminate.timeout = 60 s
+            akka.coordinated-shutdown.phases.before-actor-system-terminate {
+              timeout = {{Patience.Limit.TotalSeconds}} s
+            }
             """);
         var received = 0;
         var node = system.ActorOf(actor => actor.Receive<FinishBackups>((_, context) =>

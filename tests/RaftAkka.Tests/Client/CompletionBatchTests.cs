@@ -6,16 +6,14 @@ namespace RaftAkka.Tests.Client;
 /// <summary>Callers whose results arrived together continue on other threads.</summary>
 public sealed class CompletionBatchTests
 {
-    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
-
     private readonly ClientCall[] _calls = [.. Enumerable.Range(0, 100).Select(_ =>
-        new ClientCall(ClientCallKind.Command, default, WaitMax, completesInBatch: true))];
+        new ClientCall(ClientCallKind.Command, default, Patience.Limit, completesInBatch: true))];
 
     [Fact]
     public async Task Every_call_gets_its_own_result()
     {
         GiveOut();
-        var results = await Task.WhenAll(_calls.Select(call => call.Outcome)).WaitAsync(WaitMax);
+        var results = await Task.WhenAll(_calls.Select(call => call.Outcome)).WaitAsync(Patience.Limit);
         Assert.Equal(Enumerable.Range(0, _calls.Length).Select(call => (byte)call), results.Select(result => result.Span[0]));
     }
 
@@ -26,12 +24,12 @@ public sealed class CompletionBatchTests
         var next = Waits();
         GiveOut();
         isDispatched.Set();   // This times out if the caller's continuation runs on the completing thread.
-        await next.WaitAsync(WaitMax);
+        await next.WaitAsync(Patience.Limit);
 
         async Task Waits()
         {
             await _calls[0].Outcome.ConfigureAwait(false);
-            Assert.True(isDispatched.Wait(WaitMax));
+            Assert.True(isDispatched.Wait(Patience.Limit));
         }
     }
 
@@ -41,14 +39,14 @@ public sealed class CompletionBatchTests
         var first = BlocksForAll(_calls[0]);
         var third = BlocksForAll(_calls[2]);
         GiveOut();
-        await first.WaitAsync(WaitMax);
-        await third.WaitAsync(WaitMax);
+        await first.WaitAsync(Patience.Limit);
+        await third.WaitAsync(Patience.Limit);
 
         async Task BlocksForAll(ClientCall call)
         {
             await call.Outcome.ConfigureAwait(false);
 #pragma warning disable xUnit1031   // The test needs a caller that blocks.
-            Assert.True(Task.WaitAll([.. _calls.Select(other => other.Outcome)], WaitMax));
+            Assert.True(Task.WaitAll([.. _calls.Select(other => other.Outcome)], Patience.Limit));
 #pragma warning restore xUnit1031
         }
     }
@@ -66,8 +64,8 @@ public sealed class CompletionBatchTests
         _calls[1].CompleteTogether(default, together);
         together.Dispatch(runsNoUserCode: true);
 
-        Assert.Equal([7], (await _calls[0].Outcome.WaitAsync(WaitMax)).ToArray());
-        await Assert.ThrowsAsync<CommandNotAppliedException>(() => _calls[1].Outcome.WaitAsync(WaitMax));
+        Assert.Equal([7], (await _calls[0].Outcome.WaitAsync(Patience.Limit)).ToArray());
+        await Assert.ThrowsAsync<CommandNotAppliedException>(() => _calls[1].Outcome.WaitAsync(Patience.Limit));
     }
 
     [Theory]
@@ -79,13 +77,13 @@ public sealed class CompletionBatchTests
         using var actor = new NotifiedActor();
         var next = CallsAndBlocks();
         GiveOut(results);
-        await next.WaitAsync(WaitMax);
+        await next.WaitAsync(Patience.Limit);
 
         async Task CallsAndBlocks()
         {
             await _calls[caller].Outcome.ConfigureAwait(false);
             CompletionBatch.Notify(actor, runsNoUserCode: () => false);
-            Assert.True(actor.Notified.Wait(WaitMax));
+            Assert.True(actor.Notified.Wait(Patience.Limit));
         }
     }
 
@@ -95,7 +93,7 @@ public sealed class CompletionBatchTests
         using var actor = new NotifiedActor();
         var next = Calls();
         GiveOut(results: 1);
-        await next.WaitAsync(WaitMax);
+        await next.WaitAsync(Patience.Limit);
 
         Assert.Null(actor.Seen);
 

@@ -67,7 +67,7 @@ public sealed class EveryCallEndsTests : ClientTest
         var client = EventFilter.Error(contains: "threw for h1:1").ExpectOne(() =>
             RaftClient.Start(Sys, settings, _ => throw new InvalidOperationException("no such name")));
         var stopped = client.StopAsync();
-        await stopped.WaitAsync(TimeSpan.FromSeconds(10));
+        await stopped.WaitAsync(Patience.Limit);
 
         await Assert.ThrowsAsync<QueryFailedException>(() => client.StatusAsync());
         await Assert.ThrowsAsync<CommandNotAppliedException>(() => client.ExecuteAsync(default));
@@ -81,7 +81,7 @@ public sealed class EveryCallEndsTests : ClientTest
         client.Dispose();
         client.Dispose();
 
-        await client.StopAsync().WaitAsync(TimeSpan.FromSeconds(10));
+        await client.StopAsync().WaitAsync(Patience.Limit);
         await Assert.ThrowsAsync<CommandNotAppliedException>(() => client.ExecuteAsync(default));
     }
 
@@ -97,15 +97,15 @@ public sealed class EveryCallEndsTests : ClientTest
         {
             seen.Add(one.Behind);
             entered.Release();
-            mayLeave.Wait(TimeSpan.FromSeconds(10));
+            mayLeave.Wait(Patience.Limit);
         }), call.Fail);
 
         progress.Report(member with { Behind = 3 });
-        Assert.True(await entered.WaitAsync(TimeSpan.FromSeconds(10)));
+        Assert.True(await entered.WaitAsync(Patience.Limit));
         progress.Report(member with { Behind = 2 });   // Missed: the handler is still at work.
         progress.Report(member with { Behind = 1 });
         mayLeave.Release(2);
-        Assert.True(await entered.WaitAsync(TimeSpan.FromSeconds(10)));
+        Assert.True(await entered.WaitAsync(Patience.Limit));
 
         Assert.Equal([3, 1], seen);
     }
@@ -117,7 +117,7 @@ public sealed class EveryCallEndsTests : ClientTest
         new ThreadPoolProgress<ClusterMember>(new Handler(_ => throw new InvalidOperationException("mine")), call.Fail)
             .Report(new ClusterMember(N3.Id, "h3:1", MemberRole.Learner, 0));
 
-        var failed = await Assert.ThrowsAsync<QueryFailedException>(() => call.Outcome.WaitAsync(TimeSpan.FromSeconds(10)));
+        var failed = await Assert.ThrowsAsync<QueryFailedException>(() => call.Outcome.WaitAsync(Patience.Limit));
         Assert.IsType<InvalidOperationException>(failed.InnerException);
     }
 

@@ -18,7 +18,6 @@ namespace RaftAkka.Tests.Client;
 [CollectionDefinition(nameof(KeyValueCallTests), DisableParallelization = true)]
 public sealed class KeyValueCallTests : StillTestKit
 {
-    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
     private static readonly KeyVersion Version = new(1, 2, 2);
 
     private readonly byte[] _key = "bench/000001"u8.ToArray();
@@ -94,7 +93,7 @@ public sealed class KeyValueCallTests : StillTestKit
     [Fact]
     public async Task A_probe_may_keep_the_bytes_of_a_put()
     {
-        var put = new KeyValueClient(new RaftClient(TestActor, WaitMax)).PutAsync(_key, _value);
+        var put = new KeyValueClient(new RaftClient(TestActor, Patience.Limit)).PutAsync(_key, _value);
         var call = ExpectMsg<ClientCall>();
         call.Complete(Reply.Put(Version));
 

@@ -60,7 +60,7 @@ public sealed class StartingTests : ClientTest
     }
 
     [Fact]
-    [Needs(Need.RealTime)]
+    [Needs(Need.RealTime | Need.Sockets)]
     public async Task Without_the_serializer_the_error_names_it()
     {
         using var system = ActorSystem.Create("app", ConfigurationFactory.ParseString(
@@ -69,7 +69,7 @@ public sealed class StartingTests : ClientTest
             akka.remote.dot-netty.tcp.hostname = 127.0.0.1
             akka.remote.dot-netty.tcp.port = 0
             akka.loglevel = OFF
-            """));
+            """).WithFallback(Patience.Akka));
 
         var refused = Assert.Throws<RaftConfigurationException>(() => RaftClient.Start(system, OrdersSettings));
 

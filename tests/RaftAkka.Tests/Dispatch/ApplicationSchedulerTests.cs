@@ -9,6 +9,7 @@ using RaftAkka.Testing;
 namespace RaftAkka.Tests.Dispatch;
 
 /// <summary>Each test makes the same calls on Akka's scheduler and on ours, and expects the same.</summary>
+[Needs(Need.RealTime)]
 public sealed class ApplicationSchedulerTests : IDisposable
 {
     private static readonly TimeSpan Now = TimeSpan.Zero;
@@ -58,7 +59,6 @@ public sealed class ApplicationSchedulerTests : IDisposable
     }
 
     [Theory, MemberData(nameof(Both))]
-    [Needs(Need.RealTime)]
     public async Task A_cancelled_timer_runs_no_more(Type type)
     {
         Start(type);
@@ -132,7 +132,6 @@ public sealed class ApplicationSchedulerTests : IDisposable
     }
 
     [Theory, MemberData(nameof(Both))]
-    [Needs(Need.RealTime)]
     public async Task The_runs_that_a_slow_action_has_delayed_follow_it(Type type)
     {
         Start(type);
@@ -202,7 +201,6 @@ public sealed class ApplicationSchedulerTests : IDisposable
     }
 
     [Theory, MemberData(nameof(Both))]
-    [Needs(Need.RealTime)]
     public async Task A_repeating_timer_that_runs_during_the_shutdown_remains(Type type)
     {
         Start(type);
@@ -219,7 +217,6 @@ public sealed class ApplicationSchedulerTests : IDisposable
     }
 
     [Theory, MemberData(nameof(Both))]
-    [Needs(Need.RealTime)]
     public async Task The_shutdown_gives_up_on_an_action_that_hangs(Type type)
     {
         Start(type, shutdownTimeout: "10 ms");
@@ -239,8 +236,9 @@ public sealed class ApplicationSchedulerTests : IDisposable
         Assert.Equal(["WarningLevel "], _log.Lines);
     }
 
-    private void Start(Type type, string shutdownTimeout = "1 m")
+    private void Start(Type type, string? shutdownTimeout = null)
     {
+        shutdownTimeout ??= $"{Patience.Limit.TotalSeconds} s";
         var config = ConfigurationFactory.ParseString($"akka.scheduler.shutdown-timeout = {shutdownTimeout}")
             .WithFallback(ConfigurationFactory.Default());
         _scheduler = (IScheduler)Activator.CreateInstance(type, config, _log)!;

@@ -12,8 +12,6 @@ public sealed class BlockingPinnedDispatcherTests() : PatientTestKit(
     brief.idle-timeout = 1 ms
     """)
 {
-    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
-
     [Fact]
     public void Each_actor_keeps_its_own_thread()
     {
@@ -35,7 +33,7 @@ public sealed class BlockingPinnedDispatcherTests() : PatientTestKit(
 
         Repeat.Times(10_000, n => worker.Tell(n));
 
-        Repeat.Times(10_000, n => ExpectMsg(n, WaitMax));
+        Repeat.Times(10_000, n => ExpectMsg(n));
     }
 
     [Fact]
@@ -47,8 +45,8 @@ public sealed class BlockingPinnedDispatcherTests() : PatientTestKit(
         Watch(worker);
         Sys.Stop(worker);
 
-        ExpectTerminated(worker, WaitMax);
-        Assert.True(thread.Join(WaitMax));
+        ExpectTerminated(worker);
+        Assert.True(thread.Join(Patience.Limit));
     }
 
     [Fact]
@@ -57,7 +55,7 @@ public sealed class BlockingPinnedDispatcherTests() : PatientTestKit(
         var worker = Sys.ActorOf(Props.Create(() => new ReportsItsThread()).WithDispatcher("brief"));
         var first = ThreadOf(worker);
 
-        Assert.True(first.Join(WaitMax));
+        Assert.True(first.Join(Patience.Limit));
         Assert.NotSame(first, ThreadOf(worker));
     }
 
@@ -66,7 +64,7 @@ public sealed class BlockingPinnedDispatcherTests() : PatientTestKit(
     private Thread ThreadOf(IActorRef worker)
     {
         worker.Tell("which?");
-        return ExpectMsg<Thread>(WaitMax);
+        return ExpectMsg<Thread>();
     }
 
     private sealed class ReportsItsThread : UntypedActor

@@ -22,8 +22,6 @@ public sealed class CallerRunsDispatcherTests() : PatientTestKit(
     }
     """)
 {
-    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
-
     private readonly ConcurrentQueue<string> _story = [];
 
     [Fact]
@@ -42,9 +40,9 @@ public sealed class CallerRunsDispatcherTests() : PatientTestKit(
 
         first.Tell("go");
 
-        var thread = ExpectMsg<Thread>(WaitMax);
-        Assert.Same(thread, ExpectMsg<Thread>(WaitMax));
-        Assert.Same(thread, ExpectMsg<Thread>(WaitMax));
+        var thread = ExpectMsg<Thread>();
+        Assert.Same(thread, ExpectMsg<Thread>());
+        Assert.Same(thread, ExpectMsg<Thread>());
         Assert.Equal(["first", "next", "last"], _story);
     }
 
@@ -55,7 +53,7 @@ public sealed class CallerRunsDispatcherTests() : PatientTestKit(
 
         actor.Tell("go");
 
-        var thread = ExpectMsg<Thread>(WaitMax);
+        var thread = ExpectMsg<Thread>();
         Assert.NotSame(Thread.CurrentThread, thread);
     }
 
@@ -77,7 +75,7 @@ public sealed class CallerRunsDispatcherTests() : PatientTestKit(
 
         first.Tell("go");
 
-        ExpectMsg<Thread>(WaitMax);
+        ExpectMsg<Thread>();
         Assert.Equal(["soon", "output", "late"], _story);
     }
 
@@ -88,7 +86,7 @@ public sealed class CallerRunsDispatcherTests() : PatientTestKit(
 
         ThreadThat(() => RunQueue.Current!.FlushOnDrain(new Given(() => actor.Tell("go"))));
 
-        ExpectMsg<Thread>(WaitMax);
+        ExpectMsg<Thread>();
     }
 
     [Fact]
@@ -103,8 +101,8 @@ public sealed class CallerRunsDispatcherTests() : PatientTestKit(
             dispatcher.Schedule(() => Tells("handled"));
         });
 
-        Assert.Contains("broken on purpose", ExpectMsg<Error>(WaitMax).ToString(), StringComparison.Ordinal);
-        Assert.Same(thread, ExpectMsg<Thread>(WaitMax));
+        Assert.Contains("broken on purpose", ExpectMsg<Error>().ToString(), StringComparison.Ordinal);
+        Assert.Same(thread, ExpectMsg<Thread>());
     }
 
     [Fact]
@@ -116,8 +114,8 @@ public sealed class CallerRunsDispatcherTests() : PatientTestKit(
         var thread = ThreadThat(() => dispatcher.Schedule(Again));
 
         Assert.All(
-            Enumerable.Range(0, 1_000).Reverse(), n => Assert.Equal(n, ExpectMsg<(int Left, Thread Thread)>(WaitMax, "an item").Left));
-        Assert.True(thread.Join(WaitMax));
+            Enumerable.Range(0, 1_000).Reverse(), n => Assert.Equal(n, ExpectMsg<(int Left, Thread Thread)>(hint: "an item").Left));
+        Assert.True(thread.Join(Patience.Limit));
 
         // Each item schedules the next one, so without a limit the first thread would never return.
         void Again()
@@ -148,7 +146,7 @@ public sealed class CallerRunsDispatcherTests() : PatientTestKit(
             }
         });
 
-        ExpectMsg("all", WaitMax);
+        ExpectMsg("all");
         Assert.Equal((256, 44), (byFirst, byOthers));
     }
 
@@ -167,7 +165,7 @@ public sealed class CallerRunsDispatcherTests() : PatientTestKit(
             dispatcher.Schedule(() => Tells("next"));
         });
 
-        Assert.NotSame(first, ExpectMsg<Thread>(WaitMax));
+        Assert.NotSame(first, ExpectMsg<Thread>());
     }
 
     [Theory]
@@ -178,7 +176,7 @@ public sealed class CallerRunsDispatcherTests() : PatientTestKit(
         foreach (var actor in actors)
         {
             actor.Tell("warm up");
-            ExpectMsg<Thread>(WaitMax);
+            ExpectMsg<Thread>();
         }
 
         _story.Clear();
@@ -188,7 +186,7 @@ public sealed class CallerRunsDispatcherTests() : PatientTestKit(
                 for (var n = 0; n < 5; n++) actor.Tell(n);
         }).Tell("go"));
 
-        for (var n = 0; n < 10; n++) ExpectMsg<Thread>(WaitMax);
+        for (var n = 0; n < 10; n++) ExpectMsg<Thread>();
         Assert.Equal(order, string.Concat(_story));
     }
 
@@ -213,8 +211,8 @@ public sealed class CallerRunsDispatcherTests() : PatientTestKit(
         })).ToArray();
         foreach (var thread in threads) thread.Start();
 
-        ExpectMsg("all", WaitMax);
-        foreach (var thread in threads) Assert.True(thread.Join(WaitMax));
+        ExpectMsg("all");
+        foreach (var thread in threads) Assert.True(thread.Join(Patience.Limit));
     }
 
     [Fact]
@@ -228,8 +226,8 @@ public sealed class CallerRunsDispatcherTests() : PatientTestKit(
 
         log.Tell("go");
 
-        var thread = ExpectMsg<Thread>(WaitMax);
-        Assert.Same(thread, ExpectMsg<Thread>(WaitMax));
+        var thread = ExpectMsg<Thread>();
+        Assert.Same(thread, ExpectMsg<Thread>());
         Assert.False(thread.IsThreadPoolThread);
         Assert.Equal(["log", "next"], _story);
     }
@@ -248,8 +246,8 @@ public sealed class CallerRunsDispatcherTests() : PatientTestKit(
             throw new InvalidOperationException("broken on purpose");
         });
 
-        ExpectMsg<Error>(WaitMax);
-        Assert.Same(ExpectMsg<Thread>(WaitMax), ExpectMsg<Thread>(WaitMax));
+        ExpectMsg<Error>();
+        Assert.Same(ExpectMsg<Thread>(), ExpectMsg<Thread>());
         Assert.Equal(["next", "own"], _story);
     }
 

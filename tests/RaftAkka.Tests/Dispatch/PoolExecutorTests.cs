@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
 using RaftAkka.Dispatch;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Tests.Dispatch;
 
@@ -15,7 +14,7 @@ public sealed class PoolExecutorTests
     public async Task A_setting_gives_the_state_machine_threads_of_its_own(string setting)
     {
         var config = ConfigurationFactory.ParseString(setting).WithFallback(ReferenceConfig.Default);
-        using var system = ActorSystem.Create("executors", config);
+        using var system = ActorSystem.Create("executors", config.WithFallback(Patience.Akka));
         var thread = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
 
         system.Dispatchers.Lookup(CallerRunsDispatcher.MachineName)

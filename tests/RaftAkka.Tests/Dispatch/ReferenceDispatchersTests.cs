@@ -18,8 +18,6 @@ public sealed class ReferenceDispatchersTests() : PatientTestKit(ReferenceConfig
     shared { type = "RaftAkka.Dispatch.CallerRunsDispatcherConfigurator, RaftAkka", deferred = on, throughput = 1 }
     """))
 {
-    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
-
     private readonly ManualResetEventSlim _mayContinue = new();
 
     protected override void Dispose(bool disposing)
@@ -37,17 +35,17 @@ public sealed class ReferenceDispatchersTests() : PatientTestKit(ReferenceConfig
         var works = Actor("raft.snapshot-dispatcher", _ =>
         {
             told.Tell("news");
-            Assert.True(_mayContinue.Wait(WaitMax));
+            Assert.True(_mayContinue.Wait(Patience.Limit));
             TestActor.Tell("done");
         });
 
         works.Tell("go");
-        ExpectMsg("news", WaitMax);
+        ExpectMsg("news");
         told.Tell("from another thread");
-        ExpectMsg("from another thread", WaitMax);
+        ExpectMsg("from another thread");
 
         _mayContinue.Set();
-        ExpectMsg("done", WaitMax);
+        ExpectMsg("done");
     }
 
     // With more than one message in a row, the server would learn of a flush only after the later flushes.
@@ -58,7 +56,7 @@ public sealed class ReferenceDispatchersTests() : PatientTestKit(ReferenceConfig
         var server = Actor("raft.dispatcher", message => TestActor.Tell(message));
         var log = Actor("raft.log-dispatcher", message =>
         {
-            Assert.True((message is 1 ? bothAreTold : _mayContinue).Wait(WaitMax));   // The flush.
+            Assert.True((message is 1 ? bothAreTold : _mayContinue).Wait(Patience.Limit));   // The flush.
             server.Tell($"{message} is written");
         });
 
@@ -66,9 +64,9 @@ public sealed class ReferenceDispatchersTests() : PatientTestKit(ReferenceConfig
         log.Tell(2);
         bothAreTold.Set();
 
-        ExpectMsg("1 is written", WaitMax);
+        ExpectMsg("1 is written");
         _mayContinue.Set();
-        ExpectMsg("2 is written", WaitMax);
+        ExpectMsg("2 is written");
     }
 
     // The threads of the log and of sockets run other actors, too, so a restore must not block them.
@@ -92,16 +90,16 @@ public sealed class ReferenceDispatchersTests() : PatientTestKit(ReferenceConfig
         });
         thread.Start();
 
-        Assert.True(restores.Wait(WaitMax));
-        Assert.True(thread.Join(WaitMax));
+        Assert.True(restores.Wait(Patience.Limit));
+        Assert.True(thread.Join(Patience.Limit));
         var entry = LogEntry.Create(new EntryId(new Term(1), snapshot.Last.Index.Next), EntryKind.NoOp, []);
         host.Tell(new ApplyEntries(LogSlice.Of(entry), []), TestActor);
         other.Tell("meanwhile");
-        ExpectMsg("meanwhile", WaitMax);
+        ExpectMsg("meanwhile");
 
         _mayContinue.Set();
-        Assert.Equal(snapshot.Last.Index, ExpectMsg<SnapshotRestored>(WaitMax).Through);
-        Assert.Equal(entry.Index, ExpectMsg<Applied>(WaitMax).Through);
+        Assert.Equal(snapshot.Last.Index, ExpectMsg<SnapshotRestored>().Through);
+        Assert.Equal(entry.Index, ExpectMsg<Applied>().Through);
     }
 
     // A sorted list of a large store blocked a socket's thread for a second, and the leader lost its leadership.
@@ -113,7 +111,7 @@ public sealed class ReferenceDispatchersTests() : PatientTestKit(ReferenceConfig
         var machine = new Slow(works, _mayContinue);
         var host = Sys.ActorOf(MachineActor.Props(() => machine).WithDispatcher("shared"));
         host.Tell(Apply(Entry(1, EntryKind.RegisterSession, [1])), TestActor);
-        ExpectMsg<Applied>(WaitMax);
+        ExpectMsg<Applied>();
 
         var thread = new Thread(() =>
         {
@@ -123,17 +121,17 @@ public sealed class ReferenceDispatchersTests() : PatientTestKit(ReferenceConfig
         });
         thread.Start();
 
-        Assert.True(works.Wait(WaitMax));
-        Assert.True(thread.Join(WaitMax));
+        Assert.True(works.Wait(Patience.Limit));
+        Assert.True(thread.Join(Patience.Limit));
         host.Tell(Query(2, Slow.Quick), TestActor);   // It waits for its turn.
         var other = Actor("raft.dispatcher", message => TestActor.Tell(message));
         other.Tell("meanwhile");
-        ExpectMsg("meanwhile", WaitMax);
+        ExpectMsg("meanwhile");
 
         _mayContinue.Set();
-        if (isCommand) Assert.Equal(2, ExpectMsg<Applied>(WaitMax).Through.Value);
-        else Assert.Equal(1, ExpectMsg<QueriesAnswered>(WaitMax).Batch);
-        Assert.Equal(2, ExpectMsg<QueriesAnswered>(WaitMax).Batch);
+        if (isCommand) Assert.Equal(2, ExpectMsg<Applied>().Through.Value);
+        else Assert.Equal(1, ExpectMsg<QueriesAnswered>().Batch);
+        Assert.Equal(2, ExpectMsg<QueriesAnswered>().Batch);
     }
 
     // Every exception of a command must stop the node.
@@ -150,7 +148,7 @@ public sealed class ReferenceDispatchersTests() : PatientTestKit(ReferenceConfig
         };
         Sys.ActorOf(Props.Create(() => new Supervisor(machine, apply, decide)));
 
-        Assert.Equal("no such request", ExpectMsg<NotSupportedException>(WaitMax).Message);
+        Assert.Equal("no such request", ExpectMsg<NotSupportedException>().Message);
     }
 
     private static ApplyEntries Apply(params LogEntry[] entries) => new(LogSlice.Of(entries), []);
@@ -195,7 +193,7 @@ public sealed class ReferenceDispatchersTests() : PatientTestKit(ReferenceConfig
         public void Restore(Stream snapshot)
         {
             works.Set();
-            Assert.True(mayContinue.Wait(WaitMax));
+            Assert.True(mayContinue.Wait(Patience.Limit));
             Assert.Equal(1, snapshot.ReadByte());
         }
 
@@ -205,7 +203,7 @@ public sealed class ReferenceDispatchersTests() : PatientTestKit(ReferenceConfig
             if (request.Span[0] == Quick) return default;
 
             works.Set();
-            Assert.True(mayContinue.Wait(WaitMax));
+            Assert.True(mayContinue.Wait(Patience.Limit));
             return default;
         }
     }

@@ -3,7 +3,6 @@ using Akka.Actor.Scheduler;
 using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Dispatch.MessageQueues;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Tests.Dispatch;
 
@@ -16,7 +15,7 @@ public sealed class ScheduledMessageTests
     [InlineData("RaftAkka.Dispatch.ApplicationScheduler, RaftAkka")]
     public async Task Only_the_mailbox_of_a_local_actor_sees_an_envelope(string scheduler)
     {
-        var system = ActorSystem.Create("timers", $$"""
+        var system = ActorSystem.Create("timers", Patience.Akka + $$"""
             akka.scheduler.implementation = "{{scheduler}}"
             noting.mailbox-type = "{{typeof(NotingMailbox).AssemblyQualifiedName}}"
             """);

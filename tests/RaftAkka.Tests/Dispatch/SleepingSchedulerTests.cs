@@ -22,6 +22,7 @@ public sealed class SleepingSchedulerTests : IDisposable
             typeof(SleepingScheduler), Type.GetType(config.GetString("akka.scheduler.implementation"))));
 
     [Fact]
+    [Needs(Need.RealTime)]
     public async Task An_earlier_timer_ends_the_sleep_for_a_later_one_and_is_never_early()
     {
         var never = _scheduler.AfterAsync(TimeSpan.MaxValue);
@@ -52,7 +53,7 @@ public sealed class SleepingSchedulerTests : IDisposable
     [Needs(Need.RealTime)]
     public async Task An_action_can_wait_for_an_actor_that_runs_on_its_senders_thread()
     {
-        var system = ActorSystem.Create("timers", ReferenceConfig.Default);
+        var system = ActorSystem.Create("timers", ReferenceConfig.Default.WithFallback(Patience.Akka));
         var echo = system.ActorOf(Props.Create<Echo>().WithDispatcher(CallerRunsDispatcher.Name));
         var answered = new TaskCompletionSource<bool>();
         await echo.Ask<string>("started", Patience.Limit);
@@ -65,6 +66,7 @@ public sealed class SleepingSchedulerTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public async Task The_end_runs_the_remaining_timers_once_and_refuses_new_ones()
     {
         var (runs, hour) = (0, TimeSpan.FromHours(1));

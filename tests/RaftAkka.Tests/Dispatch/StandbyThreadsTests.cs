@@ -4,8 +4,6 @@ namespace RaftAkka.Tests.Dispatch;
 
 public sealed class StandbyThreadsTests
 {
-    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
-
     private readonly StandbyThreads _threads = new(threadsMax: 1, idleTimeout: TimeSpan.FromSeconds(1));
 
     [Fact]
@@ -29,7 +27,7 @@ public sealed class StandbyThreadsTests
         var lasting = new Work(() =>
         {
             pool.RunUserCode(new Work(hasRun.Set), mayFollow);
-            Assert.True(hasRun.Wait(WaitMax));
+            Assert.True(hasRun.Wait(Patience.Limit));
         });
         _threads.Run(lasting);
 
@@ -44,7 +42,7 @@ public sealed class StandbyThreadsTests
         var blocking = new Work(() =>
         {
             _threads.RunUserCode(later, mayFollow: true);
-            Assert.True(hasRun.Wait(WaitMax));
+            Assert.True(hasRun.Wait(Patience.Limit));
         });
         _threads.RunUserCode(blocking, mayFollow: true);
 
@@ -96,7 +94,7 @@ public sealed class StandbyThreadsTests
         private readonly TaskCompletionSource<Thread> _ended =
             new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public Task<Thread> Ended => _ended.Task.WaitAsync(WaitMax);
+        public Task<Thread> Ended => _ended.Task.WaitAsync(Patience.Limit);
 
         public bool WasOnPool { get; private set; }
 

@@ -24,8 +24,6 @@ public sealed class ComingAndGoingTests() : PatientTestKit(ConfigurationFactory.
     // Far below a buffer, and below an actor of Akka's with its mailbox.
     private const int BytesKeptMax = 1_500;
 
-    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
-
     public enum Leaving
     {
         WithoutAWord,
@@ -44,7 +42,7 @@ public sealed class ComingAndGoingTests() : PatientTestKit(ConfigurationFactory.
 
         // A thread may briefly keep the last connection alive.
         await AwaitAssertAsync(
-            async () => Assert.InRange((await LiveBytesAsync() - before) / Count, long.MinValue, BytesKeptMax), WaitMax);
+            async () => Assert.InRange((await LiveBytesAsync() - before) / Count, long.MinValue, BytesKeptMax), Patience.Limit);
     }
 
     private async Task ManyComeAndGoAsync(int first, int count, Leaving leaving)
@@ -82,9 +80,9 @@ public sealed class ComingAndGoingTests() : PatientTestKit(ConfigurationFactory.
     // Akka's actors stop after the socket has closed.
     private async Task<long> LiveBytesAsync()
     {
-        var manager = await Sys.ActorSelection("/system/endpointManager").ResolveOne(WaitMax);
+        var manager = await Sys.ActorSelection("/system/endpointManager").ResolveOne(Patience.Limit);
         await AwaitConditionAsync(
-            () => Task.FromResult(!((ActorRefWithCell)manager).Children.Any()), WaitMax);
+            () => Task.FromResult(!((ActorRefWithCell)manager).Children.Any()), Patience.Limit);
         return GC.GetTotalMemory(forceFullCollection: true);
     }
 }

@@ -1,4 +1,3 @@
-using RaftAkka.Testing;
 using RaftAkka.TestKit.Disks;
 
 namespace RaftAkka.Tests.Log;

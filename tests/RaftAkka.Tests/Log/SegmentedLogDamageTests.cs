@@ -1,5 +1,4 @@
 using RaftAkka.Log;
-using RaftAkka.Testing;
 using RaftAkka.TestKit.Disks;
 
 namespace RaftAkka.Tests.Log;

@@ -1,6 +1,5 @@
 using RaftAkka.Log;
 using RaftAkka.TestKit.Disks;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Tests.Log;
 

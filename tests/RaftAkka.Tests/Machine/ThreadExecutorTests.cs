@@ -1,5 +1,4 @@
 using RaftAkka.Machine;
-using RaftAkka.Testing;
 using RaftAkka.Tests.Support;
 
 namespace RaftAkka.Tests.Machine;

@@ -212,7 +212,7 @@ internal sealed class Elsewhere(ActorPath path) : MinimalActorRef
 }
 
 /// <summary>Two systems over Akka.Remote, as untrusted as nodes are.</summary>
-[Needs(Need.RealTime)]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class PeerLinksOverRemotingTests() : PatientTestKit(Remoting)
 {
     private const string Remoting =
@@ -228,7 +228,7 @@ public sealed class PeerLinksOverRemotingTests() : PatientTestKit(Remoting)
     [Fact]
     public void The_identify_message_opens_a_connection()
     {
-        _other = ActorSystem.Create(Sys.Name, ConfigurationFactory.ParseString(Remoting));
+        _other = ActorSystem.Create(Sys.Name, ConfigurationFactory.ParseString(Remoting).WithFallback(Patience.Akka));
         var there = ((ExtendedActorSystem)_other).Provider.DefaultAddress;
         Sys.EventStream.Subscribe(TestActor, typeof(AssociatedEvent));
         _other.ActorOf(Props.Create(() => new Silent()), "raft");
@@ -241,7 +241,7 @@ public sealed class PeerLinksOverRemotingTests() : PatientTestKit(Remoting)
             DataDirectory = "nowhere",
         }));
 
-        Assert.Equal(there, ExpectMsg<AssociatedEvent>(TimeSpan.FromSeconds(30)).RemoteAddress);
+        Assert.Equal(there, ExpectMsg<AssociatedEvent>().RemoteAddress);
     }
 
     protected override void AfterAll()

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using RaftAkka.Log;
 using RaftAkka.Settings;
-using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Tests.Settings;

@@ -14,8 +14,6 @@ public sealed class ApplicationTrafficTests() : PatientTestKit(
     private const string Ours = "RaftAkka.Tcp.TcpTransport, RaftAkka";
     private const string Akkas = "Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote";
 
-    private static readonly TimeSpan WaitMax = Patience.Limit;
-
     private readonly List<ActorSystem> _systems = [];
     private readonly Relay _relay = new();
     private ActorSystem _there = null!;
@@ -36,8 +34,8 @@ public sealed class ApplicationTrafficTests() : PatientTestKit(
         for (var n = 0; n < 800; n++) echo.Tell(new byte[100_000 + n], _watcher);
         echo.Tell(last, _watcher);
 
-        for (var n = 0; n < 800; n++) _watcher.ExpectMsg(100_000 + n, WaitMax);
-        _watcher.ExpectMsg<Marker>(WaitMax);
+        for (var n = 0; n < 800; n++) _watcher.ExpectMsg(100_000 + n);
+        _watcher.ExpectMsg<Marker>();
         ExpectEndOf(watched);
     }
 
@@ -48,7 +46,7 @@ public sealed class ApplicationTrafficTests() : PatientTestKit(
 
         (await EchoAsync(here)).Tell(new byte[39_000_000], _watcher);
 
-        _watcher.ExpectMsg(39_000_000, WaitMax);
+        _watcher.ExpectMsg(39_000_000);
     }
 
     [Theory, MemberData(nameof(Transports))]
@@ -66,7 +64,7 @@ public sealed class ApplicationTrafficTests() : PatientTestKit(
 
     protected override void AfterAll()
     {
-        foreach (var system in _systems) Shutdown(system, WaitMax);
+        foreach (var system in _systems) Shutdown(system, Patience.Limit);
         _relay.Dispose();
         base.AfterAll();
     }
@@ -80,7 +78,7 @@ public sealed class ApplicationTrafficTests() : PatientTestKit(
         here.EventStream.Subscribe(events, typeof(DisassociatedEvent));
 
         lose();
-        events.ExpectMsg<DisassociatedEvent>(WaitMax);
+        events.ExpectMsg<DisassociatedEvent>();
 
         // Akka drops messages until it has a new connection.
         var answers = CreateTestProbe(here);
@@ -96,20 +94,20 @@ public sealed class ApplicationTrafficTests() : PatientTestKit(
     private void ExpectEndOf(IActorRef watched)
     {
         watched.Tell(PoisonPill.Instance);
-        Assert.False(_watcher.ExpectTerminated(watched, WaitMax).AddressTerminated);
+        Assert.False(_watcher.ExpectTerminated(watched).AddressTerminated);
     }
 
     private Task<IActorRef> EchoAsync(ActorSystem here)
     {
         var echo = _there.ActorOf(Props.Create(() => new LengthEcho()));
         var address = ((ExtendedActorSystem)_there).Provider.DefaultAddress;
-        return here.ActorSelection(echo.Path.ToStringWithAddress(address)).ResolveOne(WaitMax);
+        return here.ActorSelection(echo.Path.ToStringWithAddress(address)).ResolveOne(Patience.Limit);
     }
 
     private async Task<IActorRef> WatchedAsync(ActorSystem here)
     {
         var watched = await _watcher.WatchAsync(await EchoAsync(here));
-        await watched.Ask<string>("after the watch", WaitMax);
+        await watched.Ask<string>("after the watch", Patience.Limit);
         return watched;
     }
 
@@ -134,7 +132,7 @@ public sealed class ApplicationTrafficTests() : PatientTestKit(
                   transport-class = "{{transport}}"
                   {{settings}}
                 }
-                """)));
+                """).WithFallback(Patience.Akka)));
             return _systems[^1];
         }
     }

@@ -21,8 +21,6 @@ public sealed class BlockingCallersTests()
     // More than there are standby threads.
     private const int Callers = 6;
 
-    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(60);
-
     private readonly CertificateFolder _files = new();
     private readonly int _port = FreePorts.Find(1)[0];
     private HostShare? _server;
@@ -40,7 +38,7 @@ public sealed class BlockingCallersTests()
         StartServer(link == "TLS" ? _files.Settings("n1") : "", isLocal: link == "no socket");
         var client = RaftClient.StartBeside(Sys, $$"""
             {{(link == "TLS" ? _files.Settings("app") : "")}}
-            raft { cluster-id = demo, client { seeds = ["{{Address}}"], timeout = 60 s } }
+            raft { cluster-id = demo, client.seeds = ["{{Address}}"], {{Patience.Calls}} }
             """);
         var store = new KeyValueClient(client);
 
@@ -50,13 +48,13 @@ public sealed class BlockingCallersTests()
         await PutAndBlockAsync(store, then: () =>
         {
             var last = store.PutAsync("last", "value");
-            Assert.True(Task.WhenAll(client.StopAsync(WaitMax), last).Wait(WaitMax));
+            Assert.True(Task.WhenAll(client.StopAsync(Patience.Limit), last).Wait(Patience.Limit));
         });
     }
 
     protected override void AfterAll()
     {
-        _server?.LeaveAsync().Wait(WaitMax);
+        _server?.LeaveAsync().Wait(Patience.Limit);
         _files.Dispose();
         base.AfterAll();
     }
@@ -68,8 +66,8 @@ public sealed class BlockingCallersTests()
 
         void Block()
         {
-            Assert.True(store.PutAsync("key", new string('x', 100_000)).Wait(WaitMax));
-            Assert.True(store.GetAsync("key").Wait(WaitMax));
+            Assert.True(store.PutAsync("key", new string('x', 100_000)).Wait(Patience.Limit));
+            Assert.True(store.GetAsync("key").Wait(Patience.Limit));
             then();
         }
     }
@@ -92,7 +90,7 @@ public sealed class BlockingCallersTests()
 
         // Clients use a socket unless the share names the server.
         _server = HostShare.StartHost(
-            "raftakka", config.WithFallback(ReferenceConfig.Default), HostOwner.Of(Sys),
+            "raftakka", config.WithFallback(PatientRemoting.Default), HostOwner.Of(Sys),
             isLocal ? settings : null);
         _server.Host.Address = Address;
         _server.Host.System.ActorOf(RaftNode.Props(settings, () => new KeyValueMachine()), "raft");

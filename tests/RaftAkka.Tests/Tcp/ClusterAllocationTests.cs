@@ -37,7 +37,7 @@ public sealed class ClusterAllocationTests(ITestOutputHelper output)
         string[] seeds = [.. members.Select(member => member.Address)];
         await using var client = RaftClient.Start(
             StartSystem("client", port: "0"),
-            new() { Cluster = new("demo"), Seeds = seeds, Timeout = TimeSpan.FromMinutes(1) });
+            new() { Cluster = new("demo"), Seeds = seeds, Timeout = Patience.Limit });
 
         // As in a store that has run for a while, the history is full, and reuses its memory.
         await new KeyValueClient(client).ConfigureAsync(new KeyValueSettings { HistoryBytesMax = Megabyte });
@@ -52,7 +52,7 @@ public sealed class ClusterAllocationTests(ITestOutputHelper output)
 
     protected override void AfterAll()
     {
-        foreach (var system in _systems) Shutdown(system);
+        foreach (var system in _systems) Shutdown(system, Patience.Limit);
         _folder.Dispose();
         base.AfterAll();
     }
@@ -81,7 +81,7 @@ public sealed class ClusterAllocationTests(ITestOutputHelper output)
             DataDirectory = Path.Combine(_folder.Path, member.Server.Value),
         };
         StartSystem("raftakka", member.Address.Split(':')[1])
-            .ActorOf(RaftNode.Props(settings, () => new KeyValueMachine()), "raft");
+            .ActorOf(RaftNode.Props(Patience.ForServer(settings), () => new KeyValueMachine()), "raft");
     }
 
     private ActorSystem StartSystem(string name, string port)
@@ -90,7 +90,7 @@ public sealed class ClusterAllocationTests(ITestOutputHelper output)
             akka { actor.provider = remote, loglevel = OFF, stdout-loglevel = OFF }
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} }
             """);
-        _systems.Add(ActorSystem.Create(name, config.WithFallback(ReferenceConfig.Default)));
+        _systems.Add(ActorSystem.Create(name, config.WithFallback(PatientRemoting.Default)));
         return _systems[^1];
     }
 }

@@ -2,18 +2,17 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Remote;
 using RaftAkka.Tcp;
+using RaftAkka.Tests.Support;
 
 namespace RaftAkka.Tests.Tcp;
 
 /// <summary>Akka.Remote over this transport, also with peers that use Akka's own transport.</summary>
-[Needs(Need.RealTime)]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class RemotingOverTcpTests() : PatientTestKit("akka { loglevel = WARNING, stdout-loglevel = OFF }")
 {
     private const string Ours = "RaftAkka.Tcp.TcpTransport, RaftAkka";
     private const string AkkaTransport = "Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote";
     private const int Count = 3_000;
-
-    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(60);
 
     private readonly List<ActorSystem> _systems = [];
 
@@ -49,7 +48,7 @@ public sealed class RemotingOverTcpTests() : PatientTestKit("akka { loglevel = W
 
         bea.Terminate();
 
-        FishForMessage(message => message is DisassociatedEvent lost && lost.RemoteAddress.Equals(gone), WaitMax);
+        FishForMessage(message => message is DisassociatedEvent lost && lost.RemoteAddress.Equals(gone));
     }
 
     private void ExpectThatItAnswers(ActorSystem from, ActorSystem to)
@@ -62,8 +61,8 @@ public sealed class RemotingOverTcpTests() : PatientTestKit("akka { loglevel = W
         for (var n = 0; n < Count; n++) selection.Tell($"{n}", requester);
         selection.Tell(large, requester);
 
-        for (var n = 0; n < Count; n++) ExpectMsg($"{n}", WaitMax);
-        ExpectMsg(large, WaitMax);
+        for (var n = 0; n < Count; n++) ExpectMsg($"{n}");
+        ExpectMsg(large);
     }
 
     private static Address AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress;
@@ -82,7 +81,7 @@ public sealed class RemotingOverTcpTests() : PatientTestKit("akka { loglevel = W
                 transport-class = "{{transport}}"
               }
             }
-            """).WithFallback(ReferenceConfig.Default);
+            """).WithFallback(PatientRemoting.Default);
         var system = ActorSystem.Create("raftakka", config);
         _systems.Add(system);
         return system;
@@ -90,7 +89,7 @@ public sealed class RemotingOverTcpTests() : PatientTestKit("akka { loglevel = W
 
     protected override void AfterAll()
     {
-        foreach (var system in _systems) Shutdown(system, WaitMax);
+        foreach (var system in _systems) Shutdown(system, Patience.Limit);
         base.AfterAll();
     }
 

@@ -24,7 +24,6 @@ namespace RaftAkka.Tests.Tcp;
 public sealed class RoamingClientTests : PatientTestKit
 {
     private static readonly ClusterId Cluster = new("demo");
-    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(60);
 
     private readonly CertificateFolder _files = new();
     private readonly List<ActorSystem> _systems = [];
@@ -56,7 +55,7 @@ public sealed class RoamingClientTests : PatientTestKit
         _network.CutCallersOnly(_oldConnectionEnds.Task);
         var second = (await store.PutAsync("key", "after")).ModRevision;
 
-        Assert.True(await next.WaitAsync(WaitMax));
+        Assert.True(await next.WaitAsync(Patience.Limit));
         Assert.Equal((first + 1, first + 1), (second, watch.Current.Revision));
     }
 
@@ -67,14 +66,14 @@ public sealed class RoamingClientTests : PatientTestKit
         var server = StartServer();
         var application = Start("shop", $"akka.remote.dot-netty.tcp.public-port = {_ports[2]}");
         await using var client = RaftClient.Start(
-            application, new() { Cluster = Cluster, Seeds = [Address], Timeout = WaitMax });
+            application, new() { Cluster = Cluster, Seeds = [Address], Timeout = Patience.Limit });
         var store = new KeyValueClient(client);
         var first = (await store.PutAsync("key", "before")).ModRevision;
         server.EventStream.Subscribe(TestActor, typeof(AssociatedEvent));
 
         _network.CutCallersOnly(_oldConnectionEnds.Task);
         var put = store.PutAsync("key", "after");
-        await ExpectMsgAsync<AssociatedEvent>(WaitMax);
+        await ExpectMsgAsync<AssociatedEvent>();
         _oldConnectionEnds.SetResult();
 
         Assert.Equal(first + 1, (await put).ModRevision);
@@ -94,7 +93,7 @@ public sealed class RoamingClientTests : PatientTestKit
         var one = (await ExpectMsgAsync<AssociatedEvent>()).RemoteAddress;
         await FishForMessageAsync<AssociatedEvent>(other => other.RemoteAddress.Host != one.Host);
         var hosts = await server.ActorSelection("/user/raft/sessions")
-            .Ask<KeyValuePair<string, int>[]>(new CountClientsByHost(), WaitMax);
+            .Ask<KeyValuePair<string, int>[]>(new CountClientsByHost(), Patience.Limit);
         Assert.Equal(KeyValuePair.Create("127.0.0.1", 2), Assert.Single(hosts));
     }
 
@@ -125,7 +124,7 @@ public sealed class RoamingClientTests : PatientTestKit
     protected override void AfterAll()
     {
         _oldConnectionEnds.TrySetResult();
-        foreach (var system in _systems) Shutdown(system);
+        foreach (var system in _systems) Shutdown(system, Patience.Limit);
         _network.Dispose();
         _files.Dispose();
         base.AfterAll();
@@ -133,7 +132,7 @@ public sealed class RoamingClientTests : PatientTestKit
 
     private RaftClient StartOwnClient(string tls = "") => RaftClient.StartBeside(Sys, $$"""
         {{tls}}
-        raft { cluster-id = demo, client { seeds = ["{{Address}}"], timeout = 60 s } }
+        raft { cluster-id = demo, client.seeds = ["{{Address}}"], {{Patience.Calls}} }
         """);
 
     private ActorSystem StartServer(string tls = "")
@@ -162,7 +161,8 @@ public sealed class RoamingClientTests : PatientTestKit
             akka { actor.provider = remote, loglevel = OFF, stdout-loglevel = OFF }
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
             """);
-        _systems.Add(ActorSystem.Create(name, config.WithFallback(ReferenceConfig.Default)));
+        config = config.WithFallback(Patience.Akka).WithFallback(ReferenceConfig.Default);
+        _systems.Add(ActorSystem.Create(name, config));
         return _systems[^1];
     }
 }

@@ -9,8 +9,6 @@ namespace RaftAkka.Tests.Tcp;
 [Needs(Need.RealTime | Need.Sockets)]
 public sealed class SecondConnectionTests() : PatientTestKit(Remoting)
 {
-    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
-
     private static readonly Config Remoting = ConfigurationFactory.ParseString(
         """
         akka {
@@ -19,7 +17,7 @@ public sealed class SecondConnectionTests() : PatientTestKit(Remoting)
           actor.provider = remote
           remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
         }
-        """).WithFallback(ReferenceConfig.Default);
+        """).WithFallback(Patience.Akka).WithFallback(ReferenceConfig.Default);
 
     [Theory]
     [InlineData(true)]
@@ -35,7 +33,7 @@ public sealed class SecondConnectionTests() : PatientTestKit(Remoting)
         {
             var uid = (ulong)AddressUidExtension.Uid(peer);
             await stale.SendAsync(AkkaFrames.HandshakeOf(peer.Name, "127.0.0.1", AddressOf(peer).Port!.Value, uid));
-            await associations.ExpectMsgAsync<AssociatedEvent>(WaitMax);
+            await associations.ExpectMsgAsync<AssociatedEvent>();
         }
 
         await ReachesAsync(peer, Sys);
@@ -50,7 +48,7 @@ public sealed class SecondConnectionTests() : PatientTestKit(Remoting)
 
         RaftAkka.Peers.PeerLinks.Disconnect(Sys, AddressOf(peer));
 
-        Assert.Equal(AddressOf(peer), (await ExpectMsgAsync<DisassociatedEvent>(WaitMax)).RemoteAddress);
+        Assert.Equal(AddressOf(peer), (await ExpectMsgAsync<DisassociatedEvent>()).RemoteAddress);
         await ReachesAsync(peer, Sys);
     }
 
@@ -58,5 +56,5 @@ public sealed class SecondConnectionTests() : PatientTestKit(Remoting)
 
     // Akka drops messages while it reconnects.
     private Task ReachesAsync(ActorSystem from, ActorSystem to) => AwaitAssertAsync(
-        () => from.ActorSelection(new RootActorPath(AddressOf(to)) / "user").ResolveOne(TimeSpan.FromSeconds(1)), WaitMax);
+        () => from.ActorSelection(new RootActorPath(AddressOf(to)) / "user").ResolveOne(TimeSpan.FromSeconds(1)), Patience.Limit);
 }

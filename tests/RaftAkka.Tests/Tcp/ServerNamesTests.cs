@@ -48,7 +48,7 @@ public sealed class ServerNamesTests() : PatientTestKit(
     }
 
     private TcpTransport Transport() => new(Sys, ConfigurationFactory.ParseString(
-        "hostname = \"127.0.0.1\"\nport = 0\ninbound-messages = raft\nhandshake-timeout = 20 s"))
+        $"hostname = \"127.0.0.1\"\nport = 0\ninbound-messages = raft\nhandshake-timeout = {2 * Patience.Limit.TotalSeconds} s"))
     {
         HostLookups = new HostLookups(_ => _found.Task),
     };

@@ -30,7 +30,7 @@ public sealed class ServerThreadsTests()
 
         StartServer();
         using var client = RaftClient.StartBeside(
-            Sys, $$"""raft { cluster-id = demo, client { seeds = ["{{Address}}"], timeout = 60 s } }""");
+            Sys, $$"""raft { cluster-id = demo, client.seeds = ["{{Address}}"], {{Patience.Calls}} }""");
 
         await Testing.Within.Eventually(
             "a query runs on a standby thread",
@@ -81,7 +81,8 @@ public sealed class ServerThreadsTests()
 
         // Clients use a socket unless the share names the server.
         _server = HostShare.StartHost(
-            "raftakka", config.WithFallback(ReferenceConfig.Node), HostOwner.Of(Sys), server: null);
+            "raftakka", config.WithFallback(PatientRemoting.Limits).WithFallback(ReferenceConfig.Node),
+            HostOwner.Of(Sys), server: null);
         _server.Host.System.ActorOf(RaftNode.Props(settings, () => new ThreadNames()), "raft");
     }
 

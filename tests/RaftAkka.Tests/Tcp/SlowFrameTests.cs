@@ -5,6 +5,7 @@ using Akka.TestKit;
 using Google.Protobuf;
 using RaftAkka.Hosts;
 using RaftAkka.Tcp;
+using RaftAkka.Tests.Support;
 using RaftAkka.Tests.Tls;
 using RaftAkka.Wire;
 
@@ -13,8 +14,6 @@ namespace RaftAkka.Tests.Tcp;
 [Needs(Need.RealTime | Need.Sockets)]
 public sealed class SlowFrameTests : PatientTestKit
 {
-    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(60);
-
     // With TLS, all bytes that trickle belong to one record.
     [Theory]
     [InlineData(false)]
@@ -23,10 +22,11 @@ public sealed class SlowFrameTests : PatientTestKit
     {
         using var certificates = new CertificateFolder();
         certificates.Issue("n1", ["127.0.0.1"]);
-        using var system = ActorSystem.Create("raftakka", usesTls ? certificates.Settings("n1") : "");
+        var tls = usesTls ? certificates.Settings("n1") : "";
+        using var system = ActorSystem.Create("raftakka", Patience.Akka + tls);
         var config = ConfigurationFactory.ParseString(
-            "hostname = \"127.0.0.1\", port = 0, inbound-messages = unchecked, connection-timeout = 60 s, "
-            + "handshake-timeout = 60 s");
+            "hostname = \"127.0.0.1\", port = 0, inbound-messages = unchecked")
+            .WithFallback(PatientRemoting.Limits.GetConfig("akka.remote.dot-netty.tcp"));
         using var transport = new TcpTransport(system, config);
         using var relay = new Relay();
         using var permits = new SemaphoreSlim(0);
@@ -35,7 +35,8 @@ public sealed class SlowFrameTests : PatientTestKit
 
         relay.Permits = permits;
         sender.Write(frame);
-        await AwaitConditionAsync(() => Task.FromResult(TricklesUntilBusy()), WaitMax, LinkProgress.Interval);
+        await AwaitConditionAsync(
+            () => Task.FromResult(TricklesUntilBusy()), Patience.Limit, LinkProgress.Interval);
         relay.Permits = null;
         permits.Release();
 

@@ -4,13 +4,14 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.TestKit;
 using RaftAkka.Protocol.Sessions;
+using RaftAkka.Tests.Support;
 using RaftAkka.Tests.Wire;
 using RaftAkka.Wire;
 
 namespace RaftAkka.Tests.Tcp;
 
 /// <summary>Large messages between whole actor systems.</summary>
-[Needs(Need.RealTime)]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class SplicingTests()
     : PatientTestKit("akka { loglevel = OFF, stdout-loglevel = OFF }")
 {
@@ -25,7 +26,6 @@ public sealed class SplicingTests()
     private const string SmallFrames =
         "akka { loglevel = ERROR, remote.dot-netty.tcp.maximum-frame-size = 64000b }";
 
-    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(60);
     private static readonly SendCommands Large = new(1, Bytes(100_000));
 
     private readonly List<ActorSystem> _systems = [];
@@ -54,7 +54,7 @@ public sealed class SplicingTests()
 
         foreach (var message in messages) to.Tell(message);
 
-        Assert.All(messages, message => Same.Message(message, arrived.ExpectMsg<object>(WaitMax)));
+        Assert.All(messages, message => Same.Message(message, arrived.ExpectMsg<object>()));
         Assert.Equal(here == Ours, Splicing.Of(ann).Outgoing.IsOn);
         Assert.Equal(0, Splicing.Of(bea).Incoming.Bytes);
     }
@@ -65,15 +65,15 @@ public sealed class SplicingTests()
         var (ann, bea) = (Start(Ours), Start(Ours));
         var (to, arrived) = Connect(ann, bea);
         to.Tell(Large);
-        Assert.True(IsInFrame(arrived.ExpectMsg<SendCommands>(WaitMax)));
+        Assert.True(IsInFrame(arrived.ExpectMsg<SendCommands>()));
 
         to.Tell(new Status.Success(Large));
         to.Tell(new KeepAlive());
         ann.ActorSelection(to.Path).Tell(Large);
 
-        Same.Message(Large, arrived.ExpectMsg<Status.Success>(WaitMax).Status);
-        arrived.ExpectMsg<KeepAlive>(WaitMax);
-        Same.Message(Large, arrived.ExpectMsg<SendCommands>(WaitMax));
+        Same.Message(Large, arrived.ExpectMsg<Status.Success>().Status);
+        arrived.ExpectMsg<KeepAlive>();
+        Same.Message(Large, arrived.ExpectMsg<SendCommands>());
     }
 
     [Fact]
@@ -83,7 +83,7 @@ public sealed class SplicingTests()
         var (toBea, atBea) = Connect(ann, Start(Ours));
         var selected = new SendQueries(2, Bytes(2_000));
         ann.ActorSelection(toBea.Path).Tell(selected);
-        Same.Message(selected, atBea.ExpectMsg<SendQueries>(WaitMax));
+        Same.Message(selected, atBea.ExpectMsg<SendQueries>());
         Assert.Equal(1, Splicing.Of(ann).Outgoing.StoppedWriters);
         ann.EventStream.Subscribe(TestActor, typeof(Error));
 
@@ -111,7 +111,7 @@ public sealed class SplicingTests()
 
         ann.ActorOf(Props.Create(() => new Serializing())).Tell(Large, TestActor);
 
-        Assert.Equal(BatchCodec.Encode(Large), ExpectMsg<byte[]>(WaitMax));
+        Assert.Equal(BatchCodec.Encode(Large), ExpectMsg<byte[]>());
     }
 
     [Fact]
@@ -125,12 +125,12 @@ public sealed class SplicingTests()
         to.Tell(new KeepAlive());
 
         ExpectDropByTransport();
-        arrived.ExpectMsg<KeepAlive>(WaitMax);
+        arrived.ExpectMsg<KeepAlive>();
     }
 
     protected override void AfterAll()
     {
-        foreach (var system in _systems) Shutdown(system, WaitMax);
+        foreach (var system in _systems) Shutdown(system, Patience.Limit);
         base.AfterAll();
     }
 
@@ -148,7 +148,7 @@ public sealed class SplicingTests()
 
     // Without a placeholder, Akka drops the message itself, and logs another text.
     private void ExpectDropByTransport() => Assert.Contains(
-        "maximum-frame-size is 64000", ExpectMsg<Error>(WaitMax).ToString(), StringComparison.Ordinal);
+        "maximum-frame-size is 64000", ExpectMsg<Error>().ToString(), StringComparison.Ordinal);
 
     private (IActorRef To, TestProbe Arrived) Connect(ExtendedActorSystem from, ExtendedActorSystem to)
     {
@@ -163,7 +163,7 @@ public sealed class SplicingTests()
             akka { actor.provider = remote, loglevel = OFF, stdout-loglevel = OFF, loggers = [] }
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
             """);
-        _systems.Add(ActorSystem.Create("raftakka", config.WithFallback(ReferenceConfig.Default)));
+        _systems.Add(ActorSystem.Create("raftakka", config.WithFallback(PatientRemoting.Default)));
         return (ExtendedActorSystem)_systems[^1];
     }
 

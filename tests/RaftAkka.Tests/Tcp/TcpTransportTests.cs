@@ -19,8 +19,6 @@ public sealed class TcpTransportTests() : PatientTestKit(
     akka { loglevel = WARNING, stdout-loglevel = OFF }
     """)
 {
-    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(20);
-
     [Theory]
     [InlineData("little-endian")]
     [InlineData("big-endian")]
@@ -71,7 +69,7 @@ public sealed class TcpTransportTests() : PatientTestKit(
         Assert.All(Enumerable.Range(0, Written), _ => Assert.True(handle.Write(payload)));
 
         await peer.ReadAsync(Written * (100_000L + sizeof(int)));
-        await AwaitConditionAsync(() => Task.FromResult(here.Transport.Unsent == 0), WaitMax);
+        await AwaitConditionAsync(() => Task.FromResult(here.Transport.Unsent == 0), Patience.Limit);
     }
 
     [Fact]
@@ -119,7 +117,7 @@ public sealed class TcpTransportTests() : PatientTestKit(
         // The kernel takes some of it.
         handle.Flood();
 
-        events.ExpectMsg<Disassociated>(WaitMax);
+        events.ExpectMsg<Disassociated>();
     }
 
     [Theory]
@@ -139,7 +137,7 @@ public sealed class TcpTransportTests() : PatientTestKit(
         else stranger.Close();
 
         events.ExpectMsg<Disassociated>();
-        await AwaitConditionAsync(() => Task.FromResult(connection.Held == 0), WaitMax);
+        await AwaitConditionAsync(() => Task.FromResult(connection.Held == 0), Patience.Limit);
     }
 
     [Fact]
@@ -153,13 +151,13 @@ public sealed class TcpTransportTests() : PatientTestKit(
         using var third = await StrangerAsync(here);
 
         Assert.Equal(0, await third.ReceiveAsync(new byte[1]));
-        var warning = ExpectMsg<Warning>(WaitMax);
+        var warning = ExpectMsg<Warning>();
         Assert.Contains("connections-per-host-max", warning.ToString(), StringComparison.Ordinal);
         Accepted(here);
         var (gone, _) = Accepted(here);
         gone.Disassociate("for the test", Sys.Log);
         second.Close();
-        await AwaitConditionAsync(() => Task.FromResult(here.Transport.Incoming < 2), WaitMax);
+        await AwaitConditionAsync(() => Task.FromResult(here.Transport.Incoming < 2), Patience.Limit);
         using var fourth = await StrangerAsync(here);
         Accepted(here);
     }
@@ -292,7 +290,7 @@ public sealed class TcpTransportTests() : PatientTestKit(
         using var stranger = await StrangerAsync(here);
         var (_, events) = Accepted(here);
 
-        Assert.True(await here.Transport.Shutdown().WaitAsync(WaitMax));
+        Assert.True(await here.Transport.Shutdown().WaitAsync(Patience.Limit));
 
         events.ExpectMsg<Disassociated>();
     }
@@ -346,7 +344,7 @@ public sealed class TcpTransportTests() : PatientTestKit(
 
     private static void ExpectAll(TestProbe events)
     {
-        for (var n = 0; n < Count; n++) Assert.Equal(Payload(n), events.ExpectMsg<InboundPayload>(WaitMax).Payload);
+        for (var n = 0; n < Count; n++) Assert.Equal(Payload(n), events.ExpectMsg<InboundPayload>().Payload);
     }
 
     private const int Count = 5_000;
@@ -357,8 +355,11 @@ public sealed class TcpTransportTests() : PatientTestKit(
 
     private async Task<Listening> ListenAsync(string settings = "")
     {
+        // Only a timeout that the test sets may end one of its waits.
+        var never = $"{2 * Patience.Limit.TotalSeconds} s";
         var config = ConfigurationFactory.ParseString(
-            $"hostname = \"127.0.0.1\"\nport = 0\nmaximum-frame-size = 1310720b\ninbound-messages = unchecked\n{settings}");
+            $"hostname = \"127.0.0.1\"\nport = 0\nmaximum-frame-size = 1310720b\ninbound-messages = unchecked\n{settings}")
+            .WithFallback($"connection-timeout = {never}, send-timeout = {never}");
         var transport = new TcpTransport(Sys, config);
         var (address, listener) = await transport.Listen();
         var associations = CreateTestProbe();
@@ -393,7 +394,7 @@ public sealed class TcpTransportTests() : PatientTestKit(
 
     protected override void AfterAll()
     {
-        foreach (var transport in _open) transport.Shutdown().Wait(WaitMax);
+        foreach (var transport in _open) transport.Shutdown().Wait(Patience.Limit);
         base.AfterAll();
     }
 

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Event;
 using RaftAkka.Telemetry;
 
@@ -18,7 +19,8 @@ public sealed class ForwardingLoggerTests
             Thread.SpinWait(100);   // Slower than the actor, so that lines wait in the mailbox.
             if (logged.LogClass == typeof(Talker)) arrived++;
         });
-        var setup = BootstrapSetup.Create().WithConfig(ForwardingLogger.Hocon).And(target);
+        Config config = ForwardingLogger.Hocon;
+        var setup = BootstrapSetup.Create().WithConfig(config.WithFallback(Patience.Akka)).And(target);
         var system = ActorSystem.Create("last-lines", setup);
         await system.ActorOf(Props.Create<Talker>()).Ask<ActorIdentity>(new Identify(null));
 

@@ -7,7 +7,6 @@ using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
-using RaftAkka.Testing;
 using RaftAkka.Tls;
 
 namespace RaftAkka.Tests.Tls;

@@ -130,7 +130,8 @@ public sealed class TlsClientTests : IAsyncLifetime, IDisposable
             akka { actor.provider = remote, loglevel = OFF, stdout-loglevel = OFF }
             akka.remote.dot-netty.tcp { hostname = {{Host}}, port = 0 }
             """);
-        _systems.Add(ActorSystem.Create(name, config.WithFallback(ReferenceConfig.Default)));
+        config = config.WithFallback(Patience.Akka).WithFallback(ReferenceConfig.Default);
+        _systems.Add(ActorSystem.Create(name, config));
         return _systems[^1];
     }
 }

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Remote;
+using RaftAkka.Tests.Support;
 
 namespace RaftAkka.Tests.Tls;
 
@@ -14,7 +15,6 @@ public sealed class TlsConnectionTests() : PatientTestKit("akka { loglevel = WAR
     private const string Server = "raftakka";
     private const string Client = "client";
 
-    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(60);
     private static readonly byte[] HandshakeHeader = [0x16, 3, 1, 4, 0];
 
     private readonly CertificateFolder _certificates = new();
@@ -71,7 +71,7 @@ public sealed class TlsConnectionTests() : PatientTestKit("akka { loglevel = WAR
         FishForMessage(
             message => message is AssociationErrorEvent failed
                 && failed.Cause.ToString().Contains("its certificate (CN=cid, ", StringComparison.Ordinal),
-            WaitMax);
+            Patience.Limit);
     }
 
     // Clients listen, too, and would send their requests to the latest connection from a server's address.
@@ -116,7 +116,7 @@ public sealed class TlsConnectionTests() : PatientTestKit("akka { loglevel = WAR
         FishForMessage(
             message => message is AssociationErrorEvent failed
                 && failed.Cause.ToString().Contains("does not use TLS", StringComparison.Ordinal),
-            WaitMax);
+            Patience.Limit);
     }
 
     [Fact]
@@ -152,7 +152,7 @@ public sealed class TlsConnectionTests() : PatientTestKit("akka { loglevel = WAR
     }
 
     private void FishForWarning(string text) =>
-        FishForMessage(message => $"{(message as Warning)?.Message}".Contains(text, StringComparison.Ordinal), WaitMax);
+        FishForMessage(message => $"{(message as Warning)?.Message}".Contains(text, StringComparison.Ordinal));
 
     private void ExpectAnswers(ActorSystem from, ActorSystem to)
     {
@@ -160,7 +160,7 @@ public sealed class TlsConnectionTests() : PatientTestKit("akka { loglevel = WAR
         foreach (var size in (int[])[1, 1_000, 1_000_000])
         {
             from.ActorSelection(PathTo(to)).Tell(new string('x', size), requester);
-            FishForMessage(message => message is string { Length: var length } && length == size, WaitMax);
+            FishForMessage(message => message is string { Length: var length } && length == size);
         }
     }
 
@@ -190,7 +190,7 @@ public sealed class TlsConnectionTests() : PatientTestKit("akka { loglevel = WAR
               coordinated-shutdown.terminate-actor-system = off
             }
             {{tls}}
-            """).WithFallback(ReferenceConfig.Default));
+            """).WithFallback(PatientRemoting.Default));
         _systems.Add(system);
         return system;
     }
@@ -200,7 +200,7 @@ public sealed class TlsConnectionTests() : PatientTestKit("akka { loglevel = WAR
 
     protected override void AfterAll()
     {
-        foreach (var system in _systems) Shutdown(system, WaitMax);
+        foreach (var system in _systems) Shutdown(system, Patience.Limit);
         base.AfterAll();
         _certificates.Dispose();
     }

@@ -66,6 +66,7 @@ public sealed class TlsCredentialTests : StillTestKit
     }
 
     [Fact]
+    [Needs(Need.Sockets)]
     public async Task A_process_without_new_connections_warns_before_its_certificate_expires()
     {
         using var files = new CertificateFolder(Sys.Scheduler.Now);
@@ -79,7 +80,7 @@ public sealed class TlsCredentialTests : StillTestKit
         Assert.False(HasMessages);
         Pass(Seconds(1));
 
-        Assert.Contains("n1.pem expires on ", $"{ExpectMsg<Warning>(Seconds(60)).Message}", StringComparison.Ordinal);
+        Assert.Contains("n1.pem expires on ", $"{ExpectMsg<Warning>().Message}", StringComparison.Ordinal);
     }
 
     [Fact]
@@ -189,6 +190,7 @@ public sealed class TlsCredentialTests : StillTestKit
             TlsSettings.From(ConfigurationFactory.ParseString(files.Settings(name)))!, Sys.Log, Sys.Scheduler);
     }
 
+    [Needs(Need.Sockets)]
     private sealed class TransportWithTls(ActorSystem system, TlsSettings tls) : TcpTransport(
         system, ConfigurationFactory.ParseString("hostname = \"127.0.0.1\", port = 0"), tls, isForClients: false);
 

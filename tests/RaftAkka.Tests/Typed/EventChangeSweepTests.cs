@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Runtime.Serialization;
-using RaftAkka.Testing;
 using RaftAkka.Typed;
 using Values = System.Collections.Generic.Dictionary<int, string?>;
 

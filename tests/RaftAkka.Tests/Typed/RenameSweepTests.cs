@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using RaftAkka.Testing;
 using RaftAkka.Typed.Json;
 using RaftAkka.Typed.Shapes;
 

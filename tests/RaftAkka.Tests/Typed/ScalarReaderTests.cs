@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using RaftAkka.Testing;
 using RaftAkka.Typed.Json;
 using RaftAkka.Typed.Shapes;
 

@@ -12,7 +12,7 @@ public sealed class StateMachineClientTests : TimerlessTestKit
     private readonly StateMachineClient<Order, Confirmation> _shop;
 
     public StateMachineClientTests() =>
-        _shop = new(new RaftClient(TestActor, timeout: TimeSpan.FromSeconds(30)));
+        _shop = new(new RaftClient(TestActor, Patience.Limit));
 
     [Fact]
     public async Task A_command_gets_a_typed_result()
@@ -74,7 +74,7 @@ public sealed class StateMachineClientTests : TimerlessTestKit
     {
         var options = new JsonSerializerOptions { Converters = { new OneWay() } };
         var shop = new StateMachineClient<Order, Confirmation>(
-            new RaftClient(TestActor, timeout: TimeSpan.FromSeconds(30)), new JsonStateMachineCodec(options));
+            new RaftClient(TestActor, Patience.Limit), new JsonStateMachineCodec(options));
 
         await Assert.ThrowsAsync<NotSupportedException>(() => shop.ExecuteAsync(new Order("tea", 2)));
 

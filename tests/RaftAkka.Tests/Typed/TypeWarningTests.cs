@@ -21,13 +21,13 @@ public sealed class TypeWarningTests : TimerlessTestKit
     [InlineData(true)]
     public async Task Each_server_warns_once_of_older_commands(bool hasOwnCodec)
     {
-        await using var cluster = await StartAsync(hasOwnCodec ? new Forwarding() : null);
+        await using var cluster = await StartAsync(servers: 3, hasOwnCodec ? new Forwarding() : null);
 
         await cluster.Client.ExecuteAsync(Envelope.Wrap(Released));
         await cluster.Client.ExecuteAsync(Envelope.Wrap(Released));
 
-        await cluster.WaitForReplicationAsync();
-        await cluster.WaitUntilAsync(() => Warnings("raft n").Count >= 3);
+        await cluster.WaitForReplicationAsync(Patience.Limit);
+        await cluster.WaitUntilAsync(() => Warnings("raft n").Count >= 3, Patience.Limit);
         Assert.All(cluster.Servers, server => Assert.Single(Warnings($"raft {server.Id}:")));
     }
 
@@ -54,7 +54,7 @@ public sealed class TypeWarningTests : TimerlessTestKit
         var refused = await Assert.ThrowsAnyAsync<Exception>(() => client.QueryAsync(new Next.Find()));
 
         Assert.Matches("'IsActive'.*IsEnabled", refused.Message);
-        await cluster.WaitUntilAsync(() => Warnings("raft client").Count > 0);
+        await cluster.WaitUntilAsync(() => Warnings("raft client").Count > 0, Patience.Limit);
         Assert.Single(Warnings("raft client"));
     }
 
@@ -64,9 +64,9 @@ public sealed class TypeWarningTests : TimerlessTestKit
         await using var cluster = await StartAsync();
         var actor = Sys.ActorOf(StateMachineClientActor.Props<Enabled, Enabled>(cluster.Client));
 
-        Assert.Equal(new Enabled(), await actor.Ask<Enabled>(new Enabled(), TimeSpan.FromSeconds(30)));
+        Assert.Equal(new Enabled(), await actor.Ask<Enabled>(new Enabled(), Patience.Limit));
 
-        await cluster.WaitUntilAsync(() => Warnings("raft client").Count == 1);
+        await cluster.WaitUntilAsync(() => Warnings("raft client").Count == 1, Patience.Limit);
     }
 
     [Fact]
@@ -76,12 +76,17 @@ public sealed class TypeWarningTests : TimerlessTestKit
         ((IHasTypeWarnings)machine).TypeWarnings!.LogTo(Sys.Log, "n1");
 
         EventFilter.Warning(contains: "'IsActive'").ExpectOne(
-            TimeSpan.FromSeconds(30),
             () => ((IStateMachine)machine).Restore(new MemoryStream(Envelope.Wrap(Released))));
     }
 
-    private Task<RaftTestCluster<Logins>> StartAsync(IStateMachineCodec? codec = null) =>
-        RaftTestCluster.StartAsync(() => new Logins(codec), new RaftTestOptions { Log = _log.Enqueue });
+    private Task<RaftTestCluster<Logins>> StartAsync(int servers = 1, IStateMachineCodec? codec = null) =>
+        RaftTestCluster.StartAsync(() => new Logins(codec), new RaftTestOptions
+        {
+            Servers = servers,
+            Log = _log.Enqueue,
+            Tune = Patience.ForServer,
+            TuneClient = Patience.ForClient,
+        });
 
     private List<string> Warnings(string source) =>
     [

@@ -197,7 +197,7 @@ public sealed class TypedValueSerializerTests(TypedSystem typed) : IClassFixture
     public async Task A_reference_to_a_stopped_actor_keeps_its_path()
     {
         var actor = _system.ActorOf(Props.Empty);
-        await actor.GracefulStop(TimeSpan.FromSeconds(10));
+        await actor.GracefulStop(Patience.Limit);
 
         Assert.Equal(actor.Path, Copy(new Mall.Box<HashSet<IActorRef>>([actor])).Value.Single().Path);
     }

@@ -4,7 +4,7 @@ using Akka.TestKit;
 
 namespace RaftAkka.Tests.Wire;
 
-[Needs(Need.RealTime)]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class OverTheWireTests() : TwoSystems(ReferenceConfig.Default)
 {
     [Fact]
@@ -72,7 +72,7 @@ public sealed class OverTheWireTests() : TwoSystems(ReferenceConfig.Default)
         var events = CreateTestProbe();
         Sys.EventStream.Subscribe(events, typeof(DisassociatedEvent));
 
-        Shutdown(Node);
+        Shutdown(Node, Patience.Limit);
 
         events.ExpectMsg<DisassociatedEvent>(gone => gone.RemoteAddress.Equals(NodeAddress));
     }

@@ -39,7 +39,7 @@ public sealed class ReferenceConfigTests
     }
 
     [Fact]
-    [Needs(Need.RealTime)]
+    [Needs(Need.RealTime | Need.Sockets)]
     public void The_settings_take_effect_in_an_actor_system()
     {
         using var system = ActorSystem.Create("raftakka", ConfigurationFactory
@@ -48,7 +48,7 @@ public sealed class ReferenceConfigTests
                 akka { loglevel = OFF, stdout-loglevel = OFF }
                 akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
                 """)
-            .WithFallback(ReferenceConfig.Node));
+            .WithFallback(Patience.Akka).WithFallback(ReferenceConfig.Node));
         var settings = ((RemoteActorRefProvider)((ExtendedActorSystem)system).Provider).RemoteSettings;
 
         Assert.Equal(TimeSpan.FromMilliseconds(100), settings.RetryGateClosedFor);
@@ -68,7 +68,8 @@ public sealed class ReferenceConfigTests
     public void Every_message_is_bound_to_the_serializer()
     {
         using var system = ActorSystem.Create("plain", ConfigurationFactory
-            .ParseString("akka { loglevel = OFF, stdout-loglevel = OFF }").WithFallback(ReferenceConfig.Default));
+            .ParseString("akka { loglevel = OFF, stdout-loglevel = OFF }")
+            .WithFallback(Patience.Akka).WithFallback(ReferenceConfig.Default));
 
         Assert.All(WireMessages.Golden,
             message => Assert.IsType<RaftSerializer>(system.Serialization.FindSerializerFor(message)));

@@ -4,7 +4,7 @@ using RaftAkka.Peers;
 namespace RaftAkka.Tests.Wire;
 
 /// <summary>Messages to another server go to its known address, even if others send messages under its name.</summary>
-[Needs(Need.RealTime)]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class RemotePeersTests : TwoSystems
 {
     private const string NobodyThere = "127.0.0.1:1";

@@ -7,7 +7,7 @@ using Akka.Serialization;
 namespace RaftAkka.Tests.Wire;
 
 /// <summary>A sender that ignores our rules: plain Akka, and a serializer with our identifier.</summary>
-[Needs(Need.RealTime)]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class StrangersTests() : TwoSystems(Akka)
 {
     private static readonly Config Akka = ConfigurationFactory.ParseString(

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.TestKit;
+using RaftAkka.Tests.Support;
 
 namespace RaftAkka.Tests.Wire;
 
@@ -23,7 +24,7 @@ public abstract class TwoSystems : PatientTestKit
           # The serializer and Akka itself have to bear what a stranger sends, also without the gate in front of them.
           remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0, inbound-messages = any }
         }
-        """);
+        """).WithFallback(PatientRemoting.Limits);
 
     protected TwoSystems(Config sender) : base(Here.WithFallback(sender))
     {
@@ -59,12 +60,11 @@ public abstract class TwoSystems : PatientTestKit
 
     protected static T Logged<T>(TestProbe log, string text) where T : LogEvent =>
         (T)log.FishForMessage(
-            message => message is T line && line.ToString().Contains(text, StringComparison.Ordinal),
-            TimeSpan.FromSeconds(20));
+            message => message is T line && line.ToString().Contains(text, StringComparison.Ordinal));
 
     protected override void AfterAll()
     {
-        Shutdown(Node, TimeSpan.FromSeconds(10));
+        Shutdown(Node, Patience.Limit);
         base.AfterAll();
     }
 
