@@ -7,7 +7,7 @@ using Akka.Persistence.Sql.Query;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using Microsoft.Data.Sqlite;
-using RaftAkka.Testing;
+using RaftAkka.Persistence.Tests.Plugins;
 
 namespace RaftAkka.Persistence.Tests.Contract;
 
@@ -70,8 +70,9 @@ public abstract class Plugin : IAsyncLifetime
               }
             }
             """;
-        System =
-            ActorSystem.Create("contract", common.WithFallback(Configure(_data.FullName.Replace('\\', '/'))));
+        var own = Configure(_data.FullName.Replace('\\', '/'));
+        System = ActorSystem.Create(
+            "contract", common.WithFallback(own).WithFallback(DiaryApplication.Limits));
 
         // The first call of a plugin creates its tables, or starts its server.
         var calls = new PluginCalls(System);
@@ -145,6 +146,7 @@ public sealed class SqlPlugin : Plugin
             connection-string = "{setup.ConnectionString}"
             provider-name = "SQLite.MS"
             circuit-breaker.max-failures = 1000
+            circuit-breaker.call-timeout = {Patience.Limit.TotalSeconds} s
             """;
         return ConfigurationFactory.ParseString($$"""
             akka.persistence {

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Persistence;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Persistence.Tests.Contract;
 

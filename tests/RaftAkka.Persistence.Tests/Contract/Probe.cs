@@ -1,6 +1,5 @@
 using System.Threading.Channels;
 using Akka.Actor;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Persistence.Tests.Contract;
 

@@ -2,7 +2,6 @@ using Akka;
 using Akka.Actor;
 using Akka.Streams;
 using Akka.Streams.Dsl;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Persistence.Tests.Contract;
 

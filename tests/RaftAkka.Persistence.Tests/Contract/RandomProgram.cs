@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Persistence.Tests.Contract;
 

@@ -54,7 +54,8 @@ public sealed class ExportFileTests : Moving
     public async Task The_tool_exports_one_directory_and_imports_into_a_new_one()
     {
         await using (var old = Raft("old")) await FillAsync(old);
-        JournalTool source = new("--data", Folder["old"]), target = new("--data", Folder["raft"]);
+        var source = JournalTool.Patient("--data", Folder["old"]);
+        var target = JournalTool.Patient("--data", Folder["raft"]);
 
         var exported = await source.RunAsync("export", Export);
         var again = await source.RunAsync("export", Export);

@@ -82,6 +82,7 @@ public abstract class Moving : IDisposable
         var database = $"""
             connection-string = {HoconPath.Quoted(Address(name))}
             provider-name = "SQLite.MS"
+            circuit-breaker.call-timeout = {Patience.Limit.TotalSeconds} s
             {settings}
             """;
         Config config = $$"""
@@ -103,8 +104,8 @@ public abstract class Moving : IDisposable
               journal.raft { {{At(Folder["raft"])}} }
             }
             """;
-        var setup = ActorSystemSetup.Create(
-            BootstrapSetup.Create().WithConfig(config.WithFallback(SqlPersistence.DefaultConfiguration)));
+        config = config.WithFallback(Limits).WithFallback(SqlPersistence.DefaultConfiguration);
+        var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
         if (options is not null) setup = setup.And(options);
         return new(ActorSystem.Create("old", setup));
     }

@@ -33,7 +33,7 @@ public sealed class ReminderCopyTests : Moving
             Assert.Equal(lines, await LinesAsync(target));
         }
 
-        var tool = new JournalTool("--data", Folder["target"]);
+        var tool = JournalTool.Patient("--data", Folder["target"]);
         Assert.Equal(
             ["orders/1\tk\t2001-02-03T04:05:06.0000000Z\t01:00:00\t1\t\tA"],
             await tool.LinesAsync("reminders", "orders/1"));
@@ -72,7 +72,7 @@ public sealed class ReminderCopyTests : Moving
             await export.ToFileAsync(Folder["export"]);
         }
 
-        var tool = new JournalTool("--data", Folder["target"]);
+        var tool = JournalTool.Patient("--data", Folder["target"]);
         await tool.LinesAsync("import", Folder["export"]);
         Assert.Equal(["tea\t2.50"], await tool.LinesAsync("projections", "totals", "sales"));
     }

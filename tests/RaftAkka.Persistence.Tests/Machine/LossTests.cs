@@ -6,7 +6,6 @@ using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Snapshots;
-using RaftAkka.Testing;
 using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
 using Reader = System.Collections.Generic.IAsyncEnumerator<(long Position, System.ReadOnlyMemory<byte>)>;
 

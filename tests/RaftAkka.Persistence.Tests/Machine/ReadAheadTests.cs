@@ -6,7 +6,6 @@ using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Persistence.Wire;
-using RaftAkka.Testing;
 using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
 
 namespace RaftAkka.Persistence.Tests.Machine;

@@ -123,7 +123,8 @@ public abstract class DamagedFiles : IAsyncLifetime, IDisposable
     {
         var value = await Client.QueryAsync(new[] { (byte)number }, timeout: Patience.Limit);
         Assert.True(value.Span.SequenceEqual(ValueOf(number)), $"value {number}");
-        var committed = (await Client.StatusAsync()).Servers.Max(member => member.Status?.CommitIndex);
+        var all = await Client.StatusAsync(Patience.Limit);
+        var committed = all.Servers.Max(member => member.Status?.CommitIndex);
         await StatusAsync(server, "it has applied the value", status => status.AppliedIndex >= committed);
     }
 

@@ -56,7 +56,7 @@ public sealed class EventFamilyRolloutTests : IAsyncLifetime, IDisposable
             DirectJournal.WriteOf("a", known: _events, (++_events, 10, [])).Encode(), Patience.Limit);
         await Within.Eventually(
             "both have applied the event", () => Client.StatusAsync(),
-            all => all.Servers.Select(server => server.Status?.AppliedIndex).Distinct().Count() == 1);
+            all => all.Servers.Select(one => one.Status?.AppliedIndex).Distinct().ToArray() is [not null]);
         return await Task.WhenAll(_addresses.Select(async (address, server) =>
         {
             await Client.TakeSnapshotAsync(address, Patience.Limit);
@@ -74,6 +74,7 @@ public sealed class EventFamilyRolloutTests : IAsyncLifetime, IDisposable
             raft.DataDirectory = _folder[$"n{server}"];
             foreach (var (member, address) in _addresses.Index()) raft.Members[$"n{member}"] = address;
             raft.StateMachine = machine;
+            raft.Tune = Patience.ForServer;
         });
         return (_hosts[server] = builder.Build()).StartAsync();
     }

@@ -130,7 +130,8 @@ public sealed class MachineOnDiskTests : IAsyncLifetime, IDisposable
                 raft.Members[$"n{member}"] = _addresses[member - 1];
             raft.StateMachine = () =>
                 new Shelf(() => server == 1 ? Interlocked.Exchange(ref _failure, null) : null);
-            raft.Tune = settings => settings with { Joins = server > 1, SnapshotKeepEntries = 0 };
+            raft.Tune = settings =>
+                Patience.ForServer(settings) with { Joins = server > 1, SnapshotKeepEntries = 0 };
         });
         _hosts.Add(builder.Build());
         await _hosts[^1].StartAsync();

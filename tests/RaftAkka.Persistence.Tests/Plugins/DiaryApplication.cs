@@ -13,6 +13,14 @@ namespace RaftAkka.Persistence.Tests.Plugins;
 /// <summary>An actor system with diaries.</summary>
 internal sealed class DiaryApplication(ActorSystem system) : IAsyncDisposable
 {
+    /// <summary>The limits of Akka, of a recovery and of the journal's calls.</summary>
+    public static readonly Config Limits = ConfigurationFactory.ParseString($$"""
+        akka.persistence {
+          journal-plugin-fallback.recovery-event-timeout = {{Patience.Limit.TotalSeconds}} s
+          journal.raft { {{Patience.Calls}} }
+        }
+        """).WithFallback(Patience.Akka);
+
     public ActorSystem System => system;
 
     public RaftClient Client => RaftPersistence.Get(system).GetClient();
@@ -38,8 +46,8 @@ internal sealed class DiaryApplication(ActorSystem system) : IAsyncDisposable
             }
             {{more}}
             """;
-        var setups = ActorSystemSetup.Create(
-            BootstrapSetup.Create().WithConfig(config.WithFallback(RaftPersistence.DefaultConfiguration())));
+        config = config.WithFallback(Limits).WithFallback(RaftPersistence.DefaultConfiguration());
+        var setups = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
         return new(ActorSystem.Create("diaries", setup is null ? setups : setups.And(setup)));
     }
 

@@ -8,7 +8,6 @@ using RaftAkka.Operations;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Tests.Tool;
 using RaftAkka.Snapshots;
-using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Output;
 using RaftAkka.Tool.Up;
@@ -211,7 +210,7 @@ public sealed class DisasterTests : IDisposable
         await using (var old = Start(At(_folder["old"])))
         {
             await old.WriteAsync("a", [.. Enumerable.Repeat("kept", 130)]);
-            var address = (await old.Client.StatusAsync()).Servers[0].Address;
+            var address = (await old.Client.StatusAsync(Patience.Limit)).Servers[0].Address;
             Assert.Equal(130, (await old.Client.BackupAsync(address, _folder["backup"])).LastOffset);
         }
 
@@ -231,7 +230,7 @@ public sealed class DisasterTests : IDisposable
         Assert.InRange(gauges["raft.disk.free"], 1, new DriveInfo(_folder["new"]).TotalSize);
 
         await application.DisposeAsync();
-        var tool = new JournalTool("--data", _folder["new"]);
+        var tool = JournalTool.Patient("--data", _folder["new"]);
         await tool.FailsAsync(1, $"raftakka-journal: {lost.Message}", "events", "--after", "131");
     }
 

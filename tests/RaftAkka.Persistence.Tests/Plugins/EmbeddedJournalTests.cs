@@ -223,7 +223,7 @@ public sealed class EmbeddedJournalTests : IDisposable
         await File.WriteAllTextAsync(_folder["journal.conf"], "raft.data-directory = data");
         await using var application = new DiaryApplication(ActorSystem.Create(
             "diaries",
-            $"""
+            Patience.Akka + $"""
             akka.loglevel = OFF
             akka.extensions = ["RaftAkka.Persistence.RaftPersistenceProvider, RaftAkka.Persistence"]
             akka.persistence.journal.plugin = "akka.persistence.journal.raft"
@@ -253,8 +253,8 @@ public sealed class EmbeddedJournalTests : IDisposable
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddHealthChecks();
-        builder.Services.AddAkka(
-            "diaries", akka => configure(akka.AddHocon("akka.loglevel = OFF", HoconAddMode.Prepend)));
+        builder.Services.AddAkka("diaries", akka => configure(akka
+            .AddHocon("akka.loglevel = OFF", HoconAddMode.Prepend).AddHocon(Limits, HoconAddMode.Append)));
         return builder.Build();
     }
 

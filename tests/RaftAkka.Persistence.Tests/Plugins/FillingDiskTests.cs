@@ -84,7 +84,7 @@ public sealed class FillingDiskTests
         var admin = new RaftAdminClient(n1.Client);
         await admin.TransferAsync(new ServerId("n1"), Patience.Limit);
         await Within.Eventually(
-            "all servers have reported to the leader", () => admin.MembersAsync(),
+            "all servers have reported to the leader", () => admin.MembersAsync(Patience.Limit),
             list => list.Members.All(member => member is { IsProgressKnown: true, Behind: 0 }));
 
         var (stored, refusal) = await FillUntilUnhealthyAsync(n1, judge: n3);
@@ -107,8 +107,7 @@ public sealed class FillingDiskTests
         DiaryApplication Server(int number, SmallDisk disk)
         {
             // A server that is silent for an election timeout sets no limit, and this process may stall.
-            const string Patient = "election-timeout { min = 5s, max = 10s }";
-            var application = Start($"{At(disk.Data)}id = n{number}, {members}, {Patient}");
+            var application = Start($"{At(disk.Data)}id = n{number}, {members}, {Patience.Elections}");
             RaftPersistence.Get(application.System);
             return application;
         }

@@ -37,11 +37,11 @@ public sealed class JournalClusterTests : IDisposable
     public async Task Two_of_three_servers_change_reminders_after_all_have_stopped()
     {
         var schedule = ReminderStateTests.Change(ReminderStateTests.Due("a", "k", DateTimeOffset.UnixEpoch));
-        await using (DiaryApplication n1 = Server(1, Members(3)), n2 = Server(2, Members(3)),
-            n3 = Server(3, Members(3)))
+        var three = Patience.Elections + Members(3);
+        await using (DiaryApplication n1 = Server(1, three), n2 = Server(2, three), n3 = Server(3, three))
             await n1.Client.ExecuteAsync(schedule.Encode());
 
-        await using DiaryApplication again = Server(1, Members(3)), other = Server(2, Members(3));
+        await using DiaryApplication again = Server(1, three), other = Server(2, three);
 
         var reply = ReplyCodec.Decode(schedule, await again.Client.ExecuteAsync(schedule.Encode()));
         Assert.Equal(new RemindersChanged(Found: 1), reply);

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Up;
 using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
@@ -22,6 +21,7 @@ public sealed class JournalProcessTests : IDisposable
               cluster-id = journal, id = n1, data-directory = data
               members = [{ id = n1, address = "{{address}}" }]
               client.seeds = ["{{address}}"]
+              {{Patience.Calls}}
             }
             """);
         await using (var embedded = Start(At(_folder["data"]))) await embedded.WriteAsync("id", "one");
@@ -29,7 +29,9 @@ public sealed class JournalProcessTests : IDisposable
         await using (var client = Start($"client.seeds = [\"{address}\"]"))
             await client.WriteAsync("id", new Diary.Save("state"), "two");
 
-        Assert.Contains(address, await ToolAsync("status", "--config", "n1.conf"), StringComparison.Ordinal);
+        var limit = $"{Patience.Limit.TotalSeconds}s";
+        var status = await ToolAsync("status", "--config", "n1.conf", "--timeout", limit);
+        Assert.Contains(address, status, StringComparison.Ordinal);
         await ToolAsync("backup", "--config", "n1.conf", "backup.snap");
         server.StandardInput.Close();
         await server.WaitForExitAsync().WaitAsync(Patience.Limit);

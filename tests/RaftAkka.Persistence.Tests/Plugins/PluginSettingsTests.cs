@@ -190,8 +190,8 @@ public sealed class PluginSettingsTests : IDisposable
     private static IHost Hosted(Action<AkkaConfigurationBuilder> configure)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddAkka(
-            "diaries", akka => configure(akka.AddHocon("akka.loglevel = OFF", HoconAddMode.Prepend)));
+        builder.Services.AddAkka("diaries", akka => configure(akka
+            .AddHocon("akka.loglevel = OFF", HoconAddMode.Prepend).AddHocon(Limits, HoconAddMode.Append)));
         return builder.Build();
     }
 

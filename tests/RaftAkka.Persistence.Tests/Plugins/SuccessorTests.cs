@@ -3,7 +3,6 @@ using Akka.Persistence;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Tests.Machine;
-using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 

@@ -1,5 +1,4 @@
 using RaftAkka.Persistence.Calls;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Persistence.Tests.Plugins;
 

@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 using System.Text;
 using RaftAkka.Persistence.Moving;
 using RaftAkka.Persistence.Tests.Plugins;
-using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 
@@ -35,7 +34,7 @@ public sealed class ExportPathTests : IDisposable
             await application.Client.BackupAsync(server.Address, _folder["backup"]);
         }
 
-        await new JournalTool("--data", data.FullName).LinesAsync("export", _folder["tool.jsonl"]);
+        await JournalTool.Patient("--data", data.FullName).LinesAsync("export", _folder["tool.jsonl"]);
         using var unfinished = new ExportFile(_folder["unfinished.jsonl"]);
         unfinished.Write([]);
 

@@ -1,6 +1,5 @@
 using System.Text;
 using RaftAkka.Persistence.Server;
-using RaftAkka.Testing;
 using RaftAkka.Tool;
 using RaftAkka.Tool.Output;
 
@@ -17,8 +16,15 @@ internal sealed class JournalTool(params string[] target)
 
     public CancellationToken Stop { get; init; }
 
+    /// <summary>Whether a verb without a timeout of its own gets <see cref="Patience.Limit"/>.</summary>
+    public bool IsPatient { get; init; }
+
+    public static JournalTool Patient(params string[] target) => new(target) { IsPatient = true };
+
     public async Task<(int Status, string Out, string Error)> RunAsync(params string[] arguments)
     {
+        if (IsPatient && !arguments.Contains("--timeout"))
+            arguments = [.. arguments, "--timeout", $"{Patience.Limit.TotalSeconds}s"];
         using MemoryStream output = new(), error = new();
         var console = new ToolConsole(Stream.Null, output, error)
         {

@@ -27,7 +27,7 @@ public sealed class LookingInsideTests : IDisposable
     public async Task The_verbs_show_ids_events_and_snapshots_on_lines_that_are_safe_for_a_terminal()
     {
         await using var application = Server();
-        var tool = new JournalTool("--seed", _address);
+        var tool = JournalTool.Patient("--seed", _address);
         await application.WriteAsync(
             "a", new Tagged("one", ["t"]), new Diary.Save("s1"), "two", new Diary.Save("s2"));
         await application.WriteAsync(
@@ -55,7 +55,11 @@ public sealed class LookingInsideTests : IDisposable
         await tool.FailsAsync(2, "invalid --after", "events", "--after=-1");
         await tool.FailsAsync(2, "invalid id", "events", new string('x', 5000));
         await tool.FailsAsync(1, "journal", "ids", "--cluster", "other");
-        var raftakka = new JournalTool("--seed", _address, "--cluster", "journal") { Program = Raftakka };
+        var raftakka = new JournalTool("--seed", _address, "--cluster", "journal")
+        {
+            Program = Raftakka,
+            IsPatient = true,
+        };
         await raftakka.FailsAsync(1, "Use 'raftakka-journal ids'", "list");
         await raftakka.FailsAsync(1, "Use 'raftakka-journal ids'", "get", "key");
         await raftakka.FailsAsync(1, "Use 'raftakka-journal ids'", "put", "key", "value");
@@ -71,6 +75,7 @@ public sealed class LookingInsideTests : IDisposable
         var (output, isClosed) = ("", false);
         var following = new JournalTool("--seed", _address)
         {
+            IsPatient = true,
             Stop = signal.Token,
             IsPipeBroken = soFar => (output = soFar).Length > 0 && Volatile.Read(ref isClosed),
         }.RunAsync("events", "a", "--follow");
@@ -91,7 +96,7 @@ public sealed class LookingInsideTests : IDisposable
     [Fact]
     public async Task A_key_value_store_and_a_silent_address_are_told_apart()
     {
-        var tool = new JournalTool("--seed", _address);
+        var tool = JournalTool.Patient("--seed", _address);
         await tool.FailsAsync(3, _address, "ids", "--timeout", "1ms");
 
         await File.WriteAllTextAsync(
@@ -99,11 +104,11 @@ public sealed class LookingInsideTests : IDisposable
         using var stop = new CancellationTokenSource();
         var store = new JournalTool { Program = Raftakka, Stop = stop.Token }
             .RunAsync("node", _folder["n1.conf"]);
-        await tool.FailsAsync(1, "The cluster is no journal", "erase", "a", "--timeout", "1m");
+        await tool.FailsAsync(1, "The cluster is no journal", "erase", "a");
         await stop.CancelAsync();
         await store;
 
-        await new JournalTool("--data", _folder["store"])
+        await JournalTool.Patient("--data", _folder["store"])
             .FailsAsync(2, "not been used by an embedded", "ids");
     }
 
@@ -111,7 +116,7 @@ public sealed class LookingInsideTests : IDisposable
     public async Task An_embedded_journal_opens_once_its_application_has_stopped()
     {
         var data = _folder["dätä & co"];
-        var tool = new JournalTool("--data", data);
+        var tool = JournalTool.Patient("--data", data);
         await tool.FailsAsync(2, "has no data", "ids");
         Assert.False(Directory.Exists(data));
         await using (var application = Start($"{At(data)}cluster-id = shop"))
@@ -159,7 +164,7 @@ public sealed class LookingInsideTests : IDisposable
         {
             File.WriteAllText(
                 _folder[$"{name}.conf"], $"raft {{ client.seeds = [\"{_address}\"], {Tls(name)} }}");
-            return new JournalTool("--config", _folder[$"{name}.conf"]);
+            return JournalTool.Patient("--config", _folder[$"{name}.conf"]);
         }
 
         string Tls(string name)

@@ -24,7 +24,7 @@ public sealed class PlainTextTests : IDisposable
         await using var application = DiaryApplication.Start(
             DiaryApplication.At(_folder["n1"])
             + $"id = n1, members = [{{ id = n1, address = \"{address}\" }}]");
-        var tool = new JournalTool("--seed", address);
+        var tool = JournalTool.Patient("--seed", address);
         await application.WriteAsync(Id, new Tagged(Id, [Id]), new Diary.Save(Id));
 
         var json = Assert.Single(await tool.LinesAsync("events", "--json"));

@@ -18,7 +18,7 @@ public sealed class ProjectionVerbsTests
         await using var application = DiaryApplication.Start(
             DiaryApplication.At(folder["n1"])
             + $"id = n1, members = [{{ id = n1, address = \"{address}\" }}]");
-        var tool = new JournalTool("--seed", address);
+        var tool = JournalTool.Patient("--seed", address);
         await application.WriteAsync("a", new Tagged(1, ["t"]), new Tagged(2, ["t"]));
         foreach (var command in SkipTheFirstEvent()) await application.Client.ExecuteAsync(command);
 
@@ -52,7 +52,7 @@ public sealed class ProjectionVerbsTests
             foreach (var command in SkipTheFirstEvent()) await application.Client.ExecuteAsync(command);
         }
 
-        var tool = new JournalTool("--data", folder["n1"]);
+        var tool = JournalTool.Patient("--data", folder["n1"]);
         await tool.FailsAsync(2, "invalid offset '0'", "projections", "skip", "sales", "0");
         await tool.FailsAsync(1, "has events before offset 3", "projections", "skip", "sales", "3");
 

@@ -55,11 +55,11 @@ public sealed class PurgeTests : IDisposable
     [Fact]
     public async Task The_tool_leaves_a_directory_in_the_layout_that_an_older_application_opens()
     {
-        var (tool, state) = (new JournalTool("--data", _folder["n1"]), _folder["n1/state"]);
+        var (tool, state) = (JournalTool.Patient("--data", _folder["n1"]), _folder["n1/state"]);
         await using (var application = Start(At(_folder["n1"]))) await application.WriteAsync(Id, Event);
         Assert.Empty(Directory.GetDirectories(state, "checkpoint-*"));   // So no file has the new layout.
 
-        await tool.LinesAsync("purge", "--timeout", "1m");
+        await tool.LinesAsync("purge");
 
         var checkpoints = Directory.GetDirectories(state, "checkpoint-*");
         Assert.NotEmpty(checkpoints);
@@ -99,7 +99,7 @@ public sealed class PurgeTests : IDisposable
     public async Task A_purge_beside_a_writer_succeeds_only_once_it_reaches_every_server()
     {
         await using DiaryApplication n1 = Server(1), n2 = Server(2), n3 = Server(3);
-        var tool = new JournalTool("--seed", $"127.0.0.1:{_ports[0]}");
+        var tool = JournalTool.Patient("--seed", $"127.0.0.1:{_ports[0]}");
         await WriteSecretsAsync(n1);
         await tool.LinesAsync("erase", Id);
         await Within.Eventually(
@@ -107,7 +107,7 @@ public sealed class PurgeTests : IDisposable
                 kinds => kinds.Count > 0);
         await n3.DisposeAsync();
 
-        var (status, output, error) = await tool.RunAsync("purge", "--timeout", "1m");
+        var (status, output, error) = await tool.RunAsync("purge");
 
         Assert.True(status == 3, error);
         Assert.Contains("\nn3: ", error, StringComparison.Ordinal);
@@ -117,8 +117,8 @@ public sealed class PurgeTests : IDisposable
         var (diary, count) = (n2.Open("busy"), 0);
         await Within.Eventually(
             "n3 has caught up", () => n1.Client.StatusAsync(),
-            all => all.Servers.Select(server => server.Status?.AppliedIndex).Distinct().Count() == 1);
-        var purge = tool.RunAsync("purge", "--timeout", "1m");
+            all => all.Servers.Select(one => one.Status?.AppliedIndex).Distinct().ToArray() is [not null]);
+        var purge = tool.RunAsync("purge");
         while (!purge.IsCompleted) await SendAsync(diary, count++);
 
         Assert.Contains("Backups", (await purge).Error, StringComparison.Ordinal);
@@ -215,8 +215,8 @@ public sealed class PurgeTests : IDisposable
     private DiaryApplication Server(int number)
     {
         var members = _ports.Select((port, at) => $"{{ id = n{at + 1}, address = \"127.0.0.1:{port}\" }}");
-        var application =
-            Start($"{At(_folder[$"n{number}"])}id = n{number}\nmembers = [{string.Join(", ", members)}]");
+        var application = Start(Patience.Elections
+            + $"{At(_folder[$"n{number}"])}id = n{number}\nmembers = [{string.Join(", ", members)}]");
         RaftPersistence.Get(application.System);
         return application;
     }

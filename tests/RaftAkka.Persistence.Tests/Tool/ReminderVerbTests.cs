@@ -63,6 +63,6 @@ public sealed class ReminderVerbTests : Copying.Moving
                let words = name.Split(' ')
                select Due(words[0], words[1], DateTimeOffset.UnixEpoch),
         ]).Encode());
-        return new JournalTool("--data", Folder["raft"]);
+        return JournalTool.Patient("--data", Folder["raft"]);
     }
 }

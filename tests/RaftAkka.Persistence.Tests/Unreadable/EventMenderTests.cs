@@ -11,7 +11,6 @@ using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Mending;
 using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Persistence.Tests.Views;
-using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Views;
 using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
@@ -104,6 +103,7 @@ public sealed class EventMenderTests : IDisposable
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Services.AddAkka("diaries", akka => akka
             .AddHocon("akka.loglevel = OFF", HoconAddMode.Prepend)
+            .AddHocon(DiaryApplication.Limits, HoconAddMode.Append)
             .WithRaftPersistence(_folder["journal"]).WithEventMender(Mend));
         using var host = builder.Build();
         await host.StartAsync();

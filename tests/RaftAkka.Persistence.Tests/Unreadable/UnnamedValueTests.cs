@@ -4,7 +4,6 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
-using RaftAkka.Testing;
 using RaftAkka.Typed;
 
 namespace RaftAkka.Persistence.Tests.Unreadable;

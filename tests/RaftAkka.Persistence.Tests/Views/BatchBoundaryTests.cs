@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence.Query;
 using Microsoft.EntityFrameworkCore;
-using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Views;
 using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Akka.Actor;
-using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Views.Reading;
 using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;

@@ -1,7 +1,6 @@
 using Akka.Persistence.Query;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
-using RaftAkka.Testing;
 using RaftAkka.Views.Files;
 using RaftAkka.Views.Following;
 using RaftAkka.Views.Models;

@@ -4,7 +4,6 @@ using System.Text.RegularExpressions;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
-using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 
@@ -23,7 +22,7 @@ public sealed class ViewConnectionTests : IDisposable
         await using (var first = Copy().Start<PreparedLedger, ErasingBookkeeper>())
         {
             foreach (var id in ids.Append("gone")) await first.BookAsync(id, 1);
-            await first.Views.WaitForEndAsync(LedgerCopy.Name);
+            await first.Views.WaitForEndAsync(LedgerCopy.Name, Patience.Limit);
         }
 
         await using var copy = Copy().Start<PreparedLedger, ErasingBookkeeper>();
@@ -43,7 +42,7 @@ public sealed class ViewConnectionTests : IDisposable
         await using (var first = Copy().Start<SortedLedger, Bookkeeper>())
         {
             foreach (var id in ids) await first.BookAsync(id, 1);
-            await first.Views.WaitForEndAsync(LedgerCopy.Name);
+            await first.Views.WaitForEndAsync(LedgerCopy.Name, Patience.Limit);
         }
 
         SortedLedger.Direction = -1;

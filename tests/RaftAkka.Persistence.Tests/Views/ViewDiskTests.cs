@@ -29,7 +29,7 @@ public sealed class ViewDiskTests
             await copy.BookAsync("a", 2 * KiB);
 
             // While the view waits for its readers, they keep taking turns.
-            var stored = copy.Views.WaitForEndAsync(LedgerCopy.Name);
+            var stored = copy.Views.WaitForEndAsync(LedgerCopy.Name, Patience.Limit);
             do
             {
                 await using var former = reader;
@@ -129,7 +129,7 @@ public sealed class ViewDiskTests
             for (var amount = 1; amount <= 4; amount++)
             {
                 await first.BookAsync("a", amount);
-                await first.Views.WaitForEndAsync(LedgerCopy.Name);
+                await first.Views.WaitForEndAsync(LedgerCopy.Name, Patience.Limit);
             }
         }
 
@@ -140,7 +140,7 @@ public sealed class ViewDiskTests
         }
 
         await using var rolledBack = Copy().Start();
-        await rolledBack.Views.WaitForEndAsync(LedgerCopy.Name);
+        await rolledBack.Views.WaitForEndAsync(LedgerCopy.Name, Patience.Limit);
         Assert.Single(rolledBack.Handler.Seen);
 
         LedgerCopy Copy() => new(At(disk.Data), $"{disk.Data}-views");

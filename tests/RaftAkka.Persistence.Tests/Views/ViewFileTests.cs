@@ -143,7 +143,7 @@ public sealed class ViewFileTests : IDisposable
             Assert.Equal("b=2 secret-id=1", await first.ShowAsync());
         }
 
-        await new JournalTool("--data", _folder["journal"]).LinesAsync("erase", "secret-id");
+        await JournalTool.Patient("--data", _folder["journal"]).LinesAsync("erase", "secret-id");
         await using var copy = hasMethod ? Copy().Start<SumBook, ErasingBookkeeper>() : Copy().Start();
         Assert.Equal("b=2", await copy.ShowAsync());
         Assert.Equal(hasMethod ? 0 : 1, copy.Handler.Seen.Count);
@@ -162,7 +162,7 @@ public sealed class ViewFileTests : IDisposable
         {
             await first.BookAsync("a", 1);
             Assert.Equal("a=1", await first.ShowAsync());
-            var address = (await first.Application.Client.StatusAsync()).Servers[0].Address;
+            var address = (await first.Application.Client.StatusAsync(Patience.Limit)).Servers[0].Address;
             await first.Application.Client.BackupAsync(address, _folder["backup"]);
             await first.BookAsync("a", 2);
             Assert.Equal("a=3", await first.ShowAsync());

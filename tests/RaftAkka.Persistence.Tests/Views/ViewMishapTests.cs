@@ -86,7 +86,7 @@ public sealed class ViewMishapTests : IDisposable
         copy.Handler.After = (_, rows) =>
             rows.AddRangeAsync(Enumerable.Range(0, 500).Select(at => new Sum { Id = $"{at:D200}" }));
         await copy.Start<LoggingLedger, Bookkeeper>().BookAsync("a", 1);
-        await copy.Views.WaitForEndAsync(LedgerCopy.Name);
+        await copy.Views.WaitForEndAsync(LedgerCopy.Name, Patience.Limit);
         ClearLastPages(Assert.Single(copy.Files));
 
         await using var ledger = copy.Open();

@@ -7,7 +7,6 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata.Builders;
 using Microsoft.EntityFrameworkCore.ValueGeneration;
-using RaftAkka.Testing;
 using RaftAkka.Views.Models;
 
 namespace RaftAkka.Persistence.Tests.Views;

@@ -133,7 +133,7 @@ public sealed class ViewPurgeTests : IDisposable
             await first.ShowAsync();
         }
 
-        var tool = new JournalTool("--data", _folder["journal"]);
+        var tool = JournalTool.Patient("--data", _folder["journal"]);
         await tool.LinesAsync("erase", Secret);
         await tool.FailsAsync(3, "RaftPersistence.PurgeAsync", "purge");
 
@@ -158,7 +158,7 @@ public sealed class ViewPurgeTests : IDisposable
             await first.BookAsync("a", 1);
             await first.ShowAsync();
             await first.Journal.PurgeAsync().WaitAsync(Patience.Limit);
-            var address = (await first.Application.Client.StatusAsync()).Servers[0].Address;
+            var address = (await first.Application.Client.StatusAsync(Patience.Limit)).Servers[0].Address;
             await first.Application.Client.BackupAsync(address, _folder["backup"]);
             await first.BookAsync(Secret, 2);
             await first.ShowAsync();

@@ -189,7 +189,7 @@ public sealed class ViewQueryTests : IAsyncLifetime, IDisposable
             if (++commands != 2) return;
 
             await _copy.BookAsync("a", 1);
-            await _copy.Views.WaitForEndAsync(LedgerCopy.Name);
+            await _copy.Views.WaitForEndAsync(LedgerCopy.Name, Patience.Limit);
         };
 
         var row = await ledger.Sums.AsSplitQuery()
@@ -208,7 +208,7 @@ public sealed class ViewQueryTests : IAsyncLifetime, IDisposable
         ledger.BeforeOpen = async () =>
         {
             await _copy.Journal.EraseAsync("a");
-            await _copy.Views.WaitForEndAsync(LedgerCopy.Name);
+            await _copy.Views.WaitForEndAsync(LedgerCopy.Name, Patience.Limit);
         };
 
         Assert.Equal("b=2", await ledger.ShowAsync());
@@ -234,7 +234,7 @@ public sealed class ViewQueryTests : IAsyncLifetime, IDisposable
 
     private async Task<TaskCompletionSource> HoldNextEventAsync()
     {
-        await _copy.Views.WaitForEndAsync(LedgerCopy.Name);
+        await _copy.Views.WaitForEndAsync(LedgerCopy.Name, Patience.Limit);
         var release = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _copy.Handler.After = (_, _) => release.Task;
         await _copy.BookAsync("a", 1);

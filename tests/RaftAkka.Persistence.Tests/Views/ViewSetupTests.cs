@@ -30,7 +30,7 @@ public sealed class ViewSetupTests : IDisposable
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Services.AddView<SumBook, Bookkeeper>("sums", _folder["unused"]);
         builder.Services.AddAkka("host", akka => akka
-            .AddHocon(JournalTestKit.Config(), HoconAddMode.Append)
+            .AddHocon(JournalTestKit.Config().WithFallback(Patience.Akka), HoconAddMode.Append)
             .AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Prepend));
         using var host = builder.Build();
         await host.StartAsync();
@@ -53,7 +53,7 @@ public sealed class ViewSetupTests : IDisposable
     {
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Services.AddAkka("host", akka => akka
-            .AddHocon(JournalTestKit.Config(), HoconAddMode.Append)
+            .AddHocon(JournalTestKit.Config().WithFallback(Patience.Akka), HoconAddMode.Append)
             .AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Prepend)
             .AddStartup(async (system, _) => Assert.IsType<Akka.Persistence.DeleteMessagesSuccess>(
                 await new DiaryApplication(system).WriteAsync("a", new Booked(1), new Diary.Forget(1)))));
@@ -70,7 +70,7 @@ public sealed class ViewSetupTests : IDisposable
     public async Task A_client_reads_the_writes_of_another_copy_and_stale_rows_without_the_journal()
     {
         var address = $"127.0.0.1:{FreePorts.Find(1)[0]}";
-        var (servers, tool) = ($"servers = \"{address}\"", new JournalTool("--seed", address));
+        var (servers, tool) = ($"servers = \"{address}\"", JournalTool.Patient("--seed", address));
         await using var server = new LedgerCopy($"{At(_folder["n1"])}{servers}", _folder["first"]).Start();
         await new RaftAdminClient(server.Application.Client).InitAsync();
         await using (var client = new LedgerCopy(servers, _folder["second"]).Start())
@@ -110,7 +110,7 @@ public sealed class ViewSetupTests : IDisposable
     {
         await using (var copy = new LedgerCopy(At(_folder["journal"]), _folder["views"]).Start())
             await copy.ShowAsync();
-        var tool = new JournalTool("--data", _folder["journal"]);
+        var tool = JournalTool.Patient("--data", _folder["journal"]);
         var copyId = Assert.Single(await tool.LinesAsync("views", "list")).Split('\t')[3];
         await tool.LinesAsync("views", "forget", "sums", copyId);
 

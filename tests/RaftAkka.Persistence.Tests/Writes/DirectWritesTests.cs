@@ -4,7 +4,6 @@ using Akka.Pattern;
 using Akka.Persistence;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Tests.Plugins;
-using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Persistence.Tests.Writes;
@@ -82,7 +81,7 @@ public sealed class DirectWritesTests(DirectWritesTests.Journals journals)
             {Pair("short", "30 ms")}
             {Pair("long", "30 days")}
             {Pair("infinite", "infinite")}
-            """));
+            """).WithFallback(Patience.Akka));
 
         public Task InitializeAsync() => Task.CompletedTask;
 

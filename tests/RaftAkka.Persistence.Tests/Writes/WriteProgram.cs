@@ -5,7 +5,6 @@ using Akka.Persistence;
 using Akka.Persistence.Journal;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Persistence.Tests.Writes;
 
