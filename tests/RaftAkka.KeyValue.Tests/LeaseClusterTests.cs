@@ -9,7 +9,7 @@ public sealed class LeaseClusterTests
     [Fact]
     public async Task A_lease_expires_on_all_servers_of_an_idle_cluster_after_its_leader_died()
     {
-        await using var cluster = await RaftTestCluster.StartAsync(() => new KeyValueMachine());
+        await using var cluster = await RaftTestCluster.StartAsync(() => new KeyValueMachine(), PatientCluster.ForFailover);
         var store = new KeyValueClient(cluster.Client);
         await store.GrantLeaseAsync(TimeSpan.FromMilliseconds(500));
 
@@ -17,10 +17,10 @@ public sealed class LeaseClusterTests
         var lasting = await store.GrantLeaseAsync(TimeSpan.FromHours(1));
         await store.PutAsync("key", "", lasting);
 
-        var leader = await cluster.WaitForLeaderAsync();
+        var leader = await cluster.WaitForLeaderAsync(Patience.Limit);
         leader.Kill();
         await cluster.WaitUntilAsync(
-            () => cluster.Servers.All(server => server == leader || server.Read(LeasesOf).SequenceEqual([lasting])));
+            () => cluster.Servers.All(server => server == leader || server.Read(LeasesOf).SequenceEqual([lasting])), Patience.Limit);
 
         Assert.Equal(lasting, (await store.GetAsync("key"))!.Lease);
         Assert.Equal([lasting], await store.ListLeasesAsync().Select(lease => lease.Id).ToListAsync());

@@ -13,16 +13,16 @@ public sealed class MixedVersionTests
     public async Task An_older_server_suspends_at_a_new_command_and_applies_it_after_its_upgrade()
     {
         var isNew = true;
-        await using var cluster = await RaftTestCluster.StartAsync(() => new Release(isNew));
-        await cluster.WaitForLeaderAsync();
-        await cluster.WaitForReplicationAsync();
+        await using var cluster = await RaftTestCluster.StartAsync(() => new Release(isNew), PatientCluster.OfThree);
+        await cluster.WaitForLeaderAsync(Patience.Limit);
+        await cluster.WaitForReplicationAsync(Patience.Limit);
         var older = cluster.Servers[0];
         older.Kill();
         await cluster.Client.ExecuteAsync(NewCommand);
 
         isNew = false;
         older.Start();
-        await cluster.WaitUntilAsync(() => older.Read(machine => machine.Commands) > 0);
+        await cluster.WaitUntilAsync(() => older.Read(machine => machine.Commands) > 0, Patience.Limit);
         Assert.Contains("Upgrade this server", older.Read(machine => machine.Suspension), StringComparison.Ordinal);
         await new KeyValueClient(cluster.Client).PutAsync("key", "");
         Assert.True(older.IsRunning);
@@ -30,7 +30,7 @@ public sealed class MixedVersionTests
         isNew = true;
         older.Kill();
         older.Start();
-        await cluster.WaitForReplicationAsync();
+        await cluster.WaitForReplicationAsync(Patience.Limit);
         Assert.All(cluster.Servers, server => Assert.Equal(2, server.Read(machine => machine.Store.Count)));
     }
 
@@ -38,7 +38,7 @@ public sealed class MixedVersionTests
     public async Task All_versions_refuse_a_command_that_its_leader_did_not_know()
     {
         var isNew = false;
-        await using var cluster = await RaftTestCluster.StartAsync(() => new Release(isNew));
+        await using var cluster = await RaftTestCluster.StartAsync(() => new Release(isNew), PatientCluster.OfThree);
         Assert.Equal(ReplyStatus.Malformed, ReplyReader.Status(await cluster.Client.ExecuteAsync(NewCommand)));
 
         isNew = true;
@@ -46,7 +46,7 @@ public sealed class MixedVersionTests
         cluster.Servers[0].Start();
         await new KeyValueClient(cluster.Client).PutAsync("key", "");
 
-        await cluster.WaitForReplicationAsync();
+        await cluster.WaitForReplicationAsync(Patience.Limit);
         Assert.All(cluster.Servers, server => Assert.Equal(1, server.Read(machine => machine.Store.Count)));
     }
 

@@ -151,7 +151,7 @@ public sealed class StoreLeaseTests
             Assert.Empty(await _client.RenewLeasesAsync(leases));
             Assert.Empty(await _client.RenewLeasesAsync([.. Enumerable.Repeat(leases[0], KeyValueLimits.RenewalsMax)]));
         }
-    }).WaitAsync(Minute);
+    }).WaitAsync(Patience.Limit);
 
     [Fact]
     public async Task The_keys_of_a_lease_are_limited_in_number_and_listed_in_pages()

@@ -18,23 +18,23 @@ public sealed class WatchClusterTests
             new RaftTestOptions
             {
                 Tune = settings => settings with { SnapshotEveryEntries = 10, SnapshotKeepEntries = 0 },
-                TuneClient = settings => settings with { ReadFrom = ReadFrom.Any },
+                TuneClient = settings => Patience.ForClient(settings) with { ReadFrom = ReadFrom.Any },
             });
         var store = new KeyValueClient(cluster.Client);
         var watchers = Enumerable.Range(0, Watchers).Select(_ => ReadUntilEnd(store)).ToList();
         await Put(store, 1, 30);
 
         // Clients still reach the follower, and some of them wait there. It misses more than a snapshot has, so it gets one.
-        await cluster.WaitForReplicationAsync();
-        var leader = await cluster.WaitForLeaderAsync();
+        await cluster.WaitForReplicationAsync(Patience.Limit);
+        var leader = await cluster.WaitForLeaderAsync(Patience.Limit);
         var follower = cluster.Servers.First(server => server != leader);
         cluster.Partition(follower);
         await Put(store, 31, 330);
         cluster.Heal();
-        await cluster.WaitForReplicationAsync();
+        await cluster.WaitForReplicationAsync(Patience.Limit);
         Assert.True(follower.Read(machine => machine.Restores) > 0, "no snapshot was installed");
 
-        leader = await cluster.WaitForLeaderAsync();
+        leader = await cluster.WaitForLeaderAsync(Patience.Limit);
         leader.Kill();
         await Put(store, 331, 360);
         leader.Start();
@@ -46,18 +46,18 @@ public sealed class WatchClusterTests
     [Fact]
     public async Task A_copy_follows_the_configuration()
     {
-        await using var cluster = await RaftTestCluster.StartAsync(() => new KeyValueMachine(), new RaftTestOptions { Servers = 1 });
+        await using var cluster = await RaftTestCluster.StartAsync(() => new KeyValueMachine(), PatientCluster.OfOne);
         var store = new KeyValueClient(cluster.Client);
         await store.PutAsync("config/colour", "blue");
         var configuration = new LiveConfiguration(store);
         using var stop = new CancellationTokenSource();
 
         var following = configuration.FollowAsync(stop.Token);
-        await cluster.WaitUntilAsync(() => configuration.Current.GetValueOrDefault("config/colour") == "blue");
+        await cluster.WaitUntilAsync(() => configuration.Current.GetValueOrDefault("config/colour") == "blue", Patience.Limit);
         await store.PutAsync("config/colour", "green");
-        await cluster.WaitUntilAsync(() => configuration.Current.GetValueOrDefault("config/colour") == "green");
+        await cluster.WaitUntilAsync(() => configuration.Current.GetValueOrDefault("config/colour") == "green", Patience.Limit);
         await store.DeleteAsync("config/colour");
-        await cluster.WaitUntilAsync(() => configuration.Current.IsEmpty);
+        await cluster.WaitUntilAsync(() => configuration.Current.IsEmpty, Patience.Limit);
 
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => following);

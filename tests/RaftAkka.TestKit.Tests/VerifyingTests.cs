@@ -9,11 +9,8 @@ public sealed class VerifyingTests
     // A stall of this machine must not change the leader, or leave a silent server out of a comparison.
     private static readonly RaftTestOptions Patient = new()
     {
-        Tune = usual => usual with
-        {
-            ElectionTimeoutMin = TimeSpan.FromSeconds(2),
-            ElectionTimeoutMax = TimeSpan.FromSeconds(4),
-        },
+        Tune = Patience.ForServer,
+        TuneClient = Patience.ForClient,
     };
 
     [Fact]
@@ -21,7 +18,8 @@ public sealed class VerifyingTests
     {
         await using var cluster = await RaftTestCluster.StartAsync(
             () => new Cell { DigestFormat = "1" }, Patient);
-        var (admin, wrong) = (new RaftAdminClient(cluster.Client), await cluster.WaitForLeaderAsync());
+        var admin = new RaftAdminClient(cluster.Client);
+        var wrong = await cluster.WaitForLeaderAsync(Patience.Limit);
         wrong.Read(cell => cell.Value = 7);
 
         Assert.Equal(ReplicaState.Outvoted, StateOf(wrong.Id, await admin.VerifyAsync()));
@@ -35,7 +33,8 @@ public sealed class VerifyingTests
     public async Task A_machine_without_a_canonical_format_is_reported_and_repaired_only_by_force()
     {
         await using var cluster = await RaftTestCluster.StartAsync(() => new Cell(), Patient);
-        var (admin, leader) = (new RaftAdminClient(cluster.Client), await cluster.WaitForLeaderAsync());
+        var admin = new RaftAdminClient(cluster.Client);
+        var leader = await cluster.WaitForLeaderAsync(Patience.Limit);
         var wrong = cluster.Servers.First(server => server != leader);
         wrong.Read(cell => cell.Value = 7);
 
@@ -49,7 +48,8 @@ public sealed class VerifyingTests
     [Fact]
     public async Task A_repair_says_if_the_snapshot_does_not_restore_the_state()
     {
-        await using var cluster = await RaftTestCluster.StartAsync(() => new Cell { DigestFormat = "1" });
+        await using var cluster = await RaftTestCluster.StartAsync(
+            () => new Cell { DigestFormat = "1" }, Patient);
         cluster["n2"].Read(cell => (cell.Value, cell.IgnoresSnapshots) = (7, true));
 
         var failure = await Assert.ThrowsAsync<VerificationFailedException>(

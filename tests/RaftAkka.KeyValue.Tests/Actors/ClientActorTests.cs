@@ -19,7 +19,7 @@ public sealed class ClientActorTests : TimerlessTestKit
     public ClientActorTests()
     {
         _cluster = CreateTestProbe();
-        _raft = new RaftClient(_cluster.Ref, TimeSpan.FromMinutes(1));
+        _raft = new RaftClient(_cluster.Ref, Patience.Limit);
         _store = Sys.ActorOf(KeyValueClientActor.Props(_raft));
     }
 

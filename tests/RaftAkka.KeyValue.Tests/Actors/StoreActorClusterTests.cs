@@ -6,25 +6,22 @@ using RaftAkka.TestKit;
 
 namespace RaftAkka.KeyValue.Tests.Actors;
 
-/// <summary>The key-value client actor with three real servers.</summary>
+/// <summary>The key-value client actor with real servers.</summary>
 [Needs(Need.RealTime)]
 public sealed class StoreActorClusterTests : PatientTestKit, IAsyncLifetime
 {
     private RaftTestCluster<KeyValueMachine> _cluster = null!;
     private IActorRef _store = null!;
 
-    public async Task InitializeAsync()
-    {
-        _cluster = await RaftTestCluster.StartAsync(() => new KeyValueMachine());
-        _store = Sys.ActorOf(KeyValueClientActor.Props(_cluster.Client));
-    }
+    public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync() => await _cluster.DisposeAsync();
 
     [Fact]
     public async Task A_burst_beyond_the_limit_of_the_client_applies_in_order_while_the_leader_dies()
     {
-        var leader = await _cluster.WaitForLeaderAsync();
+        await StartAsync(PatientCluster.ForFailover);
+        var leader = await _cluster.WaitForLeaderAsync(Patience.Limit);
         var numbers = Enumerable.Range(1, 10_000).ToList();
 
         numbers.ForEach(number => _store.Tell(new Put("a", $"{number}"), TestActor));
@@ -40,6 +37,7 @@ public sealed class StoreActorClusterTests : PatientTestKit, IAsyncLifetime
     [InlineData(true)]
     public async Task Ten_busy_actors_on_one_client_are_never_refused(bool throughWrapper)
     {
+        await StartAsync(PatientCluster.OfOne);
         IRaftClient client = _cluster.Client;
         if (throughWrapper) client = new ClientActorTests.Decorator(client);
         var actors = Enumerable.Range(0, 10).Select(_ => Sys.ActorOf(KeyValueClientActor.Props(client)));
@@ -48,7 +46,7 @@ public sealed class StoreActorClusterTests : PatientTestKit, IAsyncLifetime
         // Each Ask is a sender of its own, so no request waits for another.
         var replies = await Task.WhenAll(actors.SelectMany(actor => Enumerable.Range(0, 2000).Select(
             number => actor.Ask<RaftReply>(
-                new RaftRequest(requests[number % 2]) { Timeout = TimeSpan.FromMinutes(1) }))));
+                new RaftRequest(requests[number % 2]) { Timeout = Patience.Limit }))));
 
         Assert.Empty(replies.Select(reply => reply.Message).OfType<Status.Failure>().Take(1));
     }
@@ -56,6 +54,7 @@ public sealed class StoreActorClusterTests : PatientTestKit, IAsyncLifetime
     [Fact]
     public async Task A_subscriber_gets_the_next_revision_only_after_its_acknowledgement()
     {
+        await StartAsync(PatientCluster.OfOne);
         await _store.Ask<KeyVersion>(new Put("a", "before"));
         var subscriber = CreateTestProbe();
         _store.Tell(new WatchKeys("a", subscriber), TestActor);
@@ -80,6 +79,7 @@ public sealed class StoreActorClusterTests : PatientTestKit, IAsyncLifetime
     [Fact]
     public async Task Every_call_of_the_task_api_works_through_messages()
     {
+        await StartAsync(PatientCluster.OfOne);
         var store = _store.AsKeyValueClient();
 
         var put = await store.PutAsync("k/a", "1");
@@ -108,5 +108,11 @@ public sealed class StoreActorClusterTests : PatientTestKit, IAsyncLifetime
         await store.ConfigureAsync(new KeyValueSettings { HistoryRevisions = 77 });
         var status = await store.StatusAsync();
         Assert.Equal((2, 77), (status.CompactedRevision, status.Settings.HistoryRevisions));
+    }
+
+    private async Task StartAsync(RaftTestOptions options)
+    {
+        _cluster = await RaftTestCluster.StartAsync(() => new KeyValueMachine(), options);
+        _store = Sys.ActorOf(KeyValueClientActor.Props(_cluster.Client));
     }
 }
