@@ -40,7 +40,7 @@ public sealed class ManualClock : TimeProvider
 
             var seen = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             _expected.Add((_now + fromNow, seen));
-            return seen.Task.WaitAsync(TimeSpan.FromMinutes(1));
+            return seen.Task.WaitAsync(Patience.Limit);
         }
     }
 
