@@ -3,7 +3,6 @@ using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using RaftAkka.Etcd.Http;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Etcd.Tests;
 

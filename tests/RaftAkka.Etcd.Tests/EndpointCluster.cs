@@ -41,10 +41,10 @@ public class EndpointCluster : IAsyncLifetime
     internal int Absent { get; init; }
 
     /// <summary>
-    /// Whether the leader has to outlast stalls of this process, such as the garbage collections of other
-    /// tests. The first election then takes seconds.
+    /// Whether elections have the product's timing, for a test in which servers are lost. Otherwise a
+    /// leader outlasts stalls of this process, and several servers take seconds for each election.
     /// </summary>
-    internal bool KeepsLeader { get; init; }
+    internal bool FailsOver { get; init; }
 
     /// <summary>A native client.</summary>
     internal IKeyValueClient Native => _hosts[0]!.Services.GetRequiredService<IKeyValueClient>();
@@ -72,6 +72,7 @@ public class EndpointCluster : IAsyncLifetime
               access = [{ names = ["CN=server"], roles = [peer] }, {{Rules}}]
             }
             """);
+        await File.AppendAllTextAsync(PathOf("raft.conf"), $"\n{Patience.Akka}");
         await Task.WhenAll(Enumerable.Range(0, _hosts.Length - Absent).Select(StartAsync));
     }
 
@@ -142,8 +143,9 @@ public class EndpointCluster : IAsyncLifetime
         ((KeyValueMachine)GroupOf(server).Machine!).State.Records;
 
     /// <summary>What the calls of an endpoint share, for the first server, which must have none.</summary>
-    internal Calls.Backend NewBackend() =>
-        new(ServerOf(0).Group!.System, ServerOf(0).Settings, new(), Akka.Event.NoLogger.Instance);
+    internal Calls.Backend NewBackend() => new(
+        ServerOf(0).Group!.System, ServerOf(0).Settings, new() { Timeout = Patience.Limit },
+        Akka.Event.NoLogger.Instance);
 
     private HostedServer ServerOf(int server) =>
         _hosts[server]!.Services.GetRequiredKeyedService<HostedServer>("");
@@ -167,12 +169,7 @@ public class EndpointCluster : IAsyncLifetime
                 raft.DataDirectory = Path.Combine(_directory, $"n{server}");
                 raft.ConfigFile = Path.Combine(_directory, "raft.conf");
                 raft.StateMachine = () => new KeyValueMachine();
-                if (KeepsLeader)
-                    raft.Tune = settings => settings with
-                    {
-                        ElectionTimeoutMin = TimeSpan.FromSeconds(5),
-                        ElectionTimeoutMax = TimeSpan.FromSeconds(10),
-                    };
+                if (_hosts.Length > 1 && !FailsOver) raft.Tune = Patience.ForServer;
             })
             .AddTypedClient<IKeyValueClient, KeyValueClient>()
             .AddEtcdEndpoint(etcd =>
@@ -180,6 +177,7 @@ public class EndpointCluster : IAsyncLifetime
                 (etcd.Listen, etcd.Timeout) = (AddressOf(server), Patience.Limit);
                 Configure?.Invoke(etcd);
             });
+        builder.Services.Configure<RaftClientOptions>(client => client.Tune = Patience.ForClient);
         return (_hosts[server] = builder.Build()).StartAsync();
     }
 }

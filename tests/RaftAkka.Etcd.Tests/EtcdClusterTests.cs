@@ -23,7 +23,7 @@ public sealed class EtcdClusterTests : IAsyncLifetime
     [Fact]
     public async Task Members_agree_on_their_state_and_pass_on_leadership()
     {
-        var callers = await StartThreeAsync(keepsLeader: true);
+        var callers = await StartThreeAsync();
         Assert.Equal(1, (await callers[0].Keys.RangeAsync(Prefix("a"))).Header.Revision);
         var revision = await callers[0].PutAsync("a");
 
@@ -48,7 +48,7 @@ public sealed class EtcdClusterTests : IAsyncLifetime
     [Fact]
     public async Task Writes_and_watches_outlast_the_leader_and_each_write_is_applied_once()
     {
-        var callers = await StartThreeAsync();
+        var callers = await StartThreeAsync(failsOver: true);
         var leader = await EndpointCluster.LeaderAsync(callers);
         var etcd = callers[(leader + 1) % 3];
         using var watch = etcd.Watch();
@@ -92,7 +92,8 @@ public sealed class EtcdClusterTests : IAsyncLifetime
     [Fact]
     public async Task A_server_that_lacks_a_reported_revision_answers_no_serializable_read()
     {
-        await (_cluster = new(servers: 2) { Configure = etcd => etcd.Listen = null }).InitializeAsync();
+        _cluster = new(servers: 2) { FailsOver = true, Configure = etcd => etcd.Listen = null };
+        await _cluster.InitializeAsync();
         await using var backend = _cluster.NewBackend();
         await backend.Opened;
         await _cluster.Native.PutAsync("key", "old");
@@ -167,7 +168,7 @@ public sealed class EtcdClusterTests : IAsyncLifetime
     [Fact]
     public async Task An_alarm_that_an_operator_raises_stops_puts_at_all_members_until_it_is_disarmed()
     {
-        var callers = await StartThreeAsync(keepsLeader: true);
+        var callers = await StartThreeAsync();
         var alarm =
             new AlarmRequest { Action = AlarmAction.Activate, Alarm = AlarmType.Nospace, MemberID = 123 };
         await callers[0].PutAsync("old");
@@ -214,7 +215,7 @@ public sealed class EtcdClusterTests : IAsyncLifetime
     [Fact]
     public async Task A_server_without_a_majority_serves_serializable_reads_and_refuses_hasleader()
     {
-        _cluster = new EndpointCluster(servers: 3) { Absent = 2 };
+        _cluster = new EndpointCluster(servers: 3) { Absent = 2, FailsOver = true };
         await _cluster.InitializeAsync();
         var etcd = _cluster.Connect();
 
@@ -265,9 +266,9 @@ public sealed class EtcdClusterTests : IAsyncLifetime
         Assert.Equal(2, await _cluster.Connect().PutAsync("plain"));
     }
 
-    private async Task<EtcdCaller[]> StartThreeAsync(bool keepsLeader = false)
+    private async Task<EtcdCaller[]> StartThreeAsync(bool failsOver = false)
     {
-        _cluster = new EndpointCluster(servers: 3) { KeepsLeader = keepsLeader };
+        _cluster = new EndpointCluster(servers: 3) { FailsOver = failsOver };
         await _cluster.InitializeAsync();
         return [.. Enumerable.Range(0, 3).Select(_cluster.Connect)];
     }

@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Grpc.Core;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Etcd.Tests;
 

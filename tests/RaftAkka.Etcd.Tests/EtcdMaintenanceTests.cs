@@ -48,7 +48,7 @@ public sealed class EtcdMaintenanceTests : IAsyncLifetime
     [Fact]
     public async Task A_server_without_a_majority_saves_its_own_state()
     {
-        var pair = new EndpointCluster(servers: 2);
+        var pair = new EndpointCluster(servers: 2) { FailsOver = true };
         try
         {
             await pair.InitializeAsync();

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Etcd.Tests;
 

@@ -12,7 +12,6 @@ using RaftAkka.Etcd.Services;
 using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Wire;
 using RaftAkka.Protocol;
-using RaftAkka.Testing;
 using RaftAkka.Tls;
 using static RaftAkka.Etcd.Tests.EtcdCaller;
 using static RaftAkka.Etcd.Tests.UserCalls;
@@ -87,7 +86,7 @@ public sealed class EtcdUserSetupTests : IAsyncLifetime
     [Fact]
     public async Task A_change_of_users_does_not_wait_for_a_server_that_is_down()
     {
-        _cluster = new EndpointCluster(servers: 3);
+        _cluster = new EndpointCluster(servers: 3) { FailsOver = true };
         await _cluster.InitializeAsync();
         var root = _cluster.Connect();
         await root.Users.RoleAddAsync(new() { Name = "first" });
@@ -206,7 +205,7 @@ public sealed class EtcdUserSetupTests : IAsyncLifetime
     [Fact]
     public async Task An_endpoint_that_loses_its_quorum_still_logs_in_and_refuses()
     {
-        _cluster = new EndpointCluster(servers: 2);
+        _cluster = new EndpointCluster(servers: 2) { FailsOver = true };
         await _cluster.InitializeAsync();
         await (await _cluster.Connect().EnableAuthAsync()).PutAsync("k");
         var (caller, read) = (_cluster.Connect(), Prefix("k"));
@@ -222,7 +221,7 @@ public sealed class EtcdUserSetupTests : IAsyncLifetime
     public async Task A_restarted_endpoint_lets_nobody_in_before_it_knows_the_users()
     {
         var skipsAuth = false;
-        _cluster = new EndpointCluster(servers: 2) { Configure = etcd => etcd.SkipAuth = skipsAuth };
+        _cluster = new(servers: 2) { FailsOver = true, Configure = etcd => etcd.SkipAuth = skipsAuth };
         await _cluster.InitializeAsync();
         var root = await _cluster.Connect().EnableAuthAsync();
         await Task.WhenAll(_cluster.StopAsync(0), _cluster.StopAsync(1));

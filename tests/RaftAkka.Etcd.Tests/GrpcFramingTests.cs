@@ -3,7 +3,6 @@ using System.IO.Pipelines;
 using System.Net;
 using Etcdserverpb;
 using Google.Protobuf;
-using RaftAkka.Testing;
 using static RaftAkka.Etcd.Tests.EtcdCaller;
 
 namespace RaftAkka.Etcd.Tests;

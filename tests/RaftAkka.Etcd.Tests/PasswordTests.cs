@@ -2,7 +2,6 @@ using System.Net;
 using Grpc.Core;
 using RaftAkka.Etcd.Auth;
 using RaftAkka.Etcd.Proto;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Etcd.Tests;
 

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using RaftAkka.Etcd.Http;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Etcd.Tests;
 
