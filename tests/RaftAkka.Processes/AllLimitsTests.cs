@@ -31,7 +31,7 @@ public sealed class AllLimitsTests : IAsyncLifetime, IDisposable
     private readonly int _etcdPort = FreePorts.Find(1)[0];
     private readonly List<Socket> _stalled = [];
     private readonly List<TestClient> _clients = [];
-    private readonly HttpClient _http = new();
+    private readonly HttpClient _http = new() { Timeout = 2 * Patience.Limit };
 
     public Task InitializeAsync() => Task.CompletedTask;
 

@@ -32,7 +32,7 @@ public sealed class ApplicationSignalTests : IDisposable
         {
             await AwaitLineAsync("Singleton manager started singleton actor");
             first.Signal("KILL");
-            await first.WaitForExitAsync();
+            await first.WaitForExitAsync().WaitAsync(Patience.Limit);
         }
 
         _log.Clear();
@@ -108,6 +108,7 @@ public sealed class ApplicationSignalTests : IDisposable
     private async Task AwaitReadinessAsync()
     {
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        http.Timeout = Patience.Limit;
         await Within.Eventually(
             "it is ready", () => http.GetAsync($"http://{_setup.Hosts[0].Http}/ready"),
             answer => answer.IsSuccessStatusCode);

@@ -16,9 +16,9 @@ public sealed class BenchTests
         using var server = new OneServer();
         using var node = await server.StartAsync();
 
-        var ended = await RunningTool.RunAsync(
+        var ended = await RunningTool.RunAsync([
             "bench", "--seed", server.Address, "--op", operation, "--in-flight", "20", "--clients", "2", "--keys", $"{keys}",
-            "--distribution", "sequential", "--warm-up", "200ms", "--seconds", "1", "--json");
+            "--distribution", "sequential", "--warm-up", "200ms", "--seconds", "1", "--json", .. Patient.Timeout]);
 
         Assert.Equal((0, ""), (ended.Status, ended.Error));
         var result = JsonDocument.Parse(ended.Out).RootElement;

@@ -15,7 +15,7 @@ public sealed class CrashTests
     [Fact]
     public async Task Writes_survive_kills_of_the_leader()
     {
-        using var cluster = await Cluster.StartThreeAsync();
+        using var cluster = await Cluster.StartThreeAsync(timing: Timing.Default);
         await using var client = new TestClient(cluster.ClientFile);
         var recorder = new Recorder(client.Keys);
         await client.SettledAsync();
@@ -34,7 +34,7 @@ public sealed class CrashTests
     [Fact, Needs(Need.LongRun)]
     public async Task Writes_survive_a_rolling_restart()
     {
-        using var cluster = await Cluster.StartThreeAsync();
+        using var cluster = await Cluster.StartThreeAsync(timing: Timing.Default);
         await using var client = new TestClient(cluster.ClientFile);
         var recorder = new Recorder(client.Keys);
         await client.SettledAsync();
@@ -51,7 +51,7 @@ public sealed class CrashTests
     [Fact]
     public async Task Writes_survive_a_restart_of_all_servers_at_once()
     {
-        using var cluster = await Cluster.StartThreeAsync();
+        using var cluster = await Cluster.StartThreeAsync(timing: Timing.Default);
         await using var client = new TestClient(cluster.ClientFile);
         var recorder = new Recorder(client.Keys);
         await client.SettledAsync();

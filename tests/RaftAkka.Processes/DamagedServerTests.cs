@@ -21,6 +21,7 @@ public sealed class DamagedServerTests : IDisposable
     [Fact]
     public async Task A_server_that_the_shell_damages_heals_and_still_answers_to_its_name()
     {
+        Patient.PrepareUp(_folder.Path, nodes: 3);
         using var up = RunningTool.Start("up", "--dir", _folder[""]);
         up.Type("put k v", "damage n2");
         await up.ComplainsAsync("n2.gen2 has caught up");
@@ -38,11 +39,13 @@ public sealed class DamagedServerTests : IDisposable
         await RunAsync("snapshot", "n2");
         await RunAsync("repair", "n2");
         await RunAsync("transfer", "n2");
-        var again = await admin.AddAsync(N2, (await admin.SetPriorityAsync(N2, -1)).Find(N2)!.Address);
+        var address = (await admin.SetPriorityAsync(N2, -1, Patience.Limit)).Find(N2)!.Address;
+        var again = await admin.AddAsync(N2, address, timeout: Patience.Limit);
         Assert.Equal((3, -1), (again.Members.Count, again.Find(N2)!.Priority));
 
         Assert.Equal(
-            ["n1", "n3"], (await admin.RemoveAsync(N2)).Members.Select(member => member.Server.Value));
+            ["n1", "n3"],
+            (await admin.RemoveAsync(N2, Patience.Limit)).Members.Select(member => member.Server.Value));
         up.Type("damage n1");
         await up.ComplainsAsync("Nothing was damaged");
         Assert.Equal("v", (await client.Keys.GetAsync("k"))?.ValueText);
@@ -77,7 +80,7 @@ public sealed class DamagedServerTests : IDisposable
         {
             await stranger.ComplainsAsync("No answer from");
             await cluster["n1"].ComplainsAsync("CN=operator");
-            Assert.Empty((await new RaftAdminClient(client.Raft).MembersAsync()).Removed);
+            Assert.Empty((await new RaftAdminClient(client.Raft).MembersAsync(Patience.Limit)).Removed);
         }
 
         Assert.Equal(damaged, File.ReadAllBytes(segment));

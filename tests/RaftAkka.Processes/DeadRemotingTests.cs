@@ -16,6 +16,7 @@ public sealed class DeadRemotingTests
             akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{server.Port}} }
             akka.remote.shutdown-timeout = 100 ms
+            {{Patience.Akka}}
             """);
         using var system = ActorSystem.Create("raftakka", config.WithFallback(ReferenceConfig.Default));
         var (ready, failed) = (
@@ -28,11 +29,11 @@ public sealed class DeadRemotingTests
         });
         var settings = RaftConfigFile.Load(server.NodeFile).NodeSettings();
         system.ActorOf(RaftNode.Props(settings, () => new KeyValueMachine()), "raft");
-        await ready.Task.WaitAsync(TimeSpan.FromMinutes(1));
+        await ready.Task.WaitAsync(Patience.Limit);
 
         system.ActorSelection("/system/endpointManager").Tell(Kill.Instance);
 
-        var cause = await failed.Task.WaitAsync(TimeSpan.FromMinutes(1));
+        var cause = await failed.Task.WaitAsync(Patience.Limit);
         Assert.StartsWith("Akka.Remote has stopped", cause.Message, StringComparison.Ordinal);
         await system.Terminate();
     }

@@ -22,8 +22,9 @@ public sealed class DiskFailureTests
         await node.SaysAsync("raft node n1 is ready");
         await using var client = new TestClient(server.ClientFile);
 
-        var acknowledged = await WriteUntilItFailsAsync(client);
-        var ended = await node.EndedAsync();
+        var end = node.EndedAsync();
+        var acknowledged = await WriteUntilItFailsAsync(client, end);
+        var ended = await end;
 
         Assert.InRange(acknowledged, 1, FirstFailure);
         Assert.Equal(1, ended.Status);
@@ -49,15 +50,18 @@ public sealed class DiskFailureTests
         Assert.Contains("LimitFSIZE", ended.Error, StringComparison.Ordinal);
     }
 
-    private static async Task<int> WriteUntilItFailsAsync(TestClient client)
+    private static async Task<int> WriteUntilItFailsAsync(TestClient client, Task nodeEnded)
     {
         for (var number = 0; ; number++)
         {
             try
             {
-                await client.Keys.PutAsync($"key {number}", "value", timeout: TimeSpan.FromSeconds(5));
+                // A slow write is no failure. Once the node has ended, only its last answer can still arrive.
+                var put = client.Keys.PutAsync($"key {number}", "value");
+                await Task.WhenAny(put, nodeEnded);
+                await put.WaitAsync(TimeSpan.FromSeconds(1));
             }
-            catch (OutcomeUnknownException)
+            catch (Exception failure) when (failure is OutcomeUnknownException or TimeoutException)
             {
                 return number;
             }

@@ -15,13 +15,13 @@ public sealed partial class DocumentedCommandsTests : IDisposable
     private const string StartSampleServers = "for n in 1 2 3 4 5; do raftakka node hocon/node$n.conf & done";
 
     // The first read succeeds as soon as the servers have elected a leader.
-    private const string UntilTheyServe = "raftakka list --config hocon/client.conf --timeout 60s";
+    private static readonly string UntilTheyServe = $"raftakka list --config hocon/client.conf {string.Join(' ', Patient.Timeout)}";
 
     // A reader measures for longer. A run fails if the machine stalls for all of its time.
     private const string Bench = "raftakka bench --warm-up 1ms --seconds 2s ";
 
     // Six servers start, and two dozen commands run.
-    private static readonly TimeSpan TimeMax = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan TimeMax = 5 * Patience.Limit;
 
     private readonly TempFolder _folder = new();
     private readonly IReadOnlyList<int> _ports = FreePorts.Find(9);
@@ -42,6 +42,8 @@ public sealed partial class DocumentedCommandsTests : IDisposable
         Directory.CreateDirectory(_folder["hocon"]);
         foreach (var sample in Directory.EnumerateFiles(Built.Hocon, "*.conf"))
             Write(Path.Combine("hocon", Path.GetFileName(sample)), File.ReadAllText(sample));
+        File.AppendAllText(_folder["hocon/cluster.conf"], Patient.Node);
+        File.AppendAllText(_folder["hocon/client.conf"], Patient.Client);
         foreach (var shown in pages.SelectMany(page => page.Blocks("hocon")).Where(shown => FileName().IsMatch(shown)))
             Write(FileName().Match(shown).Groups[1].Value, shown);
         var commands = pages.Select(page =>

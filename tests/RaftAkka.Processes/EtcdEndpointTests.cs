@@ -12,7 +12,8 @@ public sealed class EtcdEndpointTests : IDisposable
     private const string Key = """{"key":"aw=="}""";
 
     private readonly TempFolder _folder = new();
-    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
+    private readonly HttpClient _http =
+        new(new SocketsHttpHandler { UseProxy = false }) { Timeout = Patience.Limit };
 
     public void Dispose()
     {

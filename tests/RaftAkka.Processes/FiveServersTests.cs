@@ -9,7 +9,7 @@ public sealed class FiveServersTests
     [Fact]
     public async Task Five_servers_elect_a_leader_and_serve_after_it_stops()
     {
-        using var cluster = await Cluster.StartAsync();
+        using var cluster = await Cluster.StartAsync(Timing.Default);
         await using var client = new TestClient(cluster.ClientFile);
 
         var status = await client.SettledAsync();
@@ -17,7 +17,7 @@ public sealed class FiveServersTests
         Assert.Equal(5, status.Servers.Count);
         await SetGetAndDeleteFiveKeys(client.Keys);
 
-        await cluster.StopAsync(leader.Server!.Value.Value);
+        await cluster.StopAsync(leader.Server!.Value.Value, within: TimeSpan.FromSeconds(5));   // As a node promises.
         var successor = await Within.Eventually(
             "a leader in place of the one that was closed", client.LeaderAsync, id => id != leader.Server.Value.Value);
         await SetGetAndDeleteFiveKeys(client.Keys);

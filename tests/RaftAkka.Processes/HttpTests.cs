@@ -124,6 +124,7 @@ public sealed class HttpTests : IDisposable
         var ended = idle.Select(client => client.GetStream().ReadAsync(new byte[1]).AsTask()).ToArray();
         await Task.WhenAny(ended);
         using var probe = new HttpClient(new SocketsHttpHandler { ConnectCallback = ConnectFromElsewhereAsync });
+        probe.Timeout = Patience.Limit;
         Assert.Equal("ok\n", await probe.GetStringAsync(new Uri($"http://{_address}/health/live")));
 
         Array.ForEach(idle, client => client.Dispose());

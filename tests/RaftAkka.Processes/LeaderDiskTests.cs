@@ -52,12 +52,12 @@ public sealed class LeaderDiskTests
     }
 
     private static Task<Cluster> StartOnAsync(SmallDisk disk) =>
-        Cluster.StartThreeAsync("segment-bytes = 1 MiB", id => id == "n1" ? disk.Data : null);
+        Cluster.StartThreeAsync("segment-bytes = 1 MiB", id => id == "n1" ? disk.Data : null, Timing.Default);
 
     private static async Task LeadsAsync(TestClient client, string server)
     {
         await client.SettledAsync();
-        await new RaftAdminClient(client.Raft).SetPriorityAsync(new ServerId(server), 1);
+        await new RaftAdminClient(client.Raft).SetPriorityAsync(new ServerId(server), 1, Patience.Limit);
         await LeadsAgainAsync(client, server);
     }
 

@@ -26,6 +26,7 @@ public sealed class ListeningTests
             }
             # What comes through the mapping comes from another address.
             akka.remote.dot-netty.tcp.check-origin = off
+            {{Patient.Node}}{{Patient.Attempts}}
             """);
 
         using var n1 = RunningTool.Start(
@@ -35,8 +36,8 @@ public sealed class ListeningTests
         await n1.SaysAsync($"raft node n1 is ready: cluster demo, {first}, listens on 127.0.0.1:{ports[0]}, data");
         await n2.SaysAsync("raft node n2 is ready");
 
-        Assert.Equal(0, (await RunningTool.RunAsync("put", "k", "v", "--seed", first, "--timeout", "60s")).Status);
-        Assert.Equal("v", (await EmbeddedTool.RunAsync("get", "k", "--seed", second, "--timeout", "60s")).Out);
+        Assert.Equal(0, (await RunningTool.RunAsync(["put", "k", "v", "--seed", first, .. Patient.Timeout])).Status);
+        Assert.Equal("v", (await EmbeddedTool.RunAsync("get", "k", "--seed", second)).Out);
         Assert.True(toFirst.Connections > 0 && toSecond.Connections > 0);
     }
 }

@@ -67,6 +67,7 @@ public sealed class LiveMembershipTests : IDisposable
     [Fact]
     public async Task A_removed_server_that_starts_again_learns_of_its_removal()
     {
+        Patient.PrepareUp(_folder.Path, nodes: 3);
         using var up = await UpAsync(nodes: 3);
         await using var client = new TestClient(_folder["client.conf"]);
         KeepFile("n1");

@@ -11,7 +11,7 @@ public sealed class LogTests
     [Fact]
     public async Task A_killed_leader_costs_each_survivor_a_few_lines_that_tell_the_story()
     {
-        using var cluster = await Cluster.StartThreeAsync();
+        using var cluster = await Cluster.StartThreeAsync(timing: Timing.Default);
         await using var client = new TestClient(cluster.ClientFile);
         var killed = (await client.SettledAsync()).Leader!.Value.Value;
         var survivors = cluster.Ids.Where(id => id != killed).ToArray();

@@ -61,7 +61,7 @@ public sealed class NoMajorityTests(NoMajorityTests.Servers servers) : IClassFix
             await client.Keys.PutAsync("key", "value");
             var written = (await client.SettledAsync()).Servers.Max(one => one.Status!.AppliedIndex.Value);
             await Within.Eventually(
-                "all servers have applied the write", () => client.Raft.StatusAsync(),
+                "all servers have applied the write", () => client.Raft.StatusAsync(Patience.Limit),
                 status => status.Servers.All(server => server.Status?.AppliedIndex.Value >= written));
             await Within.Eventually(
                 "a server answers a stale read",

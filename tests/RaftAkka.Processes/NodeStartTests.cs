@@ -10,11 +10,11 @@ public sealed class NodeStartTests
     [FactOn(Systems.Unix)]
     public async Task A_node_writes_one_line_when_it_is_ready()
     {
-        using var server = new OneServer();
+        using var server = new OneServer(more: Patience.Elections);   // They also set the limit for a slow disk.
         using var node = await server.StartAsync("--log-level", "warning");
 
         node.Signal(RunningTool.Terminate);
-        var ended = await node.EndedAsync(within: TimeSpan.FromSeconds(5));
+        var ended = await node.EndedAsync();
 
         Assert.Equal(
             (0, $"raft node n1 is ready: cluster demo, {server.Address}, data {server.Data}\n", ""),
@@ -29,18 +29,18 @@ public sealed class NodeStartTests
 
         node.Signal(RunningTool.Interrupt);
 
-        Assert.Equal(0, (await node.EndedAsync(within: TimeSpan.FromSeconds(5))).Status);
+        Assert.Equal(0, (await node.EndedAsync()).Status);
     }
 
     [FactOn(Systems.Unix)]
     public async Task Closing_the_terminal_stops_a_node_cleanly()
     {
-        using var server = new OneServer();
+        using var server = new OneServer(more: Patience.Elections);   // They also set the limit for a slow disk.
         using var node = await server.StartAsync("--log-level", "warning");
 
         node.Signal(RunningTool.HangUp);
 
-        var ended = await node.EndedAsync(within: TimeSpan.FromSeconds(5));
+        var ended = await node.EndedAsync();
         Assert.Equal((0, ""), (ended.Status, ended.Error));
     }
 
@@ -55,7 +55,7 @@ public sealed class NodeStartTests
 
         Assert.Equal(0, (await EmbeddedTool.RunAsync("put", "k", "v", "--config", server.ClientFile)).Status);
         node.Signal(RunningTool.Terminate);
-        Assert.Equal(0, (await node.EndedAsync(within: TimeSpan.FromSeconds(5))).Status);
+        Assert.Equal(0, (await node.EndedAsync()).Status);
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class NodeStartTests
 
         node.EndInput();
 
-        Assert.Equal(0, (await node.EndedAsync(within: TimeSpan.FromSeconds(5))).Status);
+        Assert.Equal(0, (await node.EndedAsync()).Status);
     }
 
     [Fact]

@@ -19,7 +19,8 @@ public sealed class OneFileTests : IDisposable
     {
         var servers = string.Join(',', _ports.Take(3).Select(port => $"127.0.0.1:{port}"));
         var sample = await File.ReadAllTextAsync(Path.Combine(Built.Hocon, "local.conf"));
-        await File.WriteAllTextAsync(Settings, $"{sample}\nraft.servers = \"{servers}\"");
+        await File.WriteAllTextAsync(
+            Settings, $"{sample}\nraft.servers = \"{servers}\"{Patient.Node}{Patient.Attempts}");
         using RunningTool first = Node(0), second = Node(1), third = Node(2);
 
         var founded = await RunAsync("init");
@@ -42,5 +43,5 @@ public sealed class OneFileTests : IDisposable
         RunningTool.Start("node", Settings, "--port", $"{_ports[number]}", "--data", _folder[$"{number}"]);
 
     private Task<Ended> RunAsync(params string[] words) =>
-        EmbeddedTool.RunAsync([.. words, "--config", Settings, "--timeout", "1m"]);
+        EmbeddedTool.RunAsync([.. words, "--config", Settings]);
 }

@@ -21,7 +21,7 @@ public sealed class OneShotTests(SharedServer shared) : IClassFixture<SharedServ
     [Fact]
     public async Task A_seed_may_be_another_name_of_a_server()
     {
-        string[] alias = ["--seed", $"localhost:{shared.Port}", "--timeout", "30s"];
+        string[] alias = ["--seed", $"localhost:{shared.Port}"];
 
         await AssertEnds(0, "", ["put", "sky", "blue", .. alias]);
         var got = await EmbeddedTool.RunAsync(["get", "sky", .. shared.Seed, .. alias]);
@@ -32,7 +32,7 @@ public sealed class OneShotTests(SharedServer shared) : IClassFixture<SharedServ
     [Fact]
     public async Task The_client_verbs_work_and_return_the_documented_exit_status()
     {
-        string[] at = ["--seed", shared.Address];
+        var at = shared.Seed;
 
         await AssertEnds(0, "", ["put", "colour", "blue", .. at]);
         await AssertProcessEnds(0, "blue", ["get", "colour", .. at]);
@@ -82,20 +82,20 @@ public sealed class OneShotTests(SharedServer shared) : IClassFixture<SharedServ
 
         await AssertProcessEnds(
             0, $"{Environment.GetEnvironmentVariable(variable)}\n",
-            ["lock", "a", "--seed", shared.Address, "--", "sh", "-c", $"echo ${variable}"]);
+            ["lock", "a", .. shared.Seed, "--", "sh", "-c", $"echo ${variable}"]);
     }
 
     [Fact]
     public async Task Bytes_pass_standard_input_and_output_unchanged()
     {
-        using (var put = RunningTool.Start("put", "lines", "-", "--seed", shared.Address))
+        using (var put = RunningTool.Start(["put", "lines", "-", .. shared.Seed]))
         {
             put.Type("two", "lines");
             put.EndInput();
             Assert.Equal(0, (await put.EndedAsync()).Status);
         }
 
-        await AssertProcessEnds(0, "two\nlines\n", ["get", "lines", "--seed", shared.Address]);
+        await AssertProcessEnds(0, "two\nlines\n", ["get", "lines", .. shared.Seed]);
     }
 
     [Fact]

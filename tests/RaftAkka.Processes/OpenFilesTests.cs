@@ -24,10 +24,13 @@ public sealed class OpenFilesTests : IDisposable
             """);
 
         // Without this, idle connections would end before the ports are full.
-        File.AppendAllText(server.NodeFile, "\nakka.remote.dot-netty.tcp.handshake-timeout = 1 minute\n");
+        File.AppendAllText(
+            server.NodeFile,
+            $"\nakka.remote.dot-netty.tcp.handshake-timeout = {Patience.Limit.TotalSeconds} s\n");
         using var node = await server.StartAsync("--http", $"127.0.0.1:{http}");
         await using var client = new TestClient(server.ClientFile);
-        await new RaftAdminClient(client.Raft).AddAsync(new("n2"), $"127.0.0.1:{peer}", staysReplica: true);
+        await new RaftAdminClient(client.Raft)
+            .AddAsync(new("n2"), $"127.0.0.1:{peer}", staysReplica: true, Patience.Limit);
         SetLimit(node, Limit);
 
         foreach (var port in new[] { etcd, clients, server.Port, http }) await FloodAsync(port);
@@ -37,6 +40,7 @@ public sealed class OpenFilesTests : IDisposable
         await asPeer.SendAsync(AkkaFrames.HandshakeOf("raftakka", "127.0.0.1", peer));
         Assert.NotEmpty(await asPeer.FrameAsync());
         using var probe = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        probe.Timeout = Patience.Limit;
         Assert.Equal("ok\n", await probe.GetStringAsync(new Uri($"http://127.0.0.1:{http}/health/live")));
         await client.Keys.PutAsync("key", "value");
         await client.Raft.TakeSnapshotAsync(server.Address);

@@ -66,7 +66,7 @@ public sealed class OperatingTests
         var watching = client.Keys.WatchAsync(new KeyValue.Data.WatchQuery("other") { From = 2 }).FirstAsync().AsTask();
         await cluster.KillAsync(cluster.Ids.Where(id => id != survivor));
 
-        var lost = await EmbeddedTool.RunAsync("status", "--config", cluster.ClientFile);
+        var lost = await EmbeddedTool.RunAsync("status", "--config", cluster.ClientFile, "--timeout", "2s");
         Assert.Equal(3, lost.Status);
         Assert.Contains("no quorum", lost.Out + lost.Error, StringComparison.OrdinalIgnoreCase);
         await cluster.KillAsync(survivor);
@@ -78,13 +78,13 @@ public sealed class OperatingTests
 
         Assert.Equal("value", (await client.Keys.GetAsync("key"))?.ValueText);
         Assert.Equal(survivor, (await client.LeaderAsync()));
-        var ended = await Assert.ThrowsAsync<KeyValueRefusedException>(() => watching.WaitAsync(TimeSpan.FromMinutes(1)));
+        var ended = await Assert.ThrowsAsync<KeyValueRefusedException>(() => watching.WaitAsync(Patience.Limit));
         Assert.Equal(KeyValueRefusal.Compacted, ended.Reason);
         var back = cluster.Ids.First(id => id != survivor);
         await cluster.StartAsync(back);
         await cluster[back].ComplainsAsync("was removed from the cluster");
         await client.Keys.PutAsync("key", "more");
-        Assert.Equal([survivor], (await client.Raft.StatusAsync()).Servers.Select(server => server.Server?.Value));
+        Assert.Equal([survivor], (await client.Raft.StatusAsync(Patience.Limit)).Servers.Select(server => server.Server?.Value));
     }
 
     private static async Task DoneAsync(Cluster cluster, params string[] called)

@@ -19,7 +19,7 @@ public abstract class PausedLeaderTests(string settings)
     [FactOn(Systems.Unix)]
     public async Task A_leader_that_resumes_after_a_pause_serves_no_stale_read()
     {
-        using var cluster = await Cluster.StartThreeAsync(settings);
+        using var cluster = await Cluster.StartThreeAsync(settings, timing: Timing.Default);
         await using var client = new TestClient(cluster.ClientFile);
         await client.SettledAsync();
         var leader = await client.LeaderAsync();
@@ -45,7 +45,7 @@ public abstract class PausedLeaderTests(string settings)
     public async Task Histories_with_pausing_leaders_are_linearizable()
     {
         Skip.If(OperatingSystem.IsWindows(), FactOnAttribute.ReasonToSkip(Systems.Unix));
-        using var cluster = await Cluster.StartThreeAsync(settings);
+        using var cluster = await Cluster.StartThreeAsync(settings, timing: Timing.Default);
         await using var client = new TestClient(cluster.ClientFile, given => given with { ReadFrom = ReadFrom.Any });
         var recorder = new Recorder(client.Keys);
         await client.SettledAsync();

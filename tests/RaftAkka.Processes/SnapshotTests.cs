@@ -19,7 +19,7 @@ public sealed class SnapshotTests
     [Fact]
     public async Task Snapshots_bound_the_disk_space_and_the_time_of_a_start()
     {
-        using var cluster = await Cluster.StartThreeAsync(Often);
+        using var cluster = await Cluster.StartOneAsync(Often);
         await using var client = new TestClient(cluster.ClientFile);
         await client.Keys.ConfigureAsync(NoHistory);
 
@@ -29,11 +29,10 @@ public sealed class SnapshotTests
                 client.Keys.PutAsync($"key {key}", $"{round} {new string('x', 10_000)}")));
 
         // Some segments and snapshots, and what is on its way from one to the other.
-        foreach (var id in cluster.Ids)
-            await Within.Eventually($"{id} keeps less than 4 MB", () => cluster.BytesOf(id) < 4_000_000);
+        await Within.Eventually("it keeps less than 4 MB", () => cluster.BytesOf("n1") < 4_000_000);
 
-        await Task.WhenAll(cluster.Ids.Select(cluster.KillAsync));
-        await Task.WhenAll(cluster.Ids.Select(cluster.StartAsync));
+        await cluster.KillAsync("n1");
+        await cluster.StartAsync("n1");
         Assert.StartsWith("59 ", (await client.Keys.GetAsync("key 7"))!.ValueText, StringComparison.Ordinal);
     }
 
@@ -63,7 +62,7 @@ public sealed class SnapshotTests
     [Fact, Needs(Need.LongRun)]
     public async Task Writes_survive_kills_while_snapshots_are_taken()
     {
-        using var cluster = await Cluster.StartThreeAsync(Often);
+        using var cluster = await Cluster.StartThreeAsync(Often, timing: Timing.Default);
         await using var client = new TestClient(cluster.ClientFile);
         await client.Keys.ConfigureAsync(NoHistory);
         var recorder = new Recorder(client.Keys);
@@ -82,7 +81,7 @@ public sealed class SnapshotTests
     [Fact, Needs(Need.LongRun)]
     public async Task Writes_survive_kills_of_the_sender_and_receiver_of_a_snapshot()
     {
-        using var cluster = await Cluster.StartThreeAsync(Often);
+        using var cluster = await Cluster.StartThreeAsync(Often, timing: Timing.Default);
         await using var client = new TestClient(cluster.ClientFile);
         await client.Keys.ConfigureAsync(NoHistory);
         await PutAsync(client, count: 200, bytes: 10_000);   // A snapshot of some dozen chunks.

@@ -21,7 +21,8 @@ public sealed class TlsTests : IDisposable
     [Fact]
     public async Task The_example_serves_each_certificate_by_its_role_and_continues_with_a_bad_one_and_new_ones()
     {
-        using var cluster = await Cluster.StartWithTlsAsync(directory => Certify(directory));
+        // Servers are killed during a bench of seconds, which a patient election would outlast.
+        using var cluster = await Cluster.StartWithTlsAsync(directory => Certify(directory), Timing.Default);
         var (app, admin) = (cluster.ClientFile, cluster["operator", "conf"]);
 
         await AssertEndsAsync(0, "put", "--config", app, "app/k", "v");   // The cluster has bootstrapped.
@@ -72,7 +73,7 @@ public sealed class TlsTests : IDisposable
     [Fact]
     public async Task Up_creates_its_own_certificates()
     {
-        using var up = RunningTool.Start("up", "--tls", "--dir", _folder["up"]);
+        using var up = RunningTool.Start("up", "--tls", "--nodes", "2", "--dir", _folder["up"]);
         up.Type("put k v", "get k");
         up.EndInput();
         var ended = await up.EndedAsync();

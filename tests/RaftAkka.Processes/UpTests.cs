@@ -40,7 +40,7 @@ public sealed class UpTests : IDisposable
     [Fact]
     public async Task A_second_run_in_the_same_directory_finds_its_data()
     {
-        Assert.Equal(0, (await RunAsync("put k v")).Status);
+        Assert.Equal(0, (await RunOneServerAsync("put k v")).Status);
 
         var again = await RunAsync("get k");
 
@@ -98,7 +98,7 @@ public sealed class UpTests : IDisposable
     [FactOn(Systems.Linux)]
     public async Task After_kill_9_no_server_remains_and_the_next_run_works()
     {
-        using (var up = Start())
+        using (var up = Start("--nodes", "2"))
         {
             up.Type("put k v", "get k");
             await up.SaysAsync("\nv\n");
@@ -119,7 +119,7 @@ public sealed class UpTests : IDisposable
         up.Type("put k v", "get k");
         await up.SaysAsync("\nv\n");
 
-        var ended = await RunningTool.RunAsync("get", "k", "--config", _folder["client.conf"]);
+        var ended = await RunningTool.RunAsync(["get", "k", "--config", _folder["client.conf"], .. Patient.Timeout]);
 
         Assert.Equal((0, "v"), (ended.Status, ended.Out));
         up.EndInput();
@@ -146,7 +146,7 @@ public sealed class UpTests : IDisposable
 
         static async Task<string?> EventAsync(string url, string text)
         {
-            using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+            using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = Patience.Limit };
             using var events = new StreamReader(await http.GetStreamAsync(new Uri($"{url}/events")));
             return await Within.Eventually(
                 text, () => events.ReadLineAsync().WaitAsync(Patience.Limit), line => line!.Contains(text, StringComparison.Ordinal));

@@ -41,7 +41,7 @@ public sealed class DistantBucketTests(Seaweed bucket)
     }
 
     private static async Task<DateTimeOffset?> LastRestorableAsync(TestClient client) =>
-        (await client.Raft.StatusAsync()).Servers[0].Status?.LastRestorable;
+        (await client.Raft.StatusAsync(Patience.Limit)).Servers[0].Status?.LastRestorable;
 
     private RunningTool Start(params string[] arguments) =>
         LoopbackS3.StartTool(_port, LoopbackS3.Keys, arguments);

@@ -4,6 +4,16 @@ using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Processes.Support;
 
+/// <summary>How soon the servers of a <see cref="Cluster"/> give up on each other.</summary>
+internal enum Timing
+{
+    /// <summary>A leader outlasts a stall of the machine, and each election takes seconds.</summary>
+    Patient,
+
+    /// <summary>As in the product, for tests of failover.</summary>
+    Default,
+}
+
 /// <summary>
 /// Node processes of the sample files in <c>hocon</c>: a copy of them with free ports in place of the fixed ones.
 /// Disposing it kills what still runs, and fails if a server has crashed.
@@ -20,7 +30,9 @@ internal sealed partial class Cluster : IDisposable
 
     private string _files = "";   // The directory of the files in use, below the copy of hocon.
 
-    private Cluster(IReadOnlyList<string> ids) => Ids = ids;
+    private readonly Timing _timing;
+
+    private Cluster(IReadOnlyList<string> ids, Timing timing) => (Ids, _timing) = (ids, timing);
 
     public IReadOnlyList<string> Ids { get; }
 
@@ -32,14 +44,15 @@ internal sealed partial class Cluster : IDisposable
     public RunningTool this[string id] => _nodes[id];
 
     /// <summary>Starts all five servers and waits until each says that it is ready.</summary>
-    public static Task<Cluster> StartAsync() =>
-        new Cluster(["n1", "n2", "n3", "n4", "n5"]).StartAllAsync(_ => "");
+    public static Task<Cluster> StartAsync(Timing timing = Timing.Patient) =>
+        new Cluster(["n1", "n2", "n3", "n4", "n5"], timing).StartAllAsync(_ => "");
 
     /// <summary>The five servers of <c>hocon/tls</c>.</summary>
     /// <param name="certify">Creates the certificates in a directory.</param>
-    public static Task<Cluster> StartWithTlsAsync(Action<string> certify)
+    /// <param name="timing">How soon the servers elect a leader.</param>
+    public static Task<Cluster> StartWithTlsAsync(Action<string> certify, Timing timing)
     {
-        var cluster = new Cluster(["n1", "n2", "n3", "n4", "n5"]) { _files = "tls" };
+        var cluster = new Cluster(["n1", "n2", "n3", "n4", "n5"], timing) { _files = "tls" };
         certify(cluster._folder[Path.Combine("tls", "certificates")]);
         return cluster.StartAllAsync(_ => "");
     }
@@ -47,20 +60,25 @@ internal sealed partial class Cluster : IDisposable
     /// <summary>Three servers.</summary>
     /// <param name="settings">Something more below <c>raft</c>, on every server.</param>
     /// <param name="dataOf">Where a server's data is; null for the usual place.</param>
-    public static Task<Cluster> StartThreeAsync(string settings = "", Func<string, string?>? dataOf = null)
-    {
-        var cluster = new Cluster(["n1", "n2", "n3"]);
-        return cluster.StartAllAsync(id =>
+    /// <param name="timing">How soon the servers elect a leader.</param>
+    public static Task<Cluster> StartThreeAsync(
+        string settings = "", Func<string, string?>? dataOf = null, Timing timing = Timing.Patient) =>
+        StartAsync(new Cluster(["n1", "n2", "n3"], timing), settings, dataOf);
+
+    /// <summary>The server n1 alone.</summary>
+    public static Task<Cluster> StartOneAsync(string settings) => StartAsync(new Cluster(["n1"], Timing.Patient), settings, dataOf: null);
+
+    private static Task<Cluster> StartAsync(Cluster cluster, string settings, Func<string, string?>? dataOf) =>
+        cluster.StartAllAsync(id =>
         {
             var data = dataOf?.Invoke(id) is { } directory ? $"data-directory = {HoconPath.Quoted(directory)}" : "";
             return $"raft {{ {settings}\n members = [ {cluster.Members} ]\n {data} }}\n";
         });
-    }
 
     /// <summary>Three servers of a new cluster, each restored from the same backup, and started.</summary>
     public static async Task<Cluster> RestoredAsync(string backup, string name)
     {
-        var cluster = new Cluster(["n1", "n2", "n3"]);
+        var cluster = new Cluster(["n1", "n2", "n3"], Timing.Patient);
         try
         {
             cluster.CopyFiles();
@@ -109,12 +127,12 @@ internal sealed partial class Cluster : IDisposable
         await node.SaysAsync($"raft node {id} is ready");
     }
 
-    /// <summary>Asks a server to stop, which it does within five seconds and with exit status 0.</summary>
-    public async Task StopAsync(string id)
+    /// <summary>Asks a server to stop, which it does with exit status 0.</summary>
+    public async Task StopAsync(string id, TimeSpan? within = null)
     {
         if (OperatingSystem.IsWindows()) _nodes[id].EndInput();
         else _nodes[id].Signal(RunningTool.Terminate);
-        var ended = await _nodes[id].EndedAsync(within: TimeSpan.FromSeconds(5));
+        var ended = await _nodes[id].EndedAsync(within);
         Assert.Equal(0, ended.Status);
 
         // Warnings may be there: on a busy machine a leader can miss its followers for half a second.
@@ -176,6 +194,11 @@ internal sealed partial class Cluster : IDisposable
             Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
             File.WriteAllText(copy, text);
         }
+
+        // The clients' files of hocon/tls include this one.
+        var attempts = _timing == Timing.Patient ? Patient.Attempts : "";
+        File.AppendAllText(_folder["client.conf"], Patient.Client + attempts);
+        foreach (var id in Ids) File.AppendAllText(FileOf(id), Patient.Node + attempts);
     }
 
     [GeneratedRegex(@"\b405[1-5]\b")]

@@ -11,6 +11,7 @@ namespace RaftAkka.Processes.Support;
 /// Runs the verbs for clients in this process, each with an actor system of its own. That saves the start of
 /// a process, which takes most of a second. Use <see cref="RunningTool"/> where the process itself matters:
 /// its signals, streams, environment or end. <c>DocumentedCommandsTests</c> runs the verbs as processes.
+/// The default of <c>--timeout</c> is <see cref="Patience.Limit"/>.
 /// </summary>
 [Needs(Need.RealTime | Need.Sockets)]
 internal static class EmbeddedTool
@@ -21,7 +22,7 @@ internal static class EmbeddedTool
         using var error = new MemoryStream();
         var console = new ToolConsole(Stream.Null, output, error);
         var services = new Services(
-            target => RaftCommands.ConnectAsync(target, console.Warn),
+            target => RaftCommands.ConnectAsync(target with { Timeout = target.Timeout ?? Patience.Limit }, console.Warn),
             _ => throw new NotSupportedException(), _ => throw new NotSupportedException(),
             new BenchRunner(console).RunAsync);
 

@@ -19,12 +19,14 @@ internal sealed class OneServer : IDisposable
               data-directory = data
               {{more}}
             }
+            {{Patient.Node}}
             """);
         File.WriteAllText(ClientFile, $$"""
             raft {
               cluster-id = {{clusterName}}
               client.seeds = ["{{Address}}"]
             }
+            {{Patient.Client}}
             """);
     }
 

@@ -12,7 +12,7 @@ public sealed class SharedServer : IAsyncLifetime, IDisposable
 
     public string ClientFile => _server.ClientFile;
 
-    public string[] Seed => ["--seed", Address];
+    public string[] Seed => ["--seed", Address, .. Patient.Timeout];
 
     public async Task InitializeAsync() => _node = await _server.StartAsync();
 

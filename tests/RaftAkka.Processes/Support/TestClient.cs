@@ -24,7 +24,7 @@ internal sealed class TestClient : IAsyncDisposable
     public TestClient(string clientFile, Func<RaftClientSettings, RaftClientSettings>? change = null)
     {
         var file = RaftConfigFile.Load(clientFile);
-        _settings = file.ClientSettings() with { Timeout = Patience.Limit };
+        _settings = Patience.ForClient(file.ClientSettings());
         if (change is not null) _settings = change(_settings);
         _system = ActorSystem.Create(
             "test-client", ConfigurationFactory.ParseString(Patience.Akka + Akka)
@@ -40,22 +40,18 @@ internal sealed class TestClient : IAsyncDisposable
     public KeyValueClient Keys { get; }
 
     /// <summary>Waits until a majority follows one leader, and no server follows another; returns it.</summary>
-    public async Task<string> LeaderAsync()
-    {
-        var status = await Within.Eventually(
-            "a leader that a majority follows", () => Raft.StatusAsync(), status => status.HasQuorum);
-        return status.Leader!.Value.Value;
-    }
+    public async Task<string> LeaderAsync() =>
+        (await StatusUntilAsync("a leader that a majority follows", status => status.HasQuorum)).Leader!.Value.Value;
 
     /// <summary>Waits until all servers answer and name the same leader.</summary>
-    public Task<ClusterStatus> SettledAsync() => Within.Eventually(
-        "every server answers and follows one leader", () => Raft.StatusAsync(),
+    public Task<ClusterStatus> SettledAsync() => StatusUntilAsync(
+        "every server answers and follows one leader",
         status => status.HasQuorum && status.Servers.All(server => server.Status?.View.Leader == status.Leader));
 
     /// <summary>Connects to one server alone.</summary>
     public async Task<RawReader> AskAloneAsync(string server)
     {
-        var status = await Raft.StatusAsync();
+        var status = await Raft.StatusAsync(Patience.Limit);
         var address = status.Servers.Single(member => member.Server?.Value == server).Address;
         return await RawReader.ConnectAsync(_system, _settings, address);
     }
@@ -64,5 +60,12 @@ internal sealed class TestClient : IAsyncDisposable
     {
         await Raft.StopAsync();
         await _system.Terminate();
+    }
+
+    // StatusAsync would wait for its whole limit if a server or a seed is dead, and keep the first answers of the others.
+    private async Task<ClusterStatus> StatusUntilAsync(string what, Func<ClusterStatus, bool> holds)
+    {
+        var status = await Raft.AskAsync(new StatusCall(Patience.Limit) { Until = holds }, CancellationToken.None);
+        return holds(status) ? status : throw new TimeoutException($"Not in time: {what}. Seen last: {status}");
     }
 }
