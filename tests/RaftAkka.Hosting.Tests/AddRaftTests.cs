@@ -6,7 +6,6 @@ using RaftAkka.Client;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.KeyValue;
 using RaftAkka.Testing.Network;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Hosting.Tests;
 
@@ -108,7 +107,7 @@ public sealed class AddRaftTests : HostedApplication
         await store.PutAsync("greeting", "hello");
         var system = (ExtendedActorSystem)host.Services.GetServices<IHostedService>().OfType<HostedClient>().Single().System!;
         var client = system.Provider.DefaultAddress;
-        var actor = await system.ActorSelection("/user/*").ResolveOne(TimeSpan.FromMinutes(1));
+        var actor = await system.ActorSelection("/user/*").ResolveOne(Patience.Limit);
 
         using var stranger = await Stranger.WithHandshakeAsync(client.Port!.Value);
         await stranger.SendAsync(AkkaFrames.To(
@@ -127,6 +126,7 @@ public sealed class AddRaftTests : HostedApplication
     {
         using var host = Host(services => services
             .Configure<HostOptions>(options => options.ServicesStopConcurrently = atOnce)
+            .ConfigureAll<RaftClientOptions>(client => client.DrainTimeout = Patience.Limit)
             .AddRaft(Server).AddTypedClient<IKeyValueClient, KeyValueClient>());
         await host.StartAsync();
         var store = host.Services.GetRequiredService<IKeyValueClient>();

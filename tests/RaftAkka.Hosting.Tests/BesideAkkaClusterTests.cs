@@ -56,9 +56,9 @@ public sealed class BesideAkkaClusterTests : HostedApplication
         using var first = Host(services =>
         {
             addRaft(services);
-            services.AddAkka("shop", akka => withRaft(akka.AddHocon(Clustered(address), HoconAddMode.Append)));
+            services.AddPatientAkka("shop", akka => withRaft(akka.AddHocon(Clustered(address), HoconAddMode.Append)));
         });
-        using var second = Host(services => services.AddAkka(
+        using var second = Host(services => services.AddPatientAkka(
             "shop", akka => akka.AddHocon(Clustered(FreeAddress()), HoconAddMode.Append)));
         await first.StartAsync();
         await second.StartAsync();
@@ -69,7 +69,7 @@ public sealed class BesideAkkaClusterTests : HostedApplication
 
         var root = new RootActorPath(AkkaCluster.Get(here).SelfAddress);
         var answer = await there.ActorSelection(root / "user" / "warehouse")
-            .Ask<OrderPacked>(new OrderPlaced("A-1", 2), TimeSpan.FromSeconds(30));
+            .Ask<OrderPacked>(new OrderPlaced("A-1", 2), Patience.Limit);
         await new KeyValueClient(clientOf(first)).PutAsync("orders/A-1", "packed");
 
         Assert.Equal(new OrderPacked("A-1", 2), answer);

@@ -20,7 +20,8 @@ public sealed class ClientOfActorSystemTests : HostedApplication
 
         """;
 
-    private string ClientHocon => $"raft {{ cluster-id = hosted, client.seeds = [\"{Address}\"] }}";
+    private string ClientHocon =>
+        $"{PatientHosting.Hocon}raft {{ cluster-id = hosted, client.seeds = [\"{Address}\"] }}";
 
     [Fact]
     public async Task A_plain_system_keeps_its_json_remoting_and_takes_its_client_with_it()
@@ -28,7 +29,8 @@ public sealed class ClientOfActorSystemTests : HostedApplication
         using var server = Host(services => services.AddRaft(Server));
         await server.StartAsync();
         using var system = ActorSystem.Create("shop", StockRemoting + ClientHocon);
-        using var other = (ExtendedActorSystem)ActorSystem.Create("other", StockRemoting);
+        using var other =
+            (ExtendedActorSystem)ActorSystem.Create("other", Patience.Akka + StockRemoting);
         var store = system.ActorOf(KeyValueClientActor.Props(system));
         var client = RaftClient.For(system);
 
@@ -62,7 +64,7 @@ public sealed class ClientOfActorSystemTests : HostedApplication
     [Fact]
     public void Missing_settings_are_named_before_an_actor_starts()
     {
-        using var system = ActorSystem.Create("shop");
+        using var system = ActorSystem.Create("shop", Patience.Akka);
 
         var refused = Assert.Throws<RaftConfigurationException>(() => KeyValueClientActor.Props(system));
 
@@ -75,7 +77,7 @@ public sealed class ClientOfActorSystemTests : HostedApplication
         using var host = Host(services =>
         {
             if (source == "AddRaft") services.AddRaft(Server);
-            services.AddAkka("shop", akka =>
+            services.AddPatientAkka("shop", akka =>
             {
                 if (source != "AddRaft") akka.WithRaft(Server);
                 if (source == "WithRaftClient") akka.WithRaftClient();

@@ -105,7 +105,7 @@ public sealed class HostLogTests : HostedApplication
             return;
         }
 
-        services.AddAkka("app", akka =>
+        services.AddPatientAkka("app", akka =>
         {
             ApplicationLoggers.Configure(akka);
             akka.AddHocon("akka.remote.retry-gate-closed-for = 100 ms", HoconAddMode.Prepend).WithRaftInSharedSystem(server);

@@ -38,7 +38,7 @@ public abstract class HostedApplication : IDisposable
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Configuration.AddInMemoryCollection(
             configuration.Select(value => KeyValuePair.Create(value.Key, value.Value)));
-        configure(builder.Services);
+        configure(builder.Services.AddPatience());
         return builder.Build();
     }
 

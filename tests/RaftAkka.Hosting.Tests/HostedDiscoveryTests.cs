@@ -1,11 +1,9 @@
 using Akka.Actor;
-using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Client;
 using RaftAkka.KeyValue;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Hosting.Tests;
 
@@ -21,13 +19,15 @@ public sealed class HostedDiscoveryTests : HostedApplication
         var file = PathOf("all.conf");
         await File.WriteAllTextAsync(file, $"raft {{ cluster-id = hosted, servers = \"{servers}\" }}");
         using var configured = Host(
-            services => services.AddRaft(options => options.StateMachine = () => new KeyValueMachine()),
+            services => services.AddRaft(options =>
+                (options.StateMachine, options.Tune) = (() => new KeyValueMachine(), Patience.ForServer)),
             ("Raft:Cluster", "hosted"), ("Raft:Servers", servers), ("Raft:Address", Address),
             ("Raft:DataDirectory", PathOf("1")));
-        using var inCode = Host(services => services.AddAkka("application", akka => akka.WithRaft(options =>
+        using var inCode = Host(services => services.AddPatientAkka("app", akka => akka.WithRaft(options =>
         {
             (options.Cluster, options.Address, options.DataDirectory) = ("hosted", second, PathOf("2"));
             options.Servers.Add(servers);
+            options.Tune = Patience.ForServer;
             options.StateMachine = () => new KeyValueMachine();
         })));
         using var client = Host(services => services.AddRaftClient(options => options.ConfigFile = file));
@@ -57,11 +57,12 @@ public sealed class HostedDiscoveryTests : HostedApplication
             Address = address,
         };
         Akka.Configuration.Config own = $$"""
+            {{Patience.Akka}}
             akka { loglevel = OFF, stdout-loglevel = OFF }
             akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = {{Addresses.PortOf(address)}} }
             """;
         var system = ActorSystem.Create("raftakka", own.WithFallback(ReferenceConfig.Node));
-        system.ActorOf(RaftNode.Props(settings, () => new KeyValueMachine()), "raft");
+        system.ActorOf(RaftNode.Props(Patience.ForServer(settings), () => new KeyValueMachine()), "raft");
         return system;
     }
 }

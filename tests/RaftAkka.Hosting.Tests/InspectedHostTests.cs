@@ -18,7 +18,6 @@ using RaftAkka.Hosting.Leadership;
 using RaftAkka.Hosts;
 using RaftAkka.KeyValue;
 using RaftAkka.Persistence;
-using RaftAkka.Testing;
 using RaftAkka.Views;
 
 namespace RaftAkka.Hosting.Tests;
@@ -37,22 +36,22 @@ public sealed class InspectedHostTests : IDisposable
     {
         ["AddRaft"] = (services, data) => services.AddRaft(options => Server(options, data))
             .AddLeaderService<Idle>().AddEtcdEndpoint(etcd => etcd.Listen = Address),
-        ["WithRaft"] = (services, data) => services.AddAkka("shop", akka => akka
+        ["WithRaft"] = (services, data) => services.AddPatientAkka("shop", akka => akka
             .WithRaft(options => Server(options, data)).WithRaftClient().WithRaftLeaderService<Idle>()
             .WithActors((system, _) => system.GetRaftClient())),
-        ["WithRaftInSharedSystem"] = (services, data) => services.AddAkka("shop", akka => akka
+        ["WithRaftInSharedSystem"] = (services, data) => services.AddPatientAkka("shop", akka => akka
             .WithRaftInSharedSystem(options => Server(options, data))
             .WithRaftClientInSharedSystem(new() { Cluster = new("shop"), Seeds = [Address] }, null)
             .WithActors((system, _) => system.GetRaftClient())),
-        ["WithRaftLease"] = (services, _) => services.AddAkka("shop", akka => akka
+        ["WithRaftLease"] = (services, _) => services.AddPatientAkka("shop", akka => akka
             .AddHocon($"raft {{ cluster-id = shop, client.seeds = [\"{Address}\"] }}", HoconAddMode.Prepend)
             .WithRaftLease(new RaftLeaseOption())),
         ["WithRaftPersistence"] = (services, data) => services
-            .AddAkka("shop", akka => akka.WithRaftPersistence(data))
+            .AddPatientAkka("shop", akka => akka.WithRaftPersistence(data))
             .AddView<Library.Loans, Library.LoanRows>(Library.ViewName, data),
         ["WithRaftCluster"] = (services, data) => AddCluster(services, data, ("DataDirectory", data)),
         ["WithRaftCluster, without settings"] = (services, data) => AddCluster(services, data),
-        ["WithRaftCluster, from HOCON"] = (services, data) => services.AddAkka("shop", akka => akka
+        ["WithRaftCluster, from HOCON"] = (services, data) => services.AddPatientAkka("shop", akka => akka
             .AddHocon(
                 $$"""
                 akka.raft-cluster {
@@ -116,7 +115,7 @@ public sealed class InspectedHostTests : IDisposable
         var section = new ConfigurationBuilder().AddInMemoryCollection().Build().GetSection("RaftCluster");
         foreach (var (key, value) in values) section[key] = value;
         var extractor = HashCodeMessageExtractor.Create(10, message => $"{message}");
-        services.AddAkka("shop", akka => akka.WithRaftCluster(section).WithRaftDiscovery()
+        services.AddPatientAkka("shop", akka => akka.WithRaftCluster(section).WithRaftDiscovery()
             .WithShardRegion<Account>("accounts", id => Props.Create(() => new Account(id)), extractor, new())
             .WithProjection("sales", (_, _) => Task.CompletedTask));
         services.AddView<Library.Loans, Library.LoanRows>(Library.ViewName, data);

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -16,8 +15,6 @@ namespace RaftAkka.Hosting.Tests;
 [Needs(Need.RealTime | Need.Sockets)]
 public sealed class OneHostingPathTests : HostedApplication
 {
-    private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(1);
-
     private readonly Desk _desk = new();
 
     public static TheoryData<string> Ways => ["AddRaft", "WithRaft"];
@@ -27,14 +24,14 @@ public sealed class OneHostingPathTests : HostedApplication
     {
         using var host = Application(
             way, raft => raft.UseStateMachine<Greetings>(),
-            [.. Required("Raft"), ("Raft:Group", "orders"), ("Raft:Client:Timeout", "42 s")]);
+            [.. Required("Raft"), ("Raft:Group", "orders"), ("Raft:Client:Timeout", "420 s")]);
         await host.StartAsync();
 
         var client = ClientOf(host, "orders");
         Assert.Equal("hello, ann", await new StateMachineClient<string, string>(client).ExecuteAsync("ann"));
-        Assert.Equal(TimeSpan.FromSeconds(42), ((IOrderingClient)client).Timeout);
+        Assert.Equal(TimeSpan.FromSeconds(420), ((IOrderingClient)client).Timeout);
         Assert.Equal([HealthStatus.Healthy, HealthStatus.Healthy], await HealthAsync(host));
-        Assert.True(await _desk.Token.Task.WaitAsync(WaitMax) > 0);
+        Assert.True(await _desk.Token.Task.WaitAsync(Patience.Limit) > 0);
 
         await host.StopAsync();
         Assert.True(_desk.IsDisposed);
@@ -45,7 +42,7 @@ public sealed class OneHostingPathTests : HostedApplication
     {
         using var host = Application(way, raft => raft.UseStateMachine<Greetings>(), Required("Raft"));
         await host.StartAsync();
-        await _desk.Token.Task.WaitAsync(WaitMax);
+        await _desk.Token.Task.WaitAsync(Patience.Limit);
 
         await host.StopAsync();
 
@@ -63,7 +60,8 @@ public sealed class OneHostingPathTests : HostedApplication
         var health = host.Services.GetRequiredService<HealthCheckService>();
         await host.StartAsync();
 
-        var thrown = await Record.ExceptionAsync(() => host.WaitForShutdownAsync().WaitAsync(WaitMax));
+        var thrown = await Record.ExceptionAsync(
+            () => host.WaitForShutdownAsync().WaitAsync(Patience.Limit));
 
         (var status, Environment.ExitCode) = (Environment.ExitCode, 0);
         Assert.True(way == "AddRaft" ? thrown is InvalidOperationException : status == 1, $"{thrown}");
@@ -85,7 +83,7 @@ public sealed class OneHostingPathTests : HostedApplication
     public async Task Code_comes_before_appsettings_and_a_named_group_has_its_own_section()
     {
         using var host = Host(
-            services => services.AddAkka("app", akka => akka
+            services => services.AddPatientAkka("app", akka => akka
                 .WithRaft(raft =>
                 {
                     (raft.Group, raft.DataDirectory) = ("orders", PathOf("from-code"));
@@ -178,7 +176,7 @@ public sealed class OneHostingPathTests : HostedApplication
             services.AddSingleton(_desk).AddHealthChecks().AddRaft();
             if (way == "AddRaft") services.AddRaft(configure).AddLeaderService<Porter>(TimeSpan.Zero);
             else
-                services.AddAkka("app", akka =>
+                services.AddPatientAkka("app", akka =>
                     akka.WithRaft(configure).WithRaftClient().WithRaftLeaderService<Porter>(TimeSpan.Zero));
         }
     }

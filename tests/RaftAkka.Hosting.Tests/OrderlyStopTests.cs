@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Backups;
 using RaftAkka.Client;
@@ -52,7 +51,8 @@ public sealed class OrderlyStopTests : HostedApplication
         };
         Config own = $"akka.loglevel = OFF, akka.remote.dot-netty.tcp.port = {Address.Split(':')[1]}, "
             + "akka.remote.dot-netty.tcp.hostname = 127.0.0.1";
-        var system = ActorSystem.Create("raftakka", own.WithFallback(ReferenceConfig.Node));
+        var system = ActorSystem.Create(
+            "raftakka", own.WithFallback(Patience.Akka).WithFallback(ReferenceConfig.Node));
         system.ActorOf(RaftNode.Props(settings, () => new KeyValueMachine()), "raft");
         await FirstBackupAsync();
         var server = new LocalServer(system.ActorSelection("/user/raft/server"));
@@ -72,10 +72,11 @@ public sealed class OrderlyStopTests : HostedApplication
         if (hosting == "AddRaft")
             services.AddRaft(BackedUp);
         else if (hosting == "WithRaft")
-            services.AddAkka("app", akka => akka.WithRaft(BackedUp).WithRaftClient());
+            services.AddPatientAkka("app", akka => akka.WithRaft(BackedUp).WithRaftClient());
         else
-            services.AddAkka("raftakka", akka => akka.WithRaftInSharedSystem(BackedUp)
-                .WithRaftClientInSharedSystem(new() { Cluster = new("hosted"), Seeds = [Address] }, null));
+            services.AddPatientAkka("raftakka", akka => akka.WithRaftInSharedSystem(BackedUp)
+                .WithRaftClientInSharedSystem(
+                    Patience.ForClient(new() { Cluster = new("hosted"), Seeds = [Address] }), null));
     }
 
     private void BackedUp(RaftOptions options)

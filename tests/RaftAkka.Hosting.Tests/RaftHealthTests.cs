@@ -67,7 +67,7 @@ public sealed class RaftHealthTests : HostedApplication
         await host.StartAsync();
         var client = host.Services.GetRequiredService<RaftClient>();
         var numbers = new StateMachineClient<bool, bool>(client);
-        var server = (await client.StatusAsync()).Servers[0].Address;
+        var server = (await client.StatusAsync(Patience.Limit)).Servers[0].Address;
 
         await numbers.ExecuteAsync(true);
         await Assert.ThrowsAsync<SnapshotFailedException>(() => client.TakeSnapshotAsync(server));

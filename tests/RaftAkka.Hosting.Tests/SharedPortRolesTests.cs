@@ -5,7 +5,6 @@ using Microsoft.Extensions.Hosting;
 using RaftAkka.Client;
 using RaftAkka.KeyValue;
 using RaftAkka.Settings;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Hosting.Tests;
 
@@ -27,7 +26,7 @@ public sealed class SharedPortRolesTests : HostedApplication
     {
         using var host = await StartAsync();
         using var system = ActorSystem.Create("other", ConfigurationFactory.ParseString("akka.loggers = []")
-            .WithFallback(ClientSystem.ConfigOf(listenOn: null, Tls("own.pem"))));
+            .WithFallback(Patience.Akka).WithFallback(ClientSystem.ConfigOf(listenOn: null, Tls("own.pem"))));
         using var orders = Client("orders");
         using var stock = Client("stock");
 
@@ -62,7 +61,7 @@ public sealed class SharedPortRolesTests : HostedApplication
         await new KeyValueClient(host.Services.GetRequiredKeyedService<RaftClient>("orders"))
             .PutAsync("mine/key", "1", Patience.Limit);
         WriteCertificate("foreign.pem");
-        using var system = ActorSystem.Create("other", "akka.loglevel = OFF");
+        using var system = ActorSystem.Create("other", Patience.Akka + "akka.loglevel = OFF");
         using var client = RaftClient.StartBeside(system, ClientHocon("orders", "foreign.pem"));
 
         var status = await client.StatusAsync(TimeSpan.FromSeconds(1));
@@ -98,6 +97,7 @@ public sealed class SharedPortRolesTests : HostedApplication
         {
             Server(options);
             (options.Server, options.Members["n2"]) = (id, second);
+            options.Tune = Patience.ForServer;
             (options.DataDirectory, options.ConfigFile) = (PathOf(id), PathOf("all.conf"));
         }));
     }
@@ -144,5 +144,6 @@ public sealed class SharedPortRolesTests : HostedApplication
         """;
 
     private string ClientHocon(string group, string file) =>
-        $"raft {{ cluster-id = hosted, group = {group}, client.seeds = [\"{Address}\"] }}\n{Tls(file)}";
+        PatientHosting.Hocon
+        + $"raft {{ cluster-id = hosted, group = {group}, client.seeds = [\"{Address}\"] }}\n{Tls(file)}";
 }

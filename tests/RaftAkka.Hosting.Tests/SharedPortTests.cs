@@ -23,7 +23,7 @@ public sealed class SharedPortTests : HostedApplication
     [Fact]
     public async Task A_journal_a_store_and_their_clients_use_one_actor_system_and_no_connection()
     {
-        using var host = Host(services => services.AddAkka("shop", akka => akka
+        using var host = Host(services => services.AddPatientAkka("shop", akka => akka
             .AddHocon(ClientHocon("hosted", "raft"), HoconAddMode.Append)
             .WithRaft(Server).WithRaftClient()
             .WithRaftPersistence(journal =>
@@ -54,7 +54,7 @@ public sealed class SharedPortTests : HostedApplication
     {
         using var server = Host(services => services.AddRaft(Server));
         await server.StartAsync();
-        using var host = Host(services => services.AddAkka("shop", akka => akka
+        using var host = Host(services => services.AddPatientAkka("shop", akka => akka
             .AddHocon(ClientHocon("hosted", "raft"), HoconAddMode.Append)
             .WithRaftPersistence(PathOf("one"))
             .WithRaftPersistence(two =>
@@ -239,7 +239,8 @@ public sealed class SharedPortTests : HostedApplication
         new(host.Services.GetRequiredKeyedService<IRaftClient>(group));
 
     private string ClientHocon(string cluster, string group) =>
-        $"raft {{ cluster-id = {cluster}, group = {group}, client.seeds = [\"{Address}\"] }}";
+        PatientHosting.Hocon
+        + $"raft {{ cluster-id = {cluster}, group = {group}, client.seeds = [\"{Address}\"] }}";
 
     private IEnumerable<TcpConnectionInformation> ConnectionsToServer() =>
         IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpConnections().Where(connection =>

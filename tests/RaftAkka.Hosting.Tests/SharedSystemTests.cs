@@ -7,7 +7,6 @@ using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.KeyValue;
 using RaftAkka.Settings;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Hosting.Tests;
 
@@ -19,7 +18,7 @@ public sealed class SharedSystemTests : HostedApplication
     public async Task An_application_hosts_a_server_and_its_client_in_its_own_actor_system()
     {
         using var host = Host(services => services
-            .AddAkka("app", akka => akka.WithRaftInSharedSystem(Server).WithRaftClientInSharedSystem(options =>
+            .AddPatientAkka("app", akka => akka.WithRaftInSharedSystem(Server).WithRaftClientInSharedSystem(options =>
             {
                 options.Cluster = "hosted";
                 options.Seeds.Add(Address);
@@ -38,7 +37,7 @@ public sealed class SharedSystemTests : HostedApplication
     [Fact]
     public async Task A_server_refuses_a_command_that_its_transport_cannot_replicate()
     {
-        using var host = Host(services => services.AddAkka("app", akka => akka
+        using var host = Host(services => services.AddPatientAkka("app", akka => akka
             .WithRaftInSharedSystem(Server).WithRaftClientInSharedSystem(Client)));
         await host.StartAsync();
         var client = new KeyValueClient(host.Services.GetRequiredService<ActorSystem>().GetRaftClient());
@@ -54,10 +53,10 @@ public sealed class SharedSystemTests : HostedApplication
     [Fact]
     public async Task A_client_in_another_actor_system_reaches_the_server()
     {
-        using var server = Host(services => services.AddAkka("app", akka => akka.WithRaftInSharedSystem(Server)));
+        using var server = Host(services => services.AddPatientAkka("app", akka => akka.WithRaftInSharedSystem(Server)));
         await server.StartAsync();
         using var application = Host(services => services
-            .AddAkka("elsewhere", akka => akka.WithRaftClientInSharedSystem(options =>
+            .AddPatientAkka("elsewhere", akka => akka.WithRaftClientInSharedSystem(options =>
             {
                 options.Cluster = "hosted";
                 options.Seeds.Add(Address);
@@ -78,7 +77,7 @@ public sealed class SharedSystemTests : HostedApplication
     [Fact]
     public async Task A_server_can_listen_on_an_address_that_others_do_not_use()
     {
-        using var host = Host(services => services.AddAkka("app", akka => akka.WithRaftInSharedSystem(options =>
+        using var host = Host(services => services.AddPatientAkka("app", akka => akka.WithRaftInSharedSystem(options =>
         {
             Server(options);
             options.Members["n1"] = "192.0.2.1:4051";
@@ -96,7 +95,7 @@ public sealed class SharedSystemTests : HostedApplication
     [Fact]
     public async Task The_servers_actor_is_in_the_registry()
     {
-        using var host = Host(services => services.AddAkka("app", akka => akka.WithRaftInSharedSystem(Server)));
+        using var host = Host(services => services.AddPatientAkka("app", akka => akka.WithRaftInSharedSystem(Server)));
         await host.StartAsync();
 
         var node = await host.Services.GetRequiredService<IRequiredActor<RaftNode>>().GetAsync();
@@ -152,7 +151,7 @@ public sealed class SharedSystemTests : HostedApplication
     [Fact]
     public async Task An_unconfigured_client_fails_with_instructions()
     {
-        using var host = Host(services => services.AddAkka("app", akka => akka.WithRaftInSharedSystem(Server)));
+        using var host = Host(services => services.AddPatientAkka("app", akka => akka.WithRaftInSharedSystem(Server)));
         await host.StartAsync();
 
         var missing = Assert.Throws<InvalidOperationException>(
@@ -165,7 +164,7 @@ public sealed class SharedSystemTests : HostedApplication
     [Fact]
     public async Task Two_groups_share_one_actor_system()
     {
-        using var host = Host(services => services.AddAkka("app", akka =>
+        using var host = Host(services => services.AddPatientAkka("app", akka =>
         {
             foreach (var group in (string[])["orders", "stock"])
                 akka.WithRaftInSharedSystem(options =>
@@ -196,7 +195,7 @@ public sealed class SharedSystemTests : HostedApplication
     public async Task A_system_that_accepts_only_Raft_admits_all_of_its_groups()
     {
         string[] groups = ["orders", "stock"];
-        using var host = Host(services => services.AddAkka("raftakka", akka =>
+        using var host = Host(services => services.AddPatientAkka("raftakka", akka =>
         {
             akka.AddHocon("akka.remote.dot-netty.tcp.inbound-messages = raft", HoconAddMode.Prepend)
                 .AddHocon(ReferenceConfig.Default, HoconAddMode.Append);
@@ -264,7 +263,7 @@ public sealed class SharedSystemTests : HostedApplication
         using var certificate = HostedTlsTests.SelfSigned();
         File.WriteAllText(PathOf("own.pem"), $"{certificate.ExportCertificatePem()}\n{HostedTlsTests.KeyOf(certificate)}");
         File.WriteAllText(PathOf("tls.conf"), "raft.tls { enabled = on, certificate = own.pem, authorities = [own.pem] }");
-        using var host = Host(services => services.AddAkka("app", akka => akka
+        using var host = Host(services => services.AddPatientAkka("app", akka => akka
             .AddHocon("akka.remote.dot-netty.tcp.transport-class = \"RaftAkka.Tcp.TcpTransport, RaftAkka\"", HoconAddMode.Append)
             .WithRaftInSharedSystem(options =>
             {

@@ -6,7 +6,6 @@ using RaftAkka.Hosts;
 using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Actors;
 using RaftAkka.Persistence;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Hosting.Tests;
 
@@ -17,7 +16,7 @@ public sealed class StopAndStartTests : HostedApplication
     [Fact]
     public async Task A_group_in_a_shared_system_stops_and_starts_while_its_client_waits()
     {
-        using var host = Host(services => services.AddAkka("app", akka => akka
+        using var host = Host(services => services.AddPatientAkka("app", akka => akka
             .WithRaftInSharedSystem(Server).WithRaftClientInSharedSystem(Client)));
         await host.StartAsync();
         var system = host.Services.GetRequiredService<ActorSystem>();
@@ -40,7 +39,7 @@ public sealed class StopAndStartTests : HostedApplication
     public async Task A_store_whose_machine_throws_names_the_cause_and_the_journal_on_its_port_serves()
     {
         var starts = 0;
-        using var host = Host(services => services.AddAkka("app", akka => akka
+        using var host = Host(services => services.AddPatientAkka("app", akka => akka
             .WithRaft(store =>
             {
                 Server(store);
@@ -78,7 +77,7 @@ public sealed class StopAndStartTests : HostedApplication
             akka => akka.WithRaftPersistence(Journal),
             akka => akka.WithRaftClientActor<KeyValueMachine>(KeyValueClientActor.Props),
         ];
-        using var host = Host(services => services.AddAkka("app", akka =>
+        using var host = Host(services => services.AddPatientAkka("app", akka =>
         {
             foreach (var (at, step) in steps.Index())
             {

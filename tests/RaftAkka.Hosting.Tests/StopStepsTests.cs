@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using Akka.Actor;
 using RaftAkka.Hosting.Runtime;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Hosting.Tests;
 
@@ -78,7 +77,7 @@ public sealed class StopStepsTests
 
     private ActorSystem SystemWith(IEnumerable<StopStep> steps, string config = "")
     {
-        var system = ActorSystem.Create("shop", $"akka.loglevel = OFF\n{config}");
+        var system = ActorSystem.Create("shop", $"{Patience.Akka}akka.loglevel = OFF\n{config}");
         foreach (var step in steps) NodeRuntime.Of(system).OnStop(step, () => _ran.Enqueue(step));
         return system;
     }

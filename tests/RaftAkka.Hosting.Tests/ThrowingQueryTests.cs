@@ -5,7 +5,6 @@ using Microsoft.Extensions.Hosting;
 using RaftAkka.Client;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
-using RaftAkka.Testing;
 using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Hosting.Tests;
@@ -53,16 +52,17 @@ public sealed class ThrowingQueryTests : IDisposable
     private IHost Host(int number)
     {
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(settings: null);
-        builder.Services.AddRaft(options =>
+        builder.Services.AddPatience().AddRaft(options =>
         {
             options.Cluster = "throwing";
             options.Server = $"n{number + 1}";
             for (var n = 0; n < 3; n++) options.Members[$"n{n + 1}"] = _addresses[n];
             options.DataDirectory = Path.Combine(_directory, $"n{number + 1}");
             options.StateMachine = () => new Counter();
+            options.Tune = Patience.ForServer;
         });
         builder.Services.Configure<RaftClientOptions>(
-            options => options.Tune = settings => settings with { ReadFrom = ReadFrom.Any });
+            options => options.Tune = settings => Patience.ForClient(settings) with { ReadFrom = ReadFrom.Any });
         return builder.Build();
     }
 

@@ -42,7 +42,7 @@ public sealed class WithRaftTests : HostedApplication
             {
                 if (message is RaftLeaderChanged { Leader: { } leader }) elected.TrySetResult(leader.Value);
             })).WithRaft(Server),
-            async _ => Assert.Equal("n1", await elected.Task.WaitAsync(TimeSpan.FromMinutes(1))));
+            async _ => Assert.Equal("n1", await elected.Task.WaitAsync(Patience.Limit)));
     }
 
     [Fact]
@@ -59,7 +59,7 @@ public sealed class WithRaftTests : HostedApplication
                 Server(options);
                 options.DataDirectory = PathOf(Path.Combine("file", "n1"));
             }),
-            async _ => Assert.Contains(PathOf("file"), await failure.Task.WaitAsync(TimeSpan.FromMinutes(1)), StringComparison.Ordinal));
+            async _ => Assert.Contains(PathOf("file"), await failure.Task.WaitAsync(Patience.Limit), StringComparison.Ordinal));
     }
 
     [Fact]
@@ -146,7 +146,7 @@ public sealed class WithRaftTests : HostedApplication
 
     private static async Task RunAsync(Action<AkkaConfigurationBuilder> configure, Func<ActorSystem, Task> use)
     {
-        using var host = Host(services => services.AddAkka("app", configure));
+        using var host = Host(services => services.AddPatientAkka("app", configure));
         var system = host.Services.GetRequiredService<ActorSystem>();
         try
         {

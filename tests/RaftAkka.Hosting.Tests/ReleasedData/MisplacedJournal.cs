@@ -1,4 +1,3 @@
-using Akka.Hosting;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Cluster;
 using RaftAkka.Settings;
@@ -11,7 +10,7 @@ internal static class MisplacedJournal
     public static async Task AssertIsRefusedAsync(string directory)
     {
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
-        builder.Services.AddAkka(
+        builder.Services.AddPatientAkka(
             "shop", akka => akka.WithRaftCluster(options => options.DataDirectory = directory));
         using var host = builder.Build();
 

@@ -22,7 +22,7 @@ public sealed class StateLabelTests : IDisposable
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Fact]
-    [Needs(Need.RealTime)]
+    [Needs(Need.RealTime | Need.Sockets)]
     public async Task A_journal_is_recognized_although_its_full_backup_precedes_its_first_write()
     {
         await using (var cluster = new LoopbackCluster(_root, () => new JournalMachine()))
@@ -45,7 +45,7 @@ public sealed class StateLabelTests : IDisposable
 
     // The page "#" with one visit has the bytes of a journal's counters.
     [Fact]
-    [Needs(Need.RealTime)]
+    [Needs(Need.RealTime | Need.Sockets)]
     public async Task A_machine_of_an_application_is_never_taken_for_a_journal()
     {
         var file = Path.Combine(_root, FixtureWriter.BackupName);
@@ -62,7 +62,7 @@ public sealed class StateLabelTests : IDisposable
     }
 
     [Fact]
-    [Needs(Need.RealTime)]
+    [Needs(Need.RealTime | Need.Sockets)]
     public async Task The_backup_of_an_unwritten_journal_has_no_last_offset()
     {
         await using var cluster = new LoopbackCluster(_root, () => new JournalMachine());

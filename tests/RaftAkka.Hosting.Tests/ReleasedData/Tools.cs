@@ -1,6 +1,5 @@
 using System.Text;
 using RaftAkka.Persistence.Server;
-using RaftAkka.Testing;
 using RaftAkka.Tool;
 using RaftAkka.Tool.Output;
 using RaftAkka.Tool.Verbs;

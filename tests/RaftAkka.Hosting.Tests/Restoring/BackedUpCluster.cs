@@ -73,7 +73,7 @@ internal sealed class BackedUpCluster(int size, bool listsMembers = false) : IAs
     {
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Logging.AddProvider(new Warnings(_logs[server] = new()));
-        More(builder.Services.AddRaft(options => Configure(options, server, target ?? Target)));
+        More(builder.Services.AddPatience().AddRaft(options => Configure(options, server, target ?? Target)));
         return (_hosts[server] = builder.Build()).StartAsync();
     }
 
@@ -104,8 +104,8 @@ internal sealed class BackedUpCluster(int size, bool listsMembers = false) : IAs
             ("shop", $"n{server}", DirectoryOf(server));
         (options.BackupTarget, options.BackupRestore) = (target, Restore);
         options.StateMachine = () => new KeyValueMachine();
-        options.Tune = settings =>
-            settings with { BackupLossMax = TimeSpan.FromSeconds(1), ReplacesEmpty = true };
+        options.Tune = settings => (size > 1 ? Patience.ForServer(settings) : settings)
+            with { BackupLossMax = TimeSpan.FromSeconds(1), ReplacesEmpty = true };
         if (!listsMembers) options.Address = _addresses[server];
         foreach (var member in All)
         {

@@ -94,7 +94,7 @@ public sealed class RefusedStartTests
         await File.WriteAllTextAsync(cluster.Target, "no folder");
         await cluster.StartAsync(0);
         await cluster.LogsAsync(0, "The backup target failed");
-        Assert.Null((await cluster.Client(0).StatusAsync()).Leader);
+        Assert.Null((await cluster.Client(0).StatusAsync(Patience.Limit)).Leader);
 
         File.Delete(cluster.Target);
 

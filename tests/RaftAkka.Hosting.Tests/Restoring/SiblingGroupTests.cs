@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Cluster;
@@ -80,7 +79,8 @@ public sealed class SiblingGroupTests : IDisposable
         new SampleBackups(new FolderTarget(_folder["backups"]), "stock").WriteAll();
         var address = $"127.0.0.1:{FreePorts.Find(1)[0]}";
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
-        builder.Services.AddAkka("shop", akka => akka.WithRaft(Server("orders")).WithRaft(Server("stock"))
+        builder.Services.AddPatientAkka("shop", akka => akka
+            .WithRaft(Server("orders")).WithRaft(Server("stock"))
             .WithRaftClient(options => options.Group = "orders"));
         using var host = builder.Build();
 
@@ -114,7 +114,7 @@ public sealed class SiblingGroupTests : IDisposable
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
         string[] ways = [one, other];
         if (ways.Contains("AddRaft")) builder.Services.AddRaft("orders", Alone("orders"));
-        builder.Services.AddAkka("shop", akka =>
+        builder.Services.AddPatientAkka("shop", akka =>
         {
             if (ways.Contains("WithRaft")) akka.WithRaft(Alone("stock"));
             if (ways.Contains("journal"))
