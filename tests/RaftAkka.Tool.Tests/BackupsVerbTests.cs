@@ -197,6 +197,7 @@ public sealed class BackupsVerbTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public void A_check_fails_for_a_store_that_no_server_can_start_and_names_a_state_that_it_cannot_run()
     {
         var skipped = _call.With("backups", "check", Target);

@@ -5,11 +5,9 @@ using RaftAkka.TestKit;
 namespace RaftAkka.Tool.Tests;
 
 /// <summary>The verbs <c>lock</c> and <c>elect</c>, with real commands and a server in memory.</summary>
-[Needs(Need.RealTime)]
+[Needs(Need.RealTime | Need.Processes)]
 public sealed class LockVerbTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(1);
-
     private readonly string _file = Path.GetTempFileName();
     private RaftTestCluster<KeyValueMachine> _cluster = null!;
 
@@ -18,7 +16,8 @@ public sealed class LockVerbTests : IAsyncLifetime
     private string Written => File.ReadAllText(_file).Trim();
 
     public async Task InitializeAsync() =>
-        _cluster = await RaftTestCluster.StartAsync(() => new KeyValueMachine(), new RaftTestOptions { Servers = 1 });
+        _cluster = await RaftTestCluster.StartAsync(
+            () => new KeyValueMachine(), new RaftTestOptions { Servers = 1, TuneClient = Patience.ForClient });
 
     public async Task DisposeAsync()
     {
@@ -45,7 +44,7 @@ public sealed class LockVerbTests : IAsyncLifetime
     public async Task A_lost_lock_kills_the_command()
     {
         var running = RunAsync(["lock", "a", "--ttl", "4s", .. Script("trap '' TERM; echo $$ > $0; exec sleep 100")]);
-        await _cluster.WaitUntilAsync(() => Written != "");
+        await _cluster.WaitUntilAsync(() => Written != "", Patience.Limit);
 
         await Store.RevokeLeaseAsync(Assert.Single(await Store.ListLeasesPageAsync()).Id);
 
@@ -58,14 +57,14 @@ public sealed class LockVerbTests : IAsyncLifetime
     {
         var script = Script("orphan=$(sleep 100 > /dev/null & echo $!); echo $orphan > $0; exec sleep 100");
         var running = RunAsync(["lock", "a", "--ttl", "4s", .. script]);
-        await _cluster.WaitUntilAsync(() => Written != "");
+        await _cluster.WaitUntilAsync(() => Written != "", Patience.Limit);
 
         await Store.RevokeLeaseAsync(Assert.Single(await Store.ListLeasesPageAsync()).Id);
 
         Assert.Equal(3, (await running).Status);
 
         // A zombie has no working directory.
-        await _cluster.WaitUntilAsync(() => !Directory.Exists($"/proc/{Written}/cwd/"));
+        await _cluster.WaitUntilAsync(() => !Directory.Exists($"/proc/{Written}/cwd/"), Patience.Limit);
     }
 
     [Fact]
@@ -98,9 +97,9 @@ public sealed class LockVerbTests : IAsyncLifetime
     private string[] Script(string text) => ["--", "sh", "-c", text, _file];
 
     private async Task WaitForRevisionAsync(long revision) =>
-        await Store.WatchAsync(KeyValue.Data.KeyRange.All, revision).FirstAsync().AsTask().WaitAsync(Deadline);
+        await Store.WatchAsync(KeyValue.Data.KeyRange.All, revision).FirstAsync().AsTask().WaitAsync(Patience.Limit);
 
     private Task<Called> RunAsync(string[] line, CancellationToken stop = default) => Task.Run(
         () => new Calling { Cluster = { Store = Store } }.With([line[0], "--seed", "127.0.0.1:4051", .. line[1..]], stop),
-        CancellationToken.None).WaitAsync(Deadline, CancellationToken.None);
+        CancellationToken.None).WaitAsync(Patience.Limit, CancellationToken.None);
 }

@@ -195,6 +195,7 @@ public sealed class MemberVerbTests
     }
 
     [Fact]
+    [Needs(Need.RealTime)]
     public void Add_uses_the_timeout_of_the_command_line()
     {
         _call.Cluster.Members.Enqueue(With(new ClusterMember(new ServerId("n9"), "n9:4051", MemberRole.Learner, 0)));

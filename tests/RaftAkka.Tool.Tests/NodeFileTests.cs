@@ -30,6 +30,7 @@ public sealed class NodeFileTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.RealTime | Need.Sockets)]
     public async Task The_error_names_an_own_host_name_that_does_not_resolve()
     {
         var refused = await Assert.ThrowsAsync<ToolException>(() => OwnAddress.EnsureIsFreeAsync(With("no-such-host.invalid:4051", "h:1")));

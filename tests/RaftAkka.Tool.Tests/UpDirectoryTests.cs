@@ -9,6 +9,7 @@ using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Tool.Tests;
 
+[Needs(Need.Sockets)]
 public sealed class UpDirectoryTests : IDisposable
 {
     private readonly string _path = Directory.CreateTempSubdirectory("raftakka-up-").FullName;
@@ -74,7 +75,6 @@ public sealed class UpDirectoryTests : IDisposable
     }
 
     [Fact]
-    [Needs(Need.Sockets)]
     public async Task If_a_port_is_in_use_the_files_get_new_ports()
     {
         string before;

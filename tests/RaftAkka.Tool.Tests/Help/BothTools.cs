@@ -17,6 +17,9 @@ internal static class BothTools
     public const string Store = "raftakka";
     public const string Journal = JournalProgram.Name;
 
+    /// <summary>The value of the option <c>--timeout</c>.</summary>
+    public static readonly string Timeout = $"{Patience.Limit.TotalSeconds}s";
+
     public static readonly Services NoServices = new(null!, null!, null!, null!);
 
     public static CommandLine Make(

@@ -58,7 +58,7 @@ internal sealed partial class ExampleRun : IDisposable
         Assert.StartsWith("127.0.0.1:", ValueOf("--seed") ?? "127.0.0.1:", StringComparison.Ordinal);
         _ports[ValueOf("--seed")?.Split(':')[1] ?? "4051"] = port;
         var target = new ClientTarget(
-            [$"127.0.0.1:{port}"], ConfigFile: null, new ClusterId(server.Cluster), TimeSpan.FromMinutes(1));
+            [$"127.0.0.1:{port}"], ConfigFile: null, new ClusterId(server.Cluster), Patience.Limit);
         await using var cluster = RaftCommands.Connect(target, _ => { });
         if (Program == BothTools.Store) await ExampleData.FillStoreAsync(cluster.Client);
         else if (server.Purpose is null) await ExampleData.FillJournalAsync(cluster.Client);
@@ -133,7 +133,7 @@ internal sealed partial class ExampleRun : IDisposable
         if (Verb == "recover" && !Has("--yes")) words.Add("--yes");
 
         // By default it waits only 2 s, which a new client can miss on a busy machine.
-        if (Verb == "status" && !Has("--timeout")) words.AddRange(["--timeout", "30s"]);
+        if (Verb == "status" && !Has("--timeout")) words.AddRange(["--timeout", BothTools.Timeout]);
 
         // The sample backups begin some seconds after noon.
         return words.ConvertAll(word => word.Replace("T12:00:00", "T12:00:30", StringComparison.Ordinal));

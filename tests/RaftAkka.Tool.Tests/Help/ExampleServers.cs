@@ -50,7 +50,7 @@ public sealed class ExampleServers : IAsyncLifetime, IDisposable
             ExampleData.WriteExport(_folder[$"{port}.jsonl"]);
             await BothTools.PrepareAsync(
                 BothTools.Journal, "import", _folder[$"{port}.jsonl"], "--seed", $"127.0.0.1:{port}",
-                "--cluster", server.Cluster, "--timeout", "1m");
+                "--cluster", server.Cluster, "--timeout", BothTools.Timeout);
         }
 
         return _ports[server] = port;

@@ -8,19 +8,17 @@ namespace RaftAkka.Tool.Tests.Help;
 /// </summary>
 public sealed class HelpValueTests(ExampleServers servers) : IClassFixture<ExampleServers>
 {
-    private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(1);
-
     public static TheoryData<string> Lines() =>
         [.. new HelpLines(BothTools.Store).All(), .. new HelpLines(BothTools.Journal).All()];
 
     [TheoryOn(Systems.Linux)]
     [MemberData(nameof(Lines))]
-    [Needs(Need.Sockets)]
+    [Needs(Need.RealTime | Need.Sockets | Need.Processes)]
     public async Task What_the_help_offers_works(string line)
     {
         using var run = new ExampleRun(line, servers);
 
-        var called = await run.RunAsync().WaitAsync(Deadline);
+        var called = await run.RunAsync().WaitAsync(Patience.Limit);
 
         Assert.True(IsAsDocumented(line, called), $"{line}\nExit status {called.Status}: {called.Error}");
     }

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
-using Akka.Actor;
 using RaftAkka.Hosting.Health;
 using RaftAkka.Hosts;
 using RaftAkka.Tool.Http;
@@ -53,6 +52,7 @@ public sealed class ReleasedNamesTests
         using var metrics = HttpEndpoint.CollectMetrics();
         await using var endpoint = await HttpEndpoint.StartAsync([address], metrics, failed, feed);
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        http.Timeout = Patience.Limit;
 
         Assert.False(await ExistsAsync("/other"));
 
