@@ -29,6 +29,9 @@ public sealed class HostedLeaseTests : IDisposable
     private Config ClientConfig => $$"""
         akka.loglevel = WARNING
         raft { cluster-id = demo, client.seeds = ["127.0.0.1:{{_ports[0]}}"] }
+        raft { {{Patience.Calls}} }
+        {{RaftLease.ConfigPath}}.lease-operation-timeout = {{Patience.Limit.TotalSeconds}} s
+        {{Patience.Akka}}
         """;
 
     public void Dispose() => _folder.Dispose();
@@ -159,7 +162,7 @@ public sealed class HostedLeaseTests : IDisposable
     {
         (raft.Cluster, raft.Server, raft.Members["n1"], raft.DataDirectory) = ("demo", "n1", $"127.0.0.1:{_ports[0]}", _folder["n1"]);
         raft.StateMachine = () => new KeyValueMachine();
-    }).AddTypedClient<KeyValueClient>().Services;
+    }).AddTypedClient<KeyValueClient>().Services.Configure<RaftClientOptions>(client => client.Tune = Patience.ForClient);
 
     private sealed class Listener(TaskCompletionSource<string> first) : UntypedActor
     {

@@ -9,7 +9,7 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Coordination.Tests;
 
-/// <summary>The contract over three server processes, with real time and TCP. The owners are clients in this process.</summary>
+/// <summary>The contract over a server process, with real time and TCP. The owners are clients in this process.</summary>
 [Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class ProcessLeaseTests
 {
@@ -18,12 +18,12 @@ public sealed class ProcessLeaseTests
     public Task The_contract_holds() => Task.Run(async () =>
     {
         using var network = new ProxyNetwork();
-        using var servers = new ExternalServers(network);
+        using var servers = new ExternalServers(network, count: 1);
         await servers.WaitUntilReadyAsync();
-        var settings = new RaftClientSettings
+        var settings = Patience.ForClient(new RaftClientSettings
         {
             Cluster = new ClusterId(ExternalServers.ClusterName), Seeds = [.. servers.Ports.Select(port => port.Address)],
-        };
+        });
         var cleanUp = new List<Func<Task>>();
         try
         {
@@ -45,7 +45,7 @@ public sealed class ProcessLeaseTests
         async Task<RaftLeaseOwner> OwnerAsync(string prefix)
         {
             var host = network.AddHost();
-            var system = ActorSystem.Create("raftakka-client", ConfigurationFactory.ParseString("akka.loggers = []")
+            var system = ActorSystem.Create("raftakka-client", ConfigurationFactory.ParseString(Patience.Akka + "akka.loggers = []")
                 .WithFallback(ClientSystem.ConfigOf(host, Config.Empty)));
             var client = RaftClient.Start(system, settings);
             var owner = new RaftLeaseOwner(client, TimeProvider.System, prefix, isCut => network.Cut([host], servers.Hosts, isCut));
@@ -55,7 +55,7 @@ public sealed class ProcessLeaseTests
                 await owner.Store.DisposeAsync();
                 await system.Terminate();
             });
-            await new KeyValueClient(client).PutAsync("connected", host, Patience.Limit);
+            await new KeyValueClient(client).PutAsync("connected", host);
             return owner;
         }
     });

@@ -89,7 +89,7 @@ internal sealed class ApplicationCluster : IDisposable
 
     private async Task StartAsync(ClusterSetup setup)
     {
-        if (!setup.IsEmbedded) await (_servers = new ExternalServers(_network)).WaitUntilReadyAsync();
+        if (!setup.IsEmbedded) await (_servers = new ExternalServers(_network, count: 3)).WaitUntilReadyAsync();
 
         var (akka, raft) = (Array.ConvertAll(_hosts, _network.AddPort), _servers?.Ports ?? Array.ConvertAll(_hosts, _network.AddPort));
         int[] all = [.. Enumerable.Range(0, setup.Nodes)];

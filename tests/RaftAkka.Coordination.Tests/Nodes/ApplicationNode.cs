@@ -118,7 +118,7 @@ internal sealed record ApplicationNode(ClusterSetup Setup, int Number, ProxiedPo
                 "entities", shard => Props.Create(() => new Writer(shard)), new OneEntityPerShard(),
                 new ShardOptions { StateStoreMode = StateStoreMode.DData, LeaseImplementation = guard, LeaseRetryInterval = retry })
             .AddHocon(
-                $"akka.log-dead-letters = off\n{(Setup.HasDefaultTimings ? "" : Timing)}\n{Setup.Hocon}",
+                $"akka.log-dead-letters = off\n{Patience.Akka}{(Setup.HasDefaultTimings ? "" : Timing)}\n{Setup.Hocon}",
                 HoconAddMode.Prepend)
             .WithActors((system, registry) => system.Scheduler.Advanced.ScheduleRepeatedly(RetryInterval, RetryInterval, () =>
             {

@@ -2,7 +2,7 @@ using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Coordination.Tests.Nodes;
 
-/// <summary>Three processes of <c>raftakka node</c> behind proxies.</summary>
+/// <summary>Processes of <c>raftakka node</c> behind proxies.</summary>
 internal sealed class ExternalServers : IDisposable
 {
     public const string ClusterName = "leases";
@@ -10,9 +10,9 @@ internal sealed class ExternalServers : IDisposable
     private readonly TempFolder _folder = new();
     private readonly List<ChildProcess> _processes;
 
-    public ExternalServers(ProxyNetwork network)
+    public ExternalServers(ProxyNetwork network, int count)
     {
-        Ports = [.. Enumerable.Range(0, 3).Select(_ => network.AddPort(network.AddHost()))];
+        Ports = [.. Enumerable.Range(0, count).Select(_ => network.AddPort(network.AddHost()))];
         _processes = [.. Ports.Select(Start)];
     }
 
@@ -39,7 +39,9 @@ internal sealed class ExternalServers : IDisposable
               members = [{{string.Join(", ", members)}}]
               listen = "{{own.Listen}}"
               data-directory = n{{number}}
+              {{Patience.Elections}}
             }
+            {{Patience.Akka}}
             """);
         return new ChildProcess("RaftAkka.Tool", ["node", _folder[$"n{number}.conf"]]);
     }
