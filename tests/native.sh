@@ -1,11 +1,15 @@
 #!/usr/bin/env bash
-# Builds the native executable, and runs the process tests and etcd's clients on it. Needs gcc or clang.
+# Builds the native executable, and runs the process tests and etcd's clients on it. Needs gcc or clang, and
+# what .ci/run needs.
 #
 #   tests/native.sh
 set -eu -o pipefail
 cd "$(dirname "$0")/.."
+. tests/release-functions.sh
 
 dotnet publish src/RaftAkka.Tool -c Release -p:Native=true -o out/native --nologo
 export RAFTAKKA=$PWD/out/native/raftakka
-dotnet test tests/RaftAkka.Processes -c Release --filter 'Tier!=3' --nologo
+dotnet build tests/RaftAkka.Processes --nologo -v q
+seaweed
+without_skips tests/isolated.sh dotnet test tests/RaftAkka.Processes --no-build --filter 'Tier!=3'
 tests/etcd/run.sh quick

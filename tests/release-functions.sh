@@ -26,7 +26,7 @@ campaign() {
 without_skips() {
   local results=$PWD/out/release-tests skips
   rm -rf "$results"
-  "$@" --nologo --logger trx --results-directory "$results"
+  "$@" --nologo --logger trx --results-directory "$results" --blame-hang-timeout 90m --blame-hang-dump-type none
 
   grep -q '<UnitTestResult .*outcome="Passed"' "$results"/*.trx || { echo "No test has run."; return 1; }
   skips=$(.ci/unexpected-skips "$results"/*.trx)

@@ -33,7 +33,6 @@ public sealed partial class CheckListTests
 
     private static readonly Dictionary<string, string> OtherPrograms = new()
     {
-        ["tests/RaftAkka.Benchmarks"] = "It measures.",
         ["tests/RaftAkka.Persistence.Benchmarks"] = "It measures.",
         ["tests/RaftAkka.Etcd.Differential"] = "It is a part of tests/etcd/run.sh.",
         ["tests/RaftAkka.Fuzzing"] = "It is a part of fuzz.sh.",
@@ -57,6 +56,30 @@ public sealed partial class CheckListTests
 
         AssertAllRun(
             scripts.Except(Commands), script => lines.Any(line => HasWords(line, script)), OtherScripts);
+    }
+
+    [Fact]
+    public void Every_project_of_the_tests_is_in_the_solution()
+    {
+        var solution = Read("RaftAkka.sln").Replace('\\', '/');
+
+        Assert.All(
+            Repository.Files(Repository.PathOf("tests"), ".csproj"),
+            project => Assert.Contains(
+                Repository.Shown(project).Replace('\\', '/'), solution, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Every_python_file_for_etcd_is_called_or_imported()
+    {
+        var files = Repository.Files(Repository.PathOf("tests", "etcd"), ".py").ToList();
+        var lines = LinesOf(["tests/etcd/run.sh", .. files]);
+
+        AssertAllRun(
+            files.Select(file => Path.GetFileNameWithoutExtension(file)),
+            name => lines.Any(line => HasWords(line, $"python {name}.py")
+                || HasWords(line, $"from {name} import") || HasWords(line, $"import {name}")),
+            others: []);
     }
 
     // A project of tests can have a campaign behind its entry point.
