@@ -6,18 +6,19 @@ using Xunit.Sdk;
 namespace RaftAkka.Repository.Tests;
 
 /// <summary>The check that keeps sockets, processes and real clocks out of the first tier.</summary>
-[Exempt(Need.RealTime | Need.Sockets | Need.Processes, "It only reads the code of its samples.")]
+[Exempt(Need.RealTime | Need.Sockets | Need.Processes | Need.Machine, "It only reads its samples.")]
 public sealed class NeedsTests
 {
     [Theory]
-    [InlineData(nameof(Undeclared.Starts_a_process), "Processes: Undeclared.Starts_a_process -> Process.Start")]
+    [InlineData(nameof(Undeclared.Starts_a_process), "Undeclared.Starts_a_process -> Process.Start")]
     [InlineData(nameof(Undeclared.Uses_a_fixture), "Sockets: Undeclared.Uses_a_fixture -> Listener..ctor")]
     [InlineData(nameof(Undeclared.Reads_a_clock_after_an_await), "-> Stopwatch.GetTimestamp")]
     [InlineData(nameof(Undeclared.Reads_a_clock_in_a_lambda), "-> Stopwatch.GetTimestamp")]
     [InlineData(nameof(Undeclared.Has_an_actor_that_connects), "Caller.OnReceive -> TcpClient..ctor")]
     [InlineData(nameof(Undeclared.Uses_a_fixture_that_declares_a_need), "-> Remote.Start")]
+    [InlineData(nameof(Undeclared.Calls_a_helper_that_declares_a_need), "-> Undeclared.MountDisk")]
     [InlineData(nameof(Undeclared.Declares_only_one_of_two_needs), "Add [Needs(Need.Processes)]")]
-    public void A_test_with_an_undeclared_need_fails_and_is_told_the_way_there(string test, string expected) =>
+    public void A_test_with_an_undeclared_need_fails_and_shows_the_calls(string test, string expected) =>
         Assert.Contains(expected, FailureOf(typeof(Undeclared), test), StringComparison.Ordinal);
 
     [Theory]
@@ -37,7 +38,8 @@ public sealed class NeedsTests
         Assert.True(typeof(NeedsTests).Assembly.IsDefined(typeof(CheckNeedsAttribute), inherit: false));
 
     private static string FailureOf(Type sample, string test) =>
-        Assert.Throws<XunitException>(() => new CheckNeedsAttribute().Before(sample.GetMethod(test)!)).Message;
+        Assert.Throws<XunitException>(() => new CheckNeedsAttribute().Before(sample.GetMethod(test)!))
+            .Message;
 
     private class Empty
     {
@@ -69,7 +71,14 @@ public sealed class NeedsTests
             Starts_a_process();
         }
 
+        public static void Calls_a_helper_that_declares_a_need() => MountDisk();
+
         public static void Has_a_system_without_timers() => TimerlessSystem.Create("still").Dispose();
+
+        [Needs(Need.Machine)]
+        private static void MountDisk()
+        {
+        }
     }
 
     private sealed class WithClassFixture : Empty, IClassFixture<Listener>;

@@ -7,8 +7,8 @@ namespace RaftAkka.Tiers;
 /// <summary>
 /// Says what a test, or each test of a class, needs. Runners see the trait "Needs" for each need, and the
 /// trait "Tier": 3 for a long run, and else 2. A test of the first tier has neither.
-/// On a fixture, it names needs that its calls do not show, such as the sockets of Akka.Remote. Each test
-/// that uses the fixture must then declare them.
+/// On a fixture or a helper method, it names needs that the calls do not show, such as the sockets of
+/// Akka.Remote. Each test that uses it must then declare them.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method, AllowMultiple = true)]
 [TraitDiscoverer("RaftAkka.Tiers." + nameof(NeedsDiscoverer), "RaftAkka.Tiers")]

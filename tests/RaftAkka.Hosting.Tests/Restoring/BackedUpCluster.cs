@@ -105,7 +105,8 @@ internal sealed class BackedUpCluster(int size, bool listsMembers = false) : IAs
         (options.BackupTarget, options.BackupRestore) = (target, Restore);
         options.StateMachine = () => new KeyValueMachine();
         options.Tune = settings => (size > 1 ? Patience.ForServer(settings) : settings)
-            with { BackupLossMax = TimeSpan.FromSeconds(1), ReplacesEmpty = true };
+            with
+        { BackupLossMax = TimeSpan.FromSeconds(1), ReplacesEmpty = true };
         if (!listsMembers) options.Address = _addresses[server];
         foreach (var member in All)
         {

@@ -51,6 +51,7 @@ public sealed class ExportFileTests : Moving
     }
 
     [Fact]
+    [Needs(Need.Sockets)]
     public async Task The_tool_exports_one_directory_and_imports_into_a_new_one()
     {
         await using (var old = Raft("old")) await FillAsync(old);

@@ -12,6 +12,7 @@ public sealed class ReminderCopyTests : Moving
     private static readonly DateTimeOffset Past = new(2001, 2, 3, 4, 5, 6, TimeSpan.Zero);
 
     [Fact]
+    [Needs(Need.Sockets)]
     public async Task A_file_keeps_reminders_with_their_attempts_and_writers_and_the_tool_lists_them()
     {
         string[] lines;
@@ -59,6 +60,7 @@ public sealed class ReminderCopyTests : Moving
     }
 
     [Fact]
+    [Needs(Need.Sockets)]
     public async Task The_state_of_projections_passes_through_a_file_but_not_into_SQL()
     {
         await using (var copier = Sql())

@@ -1,5 +1,6 @@
 namespace RaftAkka.Persistence.Tests.Tool;
 
+[Exempt(Need.RealTime | Need.Sockets, "The verb 'check' only reads a file.")]
 public sealed class CheckTests : IDisposable
 {
     private const string Node =

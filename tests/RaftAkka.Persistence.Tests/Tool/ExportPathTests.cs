@@ -21,6 +21,7 @@ public sealed class ExportPathTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [SkippableFact, UnsupportedOSPlatform("windows")]
+    [Needs(Need.Sockets)]
     public async Task Only_the_owner_can_read_any_file_of_a_journal()
     {
         Skip.If(OperatingSystem.IsWindows(), "Windows has no file modes.");

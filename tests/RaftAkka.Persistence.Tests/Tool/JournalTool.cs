@@ -7,6 +7,7 @@ namespace RaftAkka.Persistence.Tests.Tool;
 
 /// <summary>Runs raftakka-journal in this process.</summary>
 /// <param name="target">The options that name the journal.</param>
+[Needs(Need.RealTime | Need.Sockets)]
 internal sealed class JournalTool(params string[] target)
 {
     public Func<ToolConsole, CancellationToken, CommandLine> Program { get; init; } = JournalProgram.Make;

@@ -3,7 +3,7 @@ using static RaftAkka.Persistence.Tests.Machine.ReminderStateTests;
 
 namespace RaftAkka.Persistence.Tests.Tool;
 
-[Needs(Need.RealTime)]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class ReminderVerbTests : Copying.Moving
 {
     [Fact]

@@ -134,6 +134,7 @@ public sealed class ViewFileTests : IDisposable
     }
 
     [Theory, InlineData(true), InlineData(false)]
+    [Needs(Need.Sockets)]
     public async Task An_erase_reaches_a_view_that_was_down_and_a_purge_its_bytes(bool hasMethod)
     {
         await using (var first = Copy().Start())

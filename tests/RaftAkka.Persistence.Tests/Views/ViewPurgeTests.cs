@@ -124,6 +124,7 @@ public sealed class ViewPurgeTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.Sockets)]
     public async Task The_tool_purges_an_embedded_journal_after_one_start_of_the_application()
     {
         await using (var first = Copy().Start<SumBook, ErasingBookkeeper>())

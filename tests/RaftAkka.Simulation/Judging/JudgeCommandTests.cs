@@ -107,6 +107,6 @@ public sealed class JudgeCommandTests : IDisposable
         Assert.Contains("--timeout", output.ToString(), StringComparison.Ordinal);
     }
 
-    // CI runs this project at idle priority, so it can stand still for longer than the default timeout.
+    // On a busy machine, the judge can stand still for longer than its default timeout.
     private int Run(params string[] arguments) => JudgeCommand.Run(["--timeout", "3600", .. arguments], output, errors);
 }

@@ -33,7 +33,7 @@ internal static class CallGraph
     public static IEnumerable<MethodBase> ConstructorsOf(Type type) =>
         IsTestCode(type) && !type.IsGenericParameter ? type.GetConstructors(OwnInstanceMembers) : [];
 
-    private static IEnumerable<MethodBase> Find(MethodBase method)
+    private static List<MethodBase> Find(MethodBase method)
     {
         var owner = method.DeclaringType!;
         var callees = Instructions.MembersNamedBy(method).SelectMany(MethodsBehind).ToList();

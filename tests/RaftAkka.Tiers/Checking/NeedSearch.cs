@@ -62,7 +62,8 @@ internal static class NeedSearch
 
         // The needs of a class of tests say nothing about a helper that it lends to other classes.
         var hasTests = owner.GetMethods().Any(member => member.IsDefined(typeof(FactAttribute)));
-        return (hasTests ? Need.None : NeedsAttribute.Of(owner), exemption?.Needs ?? Need.None);
+        var own = NeedsAttribute.Of(method) | (hasTests ? Need.None : NeedsAttribute.Of(owner));
+        return (own, exemption?.Needs ?? Need.None);
     }
 
     private static string PathTo(MethodBase resource, Dictionary<MethodBase, MethodBase?> callers)

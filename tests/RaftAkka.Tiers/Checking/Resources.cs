@@ -21,9 +21,11 @@ internal static class Resources
         [("System.Net.HttpListener", Constructor)] = Need.Sockets,
         [("System.Net.Http.HttpClient", Constructor)] = Need.Sockets,
         [("System.Net.Dns", null)] = Need.Sockets,
+        [("RaftAkka.Etcd.EtcdEndpoint", "FindFreeAsync")] = Need.Sockets,
         [("RaftAkka.Tool.Up.FreePorts", null)] = Need.Sockets,
 
         [("System.Diagnostics.Stopwatch", null)] = Need.RealTime,
+        [("System.Environment", "get_TickCount")] = Need.RealTime,
         [("System.Environment", "get_TickCount64")] = Need.RealTime,
         [("System.DateTime", "get_UtcNow")] = Need.RealTime,
         [("System.DateTime", "get_Now")] = Need.RealTime,
@@ -48,6 +50,13 @@ internal static class Resources
         [("Microsoft.AspNetCore.Builder.WebApplication", "StartAsync")] = Network,
         [("Microsoft.AspNetCore.Builder.WebApplication", "RunAsync")] = Network,
         [("RaftAkka.TestKit.RaftTestCluster", "StartAsync")] = Need.RealTime,
+
+        // These start an actor system or a web server of their own.
+        [("RaftAkka.Client.RaftClient", "For")] = Network,
+        [("RaftAkka.Client.RaftClient", "StartBeside")] = Network,
+        [("RaftAkka.Etcd.EtcdEndpoint", "StartAsync")] = Network,
+        [("RaftAkka.Tool.Cluster.RaftCommands", "ConnectAsync")] = Network,
+        [("RaftAkka.Tool.Cluster.RaftCommands", "StartSystem")] = Network,
     };
 
     public static Need NeedsOf(MethodBase method) => method.DeclaringType?.FullName is { } type
