@@ -4,7 +4,7 @@ using RaftAkka.Coordination.Tests.Nodes;
 namespace RaftAkka.Coordination.Tests;
 
 /// <summary>Akka's resolver, singleton and sharding in real processes. Two scenarios are tests; <c>Program</c> runs all.</summary>
-[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
+[Needs(Need.RealTime | Need.Sockets | Need.Processes | Need.LongRun)]
 public sealed class ClusterScenarios
 {
     private static readonly ClusterSetup Recommended = new();

@@ -3,7 +3,7 @@ using System.Reflection;
 
 namespace RaftAkka.Persistence.Tests;
 
-[Needs(Need.Processes)]
+[Needs(Need.Processes | Need.LongRun)]
 public sealed class SampleTests
 {
     [Fact]

@@ -11,6 +11,7 @@ public sealed class BenchTests
 {
     [Theory]
     [InlineData("mixed", 100), InlineData("txn", 10), InlineData("watch", 10)]
+    [Needs(Need.LongRun)]
     public async Task A_short_run_reports_in_json_and_finds_all_of_its_writes(string operation, int keys)
     {
         using var server = new OneServer();

@@ -53,6 +53,7 @@ public sealed class DamagedServerTests : IDisposable
 
     // One cluster for all of it, because processes take seconds to start.
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task With_TLS_a_server_heals_in_its_process_but_only_with_healing_on_and_the_role_peer()
     {
         var certificates = new CertificateDirectory(_folder.Path, TimeProvider.System);

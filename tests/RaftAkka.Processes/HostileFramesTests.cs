@@ -70,6 +70,7 @@ public sealed class HostileFramesTests
     }
 
     [FactOn(Systems.Unix)]
+    [Needs(Need.LongRun)]
     public async Task Thousands_of_short_lived_clients_leak_no_memory()
     {
         var count = Sweep.Of(5_000, part: 2_000);

@@ -19,6 +19,7 @@ public sealed class HostileTlsClientsTests(TlsServer server) : IClassFixture<Tls
 
     // The benchmark 'stress --only idle' holds 3,000 connections for a minute.
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task Idle_connections_take_little_memory_and_a_client_is_served_throughout()
     {
         await using var client = new TestClient(server.ClientFile);

@@ -34,6 +34,7 @@ public sealed class LeaderDiskTests
     }
 
     [SkippableFact]
+    [Needs(Need.LongRun)]
     public async Task A_leader_with_a_hung_disk_transfers_leadership()
     {
         Skip.If(Obstacle.Value is not null, Obstacle.Value);

@@ -12,6 +12,7 @@ public sealed class ListeningTests
     private static readonly IPAddress Outside = IPAddress.Parse("127.0.0.2");
 
     [FactOn(Systems.WithLoopbackRange)]
+    [Needs(Need.LongRun)]
     public async Task Servers_behind_a_port_mapping_form_a_cluster_and_serve_clients()
     {
         using var folder = new TempFolder();

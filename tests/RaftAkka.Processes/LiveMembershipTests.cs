@@ -65,6 +65,7 @@ public sealed class LiveMembershipTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task A_removed_server_that_starts_again_learns_of_its_removal()
     {
         Patient.PrepareUp(_folder.Path, nodes: 3);

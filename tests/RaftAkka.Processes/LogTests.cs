@@ -9,6 +9,7 @@ public sealed class LogTests
     private const int User1 = 10;
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task A_killed_leader_costs_each_survivor_a_few_lines_that_tell_the_story()
     {
         using var cluster = await Cluster.StartThreeAsync(timing: Timing.Default);

@@ -4,7 +4,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Processes;
 
 /// <summary>Servers and clients that all read <c>hocon/local.conf</c>.</summary>
-[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
+[Needs(Need.RealTime | Need.Sockets | Need.Processes | Need.LongRun)]
 public sealed class OneFileTests : IDisposable
 {
     private readonly TempFolder _folder = new();

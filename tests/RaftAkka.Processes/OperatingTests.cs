@@ -32,6 +32,7 @@ public sealed class OperatingTests
     }
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task Servers_and_clients_find_a_server_that_moved_to_another_port()
     {
         using var cluster = await Cluster.StartThreeAsync();

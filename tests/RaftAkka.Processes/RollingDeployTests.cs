@@ -6,7 +6,7 @@ namespace RaftAkka.Processes;
 /// <summary>The short form of the campaign 'deploys'. Its three copies need both cores.</summary>
 [Collection(nameof(RollingDeployTests))]
 [CollectionDefinition(nameof(RollingDeployTests), DisableParallelization = true)]
-[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
+[Needs(Need.RealTime | Need.Sockets | Need.Processes | Need.LongRun)]
 public sealed class RollingDeployTests(ITestOutputHelper output)
 {
     // Only this wait is shorter than its default.

@@ -19,6 +19,7 @@ public sealed class TlsTests : IDisposable
 
     // One cluster for all of it: five processes take seconds to start.
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task The_example_serves_each_certificate_by_its_role_and_continues_with_a_bad_one_and_new_ones()
     {
         // Servers are killed during a bench of seconds, which a patient election would outlast.

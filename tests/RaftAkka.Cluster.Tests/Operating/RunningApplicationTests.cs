@@ -26,6 +26,7 @@ public sealed class RunningApplicationTests : IAsyncLifetime, IDisposable
     public void Dispose() => _shop.Dispose();
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task One_removal_covers_both_groups_and_the_views_of_that_server_and_no_others()
     {
         await _shop.StartAsync(0, 1, 2);

@@ -13,6 +13,7 @@ public sealed class LostVolumesTests
     private const string Restored = "It has restored group raft of cluster shop";
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task Empty_servers_refuse_to_found_and_come_back_with_one_setting_that_can_stay_on()
     {
         await using var cluster = new BackedUpCluster(3);

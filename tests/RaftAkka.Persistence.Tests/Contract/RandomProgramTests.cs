@@ -12,7 +12,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Persistence.Tests.Contract;
 
 /// <summary>The same random actors run on this plugin and on Akka.Persistence.Sql.</summary>
-[Needs(Need.RealTime | Need.Sockets)]
+[Needs(Need.RealTime | Need.Sockets | Need.LongRun)]
 public sealed class RandomProgramTests
 {
     private const int Seeds = 16;

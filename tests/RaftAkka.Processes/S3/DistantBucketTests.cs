@@ -8,7 +8,7 @@ namespace RaftAkka.Processes.S3;
 
 /// <summary>The executable with a real S3 server behind a slow link.</summary>
 [Collection(nameof(Seaweed))]
-[Needs(Need.RealTime | Need.Sockets | Need.Processes | Need.Machine)]
+[Needs(Need.RealTime | Need.Sockets | Need.Processes | Need.Machine | Need.LongRun)]
 public sealed class DistantBucketTests(Seaweed bucket)
 {
     private const int ValueBytes = 96 * 1024;

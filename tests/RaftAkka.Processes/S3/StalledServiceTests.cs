@@ -5,7 +5,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Processes.S3;
 
 /// <summary>A server process whose AWS SDK waits for the body of an answer.</summary>
-[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
+[Needs(Need.RealTime | Need.Sockets | Need.Processes | Need.LongRun)]
 public sealed class StalledServiceTests : IDisposable
 {
     private const string InlineCompletions = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
