@@ -11,5 +11,8 @@ dotnet publish src/RaftAkka.Tool -c Release -p:Native=true -o out/native --nolog
 export RAFTAKKA=$PWD/out/native/raftakka
 dotnet build tests/RaftAkka.Processes --nologo -v q
 seaweed
-without_skips tests/isolated.sh dotnet test tests/RaftAkka.Processes --no-build --filter 'Tier!=3'
+
+# All tiers. AllLimitsTests also measures a second program, which is never native.
+without_skips tests/isolated.sh dotnet test tests/RaftAkka.Processes --no-build \
+  --filter 'FullyQualifiedName!~AllLimitsTests'
 tests/etcd/run.sh quick
