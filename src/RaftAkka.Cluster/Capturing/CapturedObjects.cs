@@ -5,13 +5,13 @@ namespace RaftAkka.Cluster.Capturing;
 
 /// <summary>
 /// The events or messages that an application hands over for one write. It may change them before the write
-/// is made: it fills an object after the call, or uses one object again. This class finds the state that the
-/// application meant, and fails where that could be either one. One caller at a time.
+/// is made: it fills an object after the call, or uses one object again. This class chooses between the state
+/// at the call and the last one, and warns if they differ. One caller at a time.
 /// </summary>
 /// <remarks>
 /// Release 0.3.0 stored the last state, and 0.4.0 the state at the call. Programs rely on both.
 /// </remarks>
-internal sealed class CapturedObjects
+internal sealed class CapturedObjects(ChangeWarnings warnings)
 {
     // A stored part takes at least a byte. So this limit only hides large parts that are not stored.
     private const int UnstoredPartsMax = 200;
@@ -54,36 +54,58 @@ internal sealed class CapturedObjects
     }
 
     /// <summary>The bytes to store. Call it when the application has finished with all objects.</summary>
-    /// <returns>Null if the application may have meant either of two states.</returns>
-    /// <exception cref="Exception">The object cannot be encoded.</exception>
-    public byte[]? Finish(Capture capture)
+    /// <exception cref="Exception">The state to store cannot be encoded.</exception>
+    public byte[] Finish(Capture capture)
     {
         var change = capture.State.FindChange();
-        if (change == ObjectChange.None || IsUsedAgain(capture.State.Value!) || IsStepOfSeries(capture))
-        {
-            capture.Failure?.Throw();
-            return capture.BytesAtCall;
-        }
+        if (change == ObjectChange.None) return capture.RequireBytesAtCall();
+
+        if (IsUsedAgain(capture.State.Value!) || IsStepOfSeries(capture))
+            return KeepStateAtCall(capture, change);
+
+        if (capture.BytesAtCall is not { } first) return KeepLastState(capture, change, capture.Encode());
+
+        if (change != ObjectChange.Unknown && (change.HasFlag(ObjectChange.Overwritten) || IsReused(capture)))
+            return EncodesAsAtCall(capture) ? first : KeepStateAtCall(capture, change);
 
         var last = capture.Encode();
-        if (capture.BytesAtCall is not { } first || first.AsSpan().SequenceEqual(last)) return last;
+        if (first.AsSpan().SequenceEqual(last)) return last;
 
         // The hidden part may have been filled, or be a sequence that the first reading has used up.
-        if (change == ObjectChange.Unknown) return first.Length > last.Length ? first : last;
-
-        var isReused = capture.State.Objects().Any(part => _changedBetweenCalls.Contains(part.Value!));
-        return isReused || change.HasFlag(ObjectChange.Overwritten) ? null : last;
+        return change == ObjectChange.Unknown && first.Length > last.Length
+            ? KeepStateAtCall(capture, change)
+            : KeepLastState(capture, change, last);
     }
 
-    /// <summary>The error for a result of null.</summary>
-    /// <param name="subject">Names the object, at the beginning of a sentence.</param>
-    /// <param name="capture">The object.</param>
-    public static InvalidOperationException Unclear(string subject, Capture capture) => new(
-        $"{subject}, a {capture.State.Value!.GetType()}, has changed since it was handed over, and either "
-        + "state could be meant. Nothing was stored. Complete the object first, and then leave it and its "
-        + "parts unchanged.");
+    private static bool EncodesAsAtCall(Capture capture)
+    {
+        try
+        {
+            return capture.Encode().AsSpan().SequenceEqual(capture.BytesAtCall);
+        }
+        catch (Exception)
+        {
+            return false;   // The last state is not stored, so it need not be valid.
+        }
+    }
 
     private static object Untagged(object value) => value is Tagged tagged ? Untagged(tagged.Payload) : value;
+
+    private byte[] KeepStateAtCall(Capture capture, ObjectChange change)
+    {
+        var bytes = capture.RequireBytesAtCall();
+        warnings.Warn(capture, change, StoredState.AtCall);
+        return bytes;
+    }
+
+    private byte[] KeepLastState(Capture capture, ObjectChange change, byte[] last)
+    {
+        warnings.Warn(capture, change, StoredState.Last);
+        return last;
+    }
+
+    private bool IsReused(Capture capture) =>
+        capture.State.Objects().Any(part => _changedBetweenCalls.Contains(part.Value!));
 
     // An object that only gets other values from call to call is not being completed.
     private bool IsUsedAgain(object value) =>
@@ -106,4 +128,12 @@ internal sealed class CapturedObjects
 /// <param name="Failure">Why it could not be encoded; null if it could.</param>
 internal sealed record Capture(
     string Destination, Func<byte[]> Encode, ObjectState State, byte[]? BytesAtCall,
-    ExceptionDispatchInfo? Failure);
+    ExceptionDispatchInfo? Failure)
+{
+    /// <exception cref="Exception">The <see cref="Failure"/>.</exception>
+    public byte[] RequireBytesAtCall()
+    {
+        Failure?.Throw();
+        return BytesAtCall!;
+    }
+}

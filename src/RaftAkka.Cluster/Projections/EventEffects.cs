@@ -30,7 +30,7 @@ internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
     {
         var name = Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
         var time = plan.Clock.GetUtcNow();
-        _objects ??= new CapturedObjects();
+        _objects ??= new CapturedObjects(plan.ChangeWarnings);
         var capture = _objects.Add(emitted, id, () => Encode(id, emitted, time));
 
         // Filling the event may cure another failure, but not this one.
@@ -61,8 +61,7 @@ internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
     {
         foreach (var (name, capture) in _emitted)
         {
-            var bytes = _objects!.Finish(capture)
-                ?? throw CapturedObjects.Unclear(NameOf(capture.Destination), capture);
+            var bytes = _objects!.Finish(capture);
             Reserve(SizeOf(name, bytes) - SizeOf(name, capture.BytesAtCall ?? []));
             _effects.Add(new EmitEvent(name, bytes));
         }
@@ -78,8 +77,6 @@ internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
             _reminderEdits.Count);
     }
 
-    private static string NameOf(string id) => $"The event for \"{MessageText.Line(id)}\"";
-
     // In a command, an effect also has a byte for its kind, one for its number, and the two lengths.
     private static int SizeOf(byte[] name, byte[] value) => 2 + WithLength(name) + WithLength(value);
 
@@ -92,8 +89,8 @@ internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
         if (HugePayloads.PlainLengthOf(payload, plan.Payloads) is { } length)
         {
             _hugeEvent = new ArgumentException(
-                $"{NameOf(id)} has a length of {length}; the limit is {JournalLimits.WriteBytesMax} bytes. "
-                + "Nothing was stored. Emit a smaller one.");
+                $"The event for \"{MessageText.Line(id)}\" has a length of {length}; the limit is "
+                + $"{JournalLimits.WriteBytesMax} bytes. Nothing was stored. Emit a smaller one.");
             throw _hugeEvent;
         }
 

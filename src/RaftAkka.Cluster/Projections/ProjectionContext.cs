@@ -61,10 +61,10 @@ public sealed class ProjectionContext(CancellationToken cancellationToken = defa
     internal EventEffects? Effects { get; init; }
 
     /// <summary>
-    /// Appends an event to a persistence id. Event adapters and <c>Tagged</c> work as for <c>Persist</c>. The
-    /// handler may still fill the event: set empty members, and add to collections. An object that it emits
-    /// again, with other values or to the same id, is stored as it was at each call. Other changes make the
-    /// handled event fail.
+    /// Appends an event to a persistence id. Event adapters and <c>Tagged</c> work as for <c>Persist</c>.
+    /// Complete the event first, because a later change logs a warning. If the handler only fills it, by
+    /// setting members that were null, zero or empty and by adding to collections, its last state is stored.
+    /// After any other change, or one between two calls with that object, the state at the call is stored.
     /// </summary>
     public void Emit(string persistenceId, object @event)
     {

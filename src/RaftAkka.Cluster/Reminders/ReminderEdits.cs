@@ -12,7 +12,7 @@ internal sealed class ReminderEdits(
     private static readonly TimeSpan Century = TimeSpan.FromDays(36_525);
 
     private readonly List<(ReminderChange Change, Capture? Message)> _changes = [];
-    private readonly CapturedObjects _messages = new();
+    private readonly CapturedObjects _messages = new(store.ChangeWarnings);
     private readonly Dictionary<string, EntityRoute?> _routes = new(StringComparer.Ordinal);
     private int _messageBytes;
 
@@ -74,8 +74,7 @@ internal sealed class ReminderEdits(
             Token = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(8)) & long.MaxValue,
             Due = (change.Due ?? now + change.Delay).UtcTicks,
             Interval = change.Interval?.Ticks ?? 0,
-            Message = _messages.Finish(message)
-                ?? throw CapturedObjects.Unclear($"The message of {ReminderText.Of(target)}", message),
+            Message = _messages.Finish(message),
         };
         CheckRoute(reminder);
 

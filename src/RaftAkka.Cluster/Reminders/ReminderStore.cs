@@ -29,6 +29,8 @@ internal sealed class ReminderStore(
     /// <summary>The time that a test has set; null outside tests.</summary>
     public Func<DateTimeOffset?> TestTime { get; init; } = () => null;
 
+    public ChangeWarnings ChangeWarnings { get; } = new("The message of a reminder", log);
+
     public DateTimeOffset Now => TestTime() ?? Clock.GetUtcNow();
 
     /// <summary>Whether a test sets the time, which the journal's clock must then not limit.</summary>

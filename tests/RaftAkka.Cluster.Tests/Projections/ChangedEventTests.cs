@@ -2,6 +2,7 @@ using System.Runtime.Serialization;
 using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Persistence.Journal;
 using Akka.Serialization;
 using RaftAkka.Cluster.Projections;
@@ -94,59 +95,104 @@ public sealed class ChangedEventTests(SerializingSystem system) : IClassFixture<
         ["a member that is not stored changes"] = (context => Emit(context, Tea()).Touch(), "tea"),
     };
 
-    private static readonly Dictionary<string, Action<ProjectionContext>> Unclear = new()
+    private static readonly Dictionary<string, (Action<ProjectionContext> Run, string Stored)> Unclear = new()
     {
-        ["a list is cleared"] = context => Emit(context, Tea()).Lines.Clear(),
-        ["a number is overwritten"] = context => Emit(context, new() { Total = 5 }).Total = 7,
+        ["a list is cleared"] = (context => Emit(context, Tea()).Lines.Clear(), "tea"),
+        ["the adapter cannot take the cleared event"] =
+            (context => Emit(context, new Stamped { Lines = ["tea"] }).Lines.Clear(), "tea"),
+        ["a line is replaced by one beyond the limit"] =
+            (context => Emit(context, Tea()).Lines[0] = new string('x', 2_200_000), "tea"),
+        ["a number is overwritten"] = (context => Emit(context, new() { Total = 5 }).Total = 7, " for 5"),
         ["a part is replaced by one of another type"] =
-            context => Emit(context, new() { Next = Tea() }).Next = new Stamped { Lines = ["tea"] },
+            (context => Emit(context, new() { Next = Tea() }).Next = new Stamped { Lines = ["cup"] }, "+tea"),
         ["a list grows, but loses one of two equal lines"] =
-            context => Emit(context, new() { Lines = ["tea", "tea"] }).Lines = ["cup", "pot", "tea"],
-        ["an object grows and is overwritten between two ids"] = context =>
+            (context => Emit(context, new() { Lines = ["tea", "tea"] }).Lines = ["cup", "pot", "tea"],
+                "tea,tea"),
+        ["an object grows and is overwritten between two ids"] = (context =>
         {
             var invoice = Emit(context, new() { Lines = ["tea"], Total = 5 });
             invoice.Lines.Add("cup");
             invoice.Total += 2;
             context.Emit("b", invoice);
-        },
-        ["a part is removed"] = context => Emit(context, new() { Next = Tea() }).Next = null,
+        }, "tea for 5 | tea,cup for 7"),
+        ["a zero is set between two ids"] = (context =>
+        {
+            var invoice = Emit(context, Tea());
+            invoice.Total = 30;
+            context.Emit("b", invoice);
+        }, "tea | tea for 30"),
+        ["a part is removed"] = (context => Emit(context, new() { Next = Tea() }).Next = null, "+tea"),
         ["the adapter copies, and a line is replaced"] =
-            context => Emit(context, new Stamped { Lines = ["tea"] }).Lines[0] = "cup",
-        ["a buffer is overwritten"] = context =>
+            (context => Emit(context, new Stamped { Lines = ["tea"] }).Lines[0] = "cup", "tea"),
+        ["a buffer is overwritten"] = (context =>
         {
             var buffer = "tea"u8.ToArray();
             context.Emit("a", buffer);
             "cup"u8.CopyTo(buffer);
-        },
-        ["an object grows between two ids"] = context =>
+        }, "tea"),
+        ["an object grows between two ids"] = (context =>
         {
             var invoice = Emit(context, Tea());
             invoice.Lines.Add("cup");
             context.Emit("b", invoice);
-        },
-        ["a list grows between two events"] = context =>
+        }, "tea | tea,cup"),
+        ["a list grows between two events"] = (context =>
         {
             var lines = Emit(context, Tea()).Lines;
             lines.Add("cup");
             context.Emit("a", new Receipt(lines));
-        },
+        }, "tea | tea,cup"),
+        ["one list is cleared after each event"] = (context =>
+        {
+            var lines = new List<string>();
+            foreach (var line in (string[])["tea", "cup"])
+            {
+                lines.Add(line);
+                context.Emit("a", new Receipt(lines));
+                lines.Clear();
+            }
+        }, "tea | cup"),
     };
+
+    private static readonly string[] WithEqualStates =
+        ["the adapter stamps an unchanged event", "a member that is not stored changes"];
+
+    private readonly WarningLog _log = new();
 
     public static TheoryData<string> ClearCases => [.. Clear.Keys];
 
     public static TheoryData<string> UnclearCases => [.. Unclear.Keys];
 
     [Theory, MemberData(nameof(ClearCases))]
-    public void The_events_are_stored_as_the_handler_meant_them(string name) =>
+    public void The_events_are_stored_as_the_handler_meant_them(string name)
+    {
         Assert.Equal(Clear[name].Stored, Run(system.System, Clear[name].Run));
+        Assert.Equal(WithEqualStates.Contains(name) ? 0 : 1, _log.Lines.Count);
+    }
 
     [Theory, MemberData(nameof(UnclearCases))]
-    public void The_event_fails_if_the_handler_may_have_meant_either_state(string name)
+    public void The_state_at_the_call_is_stored_if_the_handler_may_have_meant_either(string name)
     {
-        var failure = Assert.Throws<InvalidOperationException>(() => Run(system.System, Unclear[name]));
+        Assert.Equal(Unclear[name].Stored, Run(system.System, Unclear[name].Run));
+        Assert.Contains("stores its state at the call", Assert.Single(_log.Lines), StringComparison.Ordinal);
+    }
 
-        Assert.Contains("The event for \"a\"", failure.Message, StringComparison.Ordinal);
-        Assert.Contains("has changed since", failure.Message, StringComparison.Ordinal);
+    [Fact]
+    public void A_projection_warns_once_for_each_type_and_stored_state()
+    {
+        var plan = PlanOf(system.System);
+
+        Run(plan, context => Emit(context, Tea()).Lines.Clear());
+        Run(plan, context => Emit(context, Tea(), "b").Lines.Clear());
+        Run(plan, context => Emit(context, Tea(), "c").Total = 30);
+        Run(plan, context => Emit(context, Tea(), "d").Total = 30);
+        Run(plan, context => Emit(context, new Stamped { Lines = ["tea"] }, "e").Lines.Clear());
+
+        Assert.Collection(
+            _log.Lines,
+            line => Assert.Matches("projection p for \"a\", a .*Invoice, has changed.* at the call", line),
+            line => Assert.Matches("projection p for \"c\", a .*Invoice, has changed.* last state", line),
+            line => Assert.Matches("projection p for \"e\", a .*Stamped, has changed.* at the call", line));
     }
 
     [Fact]
@@ -209,15 +255,21 @@ public sealed class ChangedEventTests(SerializingSystem system) : IClassFixture<
         while (lines.TryDequeue(out var line)) yield return line;
     }
 
-    // Returns the stored events as a text.
-    private static string Run(ExtendedActorSystem serializers, Action<ProjectionContext> handle)
+    private ProjectionPlan PlanOf(ExtendedActorSystem serializers)
     {
-        var payloads = new Payloads(serializers, null);
         var adapters = EventAdapters.Create(serializers, ConfigurationFactory.ParseString($$"""
             event-adapters.stamp = "{{typeof(Stamper).AssemblyQualifiedName}}"
             event-adapter-bindings { "{{typeof(Stamped).FullName}}, RaftAkka.Cluster.Tests" = stamp }
             """));
-        var plan = new ProjectionPlan("p", new(), null!, null!, payloads, adapters, serializers.Log);
+        return new ProjectionPlan("p", new(), null!, null!, new Payloads(serializers, null), adapters, _log);
+    }
+
+    private string Run(ExtendedActorSystem serializers, Action<ProjectionContext> handle) =>
+        Run(PlanOf(serializers), handle);
+
+    // Returns the stored events as a text.
+    private static string Run(ProjectionPlan plan, Action<ProjectionContext> handle)
+    {
         var effects = new EventEffects(plan, new PendingEvent(1, default));
 
         handle(new ProjectionContext { Effects = effects });
@@ -230,7 +282,7 @@ public sealed class ChangedEventTests(SerializingSystem system) : IClassFixture<
             var content = new Unpacker(EventFields.Read(ref record).Content);
             _ = (content.Number(), content.Number(), content.Bytes().Length, content.Bytes().Length);
             var manifest = default(RepeatedText);
-            var stored = payloads.Read(content, ref manifest);
+            var stored = plan.Payloads.Read(content, ref manifest);
             return stored is byte[] bytes ? Encoding.UTF8.GetString(bytes) : $"{stored}";
         }
     }
@@ -274,6 +326,22 @@ public sealed class ChangedEventTests(SerializingSystem system) : IClassFixture<
         public object ToJournal(object evt) => evt is Invoice { Lines: [var first, .. var rest] }
             ? new Tagged(new Receipt([first, .. rest], Guid.NewGuid()), [first])
             : throw new InvalidOperationException("The invoice has no line.");
+    }
+
+    private sealed class WarningLog() : LoggingAdapterBase(DefaultLogMessageFormatter.Instance)
+    {
+        public List<string> Lines { get; } = [];
+
+        public override bool IsDebugEnabled => false;
+
+        public override bool IsInfoEnabled => false;
+
+        public override bool IsWarningEnabled => true;
+
+        public override bool IsErrorEnabled => true;
+
+        protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null) =>
+            Lines.Add($"{message}");
     }
 
     private sealed class RunLength(ExtendedActorSystem owner) : Serializer(owner)

@@ -32,13 +32,12 @@ public sealed class ChangedMessageTests : IClassFixture<RemindingSystem>
     }
 
     [Fact]
-    public async Task A_message_that_an_actor_empties_after_its_call_of_Persist_rejects_the_write()
+    public async Task A_message_that_an_actor_empties_after_its_call_of_Persist_is_stored_as_it_was()
     {
         Persist(new Basket { Items = ["tea"] }, then: basket => basket.Items.Clear());
 
-        var rejection = _probe.ExpectMsg<InvalidOperationException>();
-        Assert.Contains("has changed since", rejection.Message, StringComparison.Ordinal);
-        Assert.Null(await _reminders.FindAsync(_to, "k"));
+        _probe.ExpectMsg("stored");
+        Assert.Equal(["tea"], await ItemsAsync("k"));
     }
 
     [Fact]
