@@ -89,6 +89,7 @@ public sealed class RaftViews : IExtension
             Journal = () => connection.Client,
             CopyIdNow = stored => CopyOwner.IdFor(stored, connection.Server),
             Contexts = contexts.NewWriter,
+            Interceptors = new InterceptorFailures(contexts.Interceptors),
             NewHandler = () => NewHandler<TContext>(services, typeof(THandler)),
             CanErase = typeof(THandler).IsAssignableTo(typeof(IErasingViewHandler<TContext>)),
             TakesBatches = typeof(THandler).IsAssignableTo(typeof(IBatchViewHandler<TContext>)),
@@ -98,6 +99,7 @@ public sealed class RaftViews : IExtension
         if (!_started.TryAdd(name, view))
             throw new ArgumentException($"This actor system has started the view '{name}' already.");
 
+        foreach (var warning in contexts.Warnings) log.Warning("The view {0}: {1}", name, warning);
         view.Start(_system);
         var timeout = options.QueryTimeout;
         return contexts.ForQueries(

@@ -1,6 +1,7 @@
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Views.Files;
 using RaftAkka.Views.Models;
@@ -21,6 +22,12 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
 
     private ViewModel? _model;
 
+    /// <summary>What is doubtful in the model, once <see cref="Mistakes"/> has found none.</summary>
+    public IReadOnlyList<string> Warnings => _model!.Warnings;
+
+    /// <summary>The classes of the application's interceptors, from then on too.</summary>
+    public IReadOnlyList<Type> Interceptors { get; private set; } = [];
+
     /// <summary>Says why the class cannot be a view's context.</summary>
     public IReadOnlyList<string> Mistakes()
     {
@@ -35,6 +42,8 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
         if (context.Database.GetDbConnection() != connection || connection.ConnectionString.Length > 0)
             return [$"{name} chooses its database in OnConfiguring. Remove that: the view chooses its file."];
 
+        var added = context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>();
+        Interceptors = [.. (added?.Interceptors ?? []).Select(one => one.GetType()).Distinct()];
         _model = new ViewModel(context);
         return _model.Mistakes;
     }
@@ -42,11 +51,13 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
     /// <summary>Call it after <see cref="Mistakes"/> has found none.</summary>
     public FileLayout LayoutOf(ViewOptions options, ViewCulture culture) => _model!.LayoutWith(
     [
-        $"{FileFormat} {options.Version} {options.AcceptsGaps}",
-        culture.Description,
-        Convert.ToHexString(options.Selection.Encode()),
-        .. options.EventTypes.Select(type => $"{type}").Distinct().Order(StringComparer.Ordinal),
-        .. options.EventManifests.Select(name => $"manifest {name}").Distinct().Order(StringComparer.Ordinal),
+        new("the format of RaftAkka's files", [$"{FileFormat}"]),
+        new(nameof(options.Version), [$"{options.Version}"]),
+        new(nameof(options.AcceptsGaps), [$"{options.AcceptsGaps}"]),
+        new("IdPrefixes or Tag", [Convert.ToHexString(options.Selection.Encode())]),
+        new(nameof(options.EventTypes), AsSet(options.EventTypes.Select(type => $"{type}"))),
+        new(nameof(options.EventManifests), AsSet(options.EventManifests)),
+        new("the culture", [culture.Description]),
     ]);
 
     /// <summary>
@@ -75,6 +86,9 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
         options.AddInterceptors(setup, new QueryInterceptor(source.Name), new DamageInterceptor(gate));
         return new QueryContexts(services, options.Options);
     }
+
+    private static IEnumerable<string> AsSet(IEnumerable<string> names) =>
+        names.Distinct().Order(StringComparer.Ordinal);
 
     // Contexts with the same extensions share one model.
     private static DbContextOptionsBuilder<TContext> NewOptions()

@@ -9,7 +9,10 @@ namespace RaftAkka.Views;
 /// <summary>The settings of a view. A change of the first six builds a new file.</summary>
 public sealed record ViewOptions
 {
-    /// <summary>Raise it when the handler would write other rows. Default 1.</summary>
+    /// <summary>
+    /// Raise it when the handler, or a method or an object that a value converter uses, would write other
+    /// rows. Default 1.
+    /// </summary>
     public int Version { get; set; } = 1;
 
     /// <summary>

@@ -1,3 +1,6 @@
+using System.Security.Cryptography;
+using System.Text;
+
 namespace RaftAkka.Views.Files;
 
 /// <summary>One index of a model, or of a file.</summary>
@@ -33,10 +36,29 @@ internal enum ColumnConstraint
     Opaque,
 }
 
+/// <summary>One thing that decides the rows of a view.</summary>
+/// <param name="name">What the log calls it.</param>
+/// <param name="lines">Its present state.</param>
+internal sealed class LayoutPart(string name, IEnumerable<string> lines)
+{
+    public string Name => name;
+
+    public string Hash { get; } = HashOf(lines);
+
+    public static string HashOf(IEnumerable<string> lines) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', lines))), 0, 8);
+
+    public override string ToString() => $"{Hash} {Name}";
+}
+
 /// <summary>What one release needs of a view's file.</summary>
-/// <param name="Fingerprint">Stands for all that decides the rows, apart from the events.</param>
+/// <param name="Parts">All that decides the rows, apart from the events.</param>
 /// <param name="Indexes">The indexes of its model.</param>
 /// <param name="ConstrainedColumns">The columns on which a unique index or a check may depend.</param>
 internal sealed record FileLayout(
-    string Fingerprint, IReadOnlyList<ViewIndex> Indexes,
-    IReadOnlyDictionary<TableColumn, ColumnConstraint> ConstrainedColumns);
+    IReadOnlyList<LayoutPart> Parts, IReadOnlyList<ViewIndex> Indexes,
+    IReadOnlyDictionary<TableColumn, ColumnConstraint> ConstrainedColumns)
+{
+    /// <summary>Stands for all parts.</summary>
+    public string Fingerprint { get; } = LayoutPart.HashOf(Parts.Select(part => part.Hash));
+}

@@ -12,6 +12,7 @@ internal sealed class ViewFolder : IDisposable
 {
     private const string LockName = "lock";
     private const string PurgeName = "last-purge";
+    private const string BuildName = "last-build";
     private const string IdName = "copy-id";
     private const UnixFileMode OnlyOwner =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
@@ -77,6 +78,26 @@ internal sealed class ViewFolder : IDisposable
 
     public void RecordPurge(long through) =>
         File.WriteAllText(Path.Combine(FullPath, PurgeName), $"{through}");
+
+    /// <summary>Notes what a build begins with, so that the next one can say what has changed.</summary>
+    public void RecordBuild(FileLayout layout) =>
+        File.WriteAllLines(Path.Combine(FullPath, BuildName), layout.Parts.Select(part => $"{part}"));
+
+    /// <summary>Says why the folder has no file for a layout.</summary>
+    public string ExplainMissingFile(FileLayout layout)
+    {
+        const string OtherRelease = "its files are of another release of RaftAkka or of the application";
+        if (!HasFiles) return "its folder has no file";
+
+        var record = Path.Combine(FullPath, BuildName);
+        if (!File.Exists(record)) return OtherRelease;
+
+        var former = File.ReadAllLines(record);
+        var changed = layout.Parts.Where(part => !former.Contains($"{part}")).Select(part => part.Name);
+        return string.Join(", ", changed) is { Length: > 0 } names
+            ? $"this has changed since its last build: {names}"
+            : OtherRelease;
+    }
 
     public string[] FindFiles(FileLayout layout) =>
         Directory.GetFiles(FullPath, $"{layout.Fingerprint}-*.db");

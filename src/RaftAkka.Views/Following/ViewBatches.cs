@@ -139,7 +139,7 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
     private void OnBatchFailed(ArraySegment<PendingEvent> events, Exception? error)
     {
         var outcome = error is not null
-            ? $"has failed: {ProjectionText.Of(CauseOf(error)).TrimEnd('.')}"
+            ? $"has failed: {ProjectionText.Of(Explain(error)).TrimEnd('.')}"
             : $"has not ended within {_size.TimeLimit:c}";
         plan.Log.Warning(
             "The view {0} handles the events from offset {1} to {2} one at a time, because their batch {3}.",
@@ -163,10 +163,12 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
     {
         if (SqliteText.IsDamage(failure.Error)) ExceptionDispatchInfo.Throw(failure.Error);
 
-        var status = _attempts.OnFailure(failure with { Error = CauseOf(failure.Error) });
+        var status = _attempts.OnFailure(failure with { Error = Explain(failure.Error) });
         Show(failure.Event, (RecordFailure)status);
         return plan.DelayAsync(plan.Limits.Backoff(_attempts.Failures), stop);
     }
+
+    private Exception Explain(Exception error) => plan.Interceptors.Name(CauseOf(error));
 
     // EF Core's own message only points to the inner exception, and SQLite's names a constraint.
     private static Exception CauseOf(Exception error) => error switch

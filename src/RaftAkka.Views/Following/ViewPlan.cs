@@ -53,6 +53,8 @@ internal sealed record ViewPlan(string Name, HandlerLimits Limits, EventTypeFilt
     /// <summary>Creates the context of each <see cref="FileConnection"/>.</summary>
     public required ContextSource Contexts { get; init; }
 
+    public required InterceptorFailures Interceptors { get; init; }
+
     public required Func<HandlerCalls> NewHandler { get; init; }
 
     public required bool CanErase { get; init; }

@@ -21,7 +21,9 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
     private readonly List<SharedFile> _dropped = [];
     private ViewFile? _file;
     private ViewFollower? _follower;
-    private bool _mayReuseFile = true;
+
+    // Why the next file is a new one; null while the view may still reuse a file of its folder.
+    private string? _buildReason;
     private bool _followsErase;
     private int _errors;
 
@@ -68,7 +70,7 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
             catch (Exception e) when (!stop.IsCancellationRequested)
             {
                 if (SqliteText.IsDamage(e)) Discard(e.GetBaseException().Message);
-                else OnError(e);
+                else OnError(plan.Interceptors.Name(e));
             }
 
             await BackOffAsync(plan.Limits.Backoff(++_errors), stop).ConfigureAwait(false);
@@ -133,7 +135,7 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
 
     private ViewFile? TryOpen(ViewFolder folder, CancellationToken stop)
     {
-        if (!_mayReuseFile) return null;
+        if (_buildReason is not null) return null;
 
         try
         {
@@ -156,10 +158,12 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         try
         {
             var obstacle = file.ChangeIndexes(plan.Layout.Indexes, plan.Disk, Announce, stop)?.TrimEnd('.');
-            if (obstacle is not null)
-                plan.Log.Warning("The view {0} cannot continue {1}: {2}.", plan.Name, file.Path, obstacle);
             isKept = obstacle is null;
-            return isKept ? file : null;
+            if (isKept) return file;
+
+            plan.Log.Warning("The view {0} cannot continue {1}: {2}.", plan.Name, file.Path, obstacle);
+            _buildReason = $"it cannot continue its file: {obstacle}";
+            return null;
         }
         finally
         {
@@ -172,7 +176,7 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
 
     private async Task<ViewFile> CreateAsync(ViewFolder folder, CancellationToken stop)
     {
-        _mayReuseFile = false;
+        _buildReason ??= folder.ExplainMissingFile(plan.Layout);
         folder.Delete(plan.Layout);
         progress.OnAsking();
         var hold = await ViewRegistration.RegisterAsync(plan, stop).ConfigureAwait(false);
@@ -191,22 +195,24 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
 
         // The application's context must not run on the thread of the journal's client.
         await plan.DelayAsync(TimeSpan.Zero, stop).ConfigureAwait(false);
+        folder.RecordBuild(plan.Layout);
         var file =
             ViewFile.Create(folder.NewFile(plan.Layout), plan.Layout.Fingerprint, start, plan.Contexts);
-        plan.Log.Info("The view {0} builds {1}, up to offset {2}.", plan.Name, file.Path, start.BegunAt);
+        plan.Log.Info(
+            "The view {0} builds {1}, up to offset {2}, because {3}.",
+            plan.Name, file.Path, start.BegunAt, _buildReason);
         progress.SetFailure(null);
         return file;
     }
 
     private void Discard(string fault)
     {
-        plan.Log.Warning(
-            "The view {0} drops its file, and builds another: {1}.",
-            plan.Name, ProjectionText.Line(fault, bytesMax: 800).TrimEnd('.'));
+        var line = ProjectionText.Line(fault, bytesMax: 800).TrimEnd('.');
+        plan.Log.Warning("The view {0} drops its file, and builds another: {1}.", plan.Name, line);
         DropFile();
         progress.Restart(offset: 0);
         _follower = null;
-        _mayReuseFile = false;
+        _buildReason = $"it has dropped its file: {line}";
     }
 
     private void OnError(Exception error)

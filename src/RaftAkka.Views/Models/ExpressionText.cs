@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
 using System.Reflection;
-using System.Runtime.CompilerServices;
+using Microsoft.EntityFrameworkCore;
 
 namespace RaftAkka.Views.Models;
 
@@ -49,20 +49,21 @@ internal sealed class ExpressionText : ExpressionVisitor
         return base.VisitMemberBinding(node);
     }
 
-    // A static member that can change, such as DateTime.UtcNow, only counts with its name.
+    // A static member that can change, such as DateTime.UtcNow, only counts with its name. So does a member
+    // of the context, which EF Core reads anew for each query.
     private static bool TryReadCaptured(MemberExpression access, out object? value)
     {
-        var closure = (access.Expression as ConstantExpression)?.Value;
-        if (access.Expression is MemberExpression outer && !TryReadCaptured(outer, out closure))
-            closure = null;
+        var owner = (access.Expression as ConstantExpression)?.Value;
+        if (access.Expression is MemberExpression outer && !TryReadCaptured(outer, out owner)) owner = null;
 
+        var hasOwner = owner is not (null or DbContext);
         (var isCaptured, value) = access.Member switch
         {
-            FieldInfo { IsStatic: true, IsInitOnly: true } field => (true, field.GetValue(null)),
-            FieldInfo field when closure?.GetType().IsDefined(typeof(CompilerGeneratedAttribute)) == true =>
-                (true, field.GetValue(closure)),
-            PropertyInfo { GetMethod.IsStatic: true, CanWrite: false } property
-                when TypeShapes.IsAutomatic(property) => (true, property.GetValue(null)),
+            FieldInfo field when hasOwner || field is { IsStatic: true, IsInitOnly: true } =>
+                (true, field.GetValue(owner)),
+            PropertyInfo property when TypeShapes.IsAutomatic(property)
+                && (hasOwner || property is { GetMethod.IsStatic: true, CanWrite: false }) =>
+                (true, property.GetValue(owner)),
             _ => (false, null),
         };
         return isCaptured;

@@ -31,7 +31,9 @@ internal sealed class ModelFacts
         $"{nameof(IReadOnlyAnnotatable)}.{nameof(IReadOnlyAnnotatable.GetAnnotations)}",
     ];
 
-    private const string ProductVersion = "ProductVersion";
+    // GivenValues has the defaults, without those that each start invents.
+    private static readonly string[] IgnoredAnnotations =
+        ["ProductVersion", RelationalAnnotationNames.DefaultValue];
 
     private readonly HashSet<object> _known = new(ReferenceEqualityComparer.Instance);
     private readonly Queue<(object Part, string Name)> _unasked = new();
@@ -106,7 +108,7 @@ internal sealed class ModelFacts
 
         var annotations = (part as IReadOnlyAnnotatable)?.GetAnnotations() ?? [];
         foreach (var annotation in annotations.OrderBy(one => one.Name, StringComparer.Ordinal))
-            if (annotation.Name != ProductVersion)
+            if (!IgnoredAnnotations.Contains(annotation.Name))
                 yield return (annotation.Name, $"{annotation.Name} {_text.Of(annotation.Value)}");
     }
 

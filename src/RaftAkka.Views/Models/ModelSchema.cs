@@ -16,7 +16,9 @@ internal sealed class ModelSchema
         var operations =
             context.GetService<IMigrationsModelDiffer>().GetDifferences(null, model.GetRelationalModel());
         Tables = [.. operations.OfType<CreateTableOperation>()];
-        Statements = [.. SqlOf([.. operations.Where(operation => operation is not CreateIndexOperation)])];
+        foreach (var column in Tables.SelectMany(table => table.Columns)) column.DefaultValue = null;
+        var structure = operations.Where(one => one is not (CreateIndexOperation or InsertDataOperation));
+        Statements = [.. SqlOf([.. structure])];
         Indexes =
         [
             .. operations.OfType<CreateIndexOperation>()
@@ -29,7 +31,7 @@ internal sealed class ModelSchema
 
     public IReadOnlyList<CreateTableOperation> Tables { get; }
 
-    /// <summary>Creates the tables, and inserts the seed data.</summary>
+    /// <summary>The tables, without the seed data and defaults that <see cref="GivenValues"/> has.</summary>
     public IReadOnlyList<string> Statements { get; }
 
     public IReadOnlyList<ViewIndex> Indexes { get; }

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Linq.Expressions;
 using System.Reflection;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
@@ -14,18 +15,19 @@ namespace RaftAkka.Views.Models;
 
 /// <summary>
 /// Turns any value in a model into words with spaces between them. They depend on no culture, hash code or
-/// address.
+/// address. Of what code has captured, they have only scalars, their collections, and JSON options.
 /// </summary>
 /// <param name="types">Hears of the types that are mentioned.</param>
 /// <param name="describePart">Describes a part of the model; returns null for other objects.</param>
 internal sealed class ValueText(TypeShapes types, Func<object, string?> describePart)
 {
-    // An expression may capture a service, which reaches much of the application.
+    // An annotation or a seed may have an object that reaches much of the application.
     private const int ObjectDepthMax = 5;
 
     private readonly HashSet<object> _open = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<Expression, string> _expressions = [];
     private int _objectDepth;
+    private bool _isInCode;
 
     public ValueText()
         : this(new TypeShapes(), _ => null)
@@ -104,7 +106,11 @@ internal sealed class ValueText(TypeShapes types, Func<object, string?> describe
             converter.ConvertsNulls),
         ValueComparer comparer => OfAll(comparer.EqualsExpression, comparer.SnapshotExpression),
         JsonValueReaderWriter json => Of(json.GetType()),
-        Delegate call => OfAll(call.Method, call.Target),
+
+        // .NET numbers the methods that it compiles from expressions, in the order of this process.
+        Delegate { Method.DeclaringType: null } => "compiled",
+        Delegate call => InCode(() => OfAll(call.Method, call.Target)),
+        JsonSerializerContext context => OfAll(context.GetType(), context.Options),
         _ => OfObject(value),
     };
 
@@ -112,7 +118,32 @@ internal sealed class ValueText(TypeShapes types, Func<object, string?> describe
 
     private string OfExpression(Expression code) => _expressions.TryGetValue(code, out var known)
         ? known
-        : _expressions[code] = ExpressionText.Of(code, Of);
+        : _expressions[code] = InCode(() => ExpressionText.Of(code, Of));
+
+    private string InCode(Func<string> describe)
+    {
+        var wasInCode = _isInCode;
+        _isInCode = true;
+        try
+        {
+            return describe();
+        }
+        finally
+        {
+            _isInCode = wasInCode;
+        }
+    }
+
+    // A captured pool or cache of other objects has another size in each process.
+    private bool CountsAsItem(object? item)
+    {
+        if (!_isInCode || item is null or IEnumerable or Delegate or Expression) return true;
+
+        var type = item.GetType();
+        return CapturedMembers.IsPair(type)
+            ? type.GetProperties().All(half => CountsAsItem(half.GetValue(item)))
+            : OfSimple(item) is not null || CapturedMembers.CountIn(type);
+    }
 
     private string OfObject(object value)
     {
@@ -131,7 +162,7 @@ internal sealed class ValueText(TypeShapes types, Func<object, string?> describe
 
     private string OfItems(IEnumerable items)
     {
-        var texts = items.Cast<object?>().Select(Of).ToList();
+        var texts = items.Cast<object?>().Where(CountsAsItem).Select(Of).ToList();
         if (HasNoOrder(items.GetType())) texts.Sort(StringComparer.Ordinal);
         return $"[ {string.Join(' ', texts)} ]";
     }
@@ -140,7 +171,9 @@ internal sealed class ValueText(TypeShapes types, Func<object, string?> describe
     {
         const BindingFlags Public = BindingFlags.Public | BindingFlags.Instance;
         var type = value.GetType();
-        var isPair = type.IsGenericType && type.GetGenericTypeDefinition() == typeof(KeyValuePair<,>);
+        if (_isInCode && !CapturedMembers.CountIn(type)) return TypeShapes.NameOf(type);
+
+        var isPair = CapturedMembers.IsPair(type);
         var properties = type.GetProperties(Public).Where(property => isPair || IsStored(property));
 
         // These options get their resolver with their first use, and their list has no setter.

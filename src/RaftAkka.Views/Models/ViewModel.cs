@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata;
@@ -12,6 +10,7 @@ namespace RaftAkka.Views.Models;
 internal sealed class ViewModel
 {
     private readonly ModelSchema _schema;
+    private readonly GivenValues _given;
     private readonly List<string> _facts;
     private readonly Dictionary<TableColumn, ColumnConstraint> _constrained;
 
@@ -23,26 +22,37 @@ internal sealed class ViewModel
         _schema = new ModelSchema(context, model);
         _constrained = ConstrainedColumns.Of(model);
         _facts = [.. StableFacts(model, again).Order(StringComparer.Ordinal)];
-        Mistakes = [.. new InventedValues(model, again).Mistakes(_schema)];
+        _given = new GivenValues(model, again);
+        var invented = new InventedValues(model, _schema, _given);
+        (Mistakes, Warnings) = (invented.Mistakes, invented.Warnings);
     }
 
-    /// <summary>Says why copies with this model would differ.</summary>
+    /// <summary>Says why copies with this model would differ, and cannot start.</summary>
     public IReadOnlyList<string> Mistakes { get; }
 
+    /// <summary>Names the columns that differ between copies, although they start.</summary>
+    public IReadOnlyList<string> Warnings { get; }
+
     /// <param name="settings">All else that decides the rows, apart from the events.</param>
-    public FileLayout LayoutWith(IEnumerable<string> settings)
+    public FileLayout LayoutWith(IEnumerable<LayoutPart> settings)
     {
         // A unique index decides rows: a past event may have violated it, or the handler may rely on that.
         var constraints = _schema.Indexes.Select(index => index.Constraint).OfType<string>();
+        var seeds = _given.SeedRows.Select(row => string.Join<GivenValue>(' ', row));
 
         // A major version may store values differently, as version 8 did with enums in JSON.
-        string[] parts =
+        var major = typeof(DbContext).Assembly.GetName().Version!.Major;
+        LayoutPart[] parts =
         [
-            .. settings, $"EF Core {typeof(DbContext).Assembly.GetName().Version!.Major}",
-            .. _schema.Statements, .. constraints.Order(StringComparer.Ordinal), .. _facts,
+            .. settings,
+            new("the major version of EF Core", [$"{major}"]),
+            new("the tables", _schema.Statements),
+            new("the unique indexes", constraints.Order(StringComparer.Ordinal)),
+            new("the defaults", _given.Defaults.Select(value => $"{value}").Order(StringComparer.Ordinal)),
+            new("the seed data", seeds.Order(StringComparer.Ordinal)),
+            new("the model's mapping (with its converters, filters and their captured values)", _facts),
         ];
-        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', parts)));
-        return new FileLayout(Convert.ToHexStringLower(hash, 0, 8), _schema.Indexes, _constrained);
+        return new FileLayout(parts, _schema.Indexes, _constrained);
     }
 
     private static IModel? TryCreateAgain(DbContext context)
@@ -60,8 +70,8 @@ internal sealed class ViewModel
         }
     }
 
-    // A converter may capture an object with a random part, such as a cipher. Such words would build the view
-    // at each start. The stored seed data and defaults are in the statements, which lose no word.
+    // OnModelCreating may let a converter or a filter capture a random salt or the time. Such words would
+    // build the view at each start.
     private static IEnumerable<string> StableFacts(IModel model, IModel again)
     {
         var others = ModelFacts.Of(again).ToLookup(fact => (fact.Subject, fact.Question));

@@ -11,7 +11,7 @@ using RaftAkka.Views.Models;
 
 namespace RaftAkka.Persistence.Tests.Views;
 
-/// <summary>The fingerprint of a model, and the models that a view refuses.</summary>
+/// <summary>The fingerprint of a model, and the models that a view warns of.</summary>
 [Needs(Need.RealTime | Need.Processes)]
 public sealed class ViewModelTests
 {
@@ -86,9 +86,9 @@ public sealed class ViewModelTests
         Assert.Equal(varies, SqlDefaults.Varies(sql));
 
     [Fact]
-    public void Values_that_each_copy_would_invent_are_refused_and_constants_are_not()
+    public void Values_that_each_copy_would_invent_get_a_warning_and_constants_do_not()
     {
-        var mistakes = ModelOf(model =>
+        var warnings = ModelOf(model =>
         {
             var sums = model.Entity<Sum>();
             sums.Property<string>("Sql").HasDefaultValueSql("datetime()");
@@ -108,15 +108,15 @@ public sealed class ViewModelTests
                 Derived = "a",
                 Generated = Guid.Empty,
             });
-        }).Mistakes;
+        }).Warnings;
 
         Assert.Collection(
-            mistakes,
-            mistake => Assert.StartsWith("The default of Sum.Chance", mistake, StringComparison.Ordinal),
-            mistake => Assert.Contains("generator of Sum.Generated", mistake, StringComparison.Ordinal),
-            mistake => Assert.StartsWith("The default of Sum.Static", mistake, StringComparison.Ordinal),
-            mistake => Assert.StartsWith("The seed data of Sum.Seeded", mistake, StringComparison.Ordinal),
-            mistake => Assert.StartsWith("The default of Sum.Sql", mistake, StringComparison.Ordinal));
+            warnings,
+            warning => Assert.StartsWith("The default of Sum.Sql", warning, StringComparison.Ordinal),
+            warning => Assert.Contains("generator of Sum.Generated", warning, StringComparison.Ordinal),
+            warning => Assert.StartsWith("The default of Sum.Chance", warning, StringComparison.Ordinal),
+            warning => Assert.StartsWith("The default of Sum.Static", warning, StringComparison.Ordinal),
+            warning => Assert.StartsWith("The seed data of Sum.Seeded", warning, StringComparison.Ordinal));
     }
 
     private static ViewModel ModelOf(Action<ModelBuilder> release)
