@@ -81,8 +81,7 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
             .UseApplicationServiceProvider(services)
             .UseSqlite(QueryConnection.NoFile)
             .UseQueryTrackingBehavior(QueryTrackingBehavior.NoTracking);
-        var setup = new ConnectionSetup((context, _) =>
-            new QueryConnection(source, context, () => Factory.Value(services, [options.Options])));
+        var setup = new ConnectionSetup((context, _) => QueryConnection.Create(source, context));
         options.AddInterceptors(setup, new QueryInterceptor(source.Name), new DamageInterceptor(gate));
         return new QueryContexts(services, options.Options);
     }
@@ -90,13 +89,8 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
     private static IEnumerable<string> AsSet(IEnumerable<string> names) =>
         names.Distinct().Order(StringComparer.Ordinal);
 
-    // Contexts with the same extensions share one model.
-    private static DbContextOptionsBuilder<TContext> NewOptions()
-    {
-        var options = new DbContextOptionsBuilder<TContext>();
-        NestedQueries.AddTo(options);
-        return options;
-    }
+    // Libraries such as linq2db need EF Core's own services, so no context gets more than interceptors.
+    private static DbContextOptionsBuilder<TContext> NewOptions() => new();
 
     private TContext NewWithoutFile(SqliteConnection connection) =>
         Factory.Value(services, [NewOptions().UseSqlite(connection).Options]);

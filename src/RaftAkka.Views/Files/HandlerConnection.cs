@@ -13,10 +13,12 @@ namespace RaftAkka.Views.Files;
 /// <remarks>
 /// An interceptor could do both. But with one, EF Core creates a random id and several events for each row.
 /// </remarks>
-internal sealed class HandlerConnection(LocalFailures failures) : SqliteConnection
+internal abstract class HandlerConnection(LocalFailures failures) : SqliteConnection
 {
     private LentCommand? _lent;
     private bool _isSaving;
+
+    public static HandlerConnection Create(LocalFailures failures) => new SqliteConnection(failures);
 
     /// <summary>Call it once, with the context that uses this connection.</summary>
     public void Follow(DbContext rows)
@@ -56,6 +58,9 @@ internal sealed class HandlerConnection(LocalFailures failures) : SqliteConnecti
         command.CommandTimeout = DefaultTimeout;
         return command;
     }
+
+    // NPoco, Dapper.Contrib and others choose their dialect by the name of the connection's class.
+    private sealed class SqliteConnection(LocalFailures failures) : HandlerConnection(failures);
 
     private class WatchedCommand(LocalFailures failures) : SqliteCommand
     {

@@ -26,7 +26,7 @@ internal sealed class WriteConnection : IDisposable
     public WriteConnection(ViewFile file, ContextSource contexts)
     {
         _file = file;
-        Connection = new HandlerConnection(_failures);
+        Connection = HandlerConnection.Create(_failures);
         Rows = FileConnection.Open(contexts, file.Path, SqliteOpenMode.ReadWrite, Connection).Context;
         Connection.Follow(Rows);
         Connection.Run("PRAGMA cache_size = -16384");

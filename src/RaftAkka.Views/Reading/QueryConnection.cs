@@ -15,15 +15,12 @@ namespace RaftAkka.Views.Reading;
 /// </summary>
 /// <param name="source">The view.</param>
 /// <param name="context">The context that owns the connection.</param>
-/// <param name="newContext">Creates another context of the view.</param>
-internal sealed class QueryConnection(QuerySource source, DbContext context, Func<DbContext> newContext)
-    : SqliteConnection(NoFile)
+internal abstract class QueryConnection(QuerySource source, DbContext context) : SqliteConnection(NoFile)
 {
     /// <summary>A closed connection names no file, so that no other connection can skip the wait.</summary>
     public const string NoFile = "Data Source=(the file of a view);Mode=ReadOnly";
 
     private readonly List<SqliteDataReader> _readers = [];
-    private readonly Dictionary<string, Action<SqliteConnection>> _collations = [];
     private SharedFile? _file;
     private bool _contextOpens;
 
@@ -33,20 +30,16 @@ internal sealed class QueryConnection(QuerySource source, DbContext context, Fun
     // While a transaction begins, or the connection opens another file, its own commands do not wait again.
     private bool _hasWaited;
 
-    // The context for the queries that begin while this connection reads.
-    private DbContext? _inner;
+    private bool AllowsStale => QuerySource.AllowsStaleReads(context);
 
-    // If this is such an inner connection, that of the application's context, which may allow stale reads.
-    private QueryConnection? _outer;
-
-    /// <summary>If this is an inner connection, the application's own, while that still reads.</summary>
-    public QueryConnection? ReadingOuter => _outer is { IsReading: true } ? _outer : null;
-
-    private bool AllowsStale => _outer?.AllowsStale ?? QuerySource.AllowsStaleReads(context);
-
-    private bool IsReading => _readers.Exists(reader => !reader.IsClosed);
+    // A reader that is past its last row holds no state any more, even if it is still open.
+    private bool IsReading => _readers.Exists(reader =>
+        reader is { IsClosed: false, Handle: { } statement } && raw.sqlite3_stmt_busy(statement) != 0);
 
     private bool IsInTransaction => raw.sqlite3_get_autocommit(Handle) == 0;
+
+    public static QueryConnection Create(QuerySource source, DbContext context) =>
+        new SqliteConnection(source, context);
 
     public override void Open() => OpenAsync(WaitMode.Blocking).GetAwaiter().GetResult();
 
@@ -73,21 +66,12 @@ internal sealed class QueryConnection(QuerySource source, DbContext context, Fun
     {
         var needsCulture = comparison is not null && name != ConnectionSetup.DecimalCollation;
         base.CreateCollation(name, state, needsCulture ? source.Culture.Pin(comparison!) : comparison);
-        _collations[name] = other => other.CreateCollation(name, state, comparison);
-    }
-
-    /// <summary>Adds the collations that only another connection has. They may replace SQLite's.</summary>
-    public void TakeCollationsOf(QueryConnection outer)
-    {
-        foreach (var (name, addTo) in outer._collations)
-            if (!_collations.ContainsKey(name)) addTo(this);
     }
 
     public void OnOpeningByContext() => _contextOpens = true;
 
     public void OnCreatedByContext(QueryCommand command)
     {
-        command.StaysOnConnection = true;
         if (State == ConnectionState.Closed) _opener = command;
     }
 
@@ -105,39 +89,10 @@ internal sealed class QueryConnection(QuerySource source, DbContext context, Fun
         _readers.Add(reader);
     }
 
-    /// <summary>
-    /// While a reader is open, SQLite shows all commands of its connection the same state. So a query within
-    /// the loop over another one needs a connection of its own to see later writes.
-    /// </summary>
-    /// <returns>Null if this connection can run a new query.</returns>
-    public IRelationalConnection? FindOtherForQuery()
-    {
-        if (!IsReading || IsInTransaction) return null;
-
-        var other = (_inner ??= newContext()).GetService<IRelationalConnection>();
-        other.CommandTimeout = context.Database.GetCommandTimeout();
-        if (other.DbConnection is not QueryConnection inner) return other;
-
-        inner._outer = _outer ?? this;
-        return inner.FindOtherForQuery() ?? other;
-    }
-
-    /// <summary>The same for a plain command, as of Dapper.</summary>
-    /// <returns>Also null within a wrapper, which hides whether a command is EF Core's.</returns>
-    public IRelationalConnection? FindOtherForCommand() =>
-        IsReading && context.Database.GetDbConnection() == this ? FindOtherForQuery() : null;
-
     protected override async ValueTask<DbTransaction> BeginDbTransactionAsync(
         IsolationLevel isolationLevel, CancellationToken cancellationToken) =>
         await BeginAsync(isolationLevel, deferred: false, new WaitMode(IsAsync: true, cancellationToken))
             .ConfigureAwait(false);
-
-    protected override void Dispose(bool disposing)
-    {
-        if (disposing) _inner?.Dispose();
-        _inner = null;
-        base.Dispose(disposing);
-    }
 
     private async Task OpenAsync(WaitMode mode)
     {
@@ -179,7 +134,8 @@ internal sealed class QueryConnection(QuerySource source, DbContext context, Fun
         }
     }
 
-    // Within a transaction or beside a reader, as in a split query, a command sees the state of that.
+    // Within a transaction, or while a reader has rows, SQLite shows a command the state of that. So a wait
+    // would be useless in a split query, or in a query within the loop over another one.
     private async Task CatchUpAsync(WaitMode mode)
     {
         if (State != ConnectionState.Open || _hasWaited || IsReading || IsInTransaction) return;
@@ -207,4 +163,8 @@ internal sealed class QueryConnection(QuerySource source, DbContext context, Fun
             _hasWaited = false;
         }
     }
+
+    // NPoco, Dapper.Contrib and others choose their dialect by the name of the connection's class.
+    private sealed class SqliteConnection(QuerySource source, DbContext context)
+        : QueryConnection(source, context);
 }

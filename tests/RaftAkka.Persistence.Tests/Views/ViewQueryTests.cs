@@ -4,7 +4,6 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
-using RaftAkka.Views;
 using RaftAkka.Views.Files;
 using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 
@@ -75,27 +74,23 @@ public sealed class ViewQueryTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_query_within_another_sees_later_writes_unless_it_may_be_stale()
+    public async Task A_query_within_another_sees_the_state_of_that_loop()
     {
         await _copy.Start().BookAsync("a", 1);
-        await _copy.BookAsync("b", 1);
         await using var ledger = _copy.Open();
-        var total = 2L;
 
         await foreach (var outer in ledger.Sums.AsAsyncEnumerable())
         {
-            Assert.Equal(1, outer.Total);
-            await foreach (var unused in ledger.Sums.AsAsyncEnumerable())
-                Assert.Equal(++total, await BookAndAsync(() => ledger.Sums.SumAsync(sum => sum.Total)));
-
             var release = await HoldNextEventAsync();
-            using (ledger.AllowStaleReads()) Assert.Equal(total++, ledger.Sums.Sum(sum => sum.Total));
+            Assert.Equal(outer.Total, await ledger.Sums.SumAsync(sum => sum.Total));
             release.SetResult();
         }
+
+        Assert.Equal("a=2", await ledger.ShowAsync());
     }
 
     [Fact]
-    public async Task A_plain_command_beside_an_open_reader_sees_later_writes()
+    public async Task A_plain_command_sees_later_writes_once_the_loop_has_ended()
     {
         await _copy.Start().BookAsync("a", 1);
         await _copy.BookAsync("b", 1);
@@ -109,12 +104,16 @@ public sealed class ViewQueryTests : IAsyncLifetime, IDisposable
         inner.Parameters.AddWithValue("@id", "a");
         await using var reader = await outer.ExecuteReaderAsync();
 
-        Assert.Equal(2L, await BookAndAsync(inner.ExecuteScalarAsync));
-        Assert.Equal(3L, await BookAndAsync(() => Task.FromResult(inner.ExecuteScalar())));
+        Assert.Equal(1L, await BookAndAsync(inner.ExecuteScalarAsync));
+        Assert.Equal(1L, await BookAndAsync(() => Task.FromResult(inner.ExecuteScalar())));
 
         Assert.Equal([1, 1], reader.Cast<DbDataRecord>().Select(row => row.GetInt64(0)));
-        await reader.CloseAsync();
+
+        // The loop ends with its last row, although a using declaration closes its reader only later.
+        Assert.False(reader.IsClosed);
         Assert.Equal(4L, await BookAndAsync(inner.ExecuteScalarAsync));
+        await reader.CloseAsync();
+        Assert.Equal(5L, await BookAndAsync(inner.ExecuteScalarAsync));
     }
 
     [Theory]
@@ -140,42 +139,6 @@ public sealed class ViewQueryTests : IAsyncLifetime, IDisposable
         Assert.Equal(2L, await command.ExecuteScalarAsync());
         Assert.Equal(2L, await ledger.Database.SqlQueryRaw<long>(sql).SingleAsync());
         Assert.Throws<SqliteException>(() => connection.Run("SELECT 1 FROM Unknown"));
-    }
-
-    [Fact]
-    public async Task A_query_beside_an_open_reader_means_the_same_and_hides_no_error_of_later_rows()
-    {
-        await _copy.Start().BookAsync("a", 1);
-        await using var ledger = _copy.Open();
-        await ledger.Database.OpenConnectionAsync();
-        var connection = (SqliteConnection)ledger.Database.GetDbConnection();
-        connection.Run("PRAGMA case_sensitive_like = ON");
-        await using var loop = ledger.Sums.AsAsyncEnumerable().GetAsyncEnumerator();
-        Assert.True(await loop.MoveNextAsync());
-        await _copy.BookAsync("A", 2);
-
-        Assert.Equal(2L, connection.Run($"{Total} WHERE Id LIKE 'A'"));
-        Assert.Throws<SqliteException>(() => connection.Run("SELECT json(Id) FROM Sums WHERE Total = 2"));
-
-        await ledger.Database.ExecuteSqlRawAsync("CREATE TEMP VIEW sums AS SELECT 7 AS Total");
-        Assert.Equal(7L, connection.Run(Total));
-    }
-
-    [Fact]
-    public async Task A_query_beside_an_open_reader_uses_what_its_connection_has_replaced_in_SQLite()
-    {
-        await _copy.Start().BookAsync("a", 1);
-        await using var ledger = _copy.Open();
-        await ledger.Database.OpenConnectionAsync();
-        var connection = (SqliteConnection)ledger.Database.GetDbConnection();
-        connection.CreateCollation("NOCASE", (_, _) => 0);
-        connection.CreateFunction("upper", (string id) => $"our {id}");
-        await using var loop = ledger.Sums.AsAsyncEnumerable().GetAsyncEnumerator();
-        Assert.True(await loop.MoveNextAsync());
-        await _copy.BookAsync("b", 2);
-
-        Assert.Equal(3L, connection.Run($"{Total} WHERE Id = 'any' COLLATE NOCASE"));
-        Assert.Equal("our a", connection.Run("SELECT UPPER(Id) FROM Sums"));
     }
 
     [Fact]
