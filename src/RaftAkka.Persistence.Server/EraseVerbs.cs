@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Settings;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Output;
@@ -13,17 +14,26 @@ internal static class EraseVerbs
     public static Verb Erase(ToolConsole console)
     {
         var argument = new Argument<string>("ID") { Description = "The persistence id." };
+        var recipient = new Option<string>("--recipient")
+        {
+            Description = "Also cancel the reminders of the id's entity: TYPE/ID, or an actor's name.",
+            HelpName = "RECIPIENT",
+        };
         return new Verb(
             "erase",
             "Removes an id with its events, tags and snapshots. Its bytes stay on the disks until a purge. "
                 + "Exit status 0: erased; 1: no such id, or refused; 2: wrong usage; 3: unknown or "
                 + "unfinished, so repeat it; 4: not permitted.",
-            "raftakka-journal erase --seed 127.0.0.1:4051 account-7") { argument }
+            "raftakka-journal erase --seed 127.0.0.1:4051 account-7") { argument, recipient }
             .WithJournal(console, async run =>
             {
                 var id = run.Line.GetRequiredValue(argument);
-                var first = await run.Journal.EraseAsync(ClientVerb.Name(id), run.Stop)
-                    ?? throw ToolException.Failed($"The journal has no id '{id}'.");
+                var name = ClientVerb.Name(id);
+                var named = run.Line.GetValue(recipient) is { } text ? RecipientOf(run, text) : null;
+                var reminders = new ErasedReminders(run.Journal, name) { Named = named };
+                var first = await run.Journal.EraseAsync(name, run.Stop, reminders);
+                Report(console, reminders);
+                if (first is null) throw ToolException.Failed($"The journal has no id '{id}'.");
 
                 var erased = first.HasRemovedId;
                 console.Out.WriteLine(
@@ -57,4 +67,26 @@ internal static class EraseVerbs
                     + "deleted and a view reads: erase their ids to remove them.");
             return ExitCode.Done;
         });
+
+    private static NamedRecipient RecipientOf(VerbRun run, string text)
+    {
+        ClientVerb.Name(text, "recipient", JournalLimits.ReminderNameBytesMax);
+        return text.Split('/', 2).Contains("")
+            ? throw ToolException.Usage(
+                $"invalid --recipient '{MessageText.Line(text)}': expected TYPE/ID or an actor's name")
+            : new NamedRecipient(run.Journal, text);
+    }
+
+    private static void Report(ToolConsole console, ErasedReminders reminders)
+    {
+        if (reminders is { Named: { } named, CanceledOfNamed: var count })
+            console.Error.WriteLine(
+                $"Canceled {count} {(count == 1 ? "reminder" : "reminders")} of "
+                + $"'{MessageText.Line(named.Name)}'.");
+
+        foreach (var kept in reminders.Kept)
+            console.Error.WriteLine(
+                $"Kept {kept}: the tool cannot ask that entity whether it has this id. If it has, run "
+                + $"'reminders cancel {MessageText.Line(kept.Entity.ToString())}'.");
+    }
 }

@@ -1,11 +1,13 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using RaftAkka.Client;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Settings;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Persistence;
 
@@ -26,6 +28,8 @@ public sealed class RaftPersistence : IExtension
         system.Settings.InjectTopLevelFallback(DefaultConfiguration());
         if (GroupPlan.IsSet(system.Settings.Config.GetConfig(JournalPluginId))) GetClient();
     }
+
+    internal ActorSystem System => _system;
 
     /// <summary>The defaults of the journal, the snapshot store and the read journal.</summary>
     public static Config DefaultConfiguration() => JournalDefaults.Plugins;
@@ -74,20 +78,16 @@ public sealed class RaftPersistence : IExtension
     /// entity with that id restarts without them. Stop any other actor first: its next write would fail. The
     /// bytes stay on disk until <see cref="PurgeAsync"/>.
     /// </summary>
+    /// <remarks>
+    /// For the id <c>order-42</c>, it also cancels the reminders of the entity <c>42</c> of <c>orders</c>, if
+    /// that entity confirms the id. With another naming, use the overload that takes a recipient.
+    /// </remarks>
     /// <returns>Whether the id existed.</returns>
     /// <exception cref="RaftClientException">The erase is not finished. Call again.</exception>
-    public async Task<bool> EraseAsync(
+    public Task<bool> EraseAsync(
         string persistenceId, string journalPluginId = JournalPluginId,
-        CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(persistenceId);
-        var id = Packer.Name(persistenceId, "persistence id", JournalLimits.IdBytesMax);
-        var connection = JournalConnection.Of(_system, journalPluginId);
-        var first = await connection.Client.EraseAsync(id, cancellationToken).ConfigureAwait(false);
-        await connection.Erases.RestartEverywhereAsync(persistenceId, cancellationToken)
-            .ConfigureAwait(false);
-        return first is { HasRemovedId: true };
-    }
+        CancellationToken cancellationToken = default) =>
+        EraseAsync(persistenceId, named: null, journalPluginId, cancellationToken);
 
     /// <summary>
     /// Removes all that was deleted or erased before the call from the files of every server, but not from
@@ -99,6 +99,28 @@ public sealed class RaftPersistence : IExtension
         string journalPluginId = JournalPluginId, CancellationToken cancellationToken = default) =>
         new JournalPurge(GetClient(journalPluginId), JournalConnection.Of(_system, journalPluginId).Client)
             .RunAsync(_ => { }, cancellationToken);
+
+    internal async Task<bool> EraseAsync(
+        string persistenceId, NamedRecipient? named, string journalPluginId, CancellationToken token)
+    {
+        ArgumentNullException.ThrowIfNull(persistenceId);
+        var id = Packer.Name(persistenceId, "persistence id", JournalLimits.IdBytesMax);
+        var connection = JournalConnection.Of(_system, journalPluginId);
+        var reminders =
+            new ErasedReminders(connection.Client, id) { Named = named, AskEntity = connection.AskEntity };
+        var first = await connection.Client.EraseAsync(id, token, reminders).ConfigureAwait(false);
+        foreach (var kept in reminders.Kept) WarnOf(kept, persistenceId);
+        await connection.Erases.RestartEverywhereAsync(persistenceId, token).ConfigureAwait(false);
+        return first is { HasRemovedId: true };
+    }
+
+    private void WarnOf(KeptReminders kept, string persistenceId) =>
+        Logging.GetLogger(_system, typeof(RaftPersistence)).Warning(
+            LogId.RemindersKept,
+            "The erase of '{0}' has kept {1}, because that entity has not told its persistence id. If it has "
+            + "the erased id, call EraseAsync with its Recipient, or run 'raftakka-journal reminders cancel' "
+            + "for it.",
+            MessageText.Line(persistenceId), kept.ToString());
 }
 
 /// <summary>

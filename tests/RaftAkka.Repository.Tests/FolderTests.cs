@@ -89,14 +89,14 @@ public sealed partial class FolderTests
             """,
         ["RaftAkka.Cluster"] = """
             .           : Lifetime Formation Groups Reminders Erasing
-            Erasing     :
             Lifetime    : Formation Rollout
             Formation   : HandOver
             HandOver    :
             Groups      :
             Entities    : Reminders
             Projections : Reminders Capturing Rollout
-            Reminders   : Capturing
+            Reminders   : Capturing Erasing
+            Erasing     :
             Capturing   :
             Rollout     :
             """,

@@ -26,7 +26,9 @@ public static class TestRegion
         var guardian = ((Guardian)system.RegisterExtension(new GuardianProvider())).Actor;
         var parent = ChildOf(guardian, Props.Create<Parent>(), Uri.EscapeDataString(typeName));
         var region = ChildOf(parent, Props.Create(() => new Region(create, extractor)), "shard");
-        RaftReminders.Get(system).RegisterEntities(typeName, region);
+        var reminders = RaftReminders.Get(system);
+        reminders.RegisterEntities(typeName, region);
+        reminders.Entities.AddTestRegion(typeName, region);
         return region;
     }
 

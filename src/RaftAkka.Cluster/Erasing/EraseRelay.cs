@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Cluster;
 using RaftAkka.Persistence.Entities;
 
 namespace RaftAkka.Cluster.Erasing;
@@ -20,8 +19,7 @@ internal sealed class EraseRelay(EraseWatch watch) : UntypedActor
     public static void Start(ExtendedActorSystem system, EraseWatch watch)
     {
         system.SystemActorOf(Props.Create(() => new EraseRelay(watch)).WithDeploy(Deploy.Local), Name);
-        watch.RestartOnOtherNodes = id =>
-            Task.WhenAll(OtherNodes(system).Select(node => AskAsync(system, node, id)));
+        watch.RestartOnOtherNodes = id => Task.WhenAll(OtherNodes.Ask(system, Name, id, Timeout));
     }
 
     protected override void OnReceive(object message)
@@ -30,29 +28,5 @@ internal sealed class EraseRelay(EraseWatch watch) : UntypedActor
             watch.RestartAsync(id, EraseWatch.RestartTimeout, CancellationToken.None)
                 .PipeTo(Sender, success: () => id, failure: _ => id);
         else Unhandled(message);
-    }
-
-    private static IEnumerable<Address> OtherNodes(ActorSystem system)
-    {
-        var cluster = Akka.Cluster.Cluster.Get(system);
-        var state = cluster.State;
-        return state.Members.Except(state.Unreachable)
-            .Where(member => member.Status != MemberStatus.Down && member.Address != cluster.SelfAddress)
-            .Select(member => member.Address);
-    }
-
-    private static async Task AskAsync(ActorSystem system, Address node, string id)
-    {
-        try
-        {
-            // A node of 0.4.0 lacks the actor, and says so at once.
-            var relay = await system.ActorSelection(new RootActorPath(node) / "system" / Name)
-                .ResolveOne(Timeout).ConfigureAwait(false);
-            await relay.Ask<string>(id, Timeout).ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is ActorNotFoundException or AskTimeoutException)
-        {
-            return;
-        }
     }
 }

@@ -24,7 +24,8 @@ public sealed class RaftReminders : IExtension
         var (log, runtime) = (Logging.GetLogger(system, typeof(RaftReminders)), NodeRuntime.Of(system));
         var payloads =
             Payloads.Of(system, Settings.Journal, system.Settings.Config.GetConfig(Settings.Journal));
-        var journal = JournalConnection.Of(system, Settings.Journal).Client;
+        var connection = JournalConnection.Of(system, Settings.Journal);
+        var journal = connection.Client;
         Store = new ReminderStore(journal, payloads, Settings, log)
         {
             TestTime = () => runtime.Find<ITestEnvironment>()?.Now,
@@ -35,6 +36,8 @@ public sealed class RaftReminders : IExtension
         Recipients = new(system, (queue, send) =>
             new ReminderDelivery(queue, send, Store, Settings, log) { OnClaimed = overdue.Report });
         foreach (var (name, path) in Settings.Actors) Recipients.Expect(name, system.ActorSelection(path));
+        Entities = new LocalEntities(system, this, journal);
+        connection.AskEntity = EntityIdRelay.Start(system, Entities);
         runtime.Register<IReminderWork>(new ReminderWork(Store, Recipients));
         runtime.OnStop(StopSteps.StopReminders, Stop);
         runtime.OnStop(StopSteps.StoreAcknowledgements, () => Store.Acknowledged);
@@ -53,6 +56,8 @@ public sealed class RaftReminders : IExtension
     internal ReminderStore Store { get; }
 
     internal LocalRecipients Recipients { get; }
+
+    internal LocalEntities Entities { get; }
 
     internal ReminderMonitor Monitor { get; }
 

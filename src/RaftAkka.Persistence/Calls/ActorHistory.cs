@@ -131,6 +131,12 @@ internal sealed class ActorHistory(string id)
     public ActorHistory? IfAbout(JournalClient journal, ReadOnlySpan<byte> id) =>
         (_journal ?? journal) == journal && id.SequenceEqual(_name) ? this : null;
 
+    /// <summary>The actor's persistence id; null unless it has read a page of that journal.</summary>
+    public string? IdIn(JournalClient journal)
+    {
+        lock (_changing) return _journal == journal ? _id : null;
+    }
+
     /// <summary>The <see cref="ActorCommand.KnownOffset"/>; null before the recovery's first page.</summary>
     public long? Offset
     {

@@ -12,12 +12,12 @@ internal static class EraseCalls
 {
     /// <returns>The result of the first step; null if there was nothing to erase.</returns>
     public static async Task<EraseContinues?> EraseAsync(
-        this JournalClient client, byte[] id, CancellationToken token)
+        this JournalClient client, byte[] id, CancellationToken token, ErasedReminders? reminders = null)
     {
         // The client may remember rules that a restore has taken back, so an erase always asks.
         if (!await client.AdoptRulesAsync(token).ConfigureAwait(false))
             await RequireNoTotalAsync(client, id, token).ConfigureAwait(false);
-        await new ErasedReminders(client, id).CancelAsync(token).ConfigureAwait(false);
+        await (reminders ?? new ErasedReminders(client, id)).CancelAsync(token).ConfigureAwait(false);
         var reply = await client.ExecuteAsync(new EraseId(id), token).ConfigureAwait(false);
         if (reply is not EraseContinues first) return null;
 

@@ -6,6 +6,9 @@ using RaftAkka.Persistence.Snapshots;
 
 namespace RaftAkka.Persistence.Calls;
 
+/// <summary>Asks a sharded entity for its persistence id. Returns null if it does not tell one.</summary>
+internal delegate Task<string?> EntityIdQuery(EntityRecipient entity, CancellationToken token);
+
 /// <summary>
 /// Cancels the reminders that are addressed to an id before it is erased. The servers find those that the
 /// id's writes have scheduled.
@@ -16,20 +19,33 @@ internal sealed class ErasedReminders(JournalClient client, byte[] id)
     private const int CancelsMax = 500;
 
     private readonly string _text = Encoding.UTF8.GetString(id);
+    private readonly List<KeptReminders> _kept = [];
+
+    public NamedRecipient? Named { get; init; }
+
+    /// <summary>Null where no entity can be asked.</summary>
+    public EntityIdQuery? AskEntity { get; init; }
+
+    /// <summary>The number of reminders that <see cref="Named"/> has lost.</summary>
+    public long CanceledOfNamed { get; private set; }
+
+    public IReadOnlyList<KeptReminders> Kept => _kept;
 
     public async Task CancelAsync(CancellationToken token)
     {
-        // Otherwise the recipient may only share its name with a mistyped id.
-        if (await ListAsync(_text, token).AnyAsync(token).ConfigureAwait(false)
-            && await HasStoredAsync(id, token).ConfigureAwait(false))
-            await CancelAsync(_text, token).ConfigureAwait(false);
+        if (Named is (var journal, var name))
+            CanceledOfNamed = await CancelAllAsync(journal, name, token).ConfigureAwait(false);
 
-        foreach (var entity in EntityRecipient.Of(_text))
+        // Otherwise the recipient may only share its name with a mistyped id.
+        if (await ListAsync(client, _text, token).AnyAsync(token).ConfigureAwait(false)
+            && await HasStoredAsync(token).ConfigureAwait(false))
+            await CancelAllAsync(client, _text, token).ConfigureAwait(false);
+
+        foreach (var candidate in EntityRecipient.CandidatesFor(_text))
         {
             try
             {
-                if (await HasRemindersOfIdAsync(entity, token).ConfigureAwait(false))
-                    await CancelAsync(entity.ToString(), token).ConfigureAwait(false);
+                await CancelIfConfirmedAsync(candidate, token).ConfigureAwait(false);
             }
             catch (NotPermittedException)
             {
@@ -38,61 +54,49 @@ internal sealed class ErasedReminders(JournalClient client, byte[] id)
         }
     }
 
-    // A canceled reminder cannot be brought back, so any sign that the entity has another id spares them all.
-    private async Task<bool> HasRemindersOfIdAsync(EntityRecipient entity, CancellationToken token)
+    private static async Task<long> CancelAllAsync(
+        JournalClient journal, string recipient, CancellationToken token)
     {
-        var hasAny = false;
-        await foreach (var reminder in ListAsync(entity.ToString(), token).ConfigureAwait(false))
-        {
-            if (reminder.Writer is { } writer && writer != _text && entity.MayHave(writer)) return false;
-
-            hasAny = true;
-        }
-
-        return hasAny && await HasStoredAsync(id, token).ConfigureAwait(false)
-            && !await HasAnyStoredAsync(entity.LiteralIds, token).ConfigureAwait(false);
-    }
-
-    private async Task CancelAsync(string recipient, CancellationToken token)
-    {
-        await foreach (var some in ListAsync(recipient, token).Chunk(CancelsMax).ConfigureAwait(false))
+        var count = 0L;
+        var pending = ListAsync(journal, recipient, token);
+        await foreach (var some in pending.Chunk(CancelsMax).ConfigureAwait(false))
         {
             var cancels =
                 some.Select(one => new ReminderEdit(ReminderAction.Cancel, new(one.Recipient, one.Key)));
             var command = new ChangeReminders(ReminderEdit.Encode(cancels));
-            await client.ExecuteAsync(command, token).ConfigureAwait(false);
+            if (await journal.ExecuteAsync(command, token).ConfigureAwait(false) is RemindersChanged changed)
+                count += changed.Found;
         }
+
+        return count;
     }
 
-    private IAsyncEnumerable<StoredReminder> ListAsync(string recipient, CancellationToken token) =>
+    private static IAsyncEnumerable<StoredReminder> ListAsync(
+        JournalClient journal, string recipient, CancellationToken token) =>
         Encoding.UTF8.GetByteCount(recipient) > JournalLimits.ReminderNameBytesMax
             ? AsyncEnumerable.Empty<StoredReminder>()
-            : client.ListRemindersAsync(new StoredReminder(recipient, Key: "").Name(), long.MaxValue, token);
+            : journal.ListRemindersAsync(new StoredReminder(recipient, Key: "").Name(), long.MaxValue, token);
 
-    private async Task<bool> HasAnyStoredAsync(string[] ids, CancellationToken token)
+    private async Task CancelIfConfirmedAsync(EntityRecipient candidate, CancellationToken token)
     {
-        foreach (var other in ids)
-        {
-            try
-            {
-                if (await HasStoredAsync(Encoding.UTF8.GetBytes(other), token).ConfigureAwait(false))
-                    return true;
-            }
-            catch (NotPermittedException)
-            {
-                continue;   // An application with this role cannot have an entity with that id.
-            }
-        }
+        // The question starts the entity, so skip it if the servers will remove all its reminders anyway.
+        var recipient = candidate.ToString();
+        var keys = await ListAsync(client, recipient, token)
+            .Where(reminder => reminder.Writer != _text).Select(reminder => reminder.Key)
+            .ToListAsync(token).ConfigureAwait(false);
+        if (keys.Count == 0 || !await HasStoredAsync(token).ConfigureAwait(false)) return;
 
-        return false;
+        var told = AskEntity is null ? null : await AskEntity(candidate, token).ConfigureAwait(false);
+        if (told is null) _kept.Add(new KeptReminders(candidate, keys));
+        else if (told == _text) await CancelAllAsync(client, recipient, token).ConfigureAwait(false);
     }
 
-    // Whether an id has a snapshot, or has ever had events.
-    private async Task<bool> HasStoredAsync(byte[] name, CancellationToken token)
+    // Whether the id has a snapshot, or has ever had events.
+    private async Task<bool> HasStoredAsync(CancellationToken token)
     {
-        var snapshot = new FindSnapshot(name, new SnapshotRange(From: 0, To: long.MaxValue));
-        return (await client.ReadAsync(Source.Id, name, 0, 0, token).ConfigureAwait(false)).Head > 0
-            || (await client.GapsAsync(token, name).ConfigureAwait(false)).ErasedAt > 0
+        var snapshot = new FindSnapshot(id, new SnapshotRange(From: 0, To: long.MaxValue));
+        return (await client.ReadAsync(Source.Id, id, 0, 0, token).ConfigureAwait(false)).Head > 0
+            || (await client.GapsAsync(token, id).ConfigureAwait(false)).ErasedAt > 0
             || (await client.QueryAsync(snapshot, token).ConfigureAwait(false)).Header is not null;
     }
 }

@@ -44,6 +44,9 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     public EraseWatch Erases =>
         LazyInitializer.EnsureInitialized(ref field, () => new EraseWatch(application, () => Client));
 
+    /// <summary>Null unless this node runs the reminders of this journal.</summary>
+    public EntityIdQuery? AskEntity { get; set; }
+
     /// <summary>Whether the settings say where the journal is.</summary>
     public bool IsConfigured => _started is not null || GroupPlan.IsSet(Settings.GetConfig(plugin));
 

@@ -24,6 +24,17 @@ internal sealed class ShardingPaths(AkkaSettings settings)
         actor.Self.Path.Depth >= EntityDepth && IsBelowGuardian(actor.Self.Path)
         && actor.Props.Type.Namespace?.StartsWith("Akka.Cluster.Sharding", StringComparison.Ordinal) != true;
 
+    /// <summary>Finds an entity that runs on this node, without a message.</summary>
+    public ActorRefWithCell? FindEntity(ExtendedActorSystem system, string shardType, string entityId)
+    {
+        var region = ChildOf(ChildOf(system.SystemGuardian, _guardian), Uri.EscapeDataString(shardType));
+        return region?.Children.Select(shard => ChildOf(shard, Uri.EscapeDataString(entityId)))
+            .FirstOrDefault(entity => entity is not null);
+    }
+
+    private static ActorRefWithCell? ChildOf(IActorRef? parent, string name) =>
+        (parent as ActorRefWithCell)?.GetSingleChild(name) as ActorRefWithCell;
+
     private bool IsBelowGuardian(ActorPath path) =>
         path.Elements is ["system", var name, ..] && name == _guardian;
 }

@@ -21,11 +21,11 @@ public sealed class ErasedRemindersTests : IDisposable
     [InlineData("batch-1", "batches/1")]
     [InlineData("delivery-1", "deliveries/1")]
     [InlineData("day-1", "days/1")]
-    public async Task The_reminders_of_the_entity_go(string id, string recipient)
+    public async Task The_reminders_of_the_entity_that_confirms_the_id_go(string id, string recipient)
     {
         Store(id, recipient);
 
-        await _journal.Client.EraseAsync(Name(id), default);
+        await EraseAsync(id, told: id);
 
         Assert.Empty(await RecipientsAsync());
     }
@@ -43,57 +43,51 @@ public sealed class ErasedRemindersTests : IDisposable
     {
         Store(id, recipient);
 
-        await _journal.Client.EraseAsync(Name(id), default);
+        await EraseAsync(id, told: id);
 
         Assert.Equal([recipient], await RecipientsAsync());
     }
 
+    // The entity has got a new persistence id, or has always had another one.
     [Theory]
-    [InlineData("orders/42")]
-    [InlineData("orders-42")]
-    public async Task They_stay_if_another_id_names_the_entity_literally(string owner)
+    [InlineData("order-v2-42")]
+    [InlineData("Order-42")]
+    [InlineData("account-42")]
+    public async Task They_stay_without_a_report_if_the_entity_tells_another_id(string told)
     {
         Store("order-42", "orders/42");
-        _journal.Apply(WriteOf(owner, 0, (1, 1, [])));
 
-        await _journal.Client.EraseAsync(Name("order-42"), default);
+        var reminders = await EraseAsync("order-42", told);
 
         Assert.Equal(["orders/42"], await RecipientsAsync());
+        Assert.Empty(reminders.Kept);
     }
 
-    // The entity has got a new persistence id, and its earlier one is erased.
     [Theory]
-    [InlineData("order-v2-42", 2)]
-    [InlineData("order-42-v2", 2)]
-    [InlineData("Order|42", 2)]
-    [InlineData("42", 2)]
-    [InlineData("Order42", 2)]
-    [InlineData("shop-142-order-42", 2)]
-    [InlineData("customer-ann", 0)]
-    [InlineData("customer-1742", 0)]
-    [InlineData("customer-420", 0)]
-    public async Task They_all_stay_if_another_id_that_may_be_the_entitys_has_scheduled_one(
-        string writer, int left)
+    [InlineData("orders-42")]
+    [InlineData("payment-42")]
+    public async Task They_all_go_with_the_confirmed_id_whoever_has_scheduled_them(string writer)
     {
         Store("order-42", "orders/42");
-        var deadline = Due("orders/42", "own", DateTimeOffset.UnixEpoch);
+        var deadline = Due("orders/42", "other", DateTimeOffset.UnixEpoch);
         _journal.Apply(With(WriteOf(writer, 0, (1, 1, [])), deadline));
 
-        await _journal.Client.EraseAsync(Name("order-42"), default);
+        await EraseAsync("order-42", told: "order-42");
 
-        Assert.Equal(left, (await RecipientsAsync()).Count);
+        Assert.Empty(await RecipientsAsync());
     }
 
     [Fact]
-    public async Task They_all_go_if_the_id_has_scheduled_one_itself()
+    public async Task Without_an_answer_only_the_ids_own_go_and_the_others_are_reported()
     {
         Store("order-42", "orders/42");
         var deadline = Due("orders/42", "own", DateTimeOffset.UnixEpoch);
         _journal.Apply(With(WriteOf("order-42", 1, (2, 1, [])), deadline));
 
-        await _journal.Client.EraseAsync(Name("order-42"), default);
+        var reminders = await EraseAsync("order-42", told: null);
 
-        Assert.Empty(await RecipientsAsync());
+        Assert.Equal(["orders/42"], await RecipientsAsync());
+        Assert.Equal("the reminder 'key' of 'orders/42'", $"{Assert.Single(reminders.Kept)}");
     }
 
     [Fact]
@@ -101,7 +95,7 @@ public sealed class ErasedRemindersTests : IDisposable
     {
         Store("purchase-42", "orders/42");
 
-        await _journal.Client.EraseAsync(Name("order-42"), default);
+        await EraseAsync("order-42", told: "order-42");
 
         Assert.Equal(["orders/42"], await RecipientsAsync());
     }
@@ -113,10 +107,21 @@ public sealed class ErasedRemindersTests : IDisposable
     {
         Store("order-4-2", "orders/4-2");
         var client = new JournalClient(new LimitedRole(_journal, [.. keys.Split(' ').Select(Name)]));
+        var reminders = Asking(client, "order-4-2", told: "order-4-2");
 
-        Assert.True((await client.EraseAsync(Name("order-4-2"), default))!.HasRemovedId);
+        Assert.True((await client.EraseAsync(Name("order-4-2"), default, reminders))!.HasRemovedId);
 
         Assert.Equal(left, (await RecipientsAsync()).Count);
+    }
+
+    private static ErasedReminders Asking(JournalClient client, string id, string? told) =>
+        new(client, Name(id)) { AskEntity = (_, _) => Task.FromResult(told) };
+
+    private async Task<ErasedReminders> EraseAsync(string id, string? told)
+    {
+        var reminders = Asking(_journal.Client, id, told);
+        await _journal.Client.EraseAsync(Name(id), default, reminders);
+        return reminders;
     }
 
     private void Store(string id, string recipient)

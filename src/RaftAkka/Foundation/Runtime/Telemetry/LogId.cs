@@ -109,6 +109,7 @@ internal enum LogId
     SessionLost = 803, // The client's session has expired, or another program used it.
     ClientFailed = 804, // The client met an unexpected error.
     ClientStopping = 805, // The client stops with open calls.
+    RemindersKept = 806, // An erase has kept the reminders of an entity that did not tell its id.
 
     EtcdListening = 850, // The etcd endpoint listens.
     EtcdWaiting = 851, // Calls of the etcd endpoint wait for the cluster's first answer.
