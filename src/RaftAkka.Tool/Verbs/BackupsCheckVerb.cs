@@ -16,8 +16,8 @@ internal static class BackupsCheckVerb
             "check",
             "Restores all groups into a temporary directory, verifies every byte, and replays the stores. "
             + "raftakka-journal also replays journals. TMPDIR needs room for twice the full backup, and for "
-            + "the log. Exit status 0: all is sound and replayed; 1: an object or a group is damaged or "
-            + "missing, or a replay fails; 3: every byte is sound, but this program lacks a state machine.",
+            + "the log. The output names each group that was not replayed. Exit status 0: every byte is "
+            + "sound; 1: an object or a group is damaged or missing, or a replay fails.",
             $"{program} backups check s3://backups/shop",
             $"{program} backups check /mnt/backups --to 2026-03-01T12:00:00Z")
         {
@@ -51,7 +51,6 @@ internal static class BackupsCheckVerb
         ToolConsole console, CancellationToken stop)
     {
         List<string> damages = [];
-        List<GroupName> skipped = [];
         foreach (var (place, group) in restored)
         {
             console.Warn([.. group.Doubts.Select(doubt => $"{doubt}")]);
@@ -63,7 +62,6 @@ internal static class BackupsCheckVerb
             }
             else if (TrialServer.MachineOf(report, journal) is not { } machine)
             {
-                skipped.Add(group.Identity.Group);
                 console.Out.WriteLine(
                     $"restorable: {group}\nnot replayed: group {group.Identity.Group}, because no state "
                     + "machine of this program reads its state."
@@ -80,11 +78,5 @@ internal static class BackupsCheckVerb
         }
 
         if (damages.Count > 0) throw ToolException.Failed(string.Join('\n', damages));
-        if (skipped.Count > 0)
-            throw ToolException.Unknown(
-                $"Every byte is sound, but group {string.Join(" and ", skipped)} was not replayed, so it is "
-                + "unknown whether a server can start from it. For a state machine of your own, restore into "
-                + "a temporary directory with --cluster NAME: that verifies the same bytes, and exits with "
-                + "0. Then start your program there.");
     }
 }

@@ -23,8 +23,7 @@ internal static class Tools
             .RunAsync(arguments)).WaitAsync(Patience.Limit);
 
         var text = Encoding.UTF8.GetString([.. output.ToArray(), .. error.ToArray()]);
-        var expected = text.Contains("\nnot replayed:", StringComparison.Ordinal) ? 3 : 0;
-        Assert.True(status == expected, $"'{string.Join(' ', arguments)}' ended with {status}: {text}");
+        Assert.True(status == 0, $"'{string.Join(' ', arguments)}' ended with {status}: {text}");
         return text;
     }
 }

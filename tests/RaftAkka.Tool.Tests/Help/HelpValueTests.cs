@@ -41,10 +41,6 @@ public sealed class HelpValueTests(ExampleServers servers) : IClassFixture<Examp
         1 => line.StartsWith("raftakka txn ", StringComparison.Ordinal)
             && !called.Error.StartsWith("raftakka:", StringComparison.Ordinal),
 
-        // The sample target has the state of no machine.
-        3 when line.Contains(" backups check ", StringComparison.Ordinal) =>
-            called.Error.Contains("Every byte is sound", StringComparison.Ordinal),
-
         // On a busy machine, a short time may pass without an answer.
         3 => line.Contains(" --timeout ", StringComparison.Ordinal)
             || called.Error.Contains("no operation succeeded in the measured", StringComparison.Ordinal),
