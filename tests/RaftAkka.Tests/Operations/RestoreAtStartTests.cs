@@ -152,7 +152,8 @@ public sealed class RestoreAtStartTests : IDisposable
             () => PrepareAsync(new RestoreAtStart(settings, () => _target)));
 
         Assert.Contains(
-            $"'raftakka restore \"{Bucket}\" --group raft --id n1 --data {Data} --to 2026-03-01T12:00:15Z'",
+            $"'raftakka restore \"{Bucket}\" --group raft --id n1 --data {Data} --to 2026-03-01T12:00:15Z "
+            + $"--cluster {settings.Cluster}'",
             refusal.Message);
     }
 

@@ -68,15 +68,14 @@ internal sealed class Starter
         Target = _listings is not null && _members.AwaitsBootstrap ? _listings.State : TargetState.NotSet,
         Siblings = _listings?.Last?.Siblings ?? [],
         Restore = _restore,
-        IsSourceForeign =
-            _attempts?.OtherSource is { } source && source.Value != _server.Settings.BackupSourceCluster,
+        IsSourceForeign = _attempts?.OtherSource is { } source && !MayRestoreFrom(source),
         HasRestoreFailed = _attempts?.Failure is not null,
     };
 
     /// <summary>Call once the server has read its data.</summary>
     public void OnRecovered()
     {
-        if (Log == OwnLog.OfCluster && RestoresToTime(_server.Settings))
+        if (Log == OwnLog.OfCluster && _server.Settings.RestoresToTime)
             _server.Events.Warn(LogId.RestoreIgnored, StartTexts.KeepsItsData(_server.Settings));
     }
 
@@ -131,12 +130,14 @@ internal sealed class Starter
     {
         { BackupRestore: null } => RestoreSetting.Off,
         { Founder: FounderKind.RestoreOnly } => RestoreSetting.Required,
-        _ when RestoresToTime(settings) => RestoreSetting.Required,
+        { RestoresToTime: true } => RestoreSetting.Required,
         _ => RestoreSetting.IfBackedUp,
     };
 
-    private static bool RestoresToTime(RaftNodeSettings settings) =>
-        settings.BackupRestore is { } text && RestoreTimes.TryParse(text, out var time) && time is not null;
+    // "latest" stays in the settings for good, and is copied with them. A time is set for one restore.
+    private bool MayRestoreFrom(ClusterId other) => string.IsNullOrEmpty(_server.Settings.BackupSourceCluster)
+        ? _server.Settings.RestoresToTime
+        : _server.Settings.BackupSourceCluster == other.Value;
 
     private string? StepOf(StartFacts facts) => _server.Rules.Start(facts).Reason switch
     {
@@ -182,6 +183,9 @@ internal sealed class Starter
         if (_attempts!.Advance() is not { } prepared || Decision.Action != StartAction.Restore) return;
 
         _server.Events.Warn(LogId.RestoredAtStart, prepared.Summary);
+        var own = _server.Settings;
+        if (prepared.Source != own.Cluster && prepared.Source.Value != own.BackupSourceCluster)
+            _server.Events.Warn(LogId.RestoredFromOtherCluster, StartTexts.WereForeign(prepared.Source, own));
         _attempts.Adopt();
         _server.Parts.Observer.Tell(new RestartAs(_server.Id, NewDisk: null));
     }

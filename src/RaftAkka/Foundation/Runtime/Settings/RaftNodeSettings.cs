@@ -239,9 +239,14 @@ public sealed record RaftNodeSettings
 
     /// <summary>
     /// The name of another cluster whose backups <see cref="BackupRestore"/> may take, as in a rehearsal.
-    /// Default: none, and only backups with the name in <see cref="Cluster"/> are restored.
+    /// Default: none. Then <c>latest</c> takes only backups with the name in <see cref="Cluster"/>, and a
+    /// time also takes those of another cluster, with a warning.
     /// </summary>
     public string? BackupSourceCluster { get; init; }
+
+    /// <summary>Whether <see cref="BackupRestore"/> is a time, and not <c>latest</c>.</summary>
+    internal bool RestoresToTime =>
+        BackupRestore is { } text && RestoreTimes.TryParse(text, out var time) && time is not null;
 
     /// <summary>Whether <see cref="Spares"/> names this server.</summary>
     internal bool IsSpare => Spares.Count > 0 && Spares.Any(

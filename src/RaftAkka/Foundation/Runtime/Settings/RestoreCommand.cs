@@ -12,8 +12,7 @@ internal static class RestoreCommand
             "raftakka", "restore", settings.BackupTarget!, "--group", group.Group.Value,
             "--id", $"{group.Server}", "--data", Path.GetFullPath(group.DataDirectory),
         ];
-        if (settings.BackupRestore is { } text && RestoreTimes.TryParse(text, out var time) && time.HasValue)
-            words.AddRange(["--to", text]);
+        if (settings.RestoresToTime) words.AddRange(["--to", settings.BackupRestore!]);
         if (group.NewName is { } name) words.AddRange(["--cluster", name.Value]);
         return string.Join(' ', words.Select(ForShell));
     }

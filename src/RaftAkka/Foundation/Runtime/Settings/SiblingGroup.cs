@@ -7,13 +7,15 @@ namespace RaftAkka.Settings;
 /// <param name="Group">Its name.</param>
 /// <param name="Server">Its server on this node.</param>
 /// <param name="DataDirectory">That server's directory.</param>
-/// <param name="NewName">Its cluster's name, if it takes the backups of another; otherwise null.</param>
+/// <param name="NewName">Its cluster's name, if it may take the backups of another; or null.</param>
 internal sealed record SiblingGroup(
     GroupName Group, ServerId Server, string DataDirectory, ClusterId? NewName)
 {
     public static SiblingGroup Of(RaftNodeSettings server) => new(
         server.Group, server.Server, server.DataDirectory,
-        string.IsNullOrEmpty(server.BackupSourceCluster) ? (ClusterId?)null : server.Cluster);
+        server.RestoresToTime || !string.IsNullOrEmpty(server.BackupSourceCluster)
+            ? server.Cluster
+            : (ClusterId?)null);
 
     /// <summary>A server's settings, with more siblings from among the servers of its node.</summary>
     /// <remarks>A spare, or a server that awaits its admission, is empty beside a living cluster.</remarks>

@@ -90,6 +90,7 @@ internal enum LogId
     BackupsLost = 615, // Objects are missing in the backup target, so some times are no longer restorable.
     RestoredAtStart = 620, // All servers were empty, and this one has restored the backups.
     RestoreIgnored = 621, // backup.restore names a time, but the server has data, and restores nothing.
+    RestoredFromOtherCluster = 629, // A restore to a time has taken the backups of another cluster.
 
     Busy = 700, // The server refuses requests as busy.
     MachineSuspended = 701, // The state machine does not know a committed command.

@@ -1,0 +1,47 @@
+using Microsoft.Extensions.DependencyInjection;
+using RaftAkka.Backups;
+using RaftAkka.KeyValue;
+
+namespace RaftAkka.Hosting.Tests.Restoring;
+
+/// <summary>An empty server of cluster "staging" starts beside the backups of cluster "shop".</summary>
+[Needs(Need.RealTime | Need.Sockets)]
+public sealed class RehearsalTests
+{
+    private const string Warning = "has restored the backups of cluster shop";
+
+    [Fact]
+    public async Task Without_a_source_cluster_only_a_time_restores_and_warns()
+    {
+        await using var cluster = new BackedUpCluster(1, listsMembers: true);
+        await cluster.FoundAsync();
+        await cluster.Store().PutAsync("order", "1");
+        var time = BackupCatalogue.Text(await cluster.BackedUpAsync());
+
+        await RehearseAsync(cluster, "latest", source: null);
+        await cluster.LogsAsync(0, "set backup.source-cluster = shop");
+
+        await RehearseAsync(cluster, time, source: "billing");
+        await cluster.LogsAsync(0, "set backup.source-cluster = shop");
+
+        await RehearseAsync(cluster, time, source: null);
+        Assert.NotNull(await cluster.Store().GetAsync("order"));
+        await cluster.LogsAsync(0, Warning);
+
+        await RehearseAsync(cluster, time, source: "shop");
+        Assert.NotNull(await cluster.Store().GetAsync("order"));
+        Assert.DoesNotContain(Warning, cluster.Log(0));
+    }
+
+    private static async Task RehearseAsync(BackedUpCluster cluster, string restore, string? source)
+    {
+        await cluster.LoseAsync(0);
+        cluster.Restore = restore;
+        cluster.More = raft => raft.Services.PostConfigure<RaftOptions>(options =>
+        {
+            options.Cluster = "staging";
+            options.Tune = settings => settings with { BackupSourceCluster = source };
+        });
+        await cluster.StartAsync(0);
+    }
+}
