@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Cluster.Hosting;
 using Akka.Configuration;
 using Akka.Discovery;
@@ -7,6 +8,7 @@ using RaftAkka.Cluster.Formation;
 using RaftAkka.Cluster.Groups;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Hocon;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Connections;
@@ -49,7 +51,7 @@ public static class RaftClusterHosting
         this AkkaConfigurationBuilder builder, string dataDirectory, string servers, string? address = null)
     {
         // After a missing variable, a server would become a client, or each copy a cluster of its own.
-        if (string.IsNullOrEmpty(dataDirectory))
+        if (string.IsNullOrWhiteSpace(dataDirectory))
             throw new ArgumentException(
                 "The data directory is missing. For a node that is always a client, call "
                 + "WithRaftCluster(options => options.Servers.Add(servers)).", nameof(dataDirectory));
@@ -61,6 +63,28 @@ public static class RaftClusterHosting
         {
             (options.DataDirectory, options.Address) = (dataDirectory, address);
             options.Servers.Add(servers);
+        });
+    }
+
+    /// <summary>Gives a node the journal, the lease, reminders and its Akka cluster.</summary>
+    /// <param name="builder">The builder of the application's actor system.</param>
+    /// <param name="configuration">The whole configuration, which tells the order of its sources.</param>
+    /// <param name="sectionName">
+    /// The path of the section, such as <c>RaftCluster</c>. Its keys are those of the call with a section.
+    /// </param>
+    /// <param name="configure">Changes the options afterwards; null to leave them.</param>
+    /// <returns>The same builder.</returns>
+    /// <exception cref="ArgumentException">The configuration is no <c>IConfigurationRoot</c>.</exception>
+    [OverloadResolutionPriority(-2)]   // A released call with new() or null must keep its overload.
+    public static AkkaConfigurationBuilder WithRaftCluster(
+        this AkkaConfigurationBuilder builder, IConfiguration configuration, string sectionName,
+        Action<RaftClusterOptions>? configure = null)
+    {
+        var section = WholeConfiguration.SectionOf(configuration, sectionName);
+        return builder.WithRaftCluster(options =>
+        {
+            builder.AddSetup(options.Read(section, configuration));
+            configure?.Invoke(options);
         });
     }
 

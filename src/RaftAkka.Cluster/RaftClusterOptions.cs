@@ -73,11 +73,11 @@ public sealed class RaftClusterOptions
 
     /// <summary>Fills the options from a section, and returns what the start has to verify.</summary>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
-    internal SectionCheck Read(IConfigurationSection section)
+    internal SectionCheck Read(IConfigurationSection section, IConfiguration? root = null)
     {
-        Table.Bind(this, new SettingsSection(_configured, root: null))
+        Table.Bind(this, new SettingsSection(_configured, root))
             .Value("StopDelay", ClusterPlan.StopDelay).Value("ClientHost", "client-host")
             .OfGroup().Read(section);
-        return new SectionCheck(section, _configured).RequireValidValues();
+        return new SectionCheck(section, _configured, root).RequireValidValues();
     }
 }

@@ -76,7 +76,7 @@ public sealed class RaftClientOptions
     internal RaftClientOptions Read(IConfigurationSection section, IConfiguration? root)
     {
         Table.Bind(this, new SettingsSection(Configured, root)).OfClient().Read(section);
-        if (root is not null) Configured.CheckLists(root);
+        if (root is not null) Configured.CheckSources(root);
         return this;
     }
 }

@@ -138,7 +138,7 @@ public sealed class RaftOptions
     {
         Table.Bind(this, new SettingsSection(Configured, root)).OfServer().OfEtcd()
             .Ignore(ConfiguredOptions.Client).Ignore(ConfiguredOptions.Groups).Read(section);
-        if (root is not null) Configured.CheckLists(root);
+        if (root is not null) Configured.CheckSources(root);
         return this;
     }
 }

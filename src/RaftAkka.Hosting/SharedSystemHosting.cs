@@ -53,6 +53,26 @@ public static class SharedSystemHosting
     }
 
     /// <summary>Hosts a server in this actor system.</summary>
+    /// <param name="builder">The builder of the application's actor system.</param>
+    /// <param name="configuration">The whole configuration, which tells the order of its sources.</param>
+    /// <param name="sectionName">
+    /// The path of the section, such as <c>Raft</c>. Its keys are those of the call with a section.
+    /// </param>
+    /// <param name="configure">Changes the options afterwards, and sets the state machine.</param>
+    /// <returns>The same builder.</returns>
+    /// <exception cref="ArgumentException">The configuration is no <c>IConfigurationRoot</c>.</exception>
+    /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
+    [OverloadResolutionPriority(-2)]   // A released call with new() or null must keep its overload.
+    public static AkkaConfigurationBuilder WithRaftInSharedSystem(
+        this AkkaConfigurationBuilder builder, IConfiguration configuration, string sectionName,
+        Action<RaftOptions> configure)
+    {
+        var section = WholeConfiguration.SectionOf(configuration, sectionName);
+        ArgumentNullException.ThrowIfNull(configure);
+        return builder.WithRaftInSharedSystem(options => configure(options.Read(section, configuration)));
+    }
+
+    /// <summary>Hosts a server in this actor system.</summary>
     /// <param name="builder">The builder of the actor system.</param>
     /// <param name="section">A section with the keys of the section <c>Raft</c> of <c>AddRaft</c>.</param>
     /// <param name="configure">Changes the options afterwards, and sets the state machine.</param>
@@ -119,6 +139,29 @@ public static class SharedSystemHosting
         return builder.StartClient(
             system => OptionPlans.SharedClient(options, system.Settings.Config, system.Name).Settings, options.ListenOn,
             options.DrainTimeout);
+    }
+
+    /// <summary>Starts a client in this actor system.</summary>
+    /// <param name="builder">The builder of the application's actor system.</param>
+    /// <param name="configuration">The whole configuration, which tells the order of its sources.</param>
+    /// <param name="sectionName">
+    /// The path of the section, such as <c>Raft:Client</c>. Its keys are those of the call with a section.
+    /// </param>
+    /// <param name="configure">Changes the options afterwards; null to leave them.</param>
+    /// <returns>The same builder.</returns>
+    /// <exception cref="ArgumentException">The configuration is no <c>IConfigurationRoot</c>.</exception>
+    /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
+    [OverloadResolutionPriority(-2)]   // A released call with new() or null must keep its overload.
+    public static AkkaConfigurationBuilder WithRaftClientInSharedSystem(
+        this AkkaConfigurationBuilder builder, IConfiguration configuration, string sectionName,
+        Action<RaftClientOptions>? configure = null)
+    {
+        var section = WholeConfiguration.SectionOf(configuration, sectionName);
+        return builder.WithRaftClientInSharedSystem(options =>
+        {
+            options.Read(section, configuration);
+            configure?.Invoke(options);
+        });
     }
 
     /// <summary>Starts a client in this actor system.</summary>

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.RegularExpressions;
 using Akka.Configuration;
@@ -5,6 +6,7 @@ using Akka.Hosting;
 using Akka.Persistence.Hosting;
 using Microsoft.Extensions.Configuration;
 using RaftAkka.Hocon;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Mending;
@@ -28,6 +30,29 @@ public static partial class RaftPersistenceHosting
     {
         ArgumentException.ThrowIfNullOrEmpty(dataDirectory);
         return builder.WithRaftPersistence(options => options.DataDirectory = dataDirectory);
+    }
+
+    /// <summary>Stores events and snapshots in an embedded server or in a cluster.</summary>
+    /// <param name="builder">The builder of the application's actor system.</param>
+    /// <param name="configuration">The whole configuration, which tells the order of its sources.</param>
+    /// <param name="sectionName">
+    /// The path of the section, such as <c>Journal</c>. Its keys are those of the call with a section.
+    /// </param>
+    /// <param name="configure">Changes the options afterwards; null to leave them.</param>
+    /// <returns>The same builder.</returns>
+    /// <exception cref="ArgumentException">The configuration is no <c>IConfigurationRoot</c>.</exception>
+    [OverloadResolutionPriority(-2)]   // A released call with new() or null must keep its overload.
+    public static AkkaConfigurationBuilder WithRaftPersistence(
+        this AkkaConfigurationBuilder builder, IConfiguration configuration, string sectionName,
+        Action<RaftPersistenceOptions>? configure = null)
+    {
+        var section = WholeConfiguration.SectionOf(configuration, sectionName);
+        return builder.WithRaftPersistence(options =>
+        {
+            var check = options.Read(section, configuration);
+            builder.WithStart((system, _) => check.Verify(system));
+            configure?.Invoke(options);
+        });
     }
 
     /// <summary>Stores events and snapshots in an embedded server or in a cluster.</summary>

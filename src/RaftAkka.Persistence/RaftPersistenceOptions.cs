@@ -135,10 +135,10 @@ public sealed class RaftPersistenceOptions
 
     /// <summary>Fills the options from a section, and returns what the start has to verify.</summary>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
-    internal SectionCheck Read(IConfigurationSection section)
+    internal SectionCheck Read(IConfigurationSection section, IConfiguration? root = null)
     {
-        Table.Bind(this, new SettingsSection(_configured, root: null))
+        Table.Bind(this, new SettingsSection(_configured, root))
             .Value(nameof(Join), "join").OfGroup().Read(section);
-        return new SectionCheck(section, _configured).RequireValidValues();
+        return new SectionCheck(section, _configured, root).RequireValidValues();
     }
 }

@@ -37,9 +37,11 @@ internal static partial class NodeOverrides
         foreach (var setting in arguments.Settings ?? [])
         {
             // The text is not shown, because it may be a password.
-            if (setting.Split('=', 2) is not [{ Length: > 0 } key, var value])
+            if (setting.Split('=', 2) is not [var key, var value] || string.IsNullOrWhiteSpace(key))
                 throw ToolException.Usage("--set needs a key and a value, such as --set snapshots.keep=3.");
-            given[$"{Section}:{NameOf(key)}"] = value;
+
+            // A password may begin with a space, so only the form "key = value" loses it.
+            given[$"{Section}:{NameOf(key.Trim())}"] = char.IsWhiteSpace(key[^1]) ? value.TrimStart() : value;
         }
 
         var configuration = arguments.Configuration ?? ReadConfiguration(Environment.CurrentDirectory);
@@ -47,11 +49,15 @@ internal static partial class NodeOverrides
             .AddInMemoryCollection(given).Build();
         var found = new SectionValues();
         new SettingsSection(found, root).OfServer().OfEtcd().Read(root.GetSection(Section));
-        found.CheckLists(root);
+        found.CheckSources(root);
         SettingRules.Require(
             $"The section {Section} of {JsonFile}, the environment and --set", found.Mistakes);
         var values = found.Below([]);
-        return values with { Warnings = [.. values.Warnings, .. DroppedMembers(values.Config, file)] };
+        var ofJson = arguments.Configuration is null ? WarningsOfJson(Environment.CurrentDirectory) : [];
+        return values with
+        {
+            Warnings = [.. ofJson, .. values.Warnings, .. DroppedMembers(values.Config, file)],
+        };
     }
 
     /// <summary>The environment of this process over a folder's <c>appsettings.json</c>.</summary>
@@ -59,7 +65,9 @@ internal static partial class NodeOverrides
     public static IConfiguration ReadConfiguration(string folder)
     {
         var (builder, path) = (new ConfigurationBuilder(), Path.Combine(folder, JsonFile));
-        if (NamesSection(path)) builder.AddJsonFile(path);
+
+        // A server may start in the folder of another program, whose file must not stop it.
+        if (SectionKey().IsMatch(TextOf(path))) builder.AddJsonFile(path);
         try
         {
             return builder.AddEnvironmentVariables().Build();
@@ -70,16 +78,39 @@ internal static partial class NodeOverrides
         }
     }
 
-    // A server may start in the folder of another program, whose file must not stop it.
-    private static bool NamesSection(string path)
+    /// <summary>Warns of an <c>appsettings.json</c> that has the section's name, but is no JSON.</summary>
+    public static IReadOnlyList<string> WarningsOfJson(string folder)
+    {
+        var path = Path.Combine(folder, JsonFile);
+        if (!TextOf(path).Contains(Section, StringComparison.OrdinalIgnoreCase)) return [];
+
+        try
+        {
+            using var file = new ConfigurationManager();
+            file.AddJsonFile(path);
+            return [];
+        }
+        catch (InvalidDataException e)
+        {
+            return
+            [
+                MessageText.Line(
+                    $"{path} mentions {Section}, but is not valid JSON, so it is ignored. If it is meant for "
+                    + "this server, correct it; each key needs straight double quotes. The error is: "
+                    + e.GetBaseException().Message),
+            ];
+        }
+    }
+
+    private static string TextOf(string path)
     {
         try
         {
-            return SectionKey().IsMatch(File.ReadAllText(path));
+            return File.ReadAllText(path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return false;
+            return "";
         }
     }
 

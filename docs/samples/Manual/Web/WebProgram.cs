@@ -13,7 +13,7 @@ using Microsoft.Extensions.DependencyInjection;
 var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddHealthChecks();
 builder.Services.AddAkka("shop", akka => akka
-    .WithRaftCluster(builder.Configuration.GetSection("RaftCluster"))
+    .WithRaftCluster(builder.Configuration, "RaftCluster")
     .WithShardRegion<Counter>(
         "counters", id => Props.Create(() => new Counter(id)),
         HashCodeMessageExtractor.Create(30, message => (message as Add)?.Id), new ShardOptions()));

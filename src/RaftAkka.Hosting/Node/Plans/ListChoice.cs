@@ -14,7 +14,9 @@ namespace RaftAkka.Hosting.Plans;
 /// </remarks>
 internal sealed class ListChoice
 {
-    private const string Cure = "Write it in the same form in all sources.";
+    private const string Cure = "Write it in the same form in all sources, or pass the whole configuration "
+        + "and the section's name in place of the section.";
+
     private const string UnknownOrder =
         "The section is not a part of the host's configuration, so nothing tells which source is stronger.";
 

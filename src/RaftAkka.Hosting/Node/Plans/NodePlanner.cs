@@ -13,6 +13,7 @@ internal sealed class NodePlanner(IReadOnlyList<SettingValues> sources, List<str
 {
     private const string DataDirectory = "data-directory";
 
+    private readonly IReadOnlyList<SettingValues> _sources = sources;
     private readonly SettingLayers _layers = new(sources);
 
     /// <summary>
@@ -50,7 +51,8 @@ internal sealed class NodePlanner(IReadOnlyList<SettingValues> sources, List<str
         }
 
         if (HasOwnSystem) OwnSystemRules.Check(_layers.Config, isLoneClient: false, mistakes);
-        return new(settings, machine!, _layers.Config, _layers.Warnings);
+        var ofTarget = settings.BackupTarget is null ? EmptyTarget.Warnings(_sources) : [];
+        return new(settings, machine!, _layers.Config, [.. _layers.Warnings, .. ofTarget]);
     }
 
     /// <summary>Plans a hosted client.</summary>

@@ -22,6 +22,11 @@ internal sealed class ProviderOrder
         _providers.FindLastIndex(provider => KeysOf(provider, path).Count > 0)
         > _providers.FindLastIndex(provider => provider.TryGet(path, out _));
 
+    /// <summary>A key's strongest text that is not blank; null if no provider has one.</summary>
+    public string? StrongestText(string path) => _providers
+        .Select(provider => provider.TryGet(path, out var text) ? text?.Trim() : null)
+        .LastOrDefault(text => !string.IsNullOrEmpty(text));
+
     /// <summary>The keys below a key, from the strongest provider that has any.</summary>
     public IReadOnlyCollection<string> StrongestKeys(string path) =>
         _providers.Select(provider => KeysOf(provider, path)).LastOrDefault(keys => keys.Count > 0) ?? [];

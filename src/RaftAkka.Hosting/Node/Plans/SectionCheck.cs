@@ -10,7 +10,11 @@ namespace RaftAkka.Hosting.Plans;
 /// Checks a section that a call in <c>AddAkka</c> has read. Its choices between texts and lists have to wait
 /// for the start, when the host's services have the whole configuration.
 /// </summary>
-internal sealed class SectionCheck(IConfigurationSection section, SectionValues found) : Setup
+/// <param name="section">The section.</param>
+/// <param name="found">What it has given.</param>
+/// <param name="given">The whole configuration, which replaces the host's; null if the call had none.</param>
+internal sealed class SectionCheck(
+    IConfigurationSection section, SectionValues found, IConfiguration? given = null) : Setup
 {
     private string Owner => $"The section {section.Path}";
 
@@ -41,7 +45,7 @@ internal sealed class SectionCheck(IConfigurationSection section, SectionValues 
     /// <exception cref="RaftConfigurationException">A choice cannot stand.</exception>
     public IReadOnlyList<string> Verify(IConfiguration? root)
     {
-        SettingRules.Require(Owner, [.. found.ListMistakes(root)]);
-        return [.. found.ListWarnings(root)];
+        SettingRules.Require(Owner, [.. found.ListMistakes(given ?? root)]);
+        return [.. found.Warnings(given ?? root)];
     }
 }

@@ -16,6 +16,9 @@ internal sealed class SectionValues
     /// <summary>The keys that have items.</summary>
     public List<ListChoice> Lists { get; } = [];
 
+    /// <summary>The key of the backup target, if that is empty; otherwise null.</summary>
+    public IConfigurationSection? EmptyTargetKey { get; set; }
+
     /// <summary>These values below those of the options' properties.</summary>
     public SettingValues Below(IEnumerable<NamedValue?> properties) =>
         SettingValues.Of(Values.Concat(properties)) with { Warnings = [.. _warnings] };
@@ -23,13 +26,14 @@ internal sealed class SectionValues
     public IEnumerable<string> ListMistakes(IConfiguration? root) =>
         Lists.Select(list => list.Mistake(root)).OfType<string>();
 
-    public IEnumerable<string> ListWarnings(IConfiguration? root) =>
-        Lists.Select(list => list.Warning(root)).OfType<string>();
+    public IEnumerable<string> Warnings(IConfiguration? root) =>
+        Lists.Select(list => list.Warning(root)).OfType<string>()
+            .Concat(EmptyTarget.Warnings(EmptyTargetKey, root));
 
-    /// <summary>Checks the lists at once, for a reader that has the whole configuration.</summary>
-    public void CheckLists(IConfiguration root)
+    /// <summary>Checks the order of the sources at once, for a reader with the whole configuration.</summary>
+    public void CheckSources(IConfiguration root)
     {
         Mistakes.AddRange(ListMistakes(root));
-        _warnings.AddRange(ListWarnings(root));
+        _warnings.AddRange(Warnings(root));
     }
 }

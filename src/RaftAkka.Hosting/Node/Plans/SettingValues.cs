@@ -60,6 +60,9 @@ internal sealed record SettingValues(Config Config)
     public static SettingValues OfApplication(Config? config) =>
         config is { IsEmpty: false } ? new(config) { MayHoldDefaults = true } : None;
 
+    /// <summary>Whether the source has a key with a value that is not empty.</summary>
+    public bool Has(string key) => new SettingReader(Section, SettingKeys.Root, []).Has(key);
+
     /// <summary>The same source without some of its top-level keys.</summary>
     public SettingValues Without(Predicate<string> isLeftOut)
     {

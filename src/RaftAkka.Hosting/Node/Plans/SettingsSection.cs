@@ -16,6 +16,13 @@ namespace RaftAkka.Hosting.Plans;
 /// <param name="root">The whole configuration; null if it is not at hand.</param>
 internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
 {
+    private static readonly string[] KeysOfTlsAndEtcd =
+    [
+        .. TlsSettings.Keys,
+        .. ReferenceFiles.Default.GetValue($"{SettingKeys.Root}.{ReferenceFiles.EndpointSection}")
+            .GetObject().Items.Keys,
+    ];
+
     private readonly Dictionary<string, Action<IConfigurationSection>> _readers =
         new(StringComparer.OrdinalIgnoreCase);
 
@@ -24,7 +31,8 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
     /// <summary>Adds a key that has a single value.</summary>
     public SettingsSection Text(string name, Action<string> set, string? ifEmpty = null) => Add(name, key =>
     {
-        if (key.Value is "" && ifEmpty is not null) Refuse(key, $"is empty. {ifEmpty}");
+        // Later readers trim a value, so a blank one is empty, too.
+        if (key.Value?.Trim() is "" && ifEmpty is not null) Refuse(key, $"is empty. {ifEmpty}");
         else if (key.Value is { } text) set(text);
         else if (key.Exists()) Refuse(key, "is a section. Expected a single value.");
     });
@@ -87,6 +95,7 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
     {
         foreach (var child in section.GetChildren())
         {
+            if (EmptyTarget.Is(child)) found.EmptyTargetKey = child;
             if (_readers.TryGetValue(child.Key, out var read)) read(child);
             else if ((NameOfHoconKey(child) ?? Spelling.Nearest(child.Key, _readers.Keys)) is { } nearest)
                 Refuse(child, $"is not a setting. Did you mean {section.Path}:{nearest}?");
@@ -187,7 +196,7 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
 
     // CheckHost and CHECKHOST both become check-host.
     private static string KeyOf(IConfigurationSection section) =>
-        TlsSettings.Keys.FirstOrDefault(key => Spelling.IsSame(key, section.Key)) ?? WithDashes(section.Key);
+        KeysOfTlsAndEtcd.FirstOrDefault(key => Spelling.IsSame(key, section.Key)) ?? WithDashes(section.Key);
 
     private static string WithDashes(string name) => string.Concat(name.Select((letter, at) =>
         at > 0 && char.IsAsciiLetterUpper(letter) && char.IsAsciiLetterLower(name[at - 1])

@@ -14,10 +14,9 @@ using Shop;
 
 var builder = WebApplication.CreateBuilder(args);
 
-// This section has the RaftClusterOptions, such as Servers and BackupTarget.
+// The section RaftCluster has the RaftClusterOptions, such as Servers and BackupTarget.
 // Without Servers, this instance is a cluster of its own, for development.
-var cluster = builder.Configuration.GetSection("RaftCluster");
-var viewDirectory = Path.Combine(cluster["DataDirectory"] ?? "", "views");
+var viewDirectory = Path.Combine(builder.Configuration["RaftCluster:DataDirectory"] ?? "", "views");
 var payWithin = builder.Configuration.GetValue<TimeSpan?>("PayWithin") ?? throw new InvalidOperationException(
     "The setting PayWithin is missing. Start in the folder with appsettings.json, or set --contentRoot.");
 
@@ -28,7 +27,7 @@ builder.Services.AddAkka("shop", akka => akka
     .AddHocon($"akka.scheduler.implementation = \"{Scheduler}\"", HoconAddMode.Append)
     .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLogger<RaftLogger>())
     .WithTypedValues(typeof(Order).Assembly)   // Each stored value reaches its member, or is refused by name.
-    .WithRaftCluster(cluster, options =>
+    .WithRaftCluster(builder.Configuration, "RaftCluster", options =>
     {
         // Without a directory, this instance would only be a client of the others.
         if (options.DataDirectory is "")
