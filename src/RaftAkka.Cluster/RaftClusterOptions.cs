@@ -26,7 +26,8 @@ public sealed class RaftClusterOptions
         .Text("config-file", o => o.ConfigFile, (o, x) => o.ConfigFile = x)
         .Text("backup.target", o => o.BackupTarget, (o, x) => o.BackupTarget = x)
         .Text("backup.restore", o => o.BackupRestore, (o, x) => o.BackupRestore = x)
-        .Switch("auto-initialize", o => o.AutoInitialize, (o, x) => o.AutoInitialize = x);
+        .Switch("auto-initialize", o => o.AutoInitialize, (o, x) => o.AutoInitialize = x)
+        .Switch(SettingKeys.ReadBack, o => o.ReadBack, (o, x) => o.ReadBack = x);
 
     private readonly SectionValues _configured = new();
 
@@ -64,6 +65,11 @@ public sealed class RaftClusterOptions
 
     /// <summary>Whether servers that are all empty begin a new journal. Default true.</summary>
     public bool? AutoInitialize { get; set; }
+
+    /// <summary>
+    /// Whether the journal refuses a value that Akka's JSON writes, but cannot read back. Default true.
+    /// </summary>
+    public bool? ReadBack { get; set; }
 
     /// <summary>Adds event adapters and a health check to the journal. Default: none.</summary>
     public Action<AkkaPersistenceJournalBuilder>? Journal { get; set; }

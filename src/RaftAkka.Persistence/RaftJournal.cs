@@ -24,8 +24,8 @@ public sealed class RaftJournal : AsyncWriteJournal
         var system = (ExtendedActorSystem)Context.System;
 
         // Akka names the actor after its section.
-        var payloads = Payloads.Of(system, Self.Path.Name, config);
         _connection = JournalConnection.Of(system, Self.Path.Name).StartOrLog();
+        var payloads = Payloads.Of(system, Self.Path.Name, config, _connection.ReadsBack);
         var encoder = new EventEncoder(payloads, () => DateTimeOffset.UtcNow);
         _writer = new EventWriter(() => _connection.Client, encoder);
         _replays = new EventReplays(() => _connection.Client, payloads, _writer, _connection.Skipped);

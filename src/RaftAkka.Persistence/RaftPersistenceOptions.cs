@@ -30,6 +30,7 @@ public sealed class RaftPersistenceOptions
             .Text("config-file", o => o.ConfigFile, (o, x) => o.ConfigFile = x)
             .Text("serializer", o => o.Serializer, (o, x) => o.Serializer = x)
             .Switch("auto-initialize", o => o.AutoInitialize, (o, x) => o.AutoInitialize = x)
+            .Switch(SettingKeys.ReadBack, o => o.ReadBack, (o, x) => o.ReadBack = x)
             .Text("backup.target", o => o.BackupTarget, (o, x) => o.BackupTarget = x)
             .Text("backup.restore", o => o.BackupRestore, (o, x) => o.BackupRestore = x);
 
@@ -103,6 +104,11 @@ public sealed class RaftPersistenceOptions
     /// Whether a server may begin a new journal in an empty <see cref="DataDirectory"/>. Default true.
     /// </summary>
     public bool? AutoInitialize { get; set; }
+
+    /// <summary>
+    /// Whether the journal refuses a value that Akka's JSON writes, but cannot read back. Default true.
+    /// </summary>
+    public bool? ReadBack { get; set; }
 
     /// <summary>
     /// Turns backups on: a folder that all servers share, or <c>s3://bucket/prefix</c>. Default: none.

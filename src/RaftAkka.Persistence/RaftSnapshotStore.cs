@@ -23,7 +23,7 @@ public sealed class RaftSnapshotStore : SnapshotStore
         var system = (ExtendedActorSystem)Context.System;
         var journal = JournalDefaults.WritePlugin(config);
         _connection = JournalConnection.Of(system, journal).StartOrLog();
-        var payloads = Payloads.Of(system, Self.Path.Name, config, journal);
+        var payloads = Payloads.Of(system, Self.Path.Name, config, _connection.ReadsBack);
         _snapshots = new SnapshotCalls(() => _connection.Client, payloads);
         _isOptional = config.GetBoolean("snapshot-is-optional");
     }

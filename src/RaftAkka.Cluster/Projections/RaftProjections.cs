@@ -156,7 +156,8 @@ public sealed class RaftProjections : ProjectionClient, IExtension
             new Lazy<RaftReminders>(() => RemindersIn(plugin), LazyThreadSafetyMode.PublicationOnly);
         var plan = new ProjectionPlan(
             name, options with { EventTypes = [.. options.EventTypes] }, handler, Of(plugin),
-            Payloads.Of(_system, plugin, config.GetConfig(plugin)),
+            Payloads.Of(
+                _system, plugin, config.GetConfig(plugin), JournalConnection.Of(_system, plugin).ReadsBack),
             Akka.Persistence.Persistence.Instance.Apply(_system).AdaptersFor(plugin),
             Logging.GetLogger(_system, typeof(RaftProjections)))
         {

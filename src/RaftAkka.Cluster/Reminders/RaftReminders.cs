@@ -22,9 +22,10 @@ public sealed class RaftReminders : IExtension
         Settings = ReminderSettings.Read(system.Settings.Config);
         RaftPersistence.Get(system).GetClient(Settings.Journal);
         var (log, runtime) = (Logging.GetLogger(system, typeof(RaftReminders)), NodeRuntime.Of(system));
-        var payloads =
-            Payloads.Of(system, Settings.Journal, system.Settings.Config.GetConfig(Settings.Journal));
         var connection = JournalConnection.Of(system, Settings.Journal);
+        var payloads = Payloads.Of(
+            system, Settings.Journal, system.Settings.Config.GetConfig(Settings.Journal),
+            connection.ReadsBack);
         var journal = connection.Client;
         Store = new ReminderStore(journal, payloads, Settings, log)
         {

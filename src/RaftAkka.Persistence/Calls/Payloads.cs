@@ -6,7 +6,6 @@ using Akka.Serialization;
 using Newtonsoft.Json.Serialization;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Mending;
-using RaftAkka.Settings;
 using RaftAkka.Typed;
 
 namespace RaftAkka.Persistence.Calls;
@@ -14,10 +13,11 @@ namespace RaftAkka.Persistence.Calls;
 /// <summary>Converts events and snapshots with the application's serializers.</summary>
 /// <param name="system">The application's actor system.</param>
 /// <param name="defaultSerializer">The name of the serializer for types without a binding.</param>
-/// <param name="readsBack">The journal's <see cref="ReadBackCheck.Setting"/>.</param>
-internal sealed class Payloads(ExtendedActorSystem system, string? defaultSerializer, bool readsBack = true)
+/// <param name="readsBack">Tells the journal's <see cref="ReadBackCheck.Setting"/>; null for on.</param>
+internal sealed class Payloads(
+    ExtendedActorSystem system, string? defaultSerializer, Func<bool>? readsBack = null)
 {
-    private readonly ReadBackCheck _readBack = new(system, readsBack, TimeProvider.System);
+    private readonly ReadBackCheck _readBack = new(system, readsBack ?? (() => true), TimeProvider.System);
 
     private readonly bool _isUndeclared = !string.IsNullOrEmpty(defaultSerializer)
         && system.Settings.Config.GetConfig("akka.actor.serializers").AsEnumerable()
@@ -36,17 +36,13 @@ internal sealed class Payloads(ExtendedActorSystem system, string? defaultSerial
     /// <param name="system">The application's actor system.</param>
     /// <param name="plugin">The path of the plugin's section.</param>
     /// <param name="inherited">That section, with Akka's defaults.</param>
-    /// <param name="journal">For a snapshot store, the path of its journal's section.</param>
+    /// <param name="readsBack">Tells the journal's switch; null for a caller that only reads.</param>
     public static Payloads Of(
-        ExtendedActorSystem system, string plugin, Config inherited, string? journal = null)
+        ExtendedActorSystem system, string plugin, Config inherited, Func<bool>? readsBack = null)
     {
         var serializer = inherited.GetString("serializer") is var name and not "json"
             ? name
             : system.Settings.Config.GetString($"{plugin}.serializer");
-
-        // The journal's start reports a value that is no switch.
-        var section = system.Settings.Config.GetConfig(journal ?? plugin)?.Root;
-        var readsBack = new SettingReader(section, "raft", []).Boolean(ReadBackCheck.Setting, true);
         return new Payloads(system, serializer, readsBack);
     }
 

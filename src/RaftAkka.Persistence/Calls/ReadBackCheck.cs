@@ -2,6 +2,7 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
 using RaftAkka.Persistence.Json;
+using RaftAkka.Settings;
 using RaftAkka.Typed;
 
 namespace RaftAkka.Persistence.Calls;
@@ -13,33 +14,41 @@ namespace RaftAkka.Persistence.Calls;
 /// are thread-safe.
 /// </summary>
 /// <param name="system">The application's actor system.</param>
-/// <param name="isOn">The journal's <see cref="Setting"/>.</param>
+/// <param name="isOn">Tells the journal's <see cref="Setting"/>.</param>
 /// <param name="clock">Refills the <see cref="ReadBackBudget"/>.</param>
-internal sealed class ReadBackCheck(ExtendedActorSystem system, bool isOn, TimeProvider clock)
+internal sealed class ReadBackCheck(ExtendedActorSystem system, Func<bool> isOn, TimeProvider clock)
 {
-    public const string Setting = "read-back";
+    public const string Setting = SettingKeys.ReadBack;
+
+    private const string WayOut =
+        "To store such values anyway, set ReadBack to false in the options or the configuration's section, "
+        + $"or {Setting} = off in the journal's HOCON.";
 
     private readonly ReadBackBudget _budget = new(clock);
     private readonly JsonShapes _shapes = new();
     private readonly Lazy<LeftoverTypes?> _leftovers = new(() => LeftoverTypes.Of(system));
 
     /// <summary>Reads Akka's JSON: all of it within the budget, and beyond that each new shape.</summary>
-    /// <exception cref="SerializationException">The message names the member and the cure.</exception>
+    /// <exception cref="SerializationException">It names the member, the cure and the switch.</exception>
     public void Check(Serializer serializer, object? value, byte[] bytes)
     {
-        if (!isOn || value is null || AsJson(serializer) is null) return;
+        if (value is null || AsJson(serializer) is not { } json || !isOn()) return;
 
         var isAlwaysRead = _leftovers.Value?.Has(value.GetType()) == true || _budget.TrySpend(bytes.Length);
         if (!isAlwaysRead && _shapes.Knows(value.GetType(), bytes)) return;
 
         try
         {
-            Copy(serializer, value, bytes);
+            RequireSame(json, value, bytes, Read(json, value, bytes));
             if (!isAlwaysRead) _shapes.Learn(value.GetType(), bytes);
         }
         catch (Exception e) when (e.GetBaseException() is OutOfMemoryException)
         {
             // A large snapshot may not fit beside its original. That proves nothing about a later read.
+        }
+        catch (SerializationException e)
+        {
+            throw WithWayOut(e);
         }
     }
 
@@ -47,24 +56,41 @@ internal sealed class ReadBackCheck(ExtendedActorSystem system, bool isOn, TimeP
     /// <exception cref="Exception">They cannot be read.</exception>
     public object? Copy(Serializer serializer, object value, byte[] bytes)
     {
+        // The setting does not turn this read off, so its failure does not name the setting.
+        var copy = Read(serializer, value, bytes);
+        try
+        {
+            if (AsJson(serializer) is { } json && isOn()) RequireSame(json, value, bytes, copy);
+            return copy;
+        }
+        catch (SerializationException e)
+        {
+            throw WithWayOut(e);
+        }
+    }
+
+    private static SerializationException WithWayOut(SerializationException refusal) =>
+        new($"{refusal.Message} {WayOut}", refusal.InnerException);
+
+    private object? Read(Serializer serializer, object value, byte[] bytes)
+    {
         var json = AsJson(serializer);
-        object? copy;
         try
         {
             var manifest = Serialization.WithTransport(
                 system, (serializer, value), static of => Serialization.ManifestFor(of.serializer, of.value));
-            copy = system.Serialization.Deserialize(bytes, serializer.Identifier, manifest ?? "");
+            return system.Serialization.Deserialize(bytes, serializer.Identifier, manifest ?? "");
         }
         catch (Exception e) when (json is not null && e.GetBaseException() is not OutOfMemoryException)
         {
             throw JsonReadBack.Explain(json, value.GetType(), bytes, e);
         }
+    }
 
-        if (!isOn || json is null) return copy;
-
+    private void RequireSame(NewtonSoftJsonSerializer json, object value, byte[] bytes, object? copy)
+    {
         if (copy is not null) JsonReadBack.RequireElements(json, bytes, copy);
         _leftovers.Value?.RequireSame(value, copy);
-        return copy;
     }
 
     // A derived serializer may write other bytes.

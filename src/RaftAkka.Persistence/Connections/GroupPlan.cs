@@ -27,6 +27,9 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
     /// <summary>The group that <see cref="Beside"/> has named; null if there is none.</summary>
     public GroupName? GroupBeside { get; private init; }
 
+    /// <summary>Whether the <see cref="ReadBackCheck"/> is on.</summary>
+    public bool ReadsBack { get; private init; }
+
     /// <summary>Tells the server whether it needs an operator to found its cluster.</summary>
     public GroupPlan FoundedByApplication(bool isSo)
     {
@@ -116,7 +119,7 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
             SettingValues.OfApplication(JournalDefaults.Raft.WithFallback(logLevel)),
         ];
         var listenOn = own.Text("client-host");
-        _ = own.Boolean(ReadBackCheck.Setting, true);   // Reports a wrong value.
+        var readsBack = ReadsBackIn([.. sections, file], mistakes);
         var raft = new SettingLayers(sources).Reader(mistakes);
         var directory = DirectoryOf(own, raft, file.Home);
         var members = raft.Has("members")
@@ -144,8 +147,13 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
         var client = new NodePlanner(server is null ? [seeds, .. sources] : [seeds, server.Values], mistakes)
             .Client("raft", server?.Settings);
         SettingRules.Require(owner, mistakes);
-        return new(server, client with { ListenOn = listenOn }, isEmbedded);
+        return new(server, client with { ListenOn = listenOn }, isEmbedded) { ReadsBack = readsBack };
     }
+
+    // The plugin's empty default must not hide the value of a weaker source.
+    private static bool ReadsBackIn(IEnumerable<SettingValues> sources, List<string> mistakes) =>
+        new SettingLayers([.. sources.Where(source => source.Has(ReadBackCheck.Setting))])
+            .Reader(mistakes).Boolean(ReadBackCheck.Setting, true);
 
     private static void RequireJournal(SettingReader raft, string directory, List<string> mistakes)
     {

@@ -57,6 +57,9 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     public static JournalConnection Of(ActorSystem system, string plugin) =>
         ((Connections)system.RegisterExtension(new Provider())).Of(plugin);
 
+    /// <summary>The plan's switch for the read-back check. Nothing is stored before the start.</summary>
+    public bool ReadsBack() => _started?.ReadsBack ?? true;
+
     /// <summary>
     /// Starts from a plugin's constructor. If that threw, actors would wait for a dead plugin instead of
     /// getting the reason with their first call.
@@ -89,7 +92,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     /// <exception cref="InvalidOperationException">The embedded server has failed.</exception>
     public RaftClient StartAndWait()
     {
-        var (host, client) = Start();
+        var (host, client, _) = Start();
         try
         {
             if (host.IsEmbedded) client.QueryAsync(new PingJournal(), default).GetAwaiter().GetResult();
@@ -188,13 +191,13 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         var client = new JournalClient(gated, failure);
         if (application.Settings.Setup.Get<DependencyResolverSetup>().HasValue)
             client.Deletes.Expect(HostedViews);
-        return new Started(host, client);
+        return new Started(host, client, plan.ReadsBack);
     }
 
     private IEnumerable<HostedView> HostedViews() => ApplicationSystem.ServicesOf(application)
         .GetServices<HostedView>().Where(view => view.JournalPluginId == plugin);
 
-    private sealed record Started(GroupNode Host, JournalClient Client);
+    private sealed record Started(GroupNode Host, JournalClient Client, bool ReadsBack);
 
     private sealed class Connections(ExtendedActorSystem system) : IExtension
     {

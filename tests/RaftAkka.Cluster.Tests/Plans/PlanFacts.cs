@@ -49,6 +49,7 @@ internal sealed class PlanFacts
     {
         if (plan.Server is { } server) Add($"{group}server", server.Settings, server.Config, []);
         if (plan.IsEmbedded) Add($"{group}server", "IsEmbedded", true);
+        if (!plan.ReadsBack) Add($"{group}client", "ReadsBack", false);
         Add($"{group}client", plan.Client, plan.Client.Warnings.Union(plan.Server?.Warnings ?? []));
     }
 

@@ -113,7 +113,7 @@ public sealed class ReadBackTests(ReadBackTests.Serializers serializers)
 
     private static Box Nested(int depth) => new(depth == 0 ? "core" : Nested(depth - 1));
 
-    private ReadBackCheck NewGuard() => new(serializers.System, isOn: true, _clock);
+    private ReadBackCheck NewGuard() => new(serializers.System, isOn: () => true, _clock);
 
     private ReadBackCheck NewGuardBeyondItsBudget()
     {

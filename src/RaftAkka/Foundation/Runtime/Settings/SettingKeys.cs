@@ -6,6 +6,9 @@ internal static class SettingKeys
     /// <summary>The section that contains all settings.</summary>
     public const string Root = "raft";
 
+    /// <summary>Only an application's journal reads this key, but servers and tools may share its file.</summary>
+    public const string ReadBack = "read-back";
+
     /// <summary>Sections below <c>raft</c> that are read elsewhere: the dispatchers by Akka, the rest by their users.</summary>
     public static readonly IReadOnlySet<string> OfAkka = new HashSet<string>
     {
