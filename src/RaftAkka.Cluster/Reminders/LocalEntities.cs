@@ -57,8 +57,11 @@ internal sealed class LocalEntities(
     {
         if (typeof(Eventsourced).IsAssignableFrom(actor.Underlying.Props.Type)) return [actor];
 
-        // The actor answers after its start has created its children.
-        await actor.Ask<ActorIdentity>(new Identify(null), token).ConfigureAwait(false);
+        // An actor answers after its start has created its children. One that has children is not asked,
+        // because it may be awaiting this very erase.
+        if (!actor.Children.Any())
+            await actor.Ask<ActorIdentity>(new Identify(null), token).ConfigureAwait(false);
+
         var below = new List<ActorRefWithCell>();
         foreach (var child in actor.Children.OfType<ActorRefWithCell>())
             below.AddRange(await FindPersistentActorsAsync(child, token).ConfigureAwait(false));

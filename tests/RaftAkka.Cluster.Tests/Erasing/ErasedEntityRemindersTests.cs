@@ -58,6 +58,18 @@ public sealed class ErasedEntityRemindersTests(ShardingSystem node) : IClassFixt
         Assert.False(await HasReminderAsync());
     }
 
+    [Fact]
+    public async Task An_entity_that_awaits_the_erase_of_its_child_confirms_the_id()
+    {
+        var id = Id;
+        var region = StartRegion(Akka.Actor.Props.Create(() => new Owner(id)));
+        await StoreAsync();
+
+        Assert.Equal("erased", await AskAsync(region, new EraseYourself()));
+
+        Assert.False(await HasReminderAsync());
+    }
+
     [Theory]
     [InlineData("has no id"), InlineData("has two ids"), InlineData("has a strict extractor")]
     public async Task An_entity_that_cannot_tell_its_id_keeps_its_reminders_with_a_warning(string reason)
@@ -112,6 +124,19 @@ public sealed class ErasedEntityRemindersTests(ShardingSystem node) : IClassFixt
 
     private async Task<bool> HasReminderAsync() =>
         await RaftReminders.Get(node.Sys).FindAsync(Entity, "refund") is not null;
+
+    private sealed class Owner : ReceiveActor
+    {
+        public Owner(string id)
+        {
+            Context.ActorOf(WordBook.Props(id));
+            ReceiveAsync<EraseYourself>(async _ =>
+            {
+                await RaftPersistence.Get(Context.System).EraseAsync(id);
+                Sender.Tell("erased");
+            });
+        }
+    }
 
     private sealed class Shelf : ReceiveActor
     {
