@@ -91,30 +91,17 @@ public sealed class ReleasedDataTests
         await fixture.AssertSurvivedLossAsync("restored", "r1");
     }
 
-    [Fact]
-    public async Task A_view_of_0_4_0_is_built_again_with_the_same_rows()
+    [Theory, InlineData("460a43d6"), InlineData("16e8e4ab")]
+    public async Task An_old_view_is_built_again_with_the_same_rows(string release)
     {
-        using var fixture = new Fixture("460a43d6", "journal-views");
+        using var fixture = new Fixture(release, "journal-views");
         var file = Assert.Single(FilesOfViews(fixture));
         await using var cluster = fixture.Start("released", fixture.Servers);
 
         var view = await fixture.Scenario.Read(cluster);
 
-        // Its fingerprint missed changes of the model, so it proves too little. Each build has its own name.
+        // Those releases made their fingerprints of other parts of the model. Each build has its own name.
         Assert.Contains(FilesOfViews(fixture), other => other != file);
-        Assert.Equal(fixture.Told[Library.Rows], view[Library.Rows]);
-    }
-
-    [Fact]
-    public async Task A_view_of_0_5_0_keeps_its_file()
-    {
-        using var fixture = new Fixture("16e8e4ab", "journal-views");
-        var file = Assert.Single(FilesOfViews(fixture));
-        await using var cluster = fixture.Start("released", fixture.Servers);
-
-        var view = await fixture.Scenario.Read(cluster);
-
-        Assert.Equal([file], FilesOfViews(fixture));
         Assert.Equal(fixture.Told[Library.Rows], view[Library.Rows]);
     }
 
