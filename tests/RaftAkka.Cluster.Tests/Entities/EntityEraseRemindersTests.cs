@@ -13,7 +13,7 @@ public sealed class EntityEraseRemindersTests(Notepads notepads)
     {
         var (reminders, entity) = (RaftReminders.Get(notepads.Sys), Recipient.Entity(Notepad.Region, "idle"));
         var writer = notepads.Sys.ActorOf(Notepad.Create("idle"));
-        await writer.AskEntityAsync<string>(new Notepad.Note("idle", "old"), Notepads.Timeout);
+        await writer.AskEntityAsync<string>(new Notepad.Note("idle", "old"), Patience.Limit);
         await reminders.ScheduleAsync(entity, "greeting", "hello", TimeSpan.FromDays(1000));
 
         await RaftPersistence.Get(notepads.Sys).EraseAsync("notepad-idle");

@@ -4,7 +4,7 @@ using static RaftAkka.Persistence.Tests.Machine.ReminderStateTests;
 namespace RaftAkka.Persistence.Tests.Tool;
 
 /// <summary>The tool can ask no entity for its id, so it cancels only what it is told.</summary>
-[Needs(Need.RealTime)]
+[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EraseVerbTests : Copying.Moving
 {
     [Fact]
