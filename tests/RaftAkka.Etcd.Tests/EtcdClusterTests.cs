@@ -111,6 +111,7 @@ public sealed class EtcdClusterTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task A_leader_that_cannot_dial_a_majority_refuses_calls_that_require_a_leader()
     {
         await (_cluster = new(servers: 2)).InitializeAsync();

@@ -12,6 +12,7 @@ namespace RaftAkka.Hosting.Tests;
 public sealed class HostedDiscoveryTests : HostedApplication
 {
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task Servers_from_configuration_from_code_and_from_props_form_one_cluster()
     {
         var (second, third) = (FreeAddress(), FreeAddress());

@@ -70,6 +70,7 @@ public sealed class ApplicationSignalTests : IDisposable
     }
 
     [FactOn(Systems.Linux)]
+    [Needs(Need.LongRun)]
     public async Task Sighup_stops_the_copy_in_order_as_it_does_in_Akka()
     {
         using var copy = Start();

@@ -16,6 +16,7 @@ public sealed class LiveMembershipTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task A_cluster_grows_from_one_server_to_five_and_shrinks_to_one_under_load()
     {
         using var up = await UpAsync(nodes: 1);

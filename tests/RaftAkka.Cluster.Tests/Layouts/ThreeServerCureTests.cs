@@ -32,6 +32,7 @@ public sealed class ThreeServerCureTests : IAsyncLifetime, IDisposable
     public void Dispose() => _site.Dispose();
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task An_embedded_journal_becomes_a_cluster_of_three()
     {
         await _site.DepositAsync(akka => akka.WithRaftPersistence(_site["n1"]));

@@ -47,6 +47,7 @@ public sealed class HostingHealthTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory, MemberData(nameof(Cases))]
+    [Needs(Need.LongRun)]
     public async Task Every_check_names_a_problem_and_stays_ready(string hosting, string problem)
     {
         var settings = problem switch

@@ -25,6 +25,7 @@ public sealed class StoppedApplicationTests : IAsyncLifetime, IDisposable
     public void Dispose() => _shop.Dispose();
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task A_recovery_checks_both_groups_first_and_finishes_what_an_interrupted_one_has_left()
     {
         await _shop.StartAsync(0, 1, 2);

@@ -48,6 +48,7 @@ public sealed class LostVolumesTests
     }
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task One_server_that_is_restored_to_a_time_ignores_the_old_cluster_and_then_replaces_it()
     {
         await using var cluster = new BackedUpCluster(3, listsMembers: true);

@@ -33,6 +33,7 @@ public sealed class ComingAndGoingTests() : PatientTestKit(ConfigurationFactory.
     [Theory]
     [InlineData(Leaving.WithoutAWord)]
     [InlineData(Leaving.WithADisassociate)]
+    [Needs(Need.LongRun)]
     public async Task A_closed_connection_leaks_almost_no_memory(Leaving leaving)
     {
         await ManyComeAndGoAsync(first: 0, count: 100, leaving);   // Warms up, so that one-time allocations do not count.
