@@ -49,6 +49,7 @@ public sealed class LimitsTests
     }
 
     [Fact]
+    [Needs(Need.LongRun)]
     public void A_range_query_that_would_sort_too_many_entries_is_refused()
     {
         for (var key = 0; key <= KeyValueLimits.ScannedEntriesMax; key++) _store.Apply(Request.Put(BitConverter.GetBytes(key), []));

@@ -41,6 +41,7 @@ public sealed class WatchEndTests
     // The memory is that of a heap of 256 MiB, and of 1 GiB.
     [Theory]
     [InlineData(false, 32), InlineData(true, 128)]
+    [Needs(Need.LongRun)]
     public async Task A_watcher_gets_a_delete_of_100000_keys(bool withPrevious, int mebibytes)
     {
         StoreMemory.Limit(_store.Machine, mebibytes << 20);

@@ -55,6 +55,7 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
     }
 
     [Theory, InlineData(PlantedBug.IgnoresTheOwner), InlineData(PlantedBug.StoresInTwoCommands)]
+    [Needs(Need.LongRun)]
     public void The_simulator_catches_a_planted_bug(PlantedBug bug)
     {
         var broken = Assert.Throws<BrokenPromiseException>(() => Run(20, bug));

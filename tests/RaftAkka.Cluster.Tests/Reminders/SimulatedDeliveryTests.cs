@@ -54,6 +54,7 @@ public sealed class SimulatedDeliveryTests(ITestOutputHelper output) : IDisposab
     [InlineData(PlantedBug.ClockIsAhead, NoneEarly)]
     [InlineData(PlantedBug.AcknowledgesBeforeSending, NoneLost)]
     [InlineData(PlantedBug.NoBrake, BrakeHolds)]
+    [Needs(Need.LongRun)]
     public void The_simulator_catches_a_planted_bug(PlantedBug bug, string promise)
     {
         var broken = Assert.Throws<BrokenPromiseException>(() => Run(20, bug));

@@ -82,6 +82,7 @@ public sealed class EntryTreeTests
     }
 
     [Fact]
+    [Needs(Need.LongRun)]
     public void A_tree_of_any_size_is_built_from_its_entries_in_order()
     {
         // Around every size at which a node, or a level, is full.

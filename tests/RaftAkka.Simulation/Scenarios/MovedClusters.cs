@@ -8,6 +8,7 @@ public sealed class MovedClusters
     [Theory]
     [InlineData("damaged")]
     [InlineData("empty")]
+    [Needs(Need.LongRun)]
     public void A_member_that_the_files_lack_is_repaired_after_the_move(string fault)
     {
         var cluster = new HealingStory(

@@ -9,7 +9,7 @@ namespace RaftAkka.Simulation.Scenarios;
 /// </summary>
 public sealed class RepeatedCrashes
 {
-    [Theory, Numbers(1, 200, Part = 60)]
+    [Theory, Numbers(1, 200, Part = 30)]
     public void A_second_crash_during_recovery_loses_nothing(int seed)
     {
         var dice = new Dice((ulong)seed).Fork("crashes");

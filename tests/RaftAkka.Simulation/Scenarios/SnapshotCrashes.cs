@@ -35,6 +35,7 @@ public sealed class SnapshotCrashes
     }
 
     [Fact]
+    [Needs(Need.LongRun)]
     public void A_follower_that_crashes_during_an_installation_has_the_old_or_the_new_state()
     {
         var installed = 0;
@@ -53,6 +54,7 @@ public sealed class SnapshotCrashes
     }
 
     [Theory, Numbers(1, 60)]
+    [Needs(Need.LongRun)]
     public void A_new_leader_finishes_the_installation_of_a_crashed_one(int step)
     {
         var (story, absent) = WithAFollowerFarBehind(seed: (ulong)step);

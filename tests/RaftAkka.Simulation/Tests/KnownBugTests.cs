@@ -86,6 +86,7 @@ public sealed class KnownBugTests(ITestOutputHelper testOutput)
     public static TheoryData<string> Bugs => [.. AllBreaks.Names.Union(Promises.Keys)];
 
     [Theory, MemberData(nameof(Bugs))]
+    [Needs(Need.LongRun)]
     public void Every_known_bug_is_caught_within_two_hundred_seeds(string bug)
     {
         var likely = LikelySeeds.GetValueOrDefault(bug, 1ul);

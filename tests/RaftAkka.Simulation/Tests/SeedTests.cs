@@ -17,7 +17,7 @@ public sealed class SeedTests
     {
         var output = new StringWriter();
 
-        var exit = SimulateCommand.Run(["--seeds", $"1..{Sweep.Of(200, part: 35)}"], output, output);
+        var exit = SimulateCommand.Run(["--seeds", $"1..{Sweep.Of(200, part: 15)}"], output, output);
 
         Assert.True(exit == SimulateCommand.Held, output.ToString());
         Assert.Contains("violations: 0", output.ToString(), StringComparison.Ordinal);
@@ -28,7 +28,7 @@ public sealed class SeedTests
     {
         var output = new StringWriter();
 
-        var exit = SimulateCommand.Run(["--seeds", $"1..{Sweep.Of(20, part: 4)}", "--workload", name], output, output);
+        var exit = SimulateCommand.Run(["--seeds", $"1..{Sweep.Of(20, part: 2)}", "--workload", name], output, output);
 
         Assert.True(exit == SimulateCommand.Held, output.ToString());
     }

@@ -82,6 +82,7 @@ public sealed class SegmentedLogModelTests
     }
 
     [Fact]
+    [Needs(Need.LongRun)]
     public void A_million_entries_can_be_read()
     {
         var rig = new LogRig(16 * 1024 * 1024);

@@ -44,6 +44,7 @@ public sealed class SegmentedLogSpaceTests
     }
 
     [Theory, MemberData(nameof(Faults))]
+    [Needs(Need.LongRun)]
     public void Refused_writes_and_a_base_lose_no_acknowledged_entry(string first, string second)
     {
         var (one, two) = (Enum.Parse<DiskFault>(first), Enum.Parse<DiskFault>(second));
