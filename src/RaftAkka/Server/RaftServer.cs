@@ -265,7 +265,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
                 return true;
             case SnapshotNotWritten failed: snapshots.OnNotWritten(failed); return true;
             case SnapshotVerified verified: snapshots.OnVerified(verified); return true;
-            case SnapshotReceived received: _role.OnSnapshotReceived(received.Snapshot); return true;
+            case SnapshotReceived received: _role.OnSnapshotReceived(received); return true;
             case SnapshotRestored restored:
                 snapshots.OnRestored(restored);
                 snapshots.Prune(_role.SnapshotsInUse);

@@ -210,7 +210,8 @@ public sealed class PeerAdmissionTests : ServerStory
         foreach (var told in Streams.HearsAll())
             if (told is ReceiveChunk { Chunk: var chunk } && chunk.Offset == 0)
                 Streams.Says(new SnapshotReceived(new StoredSnapshot(
-                    new SnapshotHead(chunk.Last, ConfigurationCodec.Encode(OfAll())), chunk.Bytes, chunk.Checksum)));
+                    new SnapshotHead(chunk.Last, ConfigurationCodec.Encode(OfAll())), chunk.Bytes, chunk.Checksum),
+                    chunk.Header.Term));
         Disk.CatchesUp();
         foreach (var told in Machine.HearsAll())
         {

@@ -150,7 +150,7 @@ internal sealed class Leader : Role
         if (read.Token is ReplicationRead token) _replicator.OnLogRead(read, token);
     }
 
-    public override void OnSnapshotReceived(StoredSnapshot snapshot)
+    public override void OnSnapshotReceived(SnapshotReceived received)
     {
         // The leader's log already has its entries.
     }

@@ -93,7 +93,8 @@ internal abstract class Role(RoleContext context)
     }
 
     /// <summary>Called when a snapshot from a leader is complete.</summary>
-    public virtual void OnSnapshotReceived(StoredSnapshot snapshot) => Context.Snapshots.Install(snapshot);
+    public virtual void OnSnapshotReceived(SnapshotReceived received) =>
+        Context.Snapshots.Install(received.Snapshot, received.Term);
 
     /// <summary>Called when there is a new snapshot, or the log was compacted.</summary>
     public virtual void OnCompacted()

@@ -248,7 +248,7 @@ internal sealed class SnapshotKeeper(
     /// Call when a snapshot from a leader is complete. Its entries are committed, so it is valid regardless
     /// of this server's current role and leader.
     /// </summary>
-    public void Install(StoredSnapshot snapshot)
+    public void Install(StoredSnapshot snapshot, Term sentIn)
     {
         // The server has caught up through entries, or this is a duplicate.
         if (!Needs(snapshot.Last)) return;
@@ -264,8 +264,8 @@ internal sealed class SnapshotKeeper(
         if (isRepair && hadNone) members.ResumeFrom(snapshot);   // They may have been lost with the state.
         if (isRepair) applier.Dispatch();
 
-        // If there is a new leader by now, it finds the matching entry itself.
-        if (server.View.Current.Leader is { } leader && leader != server.Id)
+        // A new leader finds the matching entry itself. Its snapshot of that entry may have another length.
+        if (sentIn == server.State.Term && server.View.Current.Leader is { } leader && leader != server.Id)
             server.TellOnceDurable(write, leader, new SnapshotChunkStored(server.Header, snapshot.Last, snapshot.TotalBytes)
             {
                 TakesFiles = snapshot.IsCheckpoint,

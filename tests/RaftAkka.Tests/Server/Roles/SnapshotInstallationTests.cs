@@ -60,7 +60,7 @@ public sealed class SnapshotInstallationTests : ServerStory
     {
         FollowsAnn(term: 5, log: [1, 1, 5, 5], commit: 1);
 
-        Streams.Says(new SnapshotReceived(Snapshot(3, 5)));
+        Streams.Says(new SnapshotReceived(Snapshot(3, 5), new Term(5)));
 
         Assert.Equal(Id(3, 5), Disk.Compacts().Base);
         Assert.Equal((At(4), At(3), At(0)), Indexes());
@@ -71,7 +71,7 @@ public sealed class SnapshotInstallationTests : ServerStory
     {
         FollowsAnn(term: 5, log: [1, 1, 2, 2, 2, 2], commit: 1);
 
-        Streams.Says(new SnapshotReceived(Snapshot(3, 5)));
+        Streams.Says(new SnapshotReceived(Snapshot(3, 5), new Term(5)));
 
         Assert.Equal((At(3), At(3), At(0)), Indexes());
     }
@@ -98,7 +98,7 @@ public sealed class SnapshotInstallationTests : ServerStory
         Disk.CatchesUp();
         Machine.HearsAll();
 
-        Streams.Says(new SnapshotReceived(Snapshot(3, 5)));
+        Streams.Says(new SnapshotReceived(Snapshot(3, 5), new Term(5)));
 
         Disk.HearsNothing();
         Machine.HearsNothing();
@@ -116,7 +116,7 @@ public sealed class SnapshotInstallationTests : ServerStory
         ForBeats(30, () =>   // Three times the longest election timeout.
         {
             Ann.Sends(term: 5, Snapshot(9, 5), offset: 997);
-            Streams.Says(new SnapshotReceived(Snapshot(9, 5)));
+            Streams.Says(new SnapshotReceived(Snapshot(9, 5), new Term(5)));
         });
 
         Streams.HearsNothing();
@@ -186,6 +186,20 @@ public sealed class SnapshotInstallationTests : ServerStory
         Bea.HearsNothing();
     }
 
+    // Its own snapshot of that entry may be shorter, and it would call the answer impossible.
+    [Fact]
+    public void A_new_leader_is_not_told_the_length_of_the_last_leaders_snapshot()
+    {
+        FollowsAnn(term: 5, log: [1, 1]);
+        Bea.Beats(term: 6, Id(9, 5));
+
+        Streams.Says(new SnapshotReceived(Snapshot(9, 5), new Term(5)));
+        Disk.CatchesUp();
+
+        Assert.Equal(At(9), Status().CommitIndex);
+        Assert.Empty(Bea.HearsAll().OfType<SnapshotChunkStored>());
+    }
+
     [Fact]
     public void A_snapshot_of_a_deposed_leader_is_still_installed()
     {
@@ -193,7 +207,7 @@ public sealed class SnapshotInstallationTests : ServerStory
         Ann.Sends(term: 5, Snapshot(9, 5));
         WaitUntil(ServerRole.PreCandidate);
 
-        Streams.Says(new SnapshotReceived(Snapshot(9, 5)));
+        Streams.Says(new SnapshotReceived(Snapshot(9, 5), new Term(5)));
 
         Assert.Equal(Id(9, 5), Machine.Hears<RestoreSnapshot>().Snapshot.Last);
         Assert.Equal((At(9), At(9), At(0)), Indexes());
@@ -205,7 +219,7 @@ public sealed class SnapshotInstallationTests : ServerStory
         FollowsAnn(term: 5, log: [1, 1, 5], commit: 2, cached: 0);
         var read = Disk.Hears<ReadLog>();
 
-        Streams.Says(new SnapshotReceived(Snapshot(9, 5)));
+        Streams.Says(new SnapshotReceived(Snapshot(9, 5), new Term(5)));
         Disk.Says(new LogRead(read.From, Entries(1, 1, 1), read.Token));
 
         Assert.IsType<RestoreSnapshot>(Assert.Single(Machine.HearsAll()));
@@ -220,7 +234,7 @@ public sealed class SnapshotInstallationTests : ServerStory
         FollowsAnn(term: 5, log: [1, 1, 5], commit: 2);
         Machine.Hears<ApplyEntries>();
 
-        Streams.Says(new SnapshotReceived(Snapshot(9, 5)));
+        Streams.Says(new SnapshotReceived(Snapshot(9, 5), new Term(5)));
         Machine.Hears<RestoreSnapshot>();
         Machine.Says(new Applied(At(2)));
         Assert.Equal(At(2), Status().AppliedIndex);
@@ -232,7 +246,7 @@ public sealed class SnapshotInstallationTests : ServerStory
     public void Snapshots_are_pruned_after_the_machine_has_read_them()
     {
         Installs(Snapshot(9, 5));
-        Streams.Says(new SnapshotReceived(Snapshot(20, 5)));
+        Streams.Says(new SnapshotReceived(Snapshot(20, 5), new Term(5)));
         Snapshots.HearsNothing();
 
         Machine.Says(new SnapshotRestored(At(9)));
@@ -252,7 +266,7 @@ public sealed class SnapshotInstallationTests : ServerStory
         ForgetAllThatWasSaid();
 
         Bea.Sends(6, Snapshot(2, 6));
-        Streams.Says(new SnapshotReceived(Snapshot(2, 6)));
+        Streams.Says(new SnapshotReceived(Snapshot(2, 6), new Term(6)));
         Cora.Says(new AskMembers(Cluster, Group));
 
         Assert.Equal("(ann bea sam)", $"{Cora.Hears<MembersReport>().Members}");
@@ -265,7 +279,7 @@ public sealed class SnapshotInstallationTests : ServerStory
         Ann.Appends(term: 5, previous: Id(1, 1), Entries(2, 5, 5));
         var older = Disk.Takes();
         Bea.Beats(term: 6, EntryId.Zero);
-        Streams.Says(new SnapshotReceived(Snapshot(9, 6)));
+        Streams.Says(new SnapshotReceived(Snapshot(9, 6), new Term(6)));
         ForgetAllThatWasSaid();
 
         Disk.Finishes(older);
@@ -279,6 +293,6 @@ public sealed class SnapshotInstallationTests : ServerStory
         FollowsAnn(term: 5, log: [1, 1]);
         Ann.Sends(term: 5, snapshot);
         Streams.Hears<ReceiveChunk>();
-        Streams.Says(new SnapshotReceived(snapshot));
+        Streams.Says(new SnapshotReceived(snapshot, new Term(5)));
     }
 }

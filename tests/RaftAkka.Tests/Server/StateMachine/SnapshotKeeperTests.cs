@@ -41,7 +41,7 @@ public sealed class SnapshotKeeperTests
     [Fact]
     public void An_older_snapshot_from_a_leader_is_ignored()
     {
-        _keeper.Install(Snapshot(4, 1));
+        _keeper.Install(Snapshot(4, 1), sentIn: new Term(5));
 
         Assert.Null(_keeper.Newest);
         _sam.Machine.HearsNothing();
@@ -50,7 +50,7 @@ public sealed class SnapshotKeeperTests
     [Fact]
     public void A_newer_snapshot_from_a_leader_replaces_the_state_and_the_log()
     {
-        _keeper.Install(Snapshot(9, 5));
+        _keeper.Install(Snapshot(9, 5), sentIn: new Term(5));
 
         Assert.Equal(Id(9, 5), _sam.Machine.Hears<RestoreSnapshot>().Snapshot.Last);
         Assert.Equal((Id(9, 5), Id(9, 5)), (_sam.Server.State.Log.Base, _sam.Server.State.Log.Last));

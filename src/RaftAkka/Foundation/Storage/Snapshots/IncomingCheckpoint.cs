@@ -51,6 +51,12 @@ internal sealed class IncomingCheckpoint(IncomingSnapshot head, StateStorage sto
             _files!.Finish();
             lock (storage.Naming)
             {
+                if (head.DiscardIfDuplicate() is { } earlier)
+                {
+                    Engine.DiscardIncoming();
+                    return earlier;
+                }
+
                 Adopt(Announced.Last.Index);
                 return head.Finish(known);
             }

@@ -33,13 +33,16 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
     private readonly LogIdentity _identity;
     private readonly string _name;
     private readonly SnapshotFileErrors _errors;
+    private readonly FinishedSnapshots _finished;
     private readonly IDiskFile _file;
     private long _synced;
 
     public IncomingSnapshot(
-        IDisk disk, LogIdentity identity, StoredSnapshot announced, string name, bool isThere, SnapshotFileErrors errors)
+        IDisk disk, LogIdentity identity, StoredSnapshot announced, string name, bool isThere,
+        SnapshotFileErrors errors, FinishedSnapshots finished)
     {
         (_disk, _identity, Announced, _name, _errors) = (disk, identity, announced, name, errors);
+        _finished = finished;
         _file = isThere ? disk.Open(name) : disk.Create(name);
         Reserve();
         if (isThere) Resume();
@@ -79,7 +82,7 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
     /// so that the next attempt starts over.
     /// </summary>
     /// <param name="known">A configuration that the receiver knows to be committed; null if it knows none.</param>
-    /// <returns>The snapshot, with its configuration.</returns>
+    /// <returns>The snapshot, with its configuration; the earlier one if its entry already has one.</returns>
     /// <exception cref="DamagedSnapshotException">The file is damaged, or is not the announced snapshot.</exception>
     /// <exception cref="UnusableLogException">
     /// The file is valid, but belongs to another cluster, group or format, or its members cannot be those of
@@ -91,10 +94,16 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
         var snapshot = VerifyOrDelete(known);
         _file.Sync();
         _file.Dispose();
-        _disk.Rename(_name, SnapshotFileNames.Of(snapshot.Last));
+        if (_finished.NameReceived(_disk, _name, snapshot) is { } earlier) return DiscardFor(earlier);
+
         _disk.SyncDirectory();
         return snapshot;
     }
+
+    /// <summary>Deletes the received bytes if their entry already has a snapshot.</summary>
+    /// <returns>That snapshot; null if there is none.</returns>
+    public StoredSnapshot? DiscardIfDuplicate() =>
+        _finished.Find(_disk, Announced.Last) is { } earlier ? DiscardFor(earlier) : null;
 
     /// <inheritdoc/>
     public void Dispose() => _file.Dispose();
@@ -137,6 +146,14 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
             _disk.Delete(_name);
             throw;
         }
+    }
+
+    private StoredSnapshot DiscardFor(StoredSnapshot earlier)
+    {
+        _file.Dispose();
+        _disk.Delete(_name);
+        _disk.SyncDirectory();   // The earlier snapshot's name may not be durable yet.
+        return earlier;
     }
 
     // This check comes before the file gets its name, because a restart loads every named snapshot. Without a

@@ -12,15 +12,23 @@ internal sealed class SnapshotFileWriter : IDisposable
     private readonly IDisk _disk;
     private readonly IDiskFile _file;
     private readonly FileAppender _appender;
-    private readonly string _name;
+    private readonly Action<StoredSnapshot> _rename;
     private readonly string _unfinishedName;
     private readonly SnapshotEncoder _encoder;
     private bool _isCommitted;
     private DiskException? _error;
 
     public SnapshotFileWriter(IDisk disk, LogIdentity identity, SnapshotHead head, string name, string unfinishedName)
+        : this(disk, identity, head, unfinishedName, _ => disk.Rename(unfinishedName, name))
     {
-        (_disk, _name, _unfinishedName) = (disk, name, unfinishedName);
+    }
+
+    /// <summary>A writer whose file gets its final name from <paramref name="rename"/>.</summary>
+    public SnapshotFileWriter(
+        IDisk disk, LogIdentity identity, SnapshotHead head, string unfinishedName,
+        Action<StoredSnapshot> rename)
+    {
+        (_disk, _rename, _unfinishedName) = (disk, rename, unfinishedName);
         _file = disk.Create(unfinishedName);
         _appender = new FileAppender(_file);
         try
@@ -52,7 +60,7 @@ internal sealed class SnapshotFileWriter : IDisposable
         var snapshot = _encoder.Finish();
         _file.Sync();
         _file.Dispose();
-        _disk.Rename(_unfinishedName, _name);
+        _rename(snapshot);
         _isCommitted = true;
         _disk.SyncDirectory();
         return snapshot;

@@ -60,7 +60,8 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
     {
         if (IsOf(chunk, _finished))
         {
-            Sender.Tell(new SnapshotReceived(_finished!));   // The leader sent this chunk again before it got the answer.
+            // The leader sent this chunk again before it got the answer.
+            Sender.Tell(new SnapshotReceived(_finished!, chunk.Header.Term));
             return;
         }
 
@@ -181,7 +182,7 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
         try
         {
             _finished = incoming.Finish(_known) with { IsReceived = true };
-            Sender.Tell(new SnapshotReceived(_finished));
+            Sender.Tell(new SnapshotReceived(_finished, term));
         }
         catch (DamagedSnapshotException e)
         {

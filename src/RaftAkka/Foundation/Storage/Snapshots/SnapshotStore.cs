@@ -22,6 +22,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
 
     private readonly List<string> _findings = [];
     private readonly HashSet<EntryId> _unreadable = [];
+    private readonly FinishedSnapshots _finished = new();
     // The open snapshots. Also the lock that keeps a snapshot from being deleted while it is opened.
     private readonly List<SnapshotFileReader> _readers = [];
     private readonly List<IDisk> _deleted = [];   // Directories that other threads may still use.
@@ -85,7 +86,9 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     {
         // A failed snapshot whose file could not be deleted at the time.
         foreach (var name in Disk.List().Where(SnapshotFileNames.IsUnfinished)) Disk.Delete(name);
-        return Create(disk => new SnapshotFileWriter(disk, Identity, head, Of(head.Last), UnfinishedOf(head.Last)));
+        var file = UnfinishedOf(head.Last);
+        return Create(disk => new SnapshotFileWriter(
+            disk, Identity, head, file, snapshot => _finished.NameOwn(disk, file, snapshot)));
     }
 
     /// <summary>
@@ -107,7 +110,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
             Disk.Delete(other);
         if (!announced.IsCheckpoint) DiscardIncomingFiles();
         return Create(disk => new IncomingSnapshot(
-            disk, Identity, announced, name, isThere: names.Contains(name), ErrorsOf(name)));
+            disk, Identity, announced, name, isThere: names.Contains(name), ErrorsOf(name), _finished));
     }
 
     /// <summary>Deletes partially received snapshots. Their <see cref="IncomingSnapshot"/> must be disposed before.</summary>
@@ -127,7 +130,8 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         var name = SnapshotFileNames.Of(snapshot.Last);
         lock (_readers)
         {
-            var reader = new SnapshotFileReader(Disk.Open(name), Identity, snapshot, ErrorsOf(name), OnClosed);
+            var file = _finished.Open(Disk, snapshot);
+            var reader = new SnapshotFileReader(file, Identity, snapshot, ErrorsOf(name), OnClosed);
             _readers.Add(reader);
             return reader;
         }
@@ -141,7 +145,6 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         StoredSnapshot found;
         try
         {
-            // A transfer that ended after the server had caught up may have replaced the file.
             found = Verify(SnapshotFileNames.Of(snapshot.Last), snapshot.Last);
         }
         catch (DamagedSnapshotException e)
@@ -174,11 +177,13 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     /// <exception cref="DamagedSnapshotException">The snapshot is damaged.</exception>
     public void Verify(StoredSnapshot snapshot)
     {
+        if (_finished.IsReplaced(snapshot)) return;   // The new file must not be taken for a damaged one.
+
         var name = SnapshotFileNames.Of(snapshot.Last);
         try
         {
             var found = Verify(name, snapshot.Last);
-            if (found.Checksum != snapshot.Checksum && found.IsCheckpoint == snapshot.IsCheckpoint)
+            if (found.Checksum != snapshot.Checksum)
                 throw ErrorsOf(name).Damaged(0, $"it is the {found}, not the {snapshot}");
         }
         catch (DamagedSnapshotException)
@@ -337,6 +342,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         {
             var unread = old.Except(_readers.Select(reader => reader.Snapshot.Last)).ToList();
             foreach (var last in unread) Disk.DeleteInBackground(SnapshotFileNames.Of(last));
+            unread.ForEach(_finished.Forget);
             return unread.Count;
         }
     }

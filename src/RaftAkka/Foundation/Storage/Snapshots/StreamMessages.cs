@@ -57,7 +57,10 @@ internal sealed record ChunkHandled
 internal sealed record ChunkReceived(Term Term, EntryId Last, long NextOffset, bool TakesFiles = false);
 
 /// <summary>A snapshot is completely received, verified and durable.</summary>
-internal sealed record SnapshotReceived(StoredSnapshot Snapshot) : INoSerializationVerificationNeeded;
+/// <param name="Snapshot">The snapshot as it is on disk.</param>
+/// <param name="Term">The term in which its last chunk was sent.</param>
+internal sealed record SnapshotReceived(StoredSnapshot Snapshot, Term Term)
+    : INoSerializationVerificationNeeded;
 
 /// <summary>A sender has measured a checkpoint, and starts to send it. Not answered.</summary>
 /// <param name="To">The follower.</param>
