@@ -1,5 +1,6 @@
 using RaftAkka.Protocol;
 using RaftAkka.Server.Archiving;
+using RaftAkka.Server.Handlers;
 using RaftAkka.Server.Roles;
 using RaftAkka.Telemetry;
 

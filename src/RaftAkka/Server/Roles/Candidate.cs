@@ -32,7 +32,7 @@ internal sealed class Candidate : Role
     {
         Server.Metrics.ElectionStarted(_isTransfer);
         if (!_isTransfer) Server.Events.Campaigns();   // A transfer has a line of its own.
-        Context.Frame.StartTimer(Server.Settings.ElectionTimeoutMax, new CampaignTimer(this));
+        Frame.StartTimer(Server.Settings.ElectionTimeoutMax, new CampaignTimer(this));
         Context.Elections.RequestVotes(_ownVote, _isTransfer);
     }
 
@@ -43,7 +43,7 @@ internal sealed class Candidate : Role
             case VoteReply reply: CountVote(_ballot, reply); break;
             case AppendEntries append: FollowAndHandle(append); break;   // Another candidate won this term.
             case CampaignTimer timer when timer.Role == this: OnTimer(timer); break;
-            default: Context.Frame.ReceiveInEveryRole(message); break;
+            default: Frame.ReceiveInEveryRole(message); break;
         }
     }
 
@@ -55,14 +55,14 @@ internal sealed class Candidate : Role
         _ballot.AskedAt = Server.Now;
         AwaitVotes(Context.Elections.Timeouts.Draw() + Context.Elections.DrawBackoff());
         _ballot.Grant(Server.Id, State.Disk, Context.Doubt.Term);
-        if (_ballot.HasQuorum) BecomeLeader(_ballot);
+        if (_ballot.HasQuorum) Frame.BecomeLeader(_ballot);
     }
 
     // A long timeout is for slow voters. One lost message must not cost all of it, so the candidate asks again meanwhile.
     private void AwaitVotes(TimeSpan timeout)
     {
         var step = timeout > 2 * Server.Settings.ElectionTimeoutMax ? Server.Settings.ElectionTimeoutMax : timeout;
-        Context.Frame.StartTimer(step, new CampaignTimer(this) { HasAsked = true, Rest = timeout - step });
+        Frame.StartTimer(step, new CampaignTimer(this) { HasAsked = true, Rest = timeout - step });
     }
 
     private void OnTimer(CampaignTimer timer)
@@ -73,10 +73,10 @@ internal sealed class Candidate : Role
             Context.Elections.AskForVotes(_ballot.Missing, _ownVote, _isTransfer);
             AwaitVotes(timer.Rest);
         }
-        else if (timer.HasAsked) BecomePreCandidate(election: _ballot);   // The election has timed out.
+        else if (timer.HasAsked) Frame.BecomePreCandidate(election: _ballot);   // The election has timed out.
         else if (_ballot.AskedAt is not null) return;
-        else if (Disk.State == DiskState.Full || Disk.Hangs) BecomeFollower(leader: null);
-        else Context.Frame.StartTimer(Server.Settings.ElectionTimeoutMax, timer);
+        else if (Disk.State == DiskState.Full || Disk.Hangs) Frame.BecomeFollower(leader: null);
+        else Frame.StartTimer(Server.Settings.ElectionTimeoutMax, timer);
     }
 
     private sealed record CampaignTimer(Role Role) : RoleTimer(Role)

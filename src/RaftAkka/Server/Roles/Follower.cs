@@ -50,7 +50,7 @@ internal sealed class Follower : Role
     public override void Begin()
     {
         _awaitsSync = Context.Elections.IsSyncing;
-        Context.Frame.StartTimer(_watch.ElectionTimeout, new ElectionTimer(this, IsConfirmation: false));
+        Frame.StartTimer(_watch.ElectionTimeout, new ElectionTimer(this, IsConfirmation: false));
     }
 
     // The time in which this server syncs its term or vote is no silence of the candidate, which waits for it.
@@ -94,7 +94,7 @@ internal sealed class Follower : Role
             case ReadIndexRefused refused: _reads.OnRefused(refused); break;
             case AskDigest ask: Context.Replica.OnAsk(ask); break;
             case DigestVerdict verdict: Context.Replica.OnVerdict(verdict); break;
-            default: Context.Frame.ReceiveInEveryRole(message); break;
+            default: Frame.ReceiveInEveryRole(message); break;
         }
     }
 
@@ -212,7 +212,7 @@ internal sealed class Follower : Role
         if (Disk.IsImpaired || Server.MachineHealth.IsImpaired || State.IsRetired) return;
 
         Server.Events.CampaignsForTransfer(now.Header.Sender);
-        BecomeCandidate(isTransfer: true);
+        Frame.BecomeCandidate(isTransfer: true);
     }
 
     // Restarting the timer at every message would cost more than the message. Instead, the timer checks when
@@ -224,20 +224,20 @@ internal sealed class Follower : Role
         var now = Server.Now;
         if (IsReceiving || (_awaitsSync && _watch.Leader is null))
         {
-            Context.Frame.StartTimer(Timeouts.Min, timer with { IsConfirmation = false });
+            Frame.StartTimer(Timeouts.Min, timer with { IsConfirmation = false });
         }
         else if (!MayCampaign(now))
         {
             if (now - _watch.LastHeard >= Server.Settings.ElectionTimeoutMax) ForgetLeader();
             // It may be allowed to campaign later.
-            Context.Frame.StartTimer(Server.Settings.ElectionTimeoutMax, timer with { IsConfirmation = false });
+            Frame.StartTimer(Server.Settings.ElectionTimeoutMax, timer with { IsConfirmation = false });
         }
         else if (!_watch.HasElapsed(now))
         {
             // A leader may end the back-off meanwhile.
             var rest = _watch.Deadline - now;
             if (rest > _watch.ElectionTimeout) rest = _watch.ElectionTimeout;
-            Context.Frame.StartTimer(rest, timer with { IsConfirmation = false });
+            Frame.StartTimer(rest, timer with { IsConfirmation = false });
         }
         else if (!timer.IsConfirmation)
         {
@@ -248,7 +248,7 @@ internal sealed class Follower : Role
             Context.Bootstrap.WarnIfDue();
             if (_watch.Leader is { } leader)
                 Timeouts.OnLeaderLost(now, _watch.IsDisconnected ? null : Server.Parts.Peers.RoundTripTo(leader));
-            BecomePreCandidate(_watch.IsDisconnected, Election);
+            Frame.BecomePreCandidate(_watch.IsDisconnected, Election);
         }
     }
 
@@ -284,7 +284,7 @@ internal sealed class Follower : Role
         var timer = new ElectionTimer(this, IsConfirmation: true);
         var now = Server.Now;
         if (_watch.HasElapsed(now)) Server.Self.Tell(timer);
-        else Context.Frame.StartTimer(_watch.Deadline - now, timer with { IsConfirmation = false });
+        else Frame.StartTimer(_watch.Deadline - now, timer with { IsConfirmation = false });
     }
 
     private void OnInstallSnapshot(InstallSnapshot install)

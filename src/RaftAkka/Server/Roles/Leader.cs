@@ -93,7 +93,7 @@ internal sealed class Leader : Role
 
     public override void Begin()
     {
-        Context.Frame.StartTimer(Server.Settings.HeartbeatInterval, new HeartbeatTimer(this));
+        Frame.StartTimer(Server.Settings.HeartbeatInterval, new HeartbeatTimer(this));
 
         Context.Doubt.OnElected();
         var random = Server.Parts.Start.NewFounding;
@@ -139,7 +139,7 @@ internal sealed class Leader : Role
             case DigestReply reply: _healing.Comparisons.OnReply(reply); break;
             case VerifyReplicas request: _healing.Verifications.OnRequest(request, Sender); break;
             case BackupSnapshotFailed(var problem): _healing.Verifications.OnSnapshotFailed(problem); break;
-            default: Context.Frame.ReceiveInEveryRole(message); break;
+            default: Frame.ReceiveInEveryRole(message); break;
         }
     }
 
@@ -314,7 +314,7 @@ internal sealed class Leader : Role
         if (!HearsMajority())
         {
             Server.Events.LostMajority(AnswerTimeout);
-            BecomeFollower(leader: null);
+            Frame.BecomeFollower(leader: null);
             return;
         }
 
@@ -328,7 +328,7 @@ internal sealed class Leader : Role
         _healing.CompareStates();
         Tolerance.Beat();
         _replicator.SendDueHeartbeats();
-        Context.Frame.StartTimer(Server.Settings.HeartbeatInterval, timer);
+        Frame.StartTimer(Server.Settings.HeartbeatInterval, timer);
     }
 
     // CheckQuorum (dissertation §6.2): a partitioned leader steps down, so that clients look for another one.
@@ -357,7 +357,7 @@ internal sealed class Leader : Role
         {
             if (_transferPolicy.Check()) return true;
 
-            BecomeFollower(leader: null);
+            Frame.BecomeFollower(leader: null);
             return false;
         }
 
@@ -386,7 +386,7 @@ internal sealed class Leader : Role
     private void StepDown()
     {
         _replicator.SendHeartbeats();
-        BecomeFollower(leader: null);
+        Frame.BecomeFollower(leader: null);
     }
 
     private sealed record HeartbeatTimer(Role Role) : RoleTimer(Role);

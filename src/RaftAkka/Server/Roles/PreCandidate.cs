@@ -39,10 +39,10 @@ internal sealed class PreCandidate : Role
 
     public override void Begin()
     {
-        Context.Frame.StartTimer(_timeout, new PreVoteTimer(this));
+        Frame.StartTimer(_timeout, new PreVoteTimer(this));
         _ballot.Grant(Server.Id, State.Disk, Context.Doubt.Term);
         Context.Elections.RequestPreVotes(_proposed);
-        if (_ballot.HasQuorum) BecomeCandidate();
+        if (_ballot.HasQuorum) Frame.BecomeCandidate();
     }
 
     public override void Receive(object message)
@@ -56,7 +56,7 @@ internal sealed class PreCandidate : Role
             case AppendEntries append: FollowAndHandle(append); break;
             case RequestVote request: VoteAndFollow(request); break;
             case PreVoteTimer timer when timer.Role == this: OnTimer(); break;
-            default: Context.Frame.ReceiveInEveryRole(message); break;
+            default: Frame.ReceiveInEveryRole(message); break;
         }
     }
 
@@ -68,7 +68,8 @@ internal sealed class PreCandidate : Role
         if (!reply.Supports || reply.ProposedTerm != _proposed || !Identity.IsTrusted(reply.Header)) return;
 
         _ballot.Grant(reply.Header.Sender, reply.Header.Disk, reply.Doubt);
-        if (_ballot.HasQuorum && !Disk.IsImpaired && !Context.Elections.Timeouts.AwaitsLeader(Server.Now)) BecomeCandidate();
+        if (_ballot.HasQuorum && !Disk.IsImpaired && !Context.Elections.Timeouts.AwaitsLeader(Server.Now))
+            Frame.BecomeCandidate();
     }
 
     // When a leader's process dies, all followers notice it and request pre-votes at the same time. All would
@@ -79,20 +80,20 @@ internal sealed class PreCandidate : Role
     {
         if (!Context.Elections.OnRequestPreVote(request, RefusesElections)) return;
         if (request.LastLog > State.Log.Last || request.Header.Sender < Server.Id)
-            Context.Frame.Enter(new Follower(Context, leader: null) { Election = Election });
+            Frame.BecomeFollower(leader: null, Election);
     }
 
     private void VoteAndFollow(RequestVote request)
     {
-        if (Context.Elections.OnRequestVote(request)) BecomeFollower(leader: null);
+        if (Context.Elections.OnRequestVote(request)) Frame.BecomeFollower(leader: null);
     }
 
     private void OnTimer()
     {
         CheckWaiting();
         Context.Bootstrap.WarnIfDue();
-        if (Disk.IsImpaired) BecomeFollower(leader: null);   // It could not store its own vote.
-        else BecomePreCandidate(election: Election);
+        if (Disk.IsImpaired) Frame.BecomeFollower(leader: null);   // It could not store its own vote.
+        else Frame.BecomePreCandidate(election: Election);
     }
 
     private sealed record PreVoteTimer(Role Role) : RoleTimer(Role);

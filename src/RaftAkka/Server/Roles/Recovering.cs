@@ -4,7 +4,6 @@ using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
-using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Server.Healing;
 using RaftAkka.Server.Messages;
 using RaftAkka.Server.State;
@@ -69,10 +68,10 @@ internal sealed class Recovering(RoleContext context) : Role(context)
                 Sender.Tell(new SnapshotTaken(
                     Server.Id, LogIndex.Zero, "it is still recovering its log; try again later"));
                 break;
-            case IPeerMessage or PeerConnectionLost or PeerUnreachable:
+            case PeerConnectionLost or PeerUnreachable:
                 break;
             default:
-                Context.Frame.ReceiveInEveryRole(message);
+                Frame.ReceiveInEveryRole(message);
                 break;
         }
     }
@@ -100,8 +99,8 @@ internal sealed class Recovering(RoleContext context) : Role(context)
 
         // A single server needs no votes from others.
         var isAlone = Identity.IsVoter && Members.Others.Length == 0;
-        if (isAlone && State.HasNextTerm && Context.Starter.Decision.MayCampaign) BecomeCandidate();
-        else BecomeFollower(leader: null);
+        if (isAlone && State.HasNextTerm && Context.Starter.Decision.MayCampaign) Frame.BecomeCandidate();
+        else Frame.BecomeFollower(leader: null);
         Server.Parts.Observer.Tell(new ServerReady(State.Log.Last.Index));
     }
 }

@@ -60,6 +60,8 @@ internal abstract class Role(RoleContext context)
 
     protected RoleContext Context => context;
 
+    protected IRoleFrame Frame => context.Frame;
+
     protected ServerContext Server => context.Server;
 
     protected RaftState State => context.Server.State;
@@ -129,25 +131,6 @@ internal abstract class Role(RoleContext context)
         context.Reads.RefuseOverdue();
     }
 
-    protected void BecomeFollower(ServerId? leader) => context.Frame.Enter(new Follower(context, leader));
-
-    /// <param name="isDisconnected">
-    /// Whether the connection to the leader is broken, which shortens the time to the next attempt.
-    /// </param>
-    /// <param name="election">The votes of the server's timed-out election in this term, if any.</param>
-    protected void BecomePreCandidate(bool isDisconnected = false, Ballot? election = null) =>
-        context.Frame.Enter(new PreCandidate(context, isDisconnected) { Election = election });
-
-    /// <param name="isTransfer">Whether the leader requested the election and no longer relies on its lease.</param>
-    protected void BecomeCandidate(bool isTransfer = false)
-    {
-        Invariant.Holds(
-            isTransfer || !context.VoteLease.IsGranted, "a server does not vote, not even for itself, before its "
-                + "vote lease ends");
-        State.EnterTerm(State.Term.Next, vote: Server.Id);
-        context.Frame.Enter(new Candidate(context, isTransfer));
-    }
-
     /// <summary>Adds a vote to the server's own election of this term, and leads if that is won.</summary>
     protected void CountVote(Ballot ballot, VoteReply reply)
     {
@@ -158,13 +141,7 @@ internal abstract class Role(RoleContext context)
         if (!reply.Supports || !Identity.IsTrusted(reply.Header)) return;
 
         ballot.Grant(reply.Header.Sender, reply.Header.Disk, reply.Doubt);
-        if (ballot.HasQuorum) BecomeLeader(ballot);
-    }
-
-    protected void BecomeLeader(Ballot won)
-    {
-        Server.Pace.OnElected(Server.Now - won.AskedAt ?? TimeSpan.Zero);
-        context.Frame.Enter(new Leader(context, won));
+        if (ballot.HasQuorum) Frame.BecomeLeader(ballot);
     }
 
     /// <summary>Follows the sender of an append of this term, and handles the append as its follower.</summary>
@@ -176,7 +153,7 @@ internal abstract class Role(RoleContext context)
             return;
         }
 
-        BecomeFollower(append.Header.Sender);
+        Frame.BecomeFollower(append.Header.Sender);
         Server.Self.Forward(append);
     }
 }

@@ -16,8 +16,20 @@ internal interface IRoleFrame
     /// <summary>The sender of the current message.</summary>
     IActorRef Sender { get; }
 
-    /// <summary>Changes the server's role.</summary>
-    void Enter(Role role);
+    /// <param name="leader">The leader of the term, if it is known.</param>
+    /// <param name="election">The votes of the server's timed-out election in this term, if any.</param>
+    void BecomeFollower(ServerId? leader, Ballot? election = null);
+
+    /// <param name="isDisconnected">
+    /// Whether the connection to the leader is broken, which shortens the time to the next attempt.
+    /// </param>
+    /// <param name="election">The votes of the server's timed-out election in this term, if any.</param>
+    void BecomePreCandidate(bool isDisconnected = false, Ballot? election = null);
+
+    /// <param name="isTransfer">Whether the leader asked for the election, and gave up its lease.</param>
+    void BecomeCandidate(bool isTransfer = false);
+
+    void BecomeLeader(Ballot won);
 
     /// <summary>Starts the role's timer, and cancels the previous one.</summary>
     void StartTimer(TimeSpan delay, RoleTimer timer);
@@ -32,12 +44,14 @@ internal interface IRoleFrame
 /// <summary>The parts of a server that all roles share.</summary>
 internal sealed class RoleContext
 {
-    public RoleContext(ServerContext server, TrustedPeers trusted, IRoleFrame frame, ILogArchive? archive)
+    public RoleContext(ServerContext server, IRoleFrame frame, ILogArchive? archive)
     {
         (Server, Frame) = (server, frame);
-        Members = new Members(server, trusted);
+        Trusted = new TrustedPeers(server.Settings, server.Parts.Peers);
+        Members = new Members(server, Trusted);
+        Inquiry = new MemberInquiry(server, Members, Trusted);
         Identity = new DiskIdentity(server, Members);
-        Applicant = new Applicant(server, Members, Identity, trusted, frame.TellSelfAfter);
+        Applicant = new Applicant(server, Members, Identity, Trusted, frame.TellSelfAfter);
         Log = new LogWriter(server, Members);
         VoteLease = new VoteLease(server, Members);
         Disk = new DiskMonitor(server);
@@ -54,7 +68,11 @@ internal sealed class RoleContext
 
     public IRoleFrame Frame { get; }
 
+    public TrustedPeers Trusted { get; }
+
     public Members Members { get; }
+
+    public MemberInquiry Inquiry { get; }
 
     public DiskIdentity Identity { get; }
 

@@ -6,7 +6,7 @@ using RaftAkka.Server.Roles;
 using RaftAkka.Server.State;
 using RaftAkka.Telemetry;
 
-namespace RaftAkka.Server;
+namespace RaftAkka.Server.Handlers;
 
 /// <summary>Creates a server's status reports.</summary>
 internal static class ServerReports

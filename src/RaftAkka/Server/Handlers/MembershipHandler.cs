@@ -1,0 +1,47 @@
+using Akka.Actor;
+using RaftAkka.Peers;
+using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.Roles;
+
+namespace RaftAkka.Server.Handlers;
+
+/// <summary>Takes the messages that found a cluster, or that say who belongs to it.</summary>
+internal sealed class MembershipHandler(RoleContext context) : IMessageHandler
+{
+    private IActorRef Sender => context.Frame.Sender;
+
+    public bool TryHandle(object message, Role role)
+    {
+        switch (message)
+        {
+            case InitCluster:
+                // Without an answer, the client repeats it.
+                if (context.Applicant.HasBegun) Sender.Tell(context.Starter.OnInit());
+                return true;
+            case PeerUnreachable lost:
+                context.Bootstrap.OnUnreachable(lost);
+                return true;
+            case AskConfiguration ask:
+                context.Inquiry.OnAsk(ask);
+                return true;
+            case ConfigurationReply reply:
+                context.Inquiry.OnReply(reply);
+                return true;
+            case IPeerMessage refusal and (RemovalNotice or DiskRefused):
+                OnRefused(refusal);
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    // A follower also starts over: it will no longer accept its leader's messages, so it must refuse the
+    // waiting reads and stop naming that leader to clients.
+    private void OnRefused(IPeerMessage refusal)
+    {
+        if (context.Identity.OnRefused(refusal, Sender.Path.Address))
+            context.Frame.BecomeFollower(leader: null);
+        context.Applicant.OnRefused();
+    }
+}

@@ -1,0 +1,47 @@
+using RaftAkka.Machine;
+using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Server.Roles;
+using RaftAkka.Server.StateMachine;
+using RaftAkka.Snapshots;
+
+namespace RaftAkka.Server.Handlers;
+
+/// <summary>Takes requests for snapshots, and the reports of the actors that write and read them.</summary>
+internal sealed class SnapshotHandler(RoleContext context) : IMessageHandler
+{
+    private SnapshotKeeper Snapshots => context.Snapshots;
+
+    public bool TryHandle(object message, Role role)
+    {
+        switch (message)
+        {
+            case TakeSnapshot { PurgesThrough: null }:
+                Snapshots.OnRequest(context.Frame.Sender);
+                return true;
+            case SnapshotWritten written:
+                Snapshots.OnWritten(written, role.LogNeededAfter, role.CheckpointNeeds);
+                role.OnCompacted();
+                Snapshots.Prune(role.SnapshotsInUse);
+                return true;
+            case SnapshotNotWritten failed:
+                Snapshots.OnNotWritten(failed);
+                return true;
+            case SnapshotVerified verified:
+                Snapshots.OnVerified(verified);
+                return true;
+            case SnapshotReceived received:
+                role.OnSnapshotReceived(received);
+                return true;
+            case SnapshotRestored restored:
+                Snapshots.OnRestored(restored);
+                Snapshots.Prune(role.SnapshotsInUse);
+                return true;
+            case SnapshotNotSent failed:
+                Snapshots.OnNotSent(failed);
+                role.OnSnapshotNotSent(failed);
+                return true;
+            default:
+                return false;
+        }
+    }
+}
