@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
+using RaftAkka.Persistence.Entities;
 
 namespace RaftAkka.Persistence;
 
@@ -15,6 +17,7 @@ public sealed class RaftJournal : AsyncWriteJournal
     private readonly EventWriter _writer;
     private readonly EventReplays _replays;
     private readonly DirectWrites? _directWrites;
+    private readonly DroppedWrites _droppedWrites = new(Context.Self, Context.GetLogger());
 
     /// <summary>Starts the journal's client and server, unless they run already.</summary>
     /// <param name="config">The plugin's section.</param>
@@ -44,7 +47,8 @@ public sealed class RaftJournal : AsyncWriteJournal
     {
         var highest = await _replays.ReadHighestAsync(persistenceId, fromSequenceNr, cancellationToken)
             .ConfigureAwait(false);
-        await _connection.Erases.AddAsync(persistenceId, ActorHistory.Current).ConfigureAwait(false);
+        await _connection.Erases.AddAsync(persistenceId, ActorHistory.Current, _droppedWrites)
+            .ConfigureAwait(false);
         return highest;
     }
 
@@ -56,6 +60,7 @@ public sealed class RaftJournal : AsyncWriteJournal
     protected override bool AroundReceive(Receive receive, object message)
     {
         var plain = WrittenReminders.Detach(message);
+        if (plain is WriteMessages write && _droppedWrites.TryDrop(write)) return true;
         if (_directWrites is null || plain is not WriteMessages writes) return PassToAkka(receive, plain);
 
         _directWrites.Receive(writes, Self);

@@ -96,16 +96,31 @@ public sealed class RaftPersistence : IExtension
     /// <exception cref="PurgeFailedException">The message names the servers that are not purged.</exception>
     /// <exception cref="RaftClientException">No majority answers, or the call is not permitted.</exception>
     public Task PurgeAsync(
-        string journalPluginId = JournalPluginId, CancellationToken cancellationToken = default) =>
-        new JournalPurge(GetClient(journalPluginId), JournalConnection.Of(_system, journalPluginId).Client)
-            .RunAsync(_ => { }, cancellationToken);
+        string journalPluginId = JournalPluginId, CancellationToken cancellationToken = default)
+    {
+        var client = GetClient(journalPluginId);
+        var connection = JournalConnection.Of(_system, journalPluginId);
+        var purge = new JournalPurge(client, connection.Client);
+        return connection.Erases.RunForCallerAsync(erasedId: null, async () =>
+        {
+            await purge.RunAsync(_ => { }, cancellationToken).ConfigureAwait(false);
+            return true;
+        });
+    }
 
-    internal async Task<bool> EraseAsync(
+    internal Task<bool> EraseAsync(
         string persistenceId, NamedRecipient? named, string journalPluginId, CancellationToken token)
+    {
+        var connection = JournalConnection.Of(_system, journalPluginId);
+        return connection.Erases.RunForCallerAsync(
+            persistenceId, () => EraseAndRestartAsync(connection, persistenceId, named, token));
+    }
+
+    private async Task<bool> EraseAndRestartAsync(
+        JournalConnection connection, string persistenceId, NamedRecipient? named, CancellationToken token)
     {
         ArgumentNullException.ThrowIfNull(persistenceId);
         var id = Packer.Name(persistenceId, "persistence id", JournalLimits.IdBytesMax);
-        var connection = JournalConnection.Of(_system, journalPluginId);
         var reminders =
             new ErasedReminders(connection.Client, id) { Named = named, AskEntity = connection.AskEntity };
         var first = await connection.Client.EraseAsync(id, token, reminders).ConfigureAwait(false);

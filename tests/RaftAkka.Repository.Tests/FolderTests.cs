@@ -114,7 +114,7 @@ public sealed partial class FolderTests
             Configuration :
             """,
         ["RaftAkka.Persistence"] = """
-            .           : Connections Moving Queries Calls Wire Erasing Reminders Formats Mending
+            .           : Connections Entities Moving Queries Calls Wire Erasing Reminders Formats Mending
             Handling    : Calls Views Projections Formats
             Connections : Entities Calls Storage Wire Views Formats
             Entities    : Calls Erasing

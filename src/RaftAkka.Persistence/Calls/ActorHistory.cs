@@ -49,6 +49,8 @@ internal sealed class ActorHistory(string id)
         Newest,
     }
 
+    public string Id => _id;
+
     /// <summary>Whether the recovery began with the newest snapshot, or found that there is none.</summary>
     public bool HasNewestSnapshot => _load == SnapshotLoad.Newest;
 

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Dispatch;
-using Akka.Event;
+using Akka.Dispatch.MessageQueues;
 
 namespace RaftAkka.Persistence.Entities;
 
@@ -11,18 +11,15 @@ namespace RaftAkka.Persistence.Entities;
 /// </summary>
 /// <remarks>
 /// An actor that is recovering or waits for a <c>Persist</c> stops instead, as it does when either fails.
-/// After a restart, it would take the events of the old recovery for its own.
+/// After a restart, it would take the events of the old recovery for its own. An actor that is erasing
+/// itself first handles the result, because the restart drops the behaviour and the fields that wait for it.
 /// </remarks>
-internal sealed class EntityRestart(ActorCell cell, Exception cause)
+internal sealed class EntityRestart(ActorCell cell, Exception cause, EntityCalls calls, DroppedWrites writes)
 {
-    // Akka tells nobody that an asynchronous handler has ended.
-    private static readonly TimeSpan HandlerCheckInterval = TimeSpan.FromMilliseconds(10);
-
-    private static readonly Envelope Probe = new(ProbeMessage.Instance, ActorRefs.Nobody);
-
+    private readonly CommandStash _stash = new(cell);
     private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>When this returns, the old state gets no further message.</summary>
+    /// <summary>When this returns, the old state gets no further command.</summary>
     /// <returns>Ends when further messages reach the next state, rather than an actor that stops.</returns>
     public async Task RunAsync()
     {
@@ -32,62 +29,60 @@ internal sealed class EntityRestart(ActorCell cell, Exception cause)
         await ended.CancelAsync().ConfigureAwait(false);
     }
 
-    // The actor's scheduler sends such a task as a system message, which overtakes the mailbox.
-    private void RunBeforeNextMessage() => _ = Task.Factory.StartNew(
-        OnActorThread, CancellationToken.None, TaskCreationOptions.LongRunning, cell.TaskScheduler);
+    private void RunBeforeNextMessage() => _ = ActorThread.RunBeforeNextMessage(cell, OnActorThread);
 
+    // RunTask suspends the mailbox until its task ends. It also makes this task's message the current one,
+    // which is wrong if a handler has begun or ended since the task was sent.
     private void OnActorThread()
     {
-        if (cell.TaskScheduler.CurrentMessage is not { } handled) RestartOrStop();
-        else if (ReferenceEquals(handled, cell.CurrentMessage)) ActorTaskScheduler.RunTask(AfterHandlerAsync);
-        else RunBeforeNextMessage();   // The handler is newer than this task, and would lose its message.
+        var handled = cell.TaskScheduler.CurrentMessage;
+        if (!ReferenceEquals(handled, cell.CurrentMessage)) RunBeforeNextMessage();
+        else if (handled is null) ActorTaskScheduler.RunTask(FinishAsync);
+        else ActorTaskScheduler.RunTask(AfterHandlerAsync);
     }
 
-    // RunTask holds the mailbox meanwhile. The handler may itself wait for the erase, so that cannot wait.
+    // The handler may itself wait for the erase, so that cannot wait.
     private async Task AfterHandlerAsync()
     {
         _settled.TrySetResult();
-        while (cell.TaskScheduler.CurrentMessage is not null)
-            await Task.Delay(HandlerCheckInterval).ConfigureAwait(continueOnCapturedContext: true);
-        RestartOrStop();
+        await ActorThread.AwaitHandlerAsync(cell).ConfigureAwait(continueOnCapturedContext: true);
+        await FinishAsync().ConfigureAwait(continueOnCapturedContext: true);
     }
 
-    private void RestartOrStop()
+    // In a mailbox with priorities, a new message is not the last one.
+    private async Task FinishAsync()
     {
-        if (!TryEmptyStash())
-        {
+        if (!_stash.TryEmpty())
             cell.Stop();
-            return;
-        }
+        else if (cell.Mailbox!.MessageQueue is DequeWrapperMessageQueue queue
+            && calls.FindResults() is { } results)
+            await AfterResultsAsync(queue, results).ConfigureAwait(continueOnCapturedContext: true);
+        else
+            Restart();
+    }
 
+    private async Task AfterResultsAsync(DequeWrapperMessageQueue queue, Task<int[]> results)
+    {
+        _settled.TrySetResult();
+        var positions = await results.ConfigureAwait(continueOnCapturedContext: true);
+        var outcome = await new ResultDelivery(cell, queue, writes).RunAsync(positions)
+            .ConfigureAwait(continueOnCapturedContext: true);
+        if (outcome is ResultDelivery.Outcome.Threw) cell.Become(StopIfResumed);
+        else if (outcome is ResultDelivery.Outcome.TriedToWrite || _stash.TryEmpty()) Restart();
+        else cell.Stop();
+    }
+
+    // A supervisor's restart removes this behaviour. One that resumes the actor would keep the erased state.
+    private bool StopIfResumed(object message)
+    {
+        cell.Stop();
+        return false;
+    }
+
+    private void Restart()
+    {
         cell.Suspend();
         cell.Restart(cause);
         _settled.TrySetResult();
-    }
-
-    // After a Persist, Akka returns one stashed command to the front of the mailbox for each command that
-    // the actor handles. A restart would put the others ahead of that one, so probes fetch them in order.
-    private bool TryEmptyStash()
-    {
-        var queue = cell.Mailbox!.MessageQueue;
-        var front = (IDequeBasedMessageQueueSemantics)queue;
-        var taken = new Stack<Envelope>();
-        if (queue.TryDequeue(out var first)) taken.Push(first);
-
-        front.EnqueueFirst(Probe);
-        var takesCommands = !StashProbe.IsStashed(cell, Probe);
-        while (queue.TryDequeue(out var next) && next.Message is not ProbeMessage)
-        {
-            taken.Push(next);
-            StashProbe.IsStashed(cell, Probe);
-        }
-
-        foreach (var envelope in taken) front.EnqueueFirst(envelope);
-        return takesCommands;
-    }
-
-    private sealed class ProbeMessage : IDeadLetterSuppression
-    {
-        public static readonly ProbeMessage Instance = new();
     }
 }

@@ -40,13 +40,13 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
     public Func<string, Task>? RestartOnOtherNodes { get; set; }
 
     /// <summary>Call when the recovery of any actor has read its first page.</summary>
-    public Task AddAsync(string id, ActorHistory? history)
+    public Task AddAsync(string id, ActorHistory? history, DroppedWrites writes)
     {
         if (history is not { Offset: { } offset, Actor: ActorRefWithCell { Underlying: ActorCell cell } }
             || !_paths.IsWithinEntity(cell))
             return Task.CompletedTask;
 
-        var entity = new RunningEntity(cell, id, history);
+        var entity = new RunningEntity(cell, id, history, writes);
         lock (_changing)
         {
             _entities.Add(entity);
@@ -56,6 +56,12 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
 
         return CheckAsync(entity);
     }
+
+    /// <summary>Runs an erase or a purge, among the <see cref="EntityCalls"/> if an entity calls.</summary>
+    /// <param name="erasedId">Null for a purge.</param>
+    /// <param name="call">Reports each failure in its task.</param>
+    public Task<bool> RunForCallerAsync(string? erasedId, Func<Task<bool>> call) =>
+        Find(EntityCalls.Caller) is { } entity ? entity.Calls.RunAsync(call, entity.Id == erasedId) : call();
 
     /// <summary>Does <see cref="RestartAsync"/> on all nodes that answer.</summary>
     public Task RestartEverywhereAsync(string id, CancellationToken token) => Task.WhenAll(
@@ -74,6 +80,14 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
             .Where(entity => entity.Id == id).Select(entity => entity.RestartIfOlderAsync(erasedAt));
         await Task.WhenAll(restarts).WaitAsync(timeout, token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private RunningEntity? Find(IActorRef? actor)
+    {
+        if (ActorHistory.OfActor(actor) is not { } history) return null;
+
+        var fingerprint = EraseNews.FingerprintOf(Encoding.UTF8.GetBytes(history.Id));
+        lock (_changing) return _entities.Find([fingerprint]).Find(entity => entity.Cell.Self.Equals(actor));
     }
 
     private void BeginFollowing(long after)

@@ -27,7 +27,8 @@ public sealed class EraseWithOldServersTests(ShardingSystem node) : IClassFixtur
         node.ExpectMsg("word");
         var history = HistoryOf("a", node.LastSender);
         history.OnRead(journal, await journal.ReadAsync(Source.Id, [.. "a"u8], 0, 0, default));
-        await new EraseWatch(node.Sys, () => journal).AddAsync("a", history);
+        var writes = new DroppedWrites(ActorRefs.Nobody, node.Log);
+        await new EraseWatch(node.Sys, () => journal).AddAsync("a", history, writes);
         node.Sys.EventStream.Subscribe(node.TestActor, typeof(WordBook.Restarted));
 
         await journal.EraseAsync([.. "a"u8], default);
