@@ -54,7 +54,8 @@ public sealed class RaftCluster : IExtension
         var journalPlan = plan.PlanJournal(defaults);
         system.Settings.InjectTopLevelFallback(plan.JournalSection.WithFallback(defaults));
         var journal = StartJournal(system, journalPlan.Beside(store));
-        if (!plan.IsEmbedded || !LoneNode.IsInDevelopment(system)) MissingBackups.Warn(journal.Server, log);
+        if (!Inspection.IsRunning && (!plan.IsEmbedded || !LoneNode.IsInDevelopment(system)))
+            MissingBackups.Warn(journal.Server, log);
 
         _store = new GroupNode(system, store.Beside(journalPlan), () => new KeyValueMachine());
         _groups = [_store, journal];

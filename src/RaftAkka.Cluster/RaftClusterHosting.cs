@@ -22,14 +22,6 @@ namespace RaftAkka.Cluster;
 /// </summary>
 public static class RaftClusterHosting
 {
-    // A build has neither the settings nor the DNS records of a deployment. So whatever the application says,
-    // an inspected node is a client, which never connects.
-    private const string InspectedNode = $$"""
-        {{ClusterPlan.Section}} {
-          servers = ["127.0.0.1:1"], data-directory = "", address = "", listen = "", config-file = ""
-        }
-        """;
-
     /// <summary>For development: a cluster of one node, with embedded servers.</summary>
     /// <param name="builder">The builder of the application's actor system.</param>
     /// <param name="dataDirectory">The directory. It is created if it is missing.</param>
@@ -123,7 +115,6 @@ public static class RaftClusterHosting
         var options = new RaftClusterOptions();
         if (!Inspection.IsRunning) configure?.Invoke(options);
         builder.AddHocon(options.Values.At(ClusterPlan.Section), HoconAddMode.Prepend);
-        if (Inspection.IsRunning) builder.AddHocon(InspectedNode, HoconAddMode.Prepend);
 
         var location = new NodeLocation(new ClusterSection(builder.Configuration.Value));
         builder.AddSetup(location).AddHocon(location.Published, HoconAddMode.Prepend);

@@ -26,6 +26,7 @@ public sealed class RaftLease : Lease
     private readonly LeaseKey _key;
     private readonly LeaseOperations _operations;
     private readonly MembershipGate _gate = new();
+    private readonly bool _needsNoStore;
     private volatile Acquisition? _acquisition;
     private int _releases;
 
@@ -34,8 +35,13 @@ public sealed class RaftLease : Lease
     /// <exception cref="RaftAkka.Settings.RaftConfigurationException">A setting of the Raft client is missing or invalid.</exception>
     public RaftLease(LeaseSettings settings, ExtendedActorSystem system)
         : this(
-            RaftLeases.Get(system).Extend(settings), RaftLeases.Get(system).Store, RaftLeases.Get(system).UserOf(settings)) =>
+            RaftLeases.Get(system).Extend(settings), RaftLeases.Get(system).Store, RaftLeases.Get(system).UserOf(settings))
+    {
         _gate = NodeRuntime.Of(system).Gate;
+
+        // An inspected node has no store. Its shards and their coordinators only use its temporary journal.
+        _needsNoStore = _user is LeaseUser.Shard or LeaseUser.Singleton && Inspection.IsIsolated(system);
+    }
 
     internal RaftLease(LeaseSettings settings, LeaseStore store, LeaseUser user = LeaseUser.Application)
         : base(settings)
@@ -66,6 +72,8 @@ public sealed class RaftLease : Lease
     /// <exception cref="LeaseException">The servers refused, for example because the store is full.</exception>
     public override Task<bool> Acquire(Action<Exception>? leaseLostCallback)
     {
+        if (_needsNoStore) return Task.FromResult(true);
+
         var (call, releases) = (new TaskCompletionSource<Task>(), Volatile.Read(ref _releases));
         var acquired = _operations.RunAsync("acquire", async deadline =>
         {
@@ -90,6 +98,8 @@ public sealed class RaftLease : Lease
     /// <exception cref="LeaseException">The outcome is unknown. The lease is not renewed, so it expires.</exception>
     public override Task<bool> Release()
     {
+        if (_needsNoStore) return Task.FromResult(true);
+
         Interlocked.Increment(ref _releases);
         var released = _operations.RunAsync("release", ReleaseAsync);
         if (_user != LeaseUser.Shard) return released;

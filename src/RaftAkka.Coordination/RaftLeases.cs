@@ -51,7 +51,7 @@ public sealed class RaftLeases : IExtension
         NodeRuntime.Of(system).OnStop(StopSteps.ReleaseLeases, ReleaseAsync);
 
         // A given store may not be bootstrapped yet. Its node's membership is a lease, and reports failures.
-        if (given is null) _ = TestUntilItWorksAsync(NewTestLease());
+        if (given is null && !Inspection.IsRunning) _ = TestUntilItWorksAsync(NewTestLease());
     }
 
     internal IRaftClient Raft { get; }
@@ -96,8 +96,8 @@ public sealed class RaftLeases : IExtension
 
     private static IRaftClient ClientOf(ActorSystem system)
     {
-        if (system.Settings.Setup.Get<LeaseClientSetup>() is { HasValue: true } setup) return setup.Value.Client;
         if (Inspection.IsRunning) return new RaftClient(TimeSpan.FromMinutes(1));
+        if (system.Settings.Setup.Get<LeaseClientSetup>() is { HasValue: true } setup) return setup.Value.Client;
 
         var own = OwnClient.Beside(system, system.Settings.Config, "The Raft lease");
         NodeRuntime.Of(system).OnStop(StopSteps.StopLeaseClient, own.StopAsync);

@@ -2,10 +2,12 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using RaftAkka.Client;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Inspecting;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 
@@ -32,7 +34,9 @@ public sealed class RaftPersistence : IExtension
     internal ActorSystem System => _system;
 
     /// <summary>The defaults of the journal, the snapshot store and the read journal.</summary>
-    public static Config DefaultConfiguration() => JournalDefaults.Plugins;
+    public static Config DefaultConfiguration() => Inspection.IsRunning
+        ? JournalDefaults.Plugins.WithFallback(IsolatedTransport.Settings)
+        : JournalDefaults.Plugins;
 
     /// <summary>
     /// Adds the defaults to an actor system, and starts the journal <see cref="JournalPluginId"/> if its

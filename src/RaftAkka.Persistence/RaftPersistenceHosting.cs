@@ -9,6 +9,7 @@ using RaftAkka.Hocon;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence.Connections;
+using RaftAkka.Persistence.Inspecting;
 using RaftAkka.Persistence.Mending;
 using RaftAkka.Settings;
 
@@ -101,6 +102,7 @@ public static partial class RaftPersistenceHosting
             HoconTree.FromPaths([(queries, JournalDefaults.Plugins.GetValue(JournalDefaults.ReadJournal))]);
         new DeclaredServer((_, hocon) => GroupPlan.Read(hocon, journal.PluginId).Server?.Settings)
             .AddTo(builder);
+        if (Inspection.IsRunning) builder.AddHocon(IsolatedTransport.Settings, HoconAddMode.Prepend);
         return builder
             .WithJournalAndSnapshot(journal, snapshots, options.Journal, options.SnapshotStore)
             .AddHocon(options.Values.At(journal.PluginId), HoconAddMode.Prepend)

@@ -52,7 +52,7 @@ public sealed class RaftReadJournal :
     }
 
     /// <inheritdoc cref="RaftPersistence.DefaultConfiguration"/>
-    public static Config DefaultConfiguration() => JournalDefaults.Plugins;
+    public static Config DefaultConfiguration() => RaftPersistence.DefaultConfiguration();
 
     /// <summary>
     /// All ids with events or snapshots, also deleted ones, in the order of their first write.

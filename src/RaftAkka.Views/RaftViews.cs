@@ -112,10 +112,15 @@ public sealed class RaftViews : IExtension
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="ViewUnavailableException">The message says how far it has got, and why.</exception>
     public Task WaitForEndAsync(
-        string name, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        Find(name).WaitAsync(
+        string name, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        var view = Find(name);
+        if (Inspection.IsRunning) return Task.CompletedTask;   // The view does not run.
+
+        return view.WaitAsync(
             allowsStale: false, timeout ?? TimeSpan.FromSeconds(30), new(IsAsync: true, cancellationToken))
             .AsTask();
+    }
 
     /// <summary>How far this instance's file has got. It does not ask the journal.</summary>
     public ViewStatus GetStatus(string name) => Find(name).Status;

@@ -1,5 +1,3 @@
-using System.Reflection;
-using System.Reflection.Emit;
 using System.Text.Json;
 using Akka.Actor;
 using Akka.Cluster.Hosting;
@@ -63,33 +61,34 @@ public sealed class InspectedHostTests : IDisposable
             .WithRaftCluster()),
     };
 
-    private readonly Assembly? _entry = Assembly.GetEntryAssembly();
+    private readonly EntryAssembly _entry = new();
     private readonly string _folder = Directory.CreateTempSubdirectory("raftakka-").FullName;
 
     public static TheoryData<string> WaysOfHosting => [.. Ways.Keys];
 
     public void Dispose()
     {
-        Assembly.SetEntryAssembly(_entry);
+        _entry.Dispose();
         Directory.Delete(_folder, recursive: true);
     }
 
     [Theory, MemberData(nameof(WaysOfHosting))]
     [Needs(Need.RealTime)]
-    public async Task The_generator_of_documents_starts_no_server_and_no_client(string way)
+    public async Task The_generator_of_documents_starts_nothing_but_a_temporary_journal(string way)
     {
         var running = HostShare.All;
         using var host = BuildAs("GetDocument.Insider", way);
 
         await host.StartAsync().WaitAsync(Patience.Limit);
 
-        Assert.Empty(HostShare.All.Except(running));
+        var hasJournal = way is "WithRaftPersistence" || way.Contains("Cluster", StringComparison.Ordinal);
+        AssertHostsWithoutPort(hasJournal ? 1 : 0, HostShare.All.Except(running));
         await host.StopAsync().WaitAsync(Patience.Limit);
         Assert.Empty(Directory.GetFileSystemEntries(_folder));
     }
 
     [Fact]
-    public async Task The_tool_of_EF_Core_gets_the_model_of_a_view_without_a_journal()
+    public async Task The_tool_of_EF_Core_gets_the_model_of_a_view_without_the_real_journal()
     {
         var running = HostShare.All;
         using var host = BuildAs("ef", "WithRaftCluster");
@@ -98,10 +97,13 @@ public sealed class InspectedHostTests : IDisposable
             host.Services.GetRequiredService<IDbContextFactory<Library.Loans>>().CreateDbContext();
 
         Assert.Contains("CREATE TABLE", loans.Database.GenerateCreateScript(), StringComparison.Ordinal);
-        Assert.Empty(HostShare.All.Except(running));
+        AssertHostsWithoutPort(1, HostShare.All.Except(running));
         await host.Services.GetRequiredService<ActorSystem>().Terminate();
         Assert.Empty(Directory.GetFileSystemEntries(_folder));
     }
+
+    private static void AssertHostsWithoutPort(int count, IEnumerable<HostShare> shares) => Assert.Equal(
+        Enumerable.Repeat(false, count), shares.DistinctBy(one => one.Host).Select(one => one.Host.IsRemote));
 
     private static void Server(RaftOptions options, string data)
     {
@@ -123,12 +125,7 @@ public sealed class InspectedHostTests : IDisposable
 
     private IHost BuildAs(string tool, string way)
     {
-        var entry = new PersistedAssemblyBuilder(new AssemblyName(tool), typeof(object).Assembly);
-        entry.DefineDynamicModule(tool);
-        using var image = new MemoryStream();
-        entry.Save(image);
-        Assembly.SetEntryAssembly(Assembly.Load(image.ToArray()));
-
+        EntryAssembly.Become(tool);
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
         Ways[way](builder.Services, Path.Combine(_folder, "data"));
         return builder.Build();

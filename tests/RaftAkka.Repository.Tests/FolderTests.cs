@@ -114,9 +114,10 @@ public sealed partial class FolderTests
             Configuration :
             """,
         ["RaftAkka.Persistence"] = """
-            .           : Connections Entities Moving Queries Calls Wire Erasing Reminders Formats Mending
+            .           : Connections Inspecting Entities Moving Queries Calls Wire Erasing Reminders Formats Mending
             Handling    : Calls Views Projections Formats
             Connections : Entities Calls Storage Wire Views Formats
+            Inspecting  : Entities
             Entities    : Calls Erasing
             Moving      : Calls Copying Views Projections Reminders Events Formats
             Queries     : Calls Wire Projections Events Formats

@@ -44,7 +44,10 @@ public sealed class RaftFormation : IExtension
         Departure = new Departure(_cluster.SelfAddress, leases.Store, leases.HeartbeatTimeout);
         Departure.AddToShutdown(_cluster, () => IsMember);
         DroppedRequests.ReturnToRegions(system);
-        _ = RunAsync(new RosterChanges(leases.Store.Client, prefix));
+
+        // An inspected node stays out of the roster. Its start may call entities, which need a cluster.
+        if (!Inspection.IsRunning) _ = RunAsync(new RosterChanges(leases.Store.Client, prefix));
+        else if (Inspection.IsIsolated(system)) node.JoinSelf();
     }
 
     /// <summary>

@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using RaftAkka.Hosting.Plans;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Protocol;
@@ -13,9 +14,19 @@ namespace RaftAkka.Cluster.Groups;
 /// </summary>
 internal sealed class ClusterSection
 {
+    // A build has neither the settings nor the DNS records of a deployment. So whatever the application says,
+    // an inspected node is a client, which never connects.
+    private static readonly Config InspectedNode = $$"""
+        {{ClusterPlan.Section}} {
+          servers = ["127.0.0.1:1"], id = "", data-directory = "", address = "", listen = "", config-file = ""
+        }
+        """;
+
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public ClusterSection(Config application)
     {
+        if (Inspection.IsRunning) application = InspectedNode.WithFallback(application);
+
         var mistakes = new List<string>();
         var section = application.GetConfig(ClusterPlan.Section)?.Root;
         var own = new SettingReader(section, SettingKeys.Root, mistakes);

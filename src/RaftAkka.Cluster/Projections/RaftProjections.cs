@@ -86,6 +86,8 @@ public sealed class RaftProjections : ProjectionClient, IExtension
         try
         {
             status = await RunnableStatusAsync(name, limit.Token).ConfigureAwait(false);
+            if (Inspection.IsRunning) return status;   // No worker runs.
+
             for (var (end, wait) = (status.LastOffset, 2); status.Offset < Math.Min(end, status.LastOffset);)
             {
                 if (status.IsPaused) throw new InvalidOperationException($"{Describe(status)} Resume it.");

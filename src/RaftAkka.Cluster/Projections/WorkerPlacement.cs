@@ -2,6 +2,7 @@ using System.Globalization;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using RaftAkka.Cluster.Rollout;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence.Projections;
 
 namespace RaftAkka.Cluster.Projections;
@@ -13,6 +14,8 @@ internal static class WorkerPlacement
     public static async Task<Action<int>?> StartAsync(
         ActorSystem system, ProjectionPlan plan, CancellationToken stop)
     {
+        if (Inspection.IsRunning) return static _ => { };
+
         if (!system.Settings.HasCluster)
         {
             var running = new Task?[Slices.Count];

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Event;
+using RaftAkka.Hosting.Runtime;
 
 namespace RaftAkka.Cluster.Reminders;
 
@@ -110,7 +111,7 @@ internal sealed class LocalRecipients(
 
         old?.Stop.Cancel();
         _ = actor.WatchAsync(added.Stop.Token).ContinueWith(_ => added.Stop.Cancel(), TaskScheduler.Default);
-        _ = added.Delivery.RunAsync(added.Stop.Token);
+        if (!Inspection.IsRunning) _ = added.Delivery.RunAsync(added.Stop.Token);
     }
 
     private Running[] Deliveries()

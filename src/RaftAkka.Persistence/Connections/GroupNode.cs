@@ -26,12 +26,12 @@ internal sealed class GroupNode
     {
         (_plan, _owner) = (plan, HostOwner.Of(application));
         Client = new RaftClient(plan.Client.Settings.Timeout);
-        if (Inspection.IsRunning) return;
+        if (Inspection.IsRunning && !plan.RunsInInspection) return;
 
         SettingWarnings.Log(application, plan.Client.Warnings.Union(plan.Server?.Warnings ?? []));
         if (plan.Server is { Settings: var settings, Config: var config })
         {
-            settings = DeclaredServer.WithSiblings(settings, application);
+            if (!plan.RunsInInspection) settings = DeclaredServer.WithSiblings(settings, application);
             Server = new ServerStarter(settings, config, machine, _owner)
             {
                 HasPort = !plan.IsEmbedded,

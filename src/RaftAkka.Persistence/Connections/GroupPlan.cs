@@ -30,6 +30,9 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
     /// <summary>Whether the <see cref="ReadBackCheck"/> is on.</summary>
     public bool ReadsBack { get; private init; }
 
+    /// <summary>Only a <see cref="TemporaryJournal"/> starts while a tool loads the application.</summary>
+    public bool RunsInInspection { get; init; }
+
     /// <summary>Tells the server whether it needs an operator to found its cluster.</summary>
     public GroupPlan FoundedByApplication(bool isSo)
     {

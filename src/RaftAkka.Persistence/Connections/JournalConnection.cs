@@ -108,7 +108,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     /// <summary>Starts the journal as a part of a node that has planned it, and that will stop it.</summary>
     public GroupNode StartAsPlanned(GroupPlan plan)
     {
-        lock (_starting) return (_started ??= StartHost(plan)).Host;
+        lock (_starting) return (_started ??= Inspection.IsRunning ? StartTemporary() : StartHost(plan)).Host;
     }
 
     public async Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken token)
@@ -158,13 +158,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
 
     private Started StartFromSettings()
     {
-        var plan = GroupPlan.Read(Settings, plugin);
-        var started = StartHost(plan);
-        if (plan.IsEmbedded && application.Settings.HasCluster)
-            SettingWarnings.Log(application, [
-                $"{plugin} is embedded, so no other node of the Akka cluster sees its events. Unless this is "
-                + "the only node, set id and members, or client.seeds.",
-            ]);
+        var started = Inspection.IsRunning ? StartTemporary() : StartConfigured();
         try
         {
             NodeRuntime.Of(application).OnStop(StopSteps.StopJournals, () => started.Host.StopAsync());
@@ -174,6 +168,26 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         {
             throw new ObjectDisposedException("The application's actor system has terminated.", e);
         }
+    }
+
+    private Started StartConfigured()
+    {
+        var plan = GroupPlan.Read(Settings, plugin);
+        var started = StartHost(plan);
+        if (plan.IsEmbedded && application.Settings.HasCluster)
+            SettingWarnings.Log(application, [
+                $"{plugin} is embedded, so no other node of the Akka cluster sees its events. Unless this is "
+                + "the only node, set id and members, or client.seeds.",
+            ]);
+        return started;
+    }
+
+    // Its writes wait for no membership, and its deletes for no view.
+    private Started StartTemporary()
+    {
+        var plan = TemporaryJournal.Plan(application, plugin);
+        var host = new GroupNode(application, plan, () => new JournalMachine(), JournalMemory.Share);
+        return new Started(host, new JournalClient(host.Client, () => host.Failure), plan.ReadsBack);
     }
 
     private Started StartHost(GroupPlan plan)

@@ -12,6 +12,9 @@ internal sealed class ShardingPaths(AkkaSettings settings)
     private readonly string _guardian =
         settings.Config.GetString("akka.cluster.sharding.guardian-name", "sharding");
 
+    public bool IsBelowGuardian(ActorPath path) =>
+        path.Elements is ["system", var name, ..] && name == _guardian;
+
     public bool IsRegion(ActorPath path) => path.Depth == RegionDepth && IsBelowGuardian(path);
 
     public bool IsEntity(ActorPath path) => path.Depth == EntityDepth && IsBelowGuardian(path);
@@ -34,7 +37,4 @@ internal sealed class ShardingPaths(AkkaSettings settings)
 
     private static ActorRefWithCell? ChildOf(IActorRef? parent, string name) =>
         (parent as ActorRefWithCell)?.GetSingleChild(name) as ActorRefWithCell;
-
-    private bool IsBelowGuardian(ActorPath path) =>
-        path.Elements is ["system", var name, ..] && name == _guardian;
 }

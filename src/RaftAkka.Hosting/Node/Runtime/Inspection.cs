@@ -1,11 +1,14 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
+using Akka.Actor;
 
 namespace RaftAkka.Hosting.Runtime;
 
 /// <summary>
 /// Some tools run an application's <c>Main</c> only to look at its services, and even start its host: the
 /// generators of OpenAPI documents during a build, and <c>dotnet ef</c>. A node must then neither open its
-/// data nor reach its cluster. So no server or view starts, and clients exist but never connect.
+/// data nor reach its cluster. So no server or view starts, and clients exist but never connect. Only a
+/// journal works, in a temporary directory, and only in an actor system that is isolated.
 /// </summary>
 internal static class Inspection
 {
@@ -13,5 +16,15 @@ internal static class Inspection
     private static readonly string[] Tools =
         ["GetDocument.Insider", "ef", "dotnet-swagger", "NSwag.AspNetCore.Launcher"];
 
+    private static readonly ConditionalWeakTable<ActorSystem, object?> Isolated = [];
+
     public static bool IsRunning => Tools.Contains(Assembly.GetEntryAssembly()?.GetName().Name);
+
+    /// <summary>Whether a tool is running, and the actor system has no way to or from another one.</summary>
+    public static bool IsIsolated(ActorSystem system) => IsRunning
+        && (((ExtendedActorSystem)system).Provider is LocalActorRefProvider
+            || Isolated.TryGetValue(system, out _));
+
+    /// <summary>For a system's only transport, if that has no socket and lets no singleton start.</summary>
+    public static void MarkIsolated(ActorSystem system) => Isolated.TryAdd(system, null);
 }
