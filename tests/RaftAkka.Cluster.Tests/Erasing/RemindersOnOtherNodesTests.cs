@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster.Hosting;
+using Akka.Cluster.Sharding;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Cluster.Reminders;
@@ -17,6 +18,10 @@ public sealed class RemindersOnOtherNodesTests
     {
         await using var copies = new Copies();
         var owner = (await copies.StartAsync(0, AddUsers)).Services.GetRequiredService<ActorSystem>();
+
+        // An entity has only 10 s to tell its id, so the start of its shard must not count.
+        await ActorRegistry.For(owner).Get<WordBook>()
+            .Ask<string>(new ShardingEnvelope("carl", new WordBook.Read()), Patience.Limit);
         var eraser = (await copies.StartAsync(1)).Services.GetRequiredService<ActorSystem>();
         await Within.Eventually(
             "it knows both copies", () => Akka.Cluster.Cluster.Get(eraser).State.Members.Count == 2);
