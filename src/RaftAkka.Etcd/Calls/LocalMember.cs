@@ -130,7 +130,10 @@ internal sealed class LocalMember : IRaftClient, IDisposable
     {
         var payload = CommandBatch.Encode(
             new SessionId(0), new SequenceNumber(0), [new Command(new SequenceNumber(1), query)]);
-        var queries = new ValidatedQueries(new SendQueries(Batch: 1, payload) { Consistency = consistency });
+
+        // Liveness and status must work without a quorum, and reads of keys are checked against the floor.
+        var queries = new ValidatedQueries(
+            new SendQueries(Batch: 1, payload, consistency) { AcceptsUnloadedState = true });
 
         // An idle server answers a short query on this thread, which saves waking two others.
         Task<object> asked;

@@ -76,6 +76,12 @@ public sealed record SendQueries(
     /// alone. 0 asks for one message, as clients before 0.5.0 need it.
     /// </summary>
     internal int AnswerPartBytes { get; init; }
+
+    /// <summary>
+    /// Whether a server that has loaded nothing yet may answer from its empty state. Never sent: it is for a
+    /// caller in the server's process that probes the server, or that checks the age of each answer itself.
+    /// </summary>
+    internal bool AcceptsUnloadedState { get; init; }
 }
 
 /// <summary>The results of a batch.</summary>

@@ -10,7 +10,7 @@ namespace RaftAkka.Tests.Server.Reads;
 public sealed class ReadsWithoutLeaderTests : ServerStory
 {
     [Fact]
-    public void Every_recovered_server_answers_stale_reads_at_once()
+    public void A_server_with_a_log_refuses_stale_reads_until_it_applies_an_entry()
     {
         Starts();
         Cora.Reads(batch: 1, ReadConsistency.Stale);
@@ -24,8 +24,38 @@ public sealed class ReadsWithoutLeaderTests : ServerStory
         {
             Goes(role);
             Cora.Reads(batch: 2, ReadConsistency.Stale);
+            Assert.Contains("has not loaded", Cora.Hears<ProposalRefused>().Facts, StringComparison.Ordinal);
+        });
+
+        Disk.CatchesUp();
+        Ann.Accepts(term: 5, matched: 2);
+        MachineApplies();
+        Cora.Reads(batch: 3, ReadConsistency.Stale);
+        Assert.Equal(3, Assert.Single(Answers()).Batch);
+    }
+
+    [Fact]
+    public void A_server_with_a_snapshot_answers_stale_reads_in_every_role()
+    {
+        FollowsFrom(Snapshot(9, 4), term: 4, @base: Id(9, 4), log: [4]);
+
+        ServerRole[] roles = [ServerRole.Follower, ServerRole.PreCandidate, ServerRole.Candidate, ServerRole.Leader];
+        Assert.All(roles, role =>
+        {
+            Goes(role);
+            Cora.Reads(batch: 2, ReadConsistency.Stale);
             Assert.Equal(2, Assert.Single(Answers()).Batch);
         });
+    }
+
+    [Fact]
+    public void A_server_without_entries_answers_stale_reads()
+    {
+        Follows(term: 0);
+
+        Cora.Reads(batch: 1, ReadConsistency.Stale);
+
+        Assert.Equal(1, Assert.Single(Answers()).Batch);
     }
 
     [Theory]
@@ -49,7 +79,7 @@ public sealed class ReadsWithoutLeaderTests : ServerStory
     public void Stale_reads_count_towards_the_limit_of_waiting_reads(ServerRole role)
     {
         Settings = Settings with { ReadsWaitingBytesMax = 100 };
-        Follows(term: 4, log: [4]);
+        FollowsFrom(Snapshot(9, 4), term: 4, @base: Id(9, 4), log: [4]);
         if (role == ServerRole.Leader) Goes(ServerRole.Candidate);
         Goes(role);
         Cora.Reads(batch: 1, ReadConsistency.Stale, bytes: 100);
