@@ -128,6 +128,8 @@ internal sealed record RaftNodeParts
                 SegmentBytes = settings.SegmentBytes, TailBytesMax = settings.CacheBytesMax, Meter = meter,
                 OldData = DamagedDirectory.OldDataOf(settings.DataDirectory),
                 RefuseForeign = owner => DamagedDirectory.RefuseForeign(settings.DataDirectory, owner),
+                WatchesDirectory = true,
+                Heals = settings.Heals,
             },
             () => ReadOnlyDisk.NamesIn(Path.Combine(settings.DataDirectory, SnapshotFileNames.Directory)).Any(SnapshotFileNames.IsAny)),
         Snapshots = () => new SnapshotStore(

@@ -48,7 +48,8 @@ public sealed class HealingStates
         Restart(victim);
 
         Assert.Same(other, World.Leader);
-        Assert.Contains("is damaged or missing", StatusOf(victim).Problems[0]);
+        Assert.Contains("no space for the snapshot", StatusOf(victim).Problems[0]);
+        Assert.Contains("is damaged or missing", StatusOf(victim).Problems[1]);
         victim.SnapshotDisk.Faults.Heal();
         IsRepaired(victim);
         _story.EndsWell();

@@ -128,29 +128,6 @@ public sealed class DurableLogRefusalTests() : TimerlessTestKit(DurableLogTests.
     }
 
     [FactOn(Systems.Unix)]
-    public void A_moved_directory_is_reported_and_still_used()
-    {
-        using var folder = new TempFolder();
-        var data = Path.Combine(folder.Path, "data");
-        var log = Sys.ActorOf(DurableLog.Props(() => FileDisk.At(data), Settings));
-        log.Tell(new OpenLog(LogRig.Ann), TestActor);
-        ExpectMsg<LogOpened>();
-        Directory.Move(data, data + ".old");
-
-        EventFilter.Warning(contains: $"{data} is no longer the directory").ExpectOne(() =>
-        {
-            log.Tell(Write(LogRig.Entry(1, 1, 3000), LogRig.Entry(2, 1, 3000)), TestActor);
-            ExpectMsg<LogWritten>();
-        });
-
-        Assert.Equal(2, Directory.GetFiles(data + ".old", "*.seg").Length);
-        Assert.False(Directory.Exists(data));
-        Watch(log);
-        log.Tell(PoisonPill.Instance);
-        ExpectTerminated(log);
-    }
-
-    [FactOn(Systems.Unix)]
     public void An_open_error_has_matching_advice_and_one_full_stop()
     {
         using var folder = new TempFolder();

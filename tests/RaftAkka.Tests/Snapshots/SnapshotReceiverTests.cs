@@ -191,11 +191,26 @@ public sealed class SnapshotReceiverTests : StreamRig
     {
         _disk.FaultAt = (_, operation) => operation == DiskOperation.Allocate ? DiskFault.FailForSpace : DiskFault.None;
 
-        Assert.Null(Receive(0, 400));
+        Assert.IsType<SnapshotDoesNotFit>(Receive(0, 400));
         Assert.Empty(_disk.List());
 
         _disk.FaultAt = (_, _) => DiskFault.None;
         Assert.Equal(400, Next(Receive(0, 400)));
+    }
+
+    [Fact]
+    public void Only_a_written_chunk_shows_that_the_snapshot_fits_again()
+    {
+        Receive(0, 400);
+        _disk.FaultAt = (_, operation) => operation == DiskOperation.Write ? DiskFault.FailForSpace : DiskFault.None;
+        Assert.IsType<SnapshotDoesNotFit>(Receive(400, 100));
+
+        Assert.Equal(400, Next(Receive(500, 100)));
+        Assert.Null(Sam.ReceiveOne(TimeSpan.Zero));
+
+        _disk.FaultAt = (_, _) => DiskFault.None;
+        Assert.Equal(500, Next(Receive(400, 100)));
+        Assert.IsType<SnapshotFits>(Sam.ReceiveOne(TimeSpan.Zero));
     }
 
     [Fact]

@@ -28,6 +28,9 @@ internal sealed class LogHandler(RoleContext context) : IMessageHandler
             case LogHasSpace:
                 context.Disk.OnSpace();
                 return true;
+            case DirectoryMoved moved:
+                context.Disk.OnMoved(moved);
+                return true;
             default:
                 return false;
         }

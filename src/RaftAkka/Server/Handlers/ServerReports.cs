@@ -19,7 +19,7 @@ internal static class ServerReports
         {
             SnapshotIndex = context.Snapshots.Newest?.Last.Index ?? LogIndex.Zero,
             FirstIndex = state.Log.Base.Index.Next,
-            Disk = context.Disk.State,
+            Disk = context.Disk.ReportedState,
             Replica = context.Replica.State,
             ComparedIndex = context.Replica.ComparedIndex,
             Release = server.Rules.Release,
@@ -93,6 +93,8 @@ internal static class ServerReports
     private static IEnumerable<Problem> StateProblems(RoleContext context)
     {
         if (context.Disk.Problem is { } disk) yield return ProblemCode.Disk.Degraded(disk);
+        if (context.Disk.SnapshotProblem is { } unfit) yield return ProblemCode.Disk.Degraded(unfit);
+        if (context.Disk.DirectoryProblem is { } moved) yield return ProblemCode.Disk.Degraded(moved);
         if (context.Server.MachineHealth.Problem is { } machine) yield return ProblemCode.Machine.Degraded(machine);
         if (context.Replica.RepairStep is { } repair) yield return ProblemCode.Healing.Degraded(repair);
         foreach (var finding in context.Scrub.Problems) yield return ProblemCode.Damage.Degraded(finding);

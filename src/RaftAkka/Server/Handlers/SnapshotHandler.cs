@@ -32,6 +32,12 @@ internal sealed class SnapshotHandler(RoleContext context) : IMessageHandler
             case SnapshotReceived received:
                 role.OnSnapshotReceived(received);
                 return true;
+            case SnapshotDoesNotFit unfit:
+                context.Disk.OnSnapshotDoesNotFit(unfit);
+                return true;
+            case SnapshotFits:
+                context.Disk.OnSnapshotFits();
+                return true;
             case SnapshotRestored restored:
                 Snapshots.OnRestored(restored);
                 Snapshots.Prune(role.SnapshotsInUse);

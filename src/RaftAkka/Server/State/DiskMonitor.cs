@@ -1,5 +1,6 @@
 using RaftAkka.Log;
 using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Snapshots;
 
 namespace RaftAkka.Server.State;
 
@@ -18,10 +19,20 @@ internal sealed class DiskMonitor(ServerContext server)
     private const int SyncsPerCheckpointMax = 12;
 
     private readonly DiskHealth _health = new(server.Settings.ElectionTimeoutMax);
+    private SnapshotDoesNotFit? _unfit;
 
     public DiskState State => _health.StateAt(server.State.Ledger.OldestPending, server.Now);
 
-    /// <summary>The state at the last <see cref="Check"/>, which other threads may read.</summary>
+    /// <summary>The state for the operator: a disk that takes entries may still be too full for a snapshot.</summary>
+    public DiskState ReportedState => SnapshotProblem is null ? State : DiskState.Full;
+
+    /// <summary>Why the disk does not take a snapshot that the server still needs; null if it does.</summary>
+    public string? SnapshotProblem =>
+        _unfit?.Last.Index > server.State.CommitIndex || server.MachineHealth.Divergence is not null
+            ? _unfit?.Problem
+            : null;
+
+    /// <summary>The reported state at the last <see cref="Check"/>, which other threads may read.</summary>
     public DiskState LastState { get; private set; } = DiskState.Healthy;
 
     /// <summary>Whether a new write would wait for long: the disk is full or stalled.</summary>
@@ -47,6 +58,9 @@ internal sealed class DiskMonitor(ServerContext server)
                 + $"waiting for it; the limit is {server.Settings.UnsyncedBytesMax} (unsynced-bytes-max)"
             : null;
     }
+
+    /// <summary>The problem of a data directory that is not at its path; null if it is there.</summary>
+    public string? DirectoryProblem { get; private set; }
 
     /// <summary>The disk's problem, for the operator; null if there is none.</summary>
     public string? Problem
@@ -83,6 +97,12 @@ internal sealed class DiskMonitor(ServerContext server)
         server.View.PublishObstacle($"{server.Id} cannot write: {full.Facts}");
     }
 
+    public void OnMoved(DirectoryMoved moved) => DirectoryProblem = moved.Problem;
+
+    public void OnSnapshotDoesNotFit(SnapshotDoesNotFit unfit) => _unfit = unfit;
+
+    public void OnSnapshotFits() => _unfit = null;
+
     public void OnSpace()
     {
         if (_health.OnSpace()) server.Events.DiskHasSpace();
@@ -95,9 +115,12 @@ internal sealed class DiskMonitor(ServerContext server)
     /// </summary>
     public void Check()
     {
-        LastState = State;
-        server.MachineHealth.Allowance = LastState == DiskState.Slow ? SyncsPerCheckpointMax * SyncAllowance : TimeSpan.Zero;
-        switch (_health.ReportSlow(LastState, server.Now))
+        if (SnapshotProblem is null) _unfit = null;
+        LastState = ReportedState;
+
+        var state = State;
+        server.MachineHealth.Allowance = state == DiskState.Slow ? SyncsPerCheckpointMax * SyncAllowance : TimeSpan.Zero;
+        switch (_health.ReportSlow(state, server.Now))
         {
             case true:
                 server.Events.DiskIsSlow(Slowness);

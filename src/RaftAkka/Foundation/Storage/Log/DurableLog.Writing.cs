@@ -122,20 +122,11 @@ internal sealed partial class DurableLog
         if (noSpace is not null) return noSpace;
 
         _lacksResources = false;
-        LogProblemInNewSegment(log);
 
         // This comes last, because the server runs on this thread after this message, and must not wait for
         // other disk operations.
         log.Server.Tell(new LogWritten(_queue.LastTicket));
         return null;
-    }
-
-    // A moved directory matters when a new file is created in it, so check it then.
-    private void LogProblemInNewSegment(OpenedLog log)
-    {
-        if (log.SegmentedLog.ActiveName == _lastSegment) return;
-        _lastSegment = log.SegmentedLog.ActiveName;
-        LogProblem(log.Name);
     }
 
     private DiskException? TryWrite(OpenedLog log)

@@ -26,11 +26,11 @@ internal sealed partial class DurableLog : UntypedActor
     private IDisk? _disk;
     private SegmentedLog? _segmented;
     private ICancelable? _retry;
+    private ICancelable? _nextCheck;
 
     private bool _lacksResources;
     private bool _hasLoggedDeletion;
     private string? _loggedProblem;
-    private string? _lastSegment;
     private (LogIndex Through, long FirstNewSegment, LogIndex LastOldEntry) _purge;
     private bool _writing;   // Remains true after a failed write, so that PostStop does not write again.
 
@@ -65,6 +65,7 @@ internal sealed partial class DurableLog : UntypedActor
     protected override void PostStop()
     {
         _retry?.Cancel();
+        _nextCheck?.Cancel();
         try
         {
             if (!_writing) _segmented?.Finish();
@@ -112,6 +113,7 @@ internal sealed partial class DurableLog : UntypedActor
             case PurgeLog purge: OnPurgeLog(log, purge); break;
             case ListSegments: Sender.Tell(log.SegmentedLog.Segments); break;
             case FindSegment find: OnFindSegment(log, find, hasSpace: true); break;
+            case CheckDirectory check: OnCheckDirectory(log, check); break;
             case SelfTick tick when tick == _deletion: OnDeleteObsolete(log); break;
             case ReadLog read: OnReadLog(log, read); break;
             case DeleteOldData: OnDeleteOldData(log); break;
@@ -130,6 +132,7 @@ internal sealed partial class DurableLog : UntypedActor
             case RetryFlush: OnRetryFlush(log); break;
             case ListSegments: Sender.Tell(log.SegmentedLog.Segments); break;
             case FindSegment find: OnFindSegment(log, find, hasSpace: false); break;
+            case CheckDirectory check: OnCheckDirectory(log, check); break;
             case PurgeLog purge: log.Server.Tell(new LogPurging(purge, null, "its log has no space")); break;
             case ReadLog read: OnReadLog(log, read); break;
             case DeleteOldData: OnDeleteOldData(log); break;
@@ -151,6 +154,8 @@ internal sealed partial class DurableLog : UntypedActor
             Sender.Tell(answer);
             Self.Tell(MarkIfIdle.Instance);
             SendDeletion(opened);   // The previous process may have stopped before it had deleted all obsolete segments.
+            if (_settings.WatchesDirectory)
+                Schedule(new CheckDirectory(new DirectoryWatch(_disk!, opened.SegmentedLog, opened.Errors)));
         }
         catch (UnusableLogException e) when (e.Owner is { } owner
             && owner == open.Identity with { Server = owner.Server } && open.AcceptsId?.Invoke(owner.Server) == true)
@@ -165,6 +170,22 @@ internal sealed partial class DurableLog : UntypedActor
             _retry = Context.System.Scheduler.TellAfter(_settings.NoSpaceRetryInterval, Self, open, Sender);
         }
     }
+
+    private void OnCheckDirectory(OpenedLog log, CheckDirectory check)
+    {
+        check.Watch.ThrowIfDeleted();
+        if (check.Watch.FindDeletedSegment(_settings.Heals) is { } deleted) Self.Tell(deleted);
+        if (check.Watch.FindMove() is { } moved)
+        {
+            LogProblem(log.Name);
+            log.Server.Tell(moved);
+        }
+
+        Schedule(check);
+    }
+
+    private void Schedule(CheckDirectory check) =>
+        _nextCheck = Context.System.Scheduler.TellAfter(DirectoryWatch.Interval, Self, check);
 
     private void OnReserveDisk(ReserveDisk reserve)
     {
@@ -253,6 +274,8 @@ internal sealed partial class DurableLog : UntypedActor
         /// <summary>The numbers of the damaged segments that the server is dropping.</summary>
         public HashSet<long> Dropping { get; } = [];
     }
+
+    private sealed record CheckDirectory(DirectoryWatch Watch) : INoSerializationVerificationNeeded;
 
     private sealed class RetryFlush
     {

@@ -31,6 +31,9 @@ internal sealed class FileDisk : IDisk
     public string Location => _directory.Location;
 
     /// <inheritdoc/>
+    public bool IsAtItsPath => _directory.IsAtItsPath;
+
+    /// <inheritdoc/>
     public string? Problem =>
         !_directory.IsAtItsPath
             ? $"{Location} is no longer the directory that this server opened: it was moved or deleted, or another one "

@@ -17,6 +17,9 @@ internal interface IDisk : IDisposable
     /// </summary>
     string? Problem => null;
 
+    /// <summary>Whether <see cref="Location"/> still leads here. If not, that is the <see cref="Problem"/>.</summary>
+    bool IsAtItsPath => true;
+
     /// <summary>The names of all files, without directories, in ordinal order.</summary>
     IReadOnlyList<string> List();
 
@@ -70,6 +73,9 @@ internal interface IDiskFile : IDisposable
 {
     /// <summary>The file's length in bytes.</summary>
     long Length { get; }
+
+    /// <summary>Whether any directory still contains the file.</summary>
+    bool HasName => true;
 
     /// <summary>
     /// Extends the file to <paramref name="length"/> bytes and reserves the space. New bytes are zero.

@@ -116,6 +116,13 @@ internal sealed class LogErrors(LogIdentity identity, string location)
         + "The node does not start, and has changed nothing: part of the state would be missing. "
         + "Run the same 'raftakka restore' again. It starts over, and reports when it is done.");
 
+    public DiskException DirectoryIsDeleted() => new(
+        $"{Node}: the data directory {location} was deleted or emptied while the server ran.\n"
+        + "The node stops, because a restart would not find the writes that it acknowledges.\n"
+        + "If a majority of the voters still has its data, start this server with raft.healing.replace-empty = on. "
+        + "Otherwise run 'raftakka recover' on a server that has its data, or restore a backup.",
+        DiskFailure.Broken);
+
     public DiskException NotWritten(DiskException cause) => Broken(cause,
         $"{Node}: the log could not be written: {cause.Message}.\n"
         + "Nothing of this write was acknowledged, and the node does not retry it: after a failed write or sync "

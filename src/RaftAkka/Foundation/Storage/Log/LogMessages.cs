@@ -177,6 +177,10 @@ internal sealed record LogOutOfSpace(string Facts);
 /// <summary>The disk has space again, and all waiting writes are durable.</summary>
 internal sealed record LogHasSpace;
 
+/// <summary>The log's directory has left its path, or has returned. The log continues in it.</summary>
+/// <param name="Problem">The facts and what to do; null after the return.</param>
+internal sealed record DirectoryMoved(string? Problem);
+
 /// <summary>The server asks the log to end its segment, once for each purge. Answered with <see cref="LogPurging"/>.</summary>
 /// <param name="Through">A durable entry, which names the purge.</param>
 /// <param name="Requester">The client that waits for the server's answer.</param>

@@ -27,6 +27,12 @@ internal sealed record LogSettings
     /// <summary>Throws if a directory with a damaged log has files that a repair must not touch.</summary>
     public Action<LogIdentity>? RefuseForeign { get; init; }
 
+    /// <summary>Whether others can delete or move the files, so that the log needs a <see cref="DirectoryWatch"/>.</summary>
+    public bool WatchesDirectory { get; init; }
+
+    /// <summary>Whether the server replaces a deleted segment by a snapshot.</summary>
+    public bool Heals { get; init; }
+
     /// <summary>
     /// The size of a segment. The first ones are smaller, so that a group that is nearly idle needs little space.
     /// </summary>

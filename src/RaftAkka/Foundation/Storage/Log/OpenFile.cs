@@ -14,7 +14,6 @@ internal sealed class OpenFile(IFileSystem fileSystem, string path, SafeFileHand
 
     public long Length => Status.Bytes;
 
-    /// <summary>Whether any directory still contains the file.</summary>
     public bool HasName => Status.Links > 0;
 
     private FileStatus Status =>

@@ -76,9 +76,6 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
         try
         {
             Store(chunk);
-            if (_isRefused) _log.Info(
-                LogId.SnapshotReceiving, "the disk accepts files again: receiving the snapshot of {0}", chunk.Last);
-            _isRefused = false;
         }
         catch (FilesDeclinedException e)
         {
@@ -92,15 +89,28 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
         }
         catch (DiskException e) when (e.IsTemporary)
         {
-            // Without an answer, the leader sends the same chunk again later.
-            if (!_isRefused)
-                _log.Warning(
-                    LogId.SnapshotNotReceived,
-                    "no {0} for the snapshot of {1} from {2}: {3}. This server stays behind until this changes, and then "
-                    + "receives the rest automatically. {4}",
-                    e.Failure == DiskFailure.NoSpace ? "space" : "resources", chunk.Last, chunk.Header.Sender, e.Message, e.Advice);
-            _isRefused = true;
+            OnRefusedByDisk(chunk, e);
         }
+    }
+
+    // The leader gets no answer, so it sends the same chunk again later.
+    private void OnRefusedByDisk(InstallSnapshot chunk, DiskException cause)
+    {
+        var lacking = cause.Failure == DiskFailure.NoSpace ? "space" : "resources";
+        var facts = $"no {lacking} for the snapshot of {chunk.Last} from {chunk.Header.Sender}: {cause.Message}. "
+            + $"This server stays behind until this changes, and then receives the rest automatically. {cause.Advice}";
+        if (!_isRefused) _log.Warning(LogId.SnapshotNotReceived, "{0}", facts);
+        _isRefused = true;
+        Sender.Tell(new SnapshotDoesNotFit(chunk.Last, $"It has {facts}"));
+    }
+
+    private void OnTakenByDisk(InstallSnapshot chunk)
+    {
+        if (!_isRefused) return;
+
+        _isRefused = false;
+        _log.Info(LogId.SnapshotReceiving, "the disk accepts files again: receiving the snapshot of {0}", chunk.Last);
+        Sender.Tell(new SnapshotFits());
     }
 
     // The leader's next chunk replaces the files that are here.
@@ -150,9 +160,13 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
 
         var (incoming, sender) = (_receiving!.Incoming, chunk.Header.Sender);
         _receiving.Term = chunk.Header.Term;
-        if (chunk.Offset == incoming.NextOffset) incoming.Write(chunk.Offset, chunk.Chunk.Span);
+        var isNext = chunk.Offset == incoming.NextOffset;
+        if (isNext) incoming.Write(chunk.Offset, chunk.Chunk.Span);
         if (incoming.IsComplete) Finish(incoming, sender, chunk.Header.Term);
         else Sender.Tell(new ChunkReceived(chunk.Header.Term, chunk.Last, incoming.NextOffset, incoming.Announced.IsCheckpoint));
+
+        // The chunks behind a refused one are not written, so they say nothing about the disk.
+        if (isNext) OnTakenByDisk(chunk);
     }
 
     private bool TryBegin(InstallSnapshot chunk)

@@ -26,7 +26,7 @@ internal sealed record StopSending(ServerId To);
 /// <summary>
 /// The server forwards a chunk of a snapshot from the current leader. Answered with <see
 /// cref="ChunkReceived"/>, or with <see cref="SnapshotReceived"/> after the last chunk. Not answered if there
-/// is no space, or if the same leader is already sending a newer snapshot.
+/// is no space (see <see cref="SnapshotDoesNotFit"/>), or if the same leader is already sending a newer snapshot.
 /// </summary>
 internal sealed record ReceiveChunk(InstallSnapshot Chunk) : INoSerializationVerificationNeeded
 {
@@ -55,6 +55,14 @@ internal sealed record ChunkHandled
 /// <param name="NextOffset">The offset of the next chunk.</param>
 /// <param name="TakesFiles">As in <see cref="SnapshotChunkStored.TakesFiles"/>.</param>
 internal sealed record ChunkReceived(Term Term, EntryId Last, long NextOffset, bool TakesFiles = false);
+
+/// <summary>The disk has refused a chunk of the leader's snapshot. Sent for each such chunk.</summary>
+/// <param name="Last">The last entry that the snapshot includes.</param>
+/// <param name="Problem">The facts and what to do, in complete sentences.</param>
+internal sealed record SnapshotDoesNotFit(EntryId Last, string Problem);
+
+/// <summary>The disk has taken a chunk after <see cref="SnapshotDoesNotFit"/>.</summary>
+internal sealed record SnapshotFits;
 
 /// <summary>A snapshot is completely received, verified and durable.</summary>
 /// <param name="Snapshot">The snapshot as it is on disk.</param>
