@@ -35,10 +35,7 @@ public sealed partial class KeyValueMachine
     /// <inheritdoc/>
     public string DigestFormat => CanonicalState.Format;
 
-    /// <summary>The store's number in the label of a snapshot.</summary>
-    internal static StateKind Kind => new(3);
-
-    StateKind IBuiltInMachine.Kind => Kind;
+    StateKind IBuiltInMachine.Kind => StateKind.Store;
 
     long IManagedState.PlannedMemoryLimit { get; set; }
 

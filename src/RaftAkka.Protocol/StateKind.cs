@@ -1,10 +1,10 @@
 namespace RaftAkka.Protocol;
 
 /// <summary>Which state machine a state belongs to. Snapshot files store the number.</summary>
-/// <param name="Number">Any built-in machine that is not named here declares a higher one itself.</param>
+/// <param name="Number">Its number in files and messages.</param>
 internal readonly record struct StateKind(byte Number)
 {
-    /// <summary>The file does not tell, because a release before 0.5.0 has written it.</summary>
+    /// <summary>The file or message does not tell, as those of earlier releases.</summary>
     public static StateKind Unknown => default;
 
     /// <summary>A machine that an application has written. No tool has it.</summary>
@@ -12,7 +12,36 @@ internal readonly record struct StateKind(byte Number)
 
     /// <summary>A machine with an <see cref="IJournalEnd"/>.</summary>
     public static StateKind Journal => new(2);
+
+    /// <summary>The machine of <c>raftakka node</c>.</summary>
+    public static StateKind Store => new(3);
+
+    public bool IsKnown => this != Unknown;
+
+    /// <summary>Whether both kinds are known, and are not the same.</summary>
+    public bool DiffersFrom(StateKind other) => IsKnown && other.IsKnown && this != other;
+
+    /// <summary>
+    /// Whether a cluster of this kind refuses a machine. An application's machine may be a wrapper around
+    /// one of the kind <see cref="Store"/>, so that difference proves no mistake.
+    /// </summary>
+    public bool Refuses(StateKind machine) =>
+        DiffersFrom(machine) && !(this == Store && machine == Application);
+
+    /// <summary>The name in messages, and in the names of stored files.</summary>
+    public override string ToString() => Number switch
+    {
+        1 => "application",
+        2 => "journal",
+        3 => "store",
+        _ => $"unknown-{Number}",
+    };
 }
+
+/// <summary>What a server tells its peers about state machines. Releases up to 0.5.0 tell nothing.</summary>
+/// <param name="Own">The kind that the server runs.</param>
+/// <param name="Recorded">The kind that its cluster has recorded, as far as the server knows.</param>
+internal readonly record struct KindReport(StateKind Own, StateKind Recorded);
 
 /// <summary>A state machine that comes with RaftAkka, so that a tool can replay its backups.</summary>
 internal interface IBuiltInMachine

@@ -88,7 +88,7 @@ internal sealed class EtcdSnapshot
         // A restore refuses the cluster name of its backup, so this must not be one that a user would choose.
         var head = new SnapshotHead(new EntryId(new Term(1), _index), ReadOnlyMemory<byte>.Empty)
         {
-            Label = new StateLabel(KeyValueMachine.Kind),
+            Label = new StateLabel(StateKind.Store),
         };
         var backup = new SnapshotEncoder(
             new SnapshotFileHeader(new ClusterId("a-snapshot-of-etcd"), new GroupName("raft"), head), append);

@@ -33,7 +33,7 @@ internal static class TrialServer
         var kind = backup.ReadLabel().Kind;
         if (kind == StateKind.Journal) return journal;
 
-        var isStore = kind == StateKind.Unknown ? OpensAsStore(backup) : kind == KeyValueMachine.Kind;
+        var isStore = kind == StateKind.Unknown ? OpensAsStore(backup) : kind == StateKind.Store;
         return isStore ? NodeMachine.Store : null;
     }
 

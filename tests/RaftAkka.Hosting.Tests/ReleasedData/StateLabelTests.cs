@@ -110,6 +110,18 @@ public sealed class StateLabelTests : IDisposable
         Assert.Equal(label, LabelFoundIn(label, "23=63AC020100"));
     }
 
+    [Theory]
+    [InlineData(0, ""), InlineData(1, ""), InlineData(2, "kind-journal"), InlineData(3, "kind-store")]
+    public void A_restore_records_the_kind_of_a_built_in_machine(byte kind, string marker)
+    {
+        WriteBackup(new StateLabel(new StateKind(kind)), "41=01");
+
+        Restoration.Run(Path.Combine(_root, FixtureWriter.BackupName), Data, new("new"), new("n1"));
+
+        var markers = Directory.GetFiles(Path.Combine(Data, SnapshotFileNames.Directory), "kind-*");
+        Assert.Equal(marker, string.Concat(markers.Select(Path.GetFileName)));
+    }
+
     // Those releases compute it with a header that they encode again, from the fields that they know.
     [Theory]
     [InlineData(null), InlineData(0L), InlineData(300L), InlineData(long.MaxValue - 1)]

@@ -1,10 +1,12 @@
 using Akka.Actor;
+using RaftAkka.KeyValue;
 using RaftAkka.Log;
 using RaftAkka.Server.Messages;
 using RaftAkka.Server.State;
 using RaftAkka.Settings;
 using RaftAkka.Simulation.Workloads;
 using RaftAkka.Telemetry;
+using RaftAkka.TestKit.Checks;
 using RaftAkka.TestKit.Engine;
 using RaftAkka.TestKit.Worlds;
 
@@ -15,6 +17,7 @@ internal sealed class HealingStory : Breakage
 {
     private readonly List<Action> _held = [];
     private readonly HashSet<string> _oldReleases = [];
+    private readonly Dictionary<string, StateKind> _kinds = [];
 
     public HealingStory(
         int servers = 3, ServerRules? rules = null, Func<RaftNodeSettings, RaftNodeSettings>? settings = null,
@@ -25,6 +28,9 @@ internal sealed class HealingStory : Breakage
         var machine = RegisterWorkload.Store with
         {
             Release = id => _oldReleases.Contains(id.Value) ? ReleaseLevel.V020 : ReleaseLevel.Current,
+            Create = (_, id) =>
+                _kinds.TryGetValue(id.Value, out var kind) ? new OfKind(kind) : new KeyValueMachine(),
+            Digest = made => RegisterWorkload.Store.Digest((made as OfKind)?.Inner ?? made),
         };
         Story = new Story(
             servers, breakage: this, node: settings?.Invoke(node) ?? node, machine: machine,
@@ -100,6 +106,14 @@ internal sealed class HealingStory : Breakage
         server.Start();
     }
 
+    /// <summary>Restarts a server with a store that claims to be a machine of this kind.</summary>
+    public void Runs(SimulatedServer server, StateKind kind)
+    {
+        _kinds[server.Name] = kind;
+        server.Kill("for another program");
+        server.Start();
+    }
+
     public void AwaitsRepairOf(SimulatedServer server, int generation = 2)
     {
         var id = new ServerId($"{server.Name}.gen{generation}");
@@ -149,5 +163,10 @@ internal sealed class HealingStory : Breakage
             if (to.IsAlive) to.Run(() => receiver.Tell(message, sender));
         });
         return null;
+    }
+
+    private sealed class OfKind(StateKind kind) : MachineDecorator(new KeyValueMachine()), IBuiltInMachine
+    {
+        public StateKind Kind => kind;
     }
 }

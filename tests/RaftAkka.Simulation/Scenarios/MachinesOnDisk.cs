@@ -124,6 +124,9 @@ public sealed class MachinesOnDisk
         wrong.Kill("for another program");
         (_runsStore, wrong.IsDamaged) = (true, true);
 
+        // The kinds agree, as those of two applications do.
+        wrong.SnapshotDisk.Rename("kind-application", "kind-store");
+
         wrong.Start();
 
         _story.RunUntil(() => wrong.Failure is not null, "it refuses");

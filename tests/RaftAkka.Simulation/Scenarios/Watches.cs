@@ -54,7 +54,9 @@ public sealed class Watches
         foreach (var name in names) story.CutsOff(name);
         story.RunUntil(() => follower.Applied == world.Machines.CommandsApplied, "the follower has caught up");
         world.Network.MendAll();
-        story.RunFor(15 * Story.Second);   // Until the users have continued, some at the follower.
+        foreach (var other in world.Servers.Except([follower])) world.Network.CutBothWays(other.Name, "fay");
+        story.RunFor(15 * Story.Second);   // Until the users have continued, and Fay at the follower.
+        world.Network.MendAll();
 
         var leader = story.Leader;
         leader.Kill("with the watches that wait there");

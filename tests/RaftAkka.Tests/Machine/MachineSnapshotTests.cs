@@ -207,6 +207,19 @@ public sealed class MachineSnapshotTests : StillTestKit
     }
 
     [Fact]
+    public void The_refusal_of_another_kinds_snapshot_names_both_kinds_and_the_file()
+    {
+        Apply(_host, Register(1));
+        var captured = Captured();
+        var snapshot = Write(captured with { Head = captured.Head with { Label = new(StateKind.Store) } });
+
+        StartHost(new Diary { Throws = new InvalidDataException() }).Tell(new RestoreSnapshot(snapshot), _server.Ref);
+
+        Assert.Matches("'store' wrote it.*'application'", _failure!.Message);
+        Assert.Contains($"move snapshots/{SnapshotFileNames.Of(snapshot.Last)} out", _failure.Message);
+    }
+
+    [Fact]
     public void A_snapshot_that_the_machine_refuses_stops_the_host_with_the_reason()
     {
         Apply(_host, Register(1));

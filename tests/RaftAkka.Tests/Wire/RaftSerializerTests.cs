@@ -151,6 +151,16 @@ public sealed class RaftSerializerTests
     }
 
     [Fact]
+    public void The_kinds_in_a_header_are_decoded_by_both_codecs()
+    {
+        var accepted = WireMessages.Golden.OfType<AppendAccepted>().Single();
+        var header = accepted.Header with { Kinds = new(StateKind.Application, StateKind.Store) };
+
+        Assert.Equal(header, Decoded(accepted with { Header = header }).Header);
+        Assert.Equal(header, Decoded(new VoteReply(header, Granted: true)).Header);
+    }
+
+    [Fact]
     public void The_fields_of_split_answers_are_decoded()
     {
         var connected = WireMessages.Golden.OfType<ClientConnected>().Single() with { SplitsAnswers = true };

@@ -197,6 +197,7 @@ internal static class WireMessages
         var header = new MessageHeader(new(Name(random)), new(Name(random)), new(Name(random)), new(term))
         {
             Disk = new(Number(random)),
+            Kinds = new(new((byte)random.Next(256)), new((byte)random.Next(4))),
         };
         return new AppendEntries(header, previous, LogSlice.Of(entries), new(Number(random)), new(Number(random)))
         {

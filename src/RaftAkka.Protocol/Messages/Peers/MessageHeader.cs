@@ -16,6 +16,9 @@ public sealed record MessageHeader(ClusterId Cluster, GroupName Group, ServerId 
 
     /// <summary>The founding id of the sender's cluster, if the sender knows it.</summary>
     internal FoundingId Founding { get; init; }
+
+    /// <summary>The kinds of the sender's state machine and of its cluster.</summary>
+    internal KindReport Kinds { get; init; }
 }
 
 /// <summary>A message from one server to another. Messages may be lost, delayed, duplicated or reordered.</summary>

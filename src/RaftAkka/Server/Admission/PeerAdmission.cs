@@ -49,6 +49,9 @@ internal sealed class PeerAdmission(RoleContext context)
         if (!_sender.IsFromMember(message, from, HasOtherLeader(header, role))) return PeerVerdict.Dropped;
         if (!_content.IsPlausible(message, from)) return PeerVerdict.Dropped;
 
+        // This stops a server of the wrong kind before it acts on the message.
+        context.Kinds.OnHeard(header);
+
         return message switch
         {
             RemovalNotice or DiskRefused => DecideRefusal(message, from, role),

@@ -16,6 +16,7 @@ internal sealed class MachineHandler(RoleContext context) : IMessageHandler
         {
             case Applied applied:
                 context.Snapshots.OnApplied(bytes: Applier.OnApplied(applied), applied.WantsSnapshot);
+                context.Kinds.OnApplied(applied.Through, context.Snapshots.Newest);
                 Applier.Dispatch();
                 return true;
             case BacklogMeasured measured:

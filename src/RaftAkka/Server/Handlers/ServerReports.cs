@@ -82,6 +82,7 @@ internal static class ServerReports
     [
         .. StateProblems(context),
         .. MembershipProblems(context),
+        .. context.Kinds.Problems.Select(ProblemCode.MachineKind.Notice),
         .. context.Doubt.Problems,
         .. role.Problems,
         .. BacklogProblems(context, role),

@@ -24,6 +24,7 @@ internal sealed class Applicant
     private readonly ServerContext _server;
     private readonly Members _members;
     private readonly DiskIdentity _identity;
+    private readonly KindGuard _kinds;
     private readonly Func<TimeSpan, object, ICancelable> _tellAfter;
     private readonly Survey _survey;
     private ICancelable? _timer;
@@ -32,10 +33,11 @@ internal sealed class Applicant
     private TimeSpan? _begunAt;
 
     public Applicant(
-        ServerContext server, Members members, DiskIdentity identity, TrustedPeers trusted,
+        ServerContext server, Members members, DiskIdentity identity, KindGuard kinds, TrustedPeers trusted,
         Func<TimeSpan, object, ICancelable> tellAfter)
     {
         (_server, _members, _identity, _tellAfter) = (server, members, identity, tellAfter);
+        _kinds = kinds;
         _survey = new Survey(server, members, trusted);
         Starter = new Starter(server, members, _survey);
         Reservation = new DiskReservation(server);
@@ -139,6 +141,7 @@ internal sealed class Applicant
     {
         if (!Searches || !_survey.TryAdd(answer, from) || IsOfOtherCluster(answer)) return;
 
+        _kinds.ThrowIfRefusedBy(answer.Header);
         Starter.Founding.OnAnswer(answer);
 
         // The only server with a new cluster's first entry needs this one's vote.

@@ -36,7 +36,7 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     /// <summary>Whether a read waits for entries that were not passed to the machine yet.</summary>
     public bool WaitsForEntries => _ahead.Count > 0;
 
-    // The machine has got neither a snapshot nor an entry, so its answers would look as if all data were deleted.
+    // The machine has got neither a snapshot nor an entry, so all data would look deleted.
     private bool IsUnloaded => _dispatched == LogIndex.Zero && server.State.Log.Last.Index > LogIndex.Zero;
 
     /// <summary>
@@ -191,7 +191,7 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     {
         if (server.MachineHealth.Suspension is { } suspension) return suspension;
         if (IsUnloaded && read is { Consistency: ReadConsistency.Stale, AcceptsUnloadedState: false })
-            return $"{server.Id} has not loaded its state yet: it applies its log when a leader has committed it";
+            return $"{server.Id} has not loaded its state yet: it waits for a leader to commit its log";
         if (server.View.Current.Leader == server.Id) return null;
         if (server.MachineHealth.IsImpaired)
             return server.MachineHealth.Problem ?? $"{server.Id} is restoring a snapshot";

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using RaftAkka.Log;
+using RaftAkka.Machine;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
@@ -18,6 +19,7 @@ namespace RaftAkka.Server.Roles;
 internal sealed class Recovering(RoleContext context) : Role(context)
 {
     private LogOpened? _log;
+    private SnapshotsOpened? _snapshots;
     private LogIdentity? _identity;
 
     public override ServerRole Name => ServerRole.Recovering;
@@ -29,8 +31,7 @@ internal sealed class Recovering(RoleContext context) : Role(context)
         var start = Server.Parts.Start;
         if (start.Damage is not null)
         {
-            Context.Applicant.Begin(oldData: null);
-            Server.Parts.Observer.Tell(new ServerReady(LogIndex.Zero));
+            AwaitMachine();
             return;
         }
 
@@ -58,7 +59,11 @@ internal sealed class Recovering(RoleContext context) : Role(context)
                 Server.Parts.Observer.Tell(new RestartAs(other.Id, NewDisk: null));
                 break;
             case SnapshotsOpened opened:
-                Recover(_log!, opened);
+                _snapshots = opened;
+                AwaitMachine();
+                break;
+            case MachineCreated:
+                OnMachineCreated();
                 break;
             case ValidatedQueries(var read):
                 // This includes stale reads, as there is no state yet.
@@ -74,6 +79,28 @@ internal sealed class Recovering(RoleContext context) : Role(context)
                 Frame.ReceiveInEveryRole(message);
                 break;
         }
+    }
+
+    // The server must know its machine's kind before it takes part, and the constructor may be slow.
+    private void AwaitMachine()
+    {
+        if (Server.Parts.Features is { IsValueCreated: false })
+            Server.Parts.Machine.Tell(new AskMachineCreated());
+        else
+            OnMachineCreated();
+    }
+
+    private void OnMachineCreated()
+    {
+        Context.Kinds.Begin(_snapshots);
+        if (Server.Parts.Start.Damage is null)
+        {
+            Recover(_log!, _snapshots!);
+            return;
+        }
+
+        Context.Applicant.Begin(oldData: null);
+        Server.Parts.Observer.Tell(new ServerReady(LogIndex.Zero));
     }
 
     private void Recover(LogOpened opened, SnapshotsOpened snapshots)

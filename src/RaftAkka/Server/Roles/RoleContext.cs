@@ -51,7 +51,8 @@ internal sealed class RoleContext
         Members = new Members(server, Trusted);
         Inquiry = new MemberInquiry(server, Members, Trusted);
         Identity = new DiskIdentity(server, Members);
-        Applicant = new Applicant(server, Members, Identity, Trusted, frame.TellSelfAfter);
+        Kinds = new KindGuard(server, Members);
+        Applicant = new Applicant(server, Members, Identity, Kinds, Trusted, frame.TellSelfAfter);
         Log = new LogWriter(server, Members);
         VoteLease = new VoteLease(server, Members);
         Disk = new DiskMonitor(server);
@@ -75,6 +76,8 @@ internal sealed class RoleContext
     public MemberInquiry Inquiry { get; }
 
     public DiskIdentity Identity { get; }
+
+    public KindGuard Kinds { get; }
 
     public Applicant Applicant { get; }
 

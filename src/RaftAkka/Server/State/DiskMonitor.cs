@@ -23,7 +23,9 @@ internal sealed class DiskMonitor(ServerContext server)
 
     public DiskState State => _health.StateAt(server.State.Ledger.OldestPending, server.Now);
 
-    /// <summary>The state for the operator: a disk that takes entries may still be too full for a snapshot.</summary>
+    /// <summary>
+    /// The state for the operator: a disk that takes entries may still be too full for a snapshot.
+    /// </summary>
     public DiskState ReportedState => SnapshotProblem is null ? State : DiskState.Full;
 
     /// <summary>Why the disk does not take a snapshot that the server still needs; null if it does.</summary>

@@ -65,11 +65,17 @@ internal sealed class ServerContext(
 
     public PublishedView View { get; } = new(settings.Members, parts.Observer, events, metrics);
 
+    /// <summary>What the server tells its peers about state machines. The <c>KindGuard</c> sets it.</summary>
+    public KindReport Kinds { get; set; }
+
     /// <summary>The header of every message to a peer. It is created once per term.</summary>
     public MessageHeader Header => _header is { } header && header.Term == State.Term && header.Disk == State.Disk
-        && header.Founding == View.Founding
+        && header.Founding == View.Founding && header.Kinds == Kinds
         ? header
-        : _header = new(settings.Cluster, settings.Group, Id, State.Term) { Disk = State.Disk, Founding = View.Founding };
+        : _header = new(settings.Cluster, settings.Group, Id, State.Term)
+        {
+            Disk = State.Disk, Founding = View.Founding, Kinds = Kinds,
+        };
 
     public void Tell(ServerId peer, IPeerMessage message) => parts.Peers.Tell(peer, message, self);
 

@@ -339,6 +339,11 @@ internal sealed class ServerEvents(
         if (_peerWarnings.TryTake(problem, out _)) log.Error(LogId.SecondCluster, "{0}: {1}", Prefix, problem);
     }
 
+    public void KindsDiffer(string problem)
+    {
+        if (_peerWarnings.TryTake(problem, out _)) Warn(LogId.KindsDiffer, problem);
+    }
+
     public void Rejoined(string oldData) =>
         log.Info(LogId.Rejoined, "{0}: is a full member, and deletes the old data in {1}", Prefix, oldData);
 

@@ -15,6 +15,9 @@ internal sealed class Peer(ServerId id, TestProbe probe, Func<IActorRef> server)
     /// <summary>The peer's disk id; none if its log is older than disk ids.</summary>
     public DiskId Disk { get; set; }
 
+    /// <summary>What it tells of state machines; by default nothing, like release 0.5.0.</summary>
+    public KindReport Kinds { get; set; }
+
     /// <summary>Whether its messages wait behind bytes that keep moving.</summary>
     public bool IsBusy { get; set; }
 
@@ -73,5 +76,6 @@ internal sealed class Peer(ServerId id, TestProbe probe, Func<IActorRef> server)
     public void Stored(int term, StoredSnapshot snapshot, long next) =>
         Says(new SnapshotChunkStored(Header(term), snapshot.Last, next));
 
-    public MessageHeader Header(int term) => new(ServerStory.Cluster, ServerStory.Group, id, new Term(term)) { Disk = Disk };
+    public MessageHeader Header(int term) =>
+        new(ServerStory.Cluster, ServerStory.Group, id, new Term(term)) { Disk = Disk, Kinds = Kinds };
 }

@@ -96,6 +96,7 @@ internal enum LogId
     MachineSuspended = 701, // The state machine does not know a committed command.
     QueryFailed = 702, // A query threw an exception.
     TypeChanged = 703, // A server or client has read a typed value that a change of its type may have changed.
+    KindsDiffer = 704, // A state machine is of another kind than that of a peer, the cluster or the snapshot.
     StoreFilling = 710, // The store has reached 80% of its limit, or of this server's memory for it.
     StateDiverged = 720, // A server's state differs from the states of the others.
     StateRepaired = 721, // An outvoted server restores the leader's snapshot.

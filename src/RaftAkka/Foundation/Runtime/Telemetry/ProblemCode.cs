@@ -8,6 +8,7 @@ internal readonly record struct ProblemCode(string Name)
     public static readonly ProblemCode Backlog = new("backlog");
     public static readonly ProblemCode Memory = new("memory");
     public static readonly ProblemCode Machine = new("state-machine");
+    public static readonly ProblemCode MachineKind = new("state-machine-kind");
     public static readonly ProblemCode Snapshot = new("snapshot");
     public static readonly ProblemCode Damage = new("damage");
     public static readonly ProblemCode Divergence = new("divergence");

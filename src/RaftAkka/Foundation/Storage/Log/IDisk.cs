@@ -17,7 +17,9 @@ internal interface IDisk : IDisposable
     /// </summary>
     string? Problem => null;
 
-    /// <summary>Whether <see cref="Location"/> still leads here. If not, that is the <see cref="Problem"/>.</summary>
+    /// <summary>
+    /// Whether <see cref="Location"/> still leads here. If not, that is the <see cref="Problem"/>.
+    /// </summary>
     bool IsAtItsPath => true;
 
     /// <summary>The names of all files, without directories, in ordinal order.</summary>

@@ -27,7 +27,9 @@ internal sealed record LogSettings
     /// <summary>Throws if a directory with a damaged log has files that a repair must not touch.</summary>
     public Action<LogIdentity>? RefuseForeign { get; init; }
 
-    /// <summary>Whether others can delete or move the files, so that the log needs a <see cref="DirectoryWatch"/>.</summary>
+    /// <summary>
+    /// Whether others can delete or move the files, so that the log needs a <see cref="DirectoryWatch"/>.
+    /// </summary>
     public bool WatchesDirectory { get; init; }
 
     /// <summary>Whether the server replaces a deleted segment by a snapshot.</summary>

@@ -98,7 +98,9 @@ internal sealed class SegmentedLog : IDisposable
     /// <summary>The segments as they are now, for another thread.</summary>
     public SegmentScrub Segments => new(_disk, _identity, _oldest, _active.Number, _durableEnd);
 
-    /// <summary>Whether the current segment's file is deleted, so that no restart would find its records.</summary>
+    /// <summary>
+    /// Whether the current segment's file is deleted, so that no restart would find its records.
+    /// </summary>
     public bool IsActiveDeleted => !_active.File.HasName;
 
     /// <summary>The position of the next record, for messages.</summary>

@@ -47,7 +47,7 @@ internal sealed class MachineActor : UntypedActor
         _queries = new QueryRunner(features, Self, _gate, answers, _subscriptions, _views);
         _sweeper = new ViewSweeper(features.Views, Context, _gate, _subscriptions);
         _taker = new SnapshotTaker(features.Machine, _applier, snapshots, NewFailureLog(), _gate, _disk);
-        _loader = new SnapshotLoader(features.Machine, _applier, snapshots, _gate, Context, _disk);
+        _loader = new SnapshotLoader(features, _applier, snapshots, _gate, Context, _disk);
         _digests = new DigestCaptures(features.Machine, _disk ?? features.Digest, Context);
         _backlog = new BacklogReporter(_disk, Context.System.Scheduler, Self);
         _journalEnd = new JournalEndWriter(_store.JournalEnd, _gate, Context.System.Scheduler, Self);
@@ -123,6 +123,7 @@ internal sealed class MachineActor : UntypedActor
             case CaptureDigest capture: OnCaptureDigest(capture, from); break;
             case DigestComputed computed: OnDigestComputed(computed); break;
             case SuspendMachine: OnSuspendMachine(from); break;
+            case AskMachineCreated: from.Tell(new MachineCreated()); break;
             default: Unhandled(message); break;
         }
     }

@@ -43,10 +43,10 @@ internal sealed class MachineFeatures(IStateMachine machine)
 
     public IGrowingMachine? Growing { get; } = Find<IGrowingMachine>(machine);
 
+    public StateKind Kind { get; } = Find<IBuiltInMachine>(machine)?.Kind ?? StateKind.Application;
+
     /// <summary>Describes the present state. Call between two batches of commands.</summary>
-    public StateLabel Label => new(
-        Find<IBuiltInMachine>(Machine)?.Kind ?? StateKind.Application,
-        Journal is { IsWritten: true } ? Journal.LastOffset : null);
+    public StateLabel Label => new(Kind, Journal is { IsWritten: true } ? Journal.LastOffset : null);
 
     public TypeWarnings? TypeWarnings { get; } = Find<IHasTypeWarnings>(machine)?.TypeWarnings;
 

@@ -150,3 +150,11 @@ internal sealed record LoadSnapshot(StoredSnapshot Snapshot) : INoSerializationV
 /// <param name="Failure">The cause of a failure.</param>
 internal sealed record RestoreEnded((SnapshotHead Head, SessionTable Sessions)? Restored, Exception? Failure)
     : INoSerializationVerificationNeeded;
+
+/// <summary>
+/// A starting server waits for its state machine. Answered with <see cref="MachineCreated"/>.
+/// </summary>
+internal sealed record AskMachineCreated;
+
+/// <summary>The state machine's constructor has returned.</summary>
+internal sealed record MachineCreated;

@@ -11,7 +11,7 @@ namespace RaftAkka.Machine;
 /// disk, so a <see cref="SnapshotRestorer"/> does it on its own thread, behind the closed gate.
 /// </summary>
 internal sealed class SnapshotLoader(
-    IStateMachine machine, EntryApplier applier, MachineSnapshots snapshots, MachineGate gate,
+    MachineFeatures features, EntryApplier applier, MachineSnapshots snapshots, MachineGate gate,
     IActorContext host, StateOnDisk? disk)
 {
     private (StoredSnapshot Snapshot, IActorRef Server)? _restoring;
@@ -22,7 +22,8 @@ internal sealed class SnapshotLoader(
 
         _restoring = (snapshot, server);
         gate.Close();
-        host.ActorOf(SnapshotRestorer.Props(snapshots, machine, disk)).Tell(new LoadSnapshot(snapshot));
+        host.ActorOf(SnapshotRestorer.Props(snapshots, features.Machine, disk))
+            .Tell(new LoadSnapshot(snapshot));
     }
 
     public void OnEnded(RestoreEnded ended)
@@ -31,7 +32,8 @@ internal sealed class SnapshotLoader(
         _restoring = null;
         if (ended.Failure is OperationCanceledException && snapshots.Store.State.IsStopping) return;
         if (ended.Failure is StorageException storage) ExceptionDispatchInfo.Throw(storage);
-        if (ended.Failure is { } failure) throw new UnrestorableSnapshotException(snapshot, failure);
+        if (ended.Failure is { } failure)
+            throw new UnrestorableSnapshotException(snapshot, features.Kind, failure);
 
         var (head, sessions) = ended.Restored!.Value;
         applier.ResumeFrom(head, sessions);

@@ -86,9 +86,17 @@ internal sealed class SnapshotRestorer(MachineSnapshots snapshots, IStateMachine
 }
 
 /// <summary>A snapshot cannot be restored. The node stops, because it has no other state to continue with.</summary>
-internal sealed class UnrestorableSnapshotException(StoredSnapshot snapshot, Exception cause) : Exception(
-    $"The {snapshot} cannot be restored: {cause.Message}\n"
-    + "The node stops: its log starts after the snapshot, and its state may be incomplete.\n"
-    + "If the state machine rejected the snapshot, start the program version that wrote it, or a newer one. If the "
-    + "disk failed, remove this server from the cluster and add it again under a new server id.",
-    cause);
+internal sealed class UnrestorableSnapshotException(StoredSnapshot snapshot, StateKind machine, Exception cause)
+    : Exception($"The {snapshot} cannot be restored: {cause.Message}\n{AdviceFor(snapshot, machine)}", cause)
+{
+    private static string AdviceFor(StoredSnapshot snapshot, StateKind machine) =>
+        snapshot.Head.Label.Kind.DiffersFrom(machine)
+            ? $"A state machine of the kind '{snapshot.Head.Label.Kind}' wrote it, and this server runs one of the "
+                + $"kind '{machine}'. The node stops.\n"
+                + "Start the program that wrote the snapshot. If that program ran on this data by mistake, move "
+                + $"{SnapshotFileNames.Directory}/{SnapshotFileNames.Of(snapshot.Last)} out of the data directory: the "
+                + "server then starts from its log, or says that entries are missing."
+            : "The node stops: its log starts after the snapshot, and its state may be incomplete.\n"
+                + "If the state machine rejected the snapshot, start the program version that wrote it, or a newer one. "
+                + "If the disk failed, remove this server from the cluster and add it again under a new server id.";
+}

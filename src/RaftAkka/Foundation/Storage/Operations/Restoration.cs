@@ -84,6 +84,10 @@ internal static class Restoration
             marker.Sync();
         }
 
+        // An application's label proves nothing, because a wrapper around a built-in machine writes it, too.
+        var kind = backup.Snapshot.Head.Label.Kind;
+        if (kind != StateKind.Application) KindMarker.Create(snapshots, kind);
+
         return WriteSnapshot(backup, snapshots, identity);
     }
 

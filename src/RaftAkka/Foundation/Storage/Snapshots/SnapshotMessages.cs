@@ -27,6 +27,9 @@ internal sealed record SnapshotsOpened(StoredSnapshot? Newest) : INoSerializatio
 
     public RestoreNote? Restored { get; init; }
 
+    /// <summary>The kind in the <see cref="KindMarker"/>; unknown if there is none.</summary>
+    public StateKind RecordedKind { get; init; }
+
     /// <summary>Whether the disk failed to read a snapshot, which proves no damage.</summary>
     public bool HasReadErrors { get; init; }
 }

@@ -97,8 +97,9 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
     private void OnRefusedByDisk(InstallSnapshot chunk, DiskException cause)
     {
         var lacking = cause.Failure == DiskFailure.NoSpace ? "space" : "resources";
-        var facts = $"no {lacking} for the snapshot of {chunk.Last} from {chunk.Header.Sender}: {cause.Message}. "
-            + $"This server stays behind until this changes, and then receives the rest automatically. {cause.Advice}";
+        var facts = $"no {lacking} for the snapshot of {chunk.Last} from {chunk.Header.Sender}: "
+            + $"{cause.Message}. This server stays behind until this changes, and then receives the rest "
+            + $"automatically. {cause.Advice}";
         if (!_isRefused) _log.Warning(LogId.SnapshotNotReceived, "{0}", facts);
         _isRefused = true;
         Sender.Tell(new SnapshotDoesNotFit(chunk.Last, $"It has {facts}"));
@@ -109,7 +110,8 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
         if (!_isRefused) return;
 
         _isRefused = false;
-        _log.Info(LogId.SnapshotReceiving, "the disk accepts files again: receiving the snapshot of {0}", chunk.Last);
+        _log.Info(
+            LogId.SnapshotReceiving, "the disk accepts files again: receiving the snapshot of {0}", chunk.Last);
         Sender.Tell(new SnapshotFits());
     }
 

@@ -18,7 +18,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     /// <summary>The maximum size of a snapshot, 128 TiB, which fits into a file name.</summary>
     public const long BytesMax = 1L << 47;
 
-    private const string OnDiskMarker = "state-on-disk";
+    public const string OnDiskMarker = "state-on-disk";
 
     private readonly List<string> _findings = [];
     private readonly HashSet<EntryId> _unreadable = [];
@@ -32,7 +32,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     /// <summary>Whether a server writes a file of this name beside its snapshots.</summary>
     public static bool IsOwnFile(string name) =>
         name is OnDiskMarker or OffsetMarker.Name or RestoreNote.Name
-        || SnapshotFileNames.IsAny(name) || OutvotedMarker.IsAny(name);
+        || SnapshotFileNames.IsAny(name) || OutvotedMarker.IsAny(name) || KindMarker.IsAny(name);
 
     /// <summary>The server to which the snapshots belong.</summary>
     public ServerId Server => Identity.Server;
@@ -270,6 +270,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         {
             OutvotedAt = OutvotedMarker.Find(names), Divergences = OutvotedMarker.History(names), JournalEnd = JournalEnd.Load(),
             Restored = RestoreNote.Find(Disk),
+            RecordedKind = KindMarker.Find(names),
         };
         IsOnDisk = names.Contains(OnDiskMarker);
         var newest = FindNewest(names);

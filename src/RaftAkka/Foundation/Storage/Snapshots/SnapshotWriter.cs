@@ -25,6 +25,7 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private ICancelable _retry = Cancelable.CreateCanceled();
     private bool _lacksResources;
+    private StateKind _recordedKind;
 
     /// <summary>The props of a writer.</summary>
     /// <param name="store">The snapshot store, which the writer opens when the server asks for it.</param>
@@ -59,6 +60,7 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
             case SetSnapshotAside damaged: Prune(server, () => store.SetAside(damaged.Last)); break;
             case PurgeState purge: Sender.Tell(purge.Continue(store)); break;
             case MarkOutvoted mark: OnMarkOutvoted(server, mark); break;
+            case RecordKind record: OnRecordKind(server, record); break;
             default: Unhandled(message); break;
         }
     }
@@ -86,6 +88,7 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
         foreach (var finding in store.Findings) _log.Warning(LogId.DirectoryProblem, "{0}", finding);
         if (newest is not null) _log.Debug("raft {0}: found the {1}.", server, newest);
 
+        _recordedKind = store.Found.RecordedKind;
         Become(message => Writing(server, message));
         Sender.Tell(store.Found with { Newest = newest });
     }
@@ -140,6 +143,26 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
         }
     }
 
+    private void OnRecordKind(ServerId server, RecordKind record)
+    {
+        _recordedKind = record.Kind;
+        EnsureKindMarker(server);
+    }
+
+    private void EnsureKindMarker(ServerId server)
+    {
+        try
+        {
+            KindMarker.Create(store.Disk, _recordedKind);
+        }
+        catch (DiskException e)
+        {
+            _log.Warning(
+                LogId.DirectoryProblem, "raft {0}: the kind of its cluster's state machine could not be stored: "
+                + "{1}. Retrying after the next snapshot or start. {2}", server, e.Message, e.Advice);
+        }
+    }
+
     private void OnVerifySnapshot(VerifySnapshot verify)
     {
         string? problem = null;
@@ -173,6 +196,7 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
             var snapshot = Write(write);
             _log.Info(LogId.SnapshotWritten, "raft {0}: wrote the {1}.", server, snapshot);
             outcome = new SnapshotWritten(snapshot);
+            EnsureKindMarker(server);   // The disk may have been full, or the directory deleted.
         }
         catch (NotWrittenException e)
         {

@@ -49,7 +49,8 @@ internal static class StateErrors
     public static UnusableLogException WrongMachine(ServerId server) => new(
         $"raft {server}: the data directory belongs to a state machine on disk, such as a journal, and this "
         + "program runs one in memory.\nThe node stops, and has applied nothing. Start the program that "
-        + "wrote the data, or correct the data directory.",
+        + "wrote the data, or correct the data directory. If a machine on disk has opened this program's "
+        + $"data by mistake, delete {SnapshotFileNames.Directory}/{SnapshotStore.OnDiskMarker} there.",
         isForeign: true);
 
     public static InvalidDataException NoEngine() =>

@@ -1,0 +1,130 @@
+using Akka.Actor;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Protocol.Rules;
+using RaftAkka.Server.State;
+using RaftAkka.Snapshots;
+
+namespace RaftAkka.Server.Membership;
+
+/// <summary>
+/// Keeps a server from running on the data of another kind of state machine. A leader records the kind that
+/// all voters report. Every message's header has that record, and each server stores it when it first hears
+/// of it. A server that the record refuses throws, which stops its node.
+/// </summary>
+/// <remarks>
+/// The record is no log entry: that would shift the indexes that applications see, and a server must know
+/// it before it has a log. No consensus is needed, because a record needs all voters. A server's own record
+/// outranks those of its peers. So one wrong file cannot stop a cluster, and an operator can change the
+/// record on one server after the other.
+/// </remarks>
+internal sealed class KindGuard(ServerContext server, Members members)
+{
+    // The latest header of each peer.
+    private readonly Dictionary<ServerId, MessageHeader> _heard = [];
+
+    private LogIndex _applied;
+    private StateKind _ofSnapshot;
+
+    /// <summary>The differences that do not stop the server.</summary>
+    public IEnumerable<string> Problems
+    {
+        get
+        {
+            if (OwnProblem is { } own) yield return own;
+
+            // A follower hears only its leader regularly, so the other reports may be outdated.
+            foreach (var peer in members.Others.Where(peer => Leads || peer == server.View.Current.Leader))
+                if (ProblemOf(peer, ReportOf(peer)) is { } problem) yield return problem;
+        }
+    }
+
+    private StateKind Own => server.Kinds.Own;
+
+    private StateKind Recorded => server.Kinds.Recorded;
+
+    private bool Leads => server.View.Current.Leader == server.Id;
+
+    private string? OwnProblem =>
+        Recorded.DiffersFrom(Own) ? KindTexts.MayWrap(server.Settings, Own, Recorded)
+        : !Recorded.IsKnown && _ofSnapshot.DiffersFrom(Own) ? KindTexts.SnapshotDiffers(Own, _ofSnapshot)
+        : null;
+
+    /// <summary>Call when the state machine exists, and before the server does anything else.</summary>
+    /// <param name="found">What is beside the log; null if the log is damaged, and all stays closed.</param>
+    public void Begin(SnapshotsOpened? found)
+    {
+        server.Kinds = new KindReport(
+            server.Parts.Features?.Value.Kind ?? StateKind.Unknown, found?.RecordedKind ?? StateKind.Unknown);
+        _ofSnapshot = KindOf(found?.Newest);
+        if (Recorded.Refuses(Own))
+            throw KindTexts.Refusal(server.Settings, Own, Recorded, source: "its data directory");
+
+        Warn(OwnProblem);
+    }
+
+    /// <summary>Call before the server acts on an answer of the cluster that it wants to join.</summary>
+    public void ThrowIfRefusedBy(MessageHeader peer)
+    {
+        if (!Recorded.IsKnown && peer.Kinds.Recorded.Refuses(Own))
+            throw KindTexts.Refusal(server.Settings, Own, peer.Kinds.Recorded, source: peer.Sender.Value);
+    }
+
+    /// <summary>Call with each admitted message of a member, before the server acts on it.</summary>
+    public void OnHeard(MessageHeader peer)
+    {
+        var before = _heard.GetValueOrDefault(peer.Sender);
+        if (before?.Term == peer.Term && before.Kinds == peer.Kinds) return;
+
+        ThrowIfRefusedBy(peer);
+        _heard[peer.Sender] = peer;
+        if (!Recorded.IsKnown && peer.Kinds.Recorded.IsKnown) Record(peer.Kinds.Recorded);
+        if (before?.Kinds != peer.Kinds) Warn(ProblemOf(peer.Sender, peer.Kinds));
+        RecordIfAgreed();
+    }
+
+    /// <summary>Call when the machine has applied entries.</summary>
+    public void OnApplied(LogIndex through, StoredSnapshot? newest)
+    {
+        _applied = through;
+        _ofSnapshot = KindOf(newest);
+        RecordIfAgreed();
+    }
+
+    private static StateKind KindOf(StoredSnapshot? snapshot) =>
+        snapshot?.Head.Label.Kind ?? StateKind.Unknown;
+
+    private void RecordIfAgreed()
+    {
+        if (Recorded.IsKnown || !Own.IsKnown || !Leads) return;
+
+        // The wrong program may be the first to open data without a record. It leaves none if another kind
+        // has written the snapshot, or if it fails on the old entries.
+        if (_ofSnapshot.DiffersFrom(Own)) return;
+        if (!ReadRule.KnowsCommitted(server.State.Log.Terms, _applied, server.State.Term)) return;
+
+        if (members.OtherVoters.All(voter => ReportOf(voter).Own == Own)) Record(Own);
+    }
+
+    private void Record(StateKind kind)
+    {
+        server.Kinds = server.Kinds with { Recorded = kind };
+        server.Parts.Snapshots.Tell(new RecordKind(kind));
+        Warn(OwnProblem);
+    }
+
+    // Since an earlier term, the peer may have restarted with another program.
+    private KindReport ReportOf(ServerId peer) =>
+        _heard.TryGetValue(peer, out var header) && header.Term == server.State.Term ? header.Kinds : default;
+
+    // Of two servers with the same record, the one that differs from it reports that itself.
+    private string? ProblemOf(ServerId peer, KindReport report) =>
+        report.Own.DiffersFrom(Own) && !(Recorded.IsKnown && report.Recorded == Recorded)
+            ? KindTexts.PeerDiffers(Own, peer, report.Own)
+            : null;
+
+    private void Warn(string? problem)
+    {
+        if (problem is not null) server.Events.KindsDiffer(problem);
+    }
+}
