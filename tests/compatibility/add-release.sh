@@ -30,3 +30,6 @@ cat tests/RaftAkka.Tool.Tests/bin/Release/*/new-names.txt >>"$names"
 checksum=$(sha256sum <"$names" | cut -d' ' -f1)
 echo "# end of $release: $checksum" >>"$names"
 sed -i "s/^old=.*/old=\${1:-$release}/" tests/operations/upgrade.sh
+
+version=$(dotnet msbuild src/RaftAkka -getProperty:Version)
+echo "$version $(git rev-parse --short=8 "$release")" >>tests/compatibility/programs/releases.txt
