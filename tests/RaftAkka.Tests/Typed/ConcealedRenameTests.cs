@@ -99,11 +99,15 @@ public sealed class ConcealedRenameTests
 
     private sealed class User
     {
+        public int Kept { get; set; }
+
         public Active Access { get; set; } = new();
     }
 
     private sealed class Account
     {
+        public int Kept { get; set; }
+
         public Enabled Rights { get; set; } = new();
     }
 

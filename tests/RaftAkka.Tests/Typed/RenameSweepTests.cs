@@ -46,7 +46,9 @@ public sealed class RenameSweepTests
             random.Shuffle(versions);
             var position = Pick(Positions);
 
-            Check(Made(position, versions[0]), Made(position, versions[1]), isSame: oldRow == newRow);
+            Check(
+                Made(position, versions[0]), Made(position, versions[1]), isSame: oldRow == newRow,
+                sharesNoMember: position == typeof(Root<>));
         }
 
         T Pick<T>(T[] all) => all[random.Next(all.Length)];
@@ -66,7 +68,7 @@ public sealed class RenameSweepTests
         }
     }
 
-    private static void Check(object written, object reader, bool isSame)
+    private static void Check(object written, object reader, bool isSame, bool sharesNoMember = false)
     {
         foreach (var role in Enum.GetValues<ValueRole>())
         {
@@ -75,6 +77,12 @@ public sealed class RenameSweepTests
                 var (strict, older) = (Read(Strictness.Strict), Read(Strictness.Lenient));
                 var story = $"{written.GetType().Display()} to {reader.GetType().Display()}, {role}, "
                     + $"by fields: {byFields}: {strict.Refusal} {older.Refusal}";
+
+                if (sharesNoMember && role == ValueRole.Reply)
+                {
+                    Assert.True(strict.Refusal is not null && older.Refusal is not null, story);
+                    continue;
+                }
 
                 Assert.True(isSame ? strict.Refusal is null : NamesBoth(strict.Refusal), story);
                 Assert.True(older.Refusal is null && strict.Warnings is [], story);

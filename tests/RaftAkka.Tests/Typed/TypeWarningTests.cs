@@ -12,7 +12,7 @@ namespace RaftAkka.Tests.Typed;
 [Needs(Need.RealTime)]
 public sealed class TypeWarningTests : TimerlessTestKit
 {
-    private static readonly byte[] Released = """{"IsActive" :false} """u8.ToArray();
+    private static readonly byte[] Released = """{"IsActive" :false,"Kept" :0} """u8.ToArray();
 
     private readonly ConcurrentQueue<string> _log = new();
 
@@ -94,9 +94,9 @@ public sealed class TypeWarningTests : TimerlessTestKit
             && line.Contains("a value may have changed", StringComparison.Ordinal)),
     ];
 
-    private sealed record Active(bool IsActive);
+    private sealed record Active(bool IsActive, int Kept = 0);
 
-    private sealed record Enabled(bool IsEnabled = true);
+    private sealed record Enabled(bool IsEnabled = true, int Kept = 0);
 
     private sealed record Find : IQuery<Active>;
 

@@ -25,9 +25,10 @@ namespace RaftAkka.Typed;
 /// <para>
 /// When a new version of the application changes a type, a stored value reaches its field, or the read is
 /// refused. In commands, queries and states, unknown types are errors, and so are unknown members unless they
-/// have their default value. In results and answers, unknown members are ignored. If a skipped member meets a
-/// new one with another default, the type has to say whether that is a rename. Until then the value is
-/// refused; a command's result, or data of release 0.4.0 or older, is read with a warning.
+/// have their default value. In results and answers, unknown members are ignored, unless all are unknown.
+/// If a skipped member meets a new one with another default, the type has to say whether that is a rename.
+/// Until then the value is refused; a command's result, or data of release 0.4.0 or older, is read with a
+/// warning.
 /// </para>
 /// </remarks>
 public sealed class JsonStateMachineCodec : IStateMachineCodec

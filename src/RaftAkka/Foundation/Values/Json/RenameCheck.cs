@@ -48,6 +48,13 @@ internal sealed class RenameCheck(StoredValue stored, ValueRole role)
         }
     }
 
+    /// <summary>
+    /// Whether the writer's type lacked the members of an object that got no stored value. The writer may
+    /// instead have left them out, because they were null, private or ignored.
+    /// </summary>
+    public bool LacksAll(Shape shape, object owner) => !shape.Members.Any(stored.Trailer.Lists)
+        && shape.Members.Any(member => !stored.IsPlain || IsAlwaysWritten(member, shape, owner));
+
     public bool WarnsOf(Shape owner) => _warnings?.Keys.Any(one => one.Owner == owner) == true;
 
     public void Report(WarnOfType warn)
@@ -72,9 +79,12 @@ internal sealed class RenameCheck(StoredValue stored, ValueRole role)
         if (IsStrict ? !stored.Trailer.Lists(member) : dropped is { Computed: null, MayBeEntry: false })
             return true;
 
-        return !shape.Construction.Hidden.Contains(member)
-            && Ask(() => PlainWriter.Omits(member, owner, role, stored.Trailer.Strictness)) == false;
+        return IsAlwaysWritten(member, shape, owner);
     }
+
+    private bool IsAlwaysWritten(Slot member, Shape shape, object owner) =>
+        !shape.Construction.Hidden.Contains(member)
+        && Ask(() => PlainWriter.Omits(member, owner, role, stored.Trailer.Strictness)) == false;
 
     private Slot[] ChangedBy(DroppedMember dropped, object owner, Slot[] added)
     {

@@ -27,6 +27,9 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
     private bool _hasMarks = stored.Trailer.MarksUnused;
     private (Shape Owner, Slot Member)? _at;
 
+    // A reply, or an item of its collections and tuples. Members of the application's types may be replaced.
+    private bool _isAtResult = reading.Role == ValueRole.Reply;
+
     // Each item of an array takes some bytes, so a short request cannot ask for much memory.
     private long _itemsLeft = stored.Json.Length;
 
@@ -155,7 +158,10 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
         var target = made ?? shape.CreateEmpty(comparer, lengths);
         var references = _references;
         if (_isPlain) shape.Contract?.OnDeserializing?.Invoke(target!);
-        var (values, dropped) = ReadMembers(Remember(id, target), shape, isMade: made is not null);
+        var isResult = _isAtResult;
+        _isAtResult = isResult && shape.Type.IsOfDotNet();
+        var (values, dropped, knowsAny) = ReadMembers(Remember(id, target), shape, isMade: made is not null);
+        _isAtResult = isResult;
         if (shape.Container is { } container)
             target = shape.Collect(ReadItems(FieldFormat.Items, container.Item), comparer, target);
 
@@ -165,7 +171,20 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
         if (_isPlain) shape.Contract?.OnDeserialized?.Invoke(target!);
         else if (shape.HasIgnoredFields) (target as IJsonOnDeserialized)?.OnDeserialized();
         if (dropped is not null) renames?.Check(shape, target!, dropped, shape.Construction.Missing(values));
+        if (dropped is not null && isResult && !knowsAny) RefuseOtherResult(shape, target!, dropped);
         return target!;
+    }
+
+    // A client skips the unknown members of a newer server. If it knows none, it would get only defaults.
+    private readonly void RefuseOtherResult(Shape shape, object target, List<DroppedMember> dropped)
+    {
+        var names = dropped.Select(one => one.Name).Except([FieldFormat.Type, FieldFormat.Id]).ToList();
+        if (names is [] || shape.Container is not null || renames?.LacksAll(shape, target) != true) return;
+
+        throw new JsonException(
+            $"The reply has {string.Join(", ", names)}, but {shape.Type.Display()} has none of these "
+            + "members. If the request was a command, it was applied. Give the client the state machine's "
+            + "type of result. If you renamed a member, keep its name with [JsonPropertyName].");
     }
 
     // No release marks the structs of a reply, and no server stores one.
@@ -180,13 +199,14 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
                 (StructDefaults ??= []).Add((shape, member));
     }
 
-    private (List<(Slot Member, object? Value)> Values, List<DroppedMember>? Dropped) ReadMembers(
-        object? target, Shape shape, bool isMade)
+    private (List<(Slot Member, object? Value)> Values, List<DroppedMember>? Dropped, bool KnowsAny)
+        ReadMembers(object? target, Shape shape, bool isMade)
     {
         var (values, outer) = (new List<(Slot Member, object? Value)>(shape.Members.Length), _at);
         var names = _isPlain ? shape.Construction.PlainNames : shape.Construction.Names;
         JsonObject? others = null;
         List<DroppedMember>? dropped = null;
+        var knowsAny = false;
         while (_json.TokenType == JsonTokenType.PropertyName && (_isPlain || !IsAt(FieldFormat.Items)))
         {
             var colon = _json.Position;
@@ -198,6 +218,7 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
                 && !values.Exists(one => one.Member.Holder == names[known]?.Holder) && !FollowsAgain(name))
                 isKnown = names.TryGetValue(known, out member);
 
+            knowsAny = knowsAny || isKnown || StoredNames.InOtherCapitals(names, name) is not null;
             var isNew = member is not null && !values.Exists(one => one.Member == member);
             var isFilled = isNew && isMade && member!.IsFilled
                 && (reading.Role == ValueRole.State || member.Json?.ObjectCreationHandling is not null);
@@ -229,7 +250,7 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
 
         if (others is not null && names[StoredNames.Others] is { } rest)
             values.Add((rest, others.Deserialize(rest.Type, root.Catalog.Options)));
-        return (values, dropped);
+        return (values, dropped, knowsAny || others is not null);
     }
 
     // Strict data marks computed properties and extension data with a space behind the colon.
