@@ -57,6 +57,8 @@ internal sealed class FieldWriter(
             return null;
         }
 
+        if (declared.HoldsLive(value)) return LiveTypes.LossOf(value.GetType());
+
         RuntimeHelpers.EnsureSufficientExecutionStack();
         if (json.CurrentDepth + 2 >= Math.Min(FieldFormat.DepthMax(role), _chainMax))
         {
@@ -68,8 +70,7 @@ internal sealed class FieldWriter(
         json.WriteStartObject();
         var isJson = declared is { Kind: ShapeKind.Opaque } && declared.Type == typeof(object)
             && (value is JsonElement || (role == ValueRole.Reply && !_isHidden));
-        if (isJson) WriteJson(value, declared);
-        var loss = isJson ? null : WriteObject(value, declared);
+        var loss = isJson ? WriteJson(value, declared) : WriteObject(value, declared);
         json.WriteEndObject();
         return loss;
     }
@@ -102,7 +103,7 @@ internal sealed class FieldWriter(
         // Release 0.2.0 reads only fields. If they fail, with a comparer or a long chain, the items follow.
         if (byFields && !shape.HasBuckets && shape.ByFields is { } old) (shape, _chainMax) = (old, ChainMax);
         if (constant is not null) json.WriteString(FieldFormat.Constant, constant);
-        else if (shape.Kind == ShapeKind.Converted) WriteJson(value, shape);
+        else if (shape.Kind == ShapeKind.Converted) return WriteJson(value, shape);
         else if (shape.Scalar is { } scalar) WriteText(scalar.Format(value), FieldFormat.Value);
         else return WriteLayout(value, shape) ?? WriteMembers(value, shape) ?? WriteItems(value, shape);
 
@@ -184,10 +185,19 @@ internal sealed class FieldWriter(
                 StringComparer.Ordinal);
     }
 
-    private void WriteJson(object value, Shape shape)
+    private Loss? WriteJson(object value, Shape shape)
     {
-        json.WritePropertyName(FieldFormat.Json);
-        json.WriteRawValue(JsonSerializer.SerializeToUtf8Bytes(value, shape.Converter ?? shape.Contract!));
+        try
+        {
+            var bytes = JsonSerializer.SerializeToUtf8Bytes(value, shape.Converter ?? shape.Contract!);
+            json.WritePropertyName(FieldFormat.Json);
+            json.WriteRawValue(bytes);
+            return null;
+        }
+        catch (LiveValueException live)
+        {
+            return live.Loss;
+        }
     }
 
     private void WriteText(string text, string? name = null)

@@ -19,7 +19,8 @@ internal sealed class PlainJson
     {
         var own = options.TypeInfoResolver ?? new DefaultJsonTypeInfoResolver();
         var unchanged = ShapeCatalog.Frozen(new(options) { TypeInfoResolver = own });
-        var resolver = own.WithAddedModifier(info => AddDerivedTypes(info, new ShapeCatalog(unchanged)));
+        var resolver = own.WithAddedModifier(info => AddDerivedTypes(info, new ShapeCatalog(unchanged)))
+            .WithAddedModifier(LiveValueException.ThrowFrom);
         var strict = ShapeCatalog.Frozen(new(options)
         {
             TypeInfoResolver = resolver,

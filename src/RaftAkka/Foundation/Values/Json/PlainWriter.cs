@@ -81,6 +81,8 @@ internal sealed class PlainWriter(
 
     private void WriteComposite(object value, Shape declared, JsonSerializerOptions options)
     {
+        if (declared.HoldsLive(value)) throw new LiveValueException(value.GetType());
+
         var known = declared.Contract!.PolymorphismOptions;
         var tag = known?.TypeDiscriminatorPropertyName;
         var subtype = known is null ? default : value.GetType().WithBases()

@@ -20,7 +20,8 @@ internal enum ShapeKind
     Composite,
 
     /// <summary>
-    /// Unknown: <c>object</c>, delegates, pointers, and classes of .NET with private fields.
+    /// Unknown: <c>object</c>, delegates, pointers, classes of .NET with private fields, and the classes
+    /// among the <see cref="LiveTypes"/>.
     /// </summary>
     Opaque,
 }
@@ -43,6 +44,14 @@ internal sealed class Shape
         if (converter is not null)
         {
             Kind = ShapeKind.Converted;
+            return;
+        }
+
+        // An abstract type keeps its subtypes, because Nobody is an IActorRef.
+        IsLive = LiveTypes.Include(type);
+        if (IsLive && !type.IsAbstract)
+        {
+            Kind = ShapeKind.Opaque;
             return;
         }
 
@@ -77,6 +86,9 @@ internal sealed class Shape
     public Type Type { get; }
 
     public ShapeKind Kind { get; }
+
+    /// <summary>Whether the type is one of the <see cref="LiveTypes"/>, and has no converter.</summary>
+    public bool IsLive { get; }
 
     public Scalar? Scalar { get; }
 
@@ -184,6 +196,10 @@ internal sealed class Shape
         var hasMore = actual is { Container: not null, Members.Length: > 0 };
         return IsCollectionInterface && !hasMore && NameOf(actual) is null ? this : actual;
     }
+
+    /// <summary>Whether a value in a member of this shape is live, and no converter takes it.</summary>
+    public bool HoldsLive(object value) =>
+        value.GetType() == Type ? IsLive : LiveTypes.Include(value.GetType()) && Of(value).IsLive;
 
     public string? NameOf(Shape subtype) => Array.Find(Subtypes, one => one.Shape == subtype).Name;
 

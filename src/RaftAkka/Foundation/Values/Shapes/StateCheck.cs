@@ -14,6 +14,7 @@ internal sealed class StateCheck
             && sorted.ComparerType == typeof(IComparer<string>) && sorted.ComparerOf(first) is null)
             return new Loss("sorts strings by the server's culture. Create it with StringComparer.Ordinal.");
         if (!_checked.Add((shape, first is null))) return null;
+        if (shape.IsLive) return LiveTypes.LossOf(shape.Type);
         if (shape.Kind == ShapeKind.Opaque) return Loss.OfType(shape);
 
         _ = shape.Statics;   // It notes their values before a command can change them.

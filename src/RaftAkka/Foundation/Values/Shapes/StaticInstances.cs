@@ -18,7 +18,7 @@ internal sealed class StaticInstances
     public StaticInstances(Shape shape)
     {
         var type = (_shape = shape).Type;
-        if (type.IsValueType || type.IsOfDotNet()) return;
+        if (type.IsValueType || type.IsOfDotNet() || shape.IsLive) return;
 
         IsFixed = shape.IsImmutable || IsSetOnce(shape);
         var isValue = shape is not { Kind: ShapeKind.Composite, Container: null }

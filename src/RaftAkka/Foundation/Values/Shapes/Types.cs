@@ -51,7 +51,7 @@ internal static class Types
 
     /// <summary>An object and all that its fields lead to. No enumerator runs, so they may change.</summary>
     public static IEnumerable<object> Reach(object first, Func<object, bool> enters) => Walk(
-        [first], next => (!enters(next) ? []
+        [first], next => (LiveTypes.Include(next.GetType()) || !enters(next) ? []
             : next is Delegate code ? code.GetInvocationList().Select(one => one.Target)
             : next is Array array ? array.Cast<object?>()
             : Immutability.FieldsOf(next.GetType()).Select(one => one.GetValue(next)))

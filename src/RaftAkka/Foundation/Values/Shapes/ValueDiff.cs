@@ -68,6 +68,10 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
         if (!IsTrial && declared.ExactConverter is not null) return null;
 
         var (shape, other) = (declared.Of(original), declared.Of(copy));
+
+        // The application's converter or codec has stored it. A stopped actor comes back as another class.
+        if (shape.IsLive && shape.Catalog.IsForeign && other.IsLive) return null;
+
         var keepsClass = role == ValueRole.State || (role == ValueRole.Message && !declared.HasOnlyItems);
         var isByItems = declared.IsCollectionInterface
             && (shape == declared || (!keepsClass && shape.Type.IsOfDotNet()));
