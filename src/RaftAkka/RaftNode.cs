@@ -63,6 +63,10 @@ public sealed class RaftNode : UntypedActor
     /// The props of a node that uses this machine's disk and Akka.Remote. It completes its backups in Akka's
     /// coordinated shutdown, so run that before you terminate the actor system.
     /// </summary>
+    /// <remarks>
+    /// The actor system needs <see cref="ReferenceConfig"/>, and Akka.Remote at the server's address. At its
+    /// start, the node logs what is missing. Without its dispatchers, it fails.
+    /// </remarks>
     /// <param name="settings">The settings of the server.</param>
     /// <param name="machine">Creates a new, empty state machine.</param>
     /// <exception cref="RaftConfigurationException">
@@ -87,6 +91,8 @@ public sealed class RaftNode : UntypedActor
     /// <inheritdoc/>
     protected override void PreStart()
     {
+        if (_parts.IsUnhosted && !CheckFit()) return;
+
         Begin();
         if (_parts is { IsUnhosted: true, BackupTarget: not null }) NodeShutdown.Add(Context.System, Self);
 
@@ -166,6 +172,21 @@ public sealed class RaftNode : UntypedActor
             case Terminated: Context.Stop(Self); break;
             default: Unhandled(message); break;
         }
+    }
+
+    /// <returns>False if the node stops, because it cannot run in its actor system.</returns>
+    private bool CheckFit()
+    {
+        var fit = new NodeFit((ExtendedActorSystem)Context.System, Self.Path, Settings);
+        if (fit.Refusal() is { } refusal)
+        {
+            FailAndStop(refusal);
+            return false;
+        }
+
+        foreach (var obstacle in fit.Obstacles())
+            Context.GetLogger().Warning(LogId.SettingsMissing, "raft {0}: {1}", Settings.Server, obstacle);
+        return true;
     }
 
     private void Begin()

@@ -26,7 +26,7 @@ public sealed partial class FolderTests
         ["RaftAkka"] = """
             .                   : Server Sessions Server.Healing Server.State Server.Messages Machine Snapshots Peers
                                   Log Settings Dispatch Memory Telemetry Hosts Operations Backups Targets
-                                  Server.Archiving
+                                  Server.Archiving Wire
             Sessions            : Client Server.Messages Machine Snapshots Peers Log UserCode Settings Dispatch Telemetry
                                   Hosts Wire
             Actors              : Typed Client Telemetry

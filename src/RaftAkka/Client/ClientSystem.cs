@@ -1,10 +1,8 @@
 using System.Net;
-using System.Runtime.Serialization;
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Remote;
-using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 using RaftAkka.Wire;
@@ -81,21 +79,9 @@ internal static class ClientSystem
             yield return "akka.remote has no transport that listens, so no answer can arrive. Set "
                 + "akka.remote.enabled-transports, and the transport's hostname and port.";
 
-        if (!HasSerializer(system))
+        if (!RaftSerializer.IsBoundIn(system))
             yield return "akka.actor.serialization-bindings does not bind RaftAkka's messages to RaftAkka's serializer, so no "
                 + $"server can read them. {Advice} Or add ReferenceConfig.Default to its configuration, which turns off "
                 + "its JSON serializer and replaces its transport.";
-    }
-
-    private static bool HasSerializer(ActorSystem system)
-    {
-        try
-        {
-            return system.Serialization.FindSerializerForType(typeof(ConnectClient)) is RaftSerializer;
-        }
-        catch (SerializationException)
-        {
-            return false;   // The actor system has no bindings at all.
-        }
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
 using RaftAkka.Protocol.Messages.Clients;
@@ -24,6 +25,19 @@ internal sealed class RaftSerializer(ExtendedActorSystem system) : SerializerWit
 
     // Akka creates its serializers before its extensions. Tools and tests use this class without an actor system.
     private Splicing? Splicing => field ??= system is null ? null : Splicing.Of(system);
+
+    /// <summary>Whether an actor system uses this serializer for RaftAkka's messages.</summary>
+    public static bool IsBoundIn(ActorSystem system)
+    {
+        try
+        {
+            return system.Serialization.FindSerializerForType(typeof(ConnectClient)) is RaftSerializer;
+        }
+        catch (SerializationException)
+        {
+            return false;   // The actor system has no bindings at all.
+        }
+    }
 
     /// <summary>Encodes a message. Akka.Remote may get a placeholder instead: see <see cref="Wire.Splicing"/>.</summary>
     public override byte[] ToBinary(object obj)
