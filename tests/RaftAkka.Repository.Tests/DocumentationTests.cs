@@ -28,7 +28,7 @@ public sealed partial class DocumentationTests : IDisposable
 
     // TutorialScript builds and runs every block of a tutorial.
     public static TheoryData<string> PagesButTheTutorials =>
-        [.. MarkdownPage.All.Select(page => page.File).Except([TutorialScript.TemplatePage, TutorialScript.StateMachinePage])];
+        [.. MarkdownPage.All.Select(page => page.File).Except(TutorialScript.Pages)];
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 

@@ -106,6 +106,17 @@ public sealed partial class PackageTests(PackedFeed feed)
     }
 
     [Fact]
+    public void The_tutorial_for_nodes_a_client_and_probes_runs_word_for_word()
+    {
+        var page = MarkdownPage.Read(TutorialScript.ActorsPage).Text;
+        var steps = TutorialScript.Steps(TutorialScript.Adapted(page, feed.Packages, FreePorts.Find(3)));
+
+        using var reader = TutorialReader.Follow(feed, feed.NewFolder("actors/reader"), steps);
+
+        Assert.Matches("Failed: +0, Passed: +1,", reader.WaitFor("Passed!"));
+    }
+
+    [Fact]
     public void The_journals_tool_installs_with_RocksDB()
     {
         var folder = feed.NewFolder("journal");
