@@ -54,6 +54,7 @@ public sealed class RaftTestCluster<TMachine> : IAsyncDisposable
 
     private readonly Endpoint _client;
     private readonly LocalNetwork _network;
+    private readonly FailureWatch _failures;
 
     internal RaftTestCluster(Func<TMachine> newMachine, RaftTestOptions options)
     {
@@ -76,6 +77,7 @@ public sealed class RaftTestCluster<TMachine> : IAsyncDisposable
         };
         Client = RaftClient.Start(
             _client.System, options.TuneClient?.Invoke(client) ?? client, address => new LocalSessions(_network, _client, address));
+        _failures = new FailureWatch(Client, () => [.. Servers.Select(server => server.Run)]);
     }
 
     /// <summary>The servers: n1, n2 and so on.</summary>
@@ -83,7 +85,8 @@ public sealed class RaftTestCluster<TMachine> : IAsyncDisposable
 
     /// <summary>
     /// A client of the cluster, for example for a <see cref="Typed.StateMachineClient{TCommand, TResult}"/>. It reaches all
-    /// servers, also across partitions. Its calls last 30 s at most.
+    /// servers, also across partitions. Its calls last 30 s at most. If a server has failed, and too few
+    /// still run to answer a call, it ends within a second. Its inner exception is that server's failure.
     /// </summary>
     public RaftClient Client { get; }
 
@@ -167,6 +170,7 @@ public sealed class RaftTestCluster<TMachine> : IAsyncDisposable
     /// <summary>Stops the client and all servers. Nothing of the cluster remains.</summary>
     public async ValueTask DisposeAsync()
     {
+        _failures.Dispose();
         await Client.StopAsync().ConfigureAwait(false);
         foreach (var server in Servers) server.Kill();
         var ends = Task.WhenAll(Servers.Select(server => server.Ended).Append(_client.System.Terminate()));
@@ -211,10 +215,11 @@ public sealed class RaftTestCluster<TMachine> : IAsyncDisposable
 
     private void ThrowIfFailed()
     {
-        if (Servers.FirstOrDefault(server => server.Failure is not null) is { Failure: { } failure } failed)
-            throw new InvalidOperationException(
-                $"Server {failed} has failed: {failure.Message} Correct the state machine, or call Start to continue.", failure);
+        if (FirstFailure() is { } failure) throw new InvalidOperationException(failure.Facts, failure.Cause);
     }
+
+    private ServerFailure? FirstFailure() =>
+        Servers.Select(server => server.Run?.Failure).FirstOrDefault(failure => failure is not null);
 
     private async Task WaitAsync(
         string otherwise, Func<Task<bool>> holds, TimeSpan? timeout, CancellationToken cancellationToken)
@@ -226,7 +231,8 @@ public sealed class RaftTestCluster<TMachine> : IAsyncDisposable
             if (await holds().ConfigureAwait(false)) return;
             if (limit != Timeout.InfiniteTimeSpan && TimeProvider.System.GetElapsedTime(start) > limit)
                 throw new TimeoutException(
-                    $"After {limit.TotalSeconds:0.###} s, {otherwise}. {string.Join("; ", Servers.Select(Describe))}.");
+                    $"After {limit.TotalSeconds:0.###} s, {otherwise}. {string.Join("; ", Servers.Select(Describe))}.",
+                    FirstFailure()?.Cause);
 
             await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false);
         }

@@ -10,7 +10,7 @@ public sealed record RaftTestOptions
 
     /// <summary>
     /// Gets each line of the servers' log, from any thread: with xunit, the <c>WriteLine</c> of its output helper. Default:
-    /// none.
+    /// only the exception of a server that fails is printed, to standard error.
     /// </summary>
     public Action<string>? Log { get; init; }
 

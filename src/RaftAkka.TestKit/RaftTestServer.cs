@@ -38,7 +38,7 @@ public sealed class RaftTestServer<TMachine>
     /// <summary>
     /// Why the server has stopped by itself, for example because its state machine threw in <c>Apply</c>; null if it has not.
     /// </summary>
-    public Exception? Failure => Run?.Failure;
+    public Exception? Failure => Run?.Failure?.Cause;
 
     internal ServerRun? Run { get; private set; }
 

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using RaftAkka.Client;
 using RaftAkka.Log;
 using RaftAkka.Machine;
 using RaftAkka.Peers;
@@ -8,6 +9,7 @@ using RaftAkka.Sessions;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
 using RaftAkka.TestKit.Disks;
+using RaftAkka.UserCode;
 
 namespace RaftAkka.TestKit.Local;
 
@@ -23,7 +25,7 @@ internal sealed class ServerRun
     private readonly LocalNetwork _network;
     private readonly Endpoint _endpoint;
     private volatile RaftLeaderChanged? _view;
-    private volatile Exception? _failure;
+    private volatile ServerFailure? _failure;
 
     public ServerRun(
         LocalNetwork network, RaftNodeSettings settings, ServerDisks disks, Func<IStateMachine> machine, Action<string>? log)
@@ -32,7 +34,7 @@ internal sealed class ServerRun
         var system = TestSystem.Create(log);
         _endpoint = new Endpoint(settings.Members.Single(member => member.Server == settings.Server).Address, system);
         TestSystem.Listen<RaftLeaderChanged>(system, view => _view = view);
-        TestSystem.Listen<RaftNodeFailed>(system, failed => _failure = failed.Cause);
+        TestSystem.Listen<RaftNodeFailed>(system, failed => OnFailed(failed, isLogged: log is not null));
         system.ActorOf(RaftNode.Props(settings, PartsOf(settings, disks, machine)), Group.Value);
         network.Connect(_endpoint);
     }
@@ -41,7 +43,7 @@ internal sealed class ServerRun
     public RaftLeaderChanged? View => _view;
 
     /// <summary>Why the server stopped by itself; null if it did not.</summary>
-    public Exception? Failure => _failure;
+    public ServerFailure? Failure => _failure;
 
     /// <summary>Waits a moment until the server has applied everything that was committed before.</summary>
     /// <returns>Whether it has.</returns>
@@ -65,6 +67,17 @@ internal sealed class ServerRun
     {
         _network.Disconnect(_endpoint);
         return _endpoint.System.Terminate();
+    }
+
+    private void OnFailed(RaftNodeFailed failed, bool isLogged)
+    {
+        // An actor between the client and a probe may swallow the failure of its call.
+        var what = $"Server {failed.Server} has failed:";
+        if (!isLogged) Console.Error.WriteLine($"{what} {UserFailure.Printable(failed.Cause)}");
+
+        _failure = new ServerFailure(
+            $"{what} {failed.Cause.Message} Correct the state machine, or call Start to continue.",
+            failed.Cause);
     }
 
     private RaftNodeParts PartsOf(RaftNodeSettings settings, ServerDisks disks, Func<IStateMachine> machine) => new()

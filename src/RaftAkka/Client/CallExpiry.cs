@@ -4,7 +4,8 @@ using RaftAkka.Client.Connections;
 namespace RaftAkka.Client;
 
 /// <summary>
-/// Ends calls without a result: at their deadline, when their caller cancels them, and when the client stops.
+/// Ends calls without a result: at their deadline, when their caller cancels them, when the servers are known
+/// to have failed, and when the client stops.
 /// </summary>
 internal sealed class CallExpiry(ClientContext context, OpenCalls calls, OpenBatches batches, LastError error)
 {
@@ -32,6 +33,22 @@ internal sealed class CallExpiry(ClientContext context, OpenCalls calls, OpenBat
         }
 
         call.EndCanceled();
+    }
+
+    /// <summary>Ends a call or a long poll that failed servers cannot answer.</summary>
+    public void EndWith(ServerFailure failure, ClientCall call)
+    {
+        var mayBeInLog = call.Batch is { MayBeInLog: true };
+        if (call.IsOpen) Close(call);
+        context.ScheduleFlush();
+
+        var (facts, cause) = failure;
+        if (call.Kind == ClientCallKind.Query)
+            call.Fail(new QueryFailedException($"The query has no answer. {facts}", cause));
+        else if (mayBeInLog)
+            call.Fail(new OutcomeUnknownException($"The command may be applied or not. {facts}", cause));
+        else
+            call.Fail(new CommandNotAppliedException($"The command was not applied. {facts}", cause));
     }
 
     /// <summary>Ends every call, because the client stops.</summary>

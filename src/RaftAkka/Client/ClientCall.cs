@@ -206,7 +206,7 @@ public sealed class ClientCall : IFacadeRequest
         withdraw?.Invoke(this);
     }
 
-    private void Fail(Exception exception)
+    internal void Fail(Exception exception)
     {
         if (!TryEnd()) return;
 

@@ -17,6 +17,21 @@ internal sealed class CanceledCall(ClientCall call) : IFacadeRequest
     public void Refuse(string reason) => Call.EndCanceled();
 }
 
+/// <summary>A server has stopped by itself, which its client cannot see.</summary>
+/// <param name="Facts">The server, the reason and what to do, in sentences.</param>
+/// <param name="Cause">The exception that stopped it.</param>
+internal sealed record ServerFailure(string Facts, Exception Cause);
+
+/// <summary>The owner of the servers ends the open calls that a failure leaves without an answer.</summary>
+/// <param name="FailureOf">The failure that ends a call; null if the call stays open.</param>
+internal sealed record EndFailedCalls(Func<ClientCall, ServerFailure?> FailureOf) : IFacadeRequest
+{
+    public void Refuse(string reason)
+    {
+        // A stopped client has no open calls.
+    }
+}
+
 /// <summary>Tells the client's actor that there are requests in its <see cref="SubmissionQueue"/>.</summary>
 internal sealed class RequestsSubmitted : INoSerializationVerificationNeeded
 {

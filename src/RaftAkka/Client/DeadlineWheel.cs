@@ -65,14 +65,12 @@ internal sealed class DeadlineWheel
         _visited = Math.Max(_visited, present);
     }
 
-    /// <summary>Moves all calls to <paramref name="calls"/>.</summary>
-    public void TakeAll(List<ClientCall> calls)
+    /// <summary>Lists all calls. The wheel must not change meanwhile.</summary>
+    public IEnumerable<ClientCall> All()
     {
         foreach (var first in _first)
         {
-            for (var call = first; call is not null; call = call.LaterInSlot) calls.Add(call);
+            for (var call = first; call is not null; call = call.LaterInSlot) yield return call;
         }
-
-        foreach (var call in calls) Remove(call);
     }
 }

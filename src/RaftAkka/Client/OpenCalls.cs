@@ -34,6 +34,11 @@ internal sealed class OpenCalls(int callsMax, TimeSpan now)
     /// <summary>The stale queries that wait to be sent.</summary>
     public WaitingCalls StaleQueries { get; } = new(2 * callsMax);
 
+    /// <summary>The calls with a deadline, and those whose timeout has not begun.</summary>
+    public IEnumerable<ClientCall> All => _deadlines.All().Concat(_backlogs
+        .SelectMany(backlog => backlog.Calls)
+        .Where(call => call is { IsOpen: true, Queueing.DelaysTimeout: true }));
+
     private IEnumerable<ICallQueue> AllWaiting => [UrgentCommands, Commands, Queries, StaleQueries, .. _backlogs];
 
     /// <summary>Accepts a call. If too many are open, the call ends at once, unless it queues.</summary>
@@ -136,10 +141,8 @@ internal sealed class OpenCalls(int callsMax, TimeSpan now)
     /// <summary>Finds all calls, at the end of the client.</summary>
     public void TakeAll(List<ClientCall> calls)
     {
-        _deadlines.TakeAll(calls);
-        foreach (var backlog in _backlogs)
-            foreach (var call in backlog.Calls)
-                if (call is { IsOpen: true, Queueing.DelaysTimeout: true }) calls.Add(call);
+        calls.AddRange(All);
+        foreach (var call in calls) _deadlines.Remove(call);
     }
 
     public WaitingCalls WaitingFor(ClientCall call) =>

@@ -28,6 +28,9 @@ internal sealed class OpenPolls(ClientContext context, Readers readers, LocalRea
 
     public int Count => _unsent.Count + _sent.Count + _refused.Count;
 
+    public ClientCall[] All =>
+        [.. _unsent, .. _sent.Values.Select(poll => poll.Call), .. _refused.Select(refused => refused.Call)];
+
     public void Add(ClientCall call)
     {
         _unsent.Enqueue(call);
@@ -126,7 +129,7 @@ internal sealed class OpenPolls(ClientContext context, Readers readers, LocalRea
     /// <summary>Ends all polls, because no server will ever answer them.</summary>
     public void EndAll(Action<ClientCall> end)
     {
-        ClientCall[] all = [.. _unsent, .. _sent.Values.Select(poll => poll.Call), .. _refused.Select(refused => refused.Call)];
+        var all = All;
         _unsent.Clear();
         _sent.Clear();
         _refused.Clear();

@@ -338,6 +338,10 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
     /// <inheritdoc/>
     public override string ToString() => $"raft client {_channel}";
 
+    /// <inheritdoc cref="EndFailedCalls"/>
+    internal void EndCalls(Func<ClientCall, ServerFailure?> failureOf) =>
+        _channel.Submit(new EndFailedCalls(failureOf), _timeout);
+
     /// <summary>Ends when the client's own actor has stopped.</summary>
     internal Task Stopped => Submissions.Closed;
 

@@ -198,6 +198,12 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
         _parts.Context.ScheduleFlush();
     }
 
+    private void OnFailedCalls(EndFailedCalls failed)
+    {
+        foreach (var call in _parts.Calls.All.Concat(_parts.Polls.All).ToList())
+            if (failed.FailureOf(call) is { } failure) _parts.Expiry.EndWith(failure, call);
+    }
+
     // Each of these requests has an actor of its own, which ends the request in any case, also when this actor stops.
     private void OnRequest(IFacadeRequest request)
     {
@@ -205,6 +211,7 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
         switch (request)
         {
             case StatusCall call: Context.ActorOf(StatusCollector.Props(call, settings, servers, map.Members)); break;
+            case EndFailedCalls failed: OnFailedCalls(failed); break;
             case not CanceledCall when _state is Searching && _founding.Refusal is { } refusal: request.Refuse(refusal); break;
             case SnapshotCall call: Context.ActorOf(SnapshotRequest.Props(call, settings, servers)); break;
             case VerifyCall call:
