@@ -13,7 +13,7 @@ namespace RaftAkka.Persistence.Server;
 /// </summary>
 internal sealed class RestoredBackup : IDisposable
 {
-    private readonly DirectoryInfo _copy = Directory.CreateTempSubdirectory("raftakka-journal-");
+    private readonly DirectoryInfo _copy = ScratchFolder.Create("raftakka-journal-");
 
     public string CopyPath => _copy.FullName;
 

@@ -58,6 +58,20 @@ public sealed class OneShotTests(SharedServer shared) : IClassFixture<SharedServ
         Assert.Equal("v", (await get.EndedAsync()).Out);
     }
 
+    [FactOn(Systems.Unix)]
+    public async Task A_check_of_backups_names_a_temporary_folder_that_is_missing()
+    {
+        using var folder = new TempFolder();
+        var target = Directory.CreateDirectory(folder["backups"]).FullName;
+
+        using var check = RunningTool.StartProgram(
+            "env", $"TMPDIR={folder["absent"]}", Built.Executable, "backups", "check", target);
+
+        var ended = await check.EndedAsync();
+        Assert.Equal(1, ended.Status);
+        Assert.Contains($"temporary folder in {folder["absent"]}", ended.Error, StringComparison.Ordinal);
+    }
+
     [FactOn(Systems.Linux), SupportedOSPlatform("linux")]
     public async Task Inspect_without_permission_gives_exit_status_2_and_not_that_of_damage()
     {

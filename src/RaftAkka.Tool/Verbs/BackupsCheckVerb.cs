@@ -31,7 +31,7 @@ internal static class BackupsCheckVerb
                 Time = result.GetValue(time)?.Time,
                 RequireAllGroups = new MissingGroups(target).Refuse,
             };
-            var copy = Directory.CreateTempSubdirectory("raftakka-check-");
+            var copy = ScratchFolder.Create("raftakka-check-");
             try
             {
                 await ReplayAsync(
