@@ -118,16 +118,15 @@ internal sealed class GroupVerbs(ToolConsole console)
     private async Task<int> StatusAsync(ClientTarget target, bool isJson, CancellationToken stop)
     {
         await using var finder = new GroupFinder(target, console);
-        var found = await finder.FindAsync(RaftCommands.DefaultStatusTimeout, stop);
+        var search = await finder.FindAsync(RaftCommands.DefaultStatusTimeout, stop);
+        var (found, reports) = await GroupStatus.AskAsync(finder, search, stop);
         ServerGroup[] groups = [.. found.Clients.Select(ServerGroup.Of)];
-        var reports = await Task.WhenAll(groups.Select(group => group.Commands.StatusAsync(stop)));
 
         var outcomes = new GroupOutcomes(groups, isJson, console);
         foreach (var (group, report) in groups.Zip(reports.Select(Reworded)))
             outcomes.Add(group, new GroupOutcome(
                 () => StatusTable.Write(report, console.Out, console.UsesColour), StatusJson.Of(report)));
 
-        // A server may have begun to answer after the search.
         var areKnown = found.Silence is null || target.Group is not null;
         outcomes.Write(
             new JsonObject { ["groupsKnown"] = areKnown },
