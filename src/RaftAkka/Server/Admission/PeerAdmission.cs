@@ -67,6 +67,11 @@ internal sealed class PeerAdmission(RoleContext context)
         if (!HasOtherLeader(refusal.Header, role) || EndsOldMajority(refusal))
             return PeerVerdict.AdmittedInAnyTerm;
 
+        // A leader that has removed itself leads until it hears of the next one, and gets notices meanwhile.
+        // They agree with its own log.
+        if (refusal is RemovalNotice && context.Members.Current.Removed.Contains(context.Server.Id))
+            return PeerVerdict.Dropped;
+
         var leader = context.Server.View.Current.Leader;
         context.Server.Events.IgnoresInvalid(
             refusal, from.Path.Address, $"{leader} leads, and still counts this server as a member");

@@ -112,6 +112,27 @@ public sealed class RemovedMembersTests : ServerStory
         Assert.Contains("bea", Assert.Single(Status().Problems), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_leader_that_has_removed_itself_suspects_nobody_of_the_notice()
+    {
+        LeadsInHarmony(term: 5);
+        Cora.Says(new ChangeMembership(Cluster, Group, 1, [new MemberChange.Remove(Sam)]));
+        Times(3, () =>
+        {
+            Disk.CatchesUp();
+            var last = (int)Indexes().Last.Value;
+            Ann.Accepts(term: 5, matched: last);
+            Bea.Accepts(term: 5, matched: last);
+        });
+        Assert.Equal((ServerRole.Leader, At(3)), (Status().Role, Indexes().Commit));
+        var warnings = CreateTestProbe();
+        Sys.EventStream.Subscribe(warnings.Ref, typeof(Akka.Event.Warning));
+
+        Ann.Says(new RemovalNotice(Ann.Header(6)));
+
+        Assert.False(warnings.HasMessages);
+    }
+
     // The third server is down: the cluster needs both others.
     [Theory]
     [InlineData(true)]
