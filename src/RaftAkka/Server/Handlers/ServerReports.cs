@@ -83,6 +83,7 @@ internal static class ServerReports
         .. StateProblems(context),
         .. MembershipProblems(context),
         .. context.Kinds.Problems.Select(ProblemCode.MachineKind.Notice),
+        .. CommitProblems.Of(context, role),
         .. context.Doubt.Problems,
         .. role.Problems,
         .. BacklogProblems(context, role),

@@ -13,6 +13,9 @@ internal sealed class CommitPace(TimeSpan commitMax)
     private readonly RecentDurations _commits = new();
     private (LogIndex Last, TimeSpan Since)? _measured;
 
+    // The last uncommitted entry, and the time since which entries have waited without any commit.
+    private (LogIndex Last, TimeSpan Since)? _waiting;
+
     /// <summary>The time to add to a timeout: twice that of a usual commit.</summary>
     public TimeSpan Allowance => 2 * (_commits.Median < commitMax ? _commits.Median : commitMax);
 
@@ -21,12 +24,21 @@ internal sealed class CommitPace(TimeSpan commitMax)
     {
         _commits.Reset(duration);
         _measured = null;
+        _waiting = null;
     }
 
-    public void OnAppended(LogIndex last, TimeSpan now) => _measured ??= (last, now);
+    /// <summary>How long a leader has committed nothing although entries wait; zero if none does.</summary>
+    public TimeSpan TimeWithoutCommit(TimeSpan now) => now - (_waiting?.Since ?? now);
+
+    public void OnAppended(LogIndex last, TimeSpan now)
+    {
+        _measured ??= (last, now);
+        _waiting = (last, _waiting?.Since ?? now);
+    }
 
     public void OnCommitted(LogIndex through, TimeSpan now)
     {
+        _waiting = _waiting is { } waiting && through < waiting.Last ? (waiting.Last, now) : null;
         if (_measured is not var (last, since) || through < last) return;
 
         _commits.Add(now - since);

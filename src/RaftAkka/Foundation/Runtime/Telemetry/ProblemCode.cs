@@ -14,6 +14,7 @@ internal readonly record struct ProblemCode(string Name)
     public static readonly ProblemCode Divergence = new("divergence");
     public static readonly ProblemCode Healing = new("healing");
     public static readonly ProblemCode Membership = new("membership");
+    public static readonly ProblemCode Commit = new("commit");
     public static readonly ProblemCode Bootstrap = new("bootstrap");
     public static readonly ProblemCode DoubtfulLog = new("doubtful-log");
     public static readonly ProblemCode ElectionWaits = new("election-waits");
