@@ -74,7 +74,14 @@ internal sealed class TypedValueSerializer : SerializerWithStringManifest
         }
     }
 
-    public override object FromBinary(byte[] bytes, string manifest)
+    public override object FromBinary(byte[] bytes, string manifest) =>
+        Read(bytes, manifest, new ReadGoal(ValueRole.Message));
+
+    /// <summary>Reads an entity's answer, to which a later release may have added members.</summary>
+    public object ReadAnswer(byte[] bytes, string manifest) =>
+        Read(bytes, manifest, new ReadGoal(ValueRole.Message) { SkipsUnknownMembers = true });
+
+    private object Read(byte[] bytes, string? manifest, ReadGoal goal)
     {
         var type = Names.Find(manifest ?? "") ?? throw new SerializationException(
             $"This application has no type with the stored name '{manifest}'. If you have renamed a class, "
@@ -82,7 +89,7 @@ internal sealed class TypedValueSerializer : SerializerWithStringManifest
             + "instance.");
         try
         {
-            return _codec.Decode(new(bytes), type, new(ValueRole.Message), Warnings.Warn)
+            return _codec.Decode(new(bytes), type, goal, Warnings.Warn)
                 ?? throw new SerializationException("The bytes hold null.");
         }
         catch (Exception e) when (e is not OutOfMemoryException)

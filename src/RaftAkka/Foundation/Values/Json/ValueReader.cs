@@ -237,7 +237,7 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
 
             var isExtension = !isKnown && names.ContainsKey(StoredNames.Others);
             if (isExtension) (others ??= [])[name] = JsonNode.Parse(ref _json);
-            else if (isNoData || isUnused || reading.Role == ValueRole.Reply) _json.Skip();
+            else if (isNoData || isUnused || reading.SkipsUnknownMembers) _json.Skip();
             else throw Unknown(shape, isNew ? "field or setter for the stored" : "member", name);
 
             // Only a member of the writer's type is marked as unused, and no entry of its extension data.

@@ -23,7 +23,11 @@ internal enum ReadRules
 
 /// <summary>What is read. Only a new request is subject to the checks in constructors and setters.</summary>
 internal readonly record struct ReadGoal(
-    ValueRole Role, bool Validates = false, ReadRules Rules = ReadRules.Present);
+    ValueRole Role, bool Validates = false, ReadRules Rules = ReadRules.Present)
+{
+    /// <summary>Whether a member that the type lacks is dropped. Nobody stores such a value again.</summary>
+    public bool SkipsUnknownMembers { get; init; } = Role == ValueRole.Reply;
+}
 
 /// <summary>How an object was read.</summary>
 /// <param name="IsPlain">Whether it comes from plain JSON, whose constructor takes the values.</param>

@@ -47,6 +47,9 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
     // A trial only asks whether two values are alike, not whether they can be stored.
     private bool IsTrial { get; init; }
 
+    // Set if a serializer of Akka has made the copy. It finds the members that this leaves out on purpose.
+    private Func<Slot, bool>? IsOmittedByAkka { get; init; }
+
     public static bool AreSame(object? a, object? b, Shape shape) =>
         a is not null && b is not null && shape.Scalar is { } scalar
             ? scalar.AreSame(a, b)
@@ -55,6 +58,11 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
     /// <summary>The first difference of two values that need not be storable, or null.</summary>
     public static Loss? Between(object? a, object? b, Shape shape) =>
         new ValueDiff(ValueRole.Request) { IsTrial = true }.Find(a, b, shape);
+
+    /// <summary>The same for a copy that a serializer of Akka has made.</summary>
+    public static Loss? AfterAkka(object? value, object? copy, Shape shape, Func<Slot, bool> isOmitted) =>
+        new ValueDiff(ValueRole.Request) { IsTrial = true, IsOmittedByAkka = isOmitted }
+            .Find(value, copy, shape);
 
     /// <summary>The first difference; null if there is none.</summary>
     public Loss? Find(object? original, object? copy, Shape declared)
@@ -66,6 +74,9 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
             return IsSameScalar(original, copy, declared) ? null : Changed();
         if (role == ValueRole.Reply && declared.Type == typeof(object) && copy is JsonElement) return null;
         if (!IsTrial && declared.ExactConverter is not null) return null;
+
+        // Such a type, like a reference to an actor, says itself what Akka's serializers send in its place.
+        if (IsOmittedByAkka is not null && original is Akka.Util.ISurrogated) return null;
 
         var (shape, other) = (declared.Of(original), declared.Of(copy));
 
@@ -210,7 +221,8 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
 
         var value = member.Get(original);
         if (isPlain && value is not null) member.LazyGetter?.Invoke(copy);
-        return Find(value, member.Get(copy), member.Shape);
+        var loss = Find(value, member.Get(copy), member.Shape);
+        return loss is not null && IsOmittedByAkka?.Invoke(member) == true ? null : loss;
     }
 
     // A member with a collection interface promises items and lookups, but no class.
