@@ -52,7 +52,11 @@ public sealed class RaftSnapshotStore : SnapshotStore
 
     /// <inheritdoc/>
     protected override bool AroundReceive(Receive receive, object message) =>
-        ActorHistory.Receive(message, Sender, () => base.AroundReceive(receive, message));
+        ActorHistory.Receive(message, Sender, () =>
+        {
+            if (message is LoadSnapshot) SnapshotStoreLink.OnLoad(Sender, _snapshots, ActorHistory.Current!);
+            return base.AroundReceive(receive, message);
+        });
 
     /// <inheritdoc/>
     protected override bool ReceivePluginInternal(object message)

@@ -47,6 +47,9 @@ internal sealed class ActorHistory(string id)
         Asked,
 
         Newest,
+
+        /// <summary>It replays all events in place of the newest one, and checks that it gets all.</summary>
+        PassedOver,
     }
 
     public string Id => _id;
@@ -65,6 +68,12 @@ internal sealed class ActorHistory(string id)
     /// load snapshots too, and events that came with those would be stale at its restart.
     /// </summary>
     public bool IsFirstRecovery { get; private init; }
+
+    /// <summary>Whether the actor wants an <see cref="UnreadSnapshot"/> in place of its state.</summary>
+    public bool DeserializesSnapshot { get; set; }
+
+    /// <summary>The number up to which its events are deleted; null before the first page.</summary>
+    public long? DeletedTo { get; private set; }
 
     /// <summary>The actor; null until it asks the journal for its events.</summary>
     public IActorRef? Actor { get; private set; }
@@ -169,6 +178,12 @@ internal sealed class ActorHistory(string id)
         if (_load == SnapshotLoad.Asked) _load = SnapshotLoad.Newest;
     }
 
+    /// <summary>Call when the actor replays all events although it has loaded a snapshot.</summary>
+    public void OnPassedOver()
+    {
+        if (_load == SnapshotLoad.Newest) _load = SnapshotLoad.PassedOver;
+    }
+
     /// <summary>Call with each snapshot that the actor loads, or tries to save.</summary>
     public void OnSnapshot(long ticks) => SnapshotTicks = Math.Max(SnapshotTicks, ticks);
 
@@ -177,6 +192,7 @@ internal sealed class ActorHistory(string id)
         lock (_changing)
         {
             if (_journal is null) (_journal, _offset, _highest) = (journal, page.LastOffset, page.Head);
+            DeletedTo = page.DeletedTo;
             if (page.Reached == _highest && page.LastPosition() is { } offset) _lastEventOffset = offset;
         }
     }

@@ -60,6 +60,7 @@ internal sealed class EventReplays(
         if (page is null)
         {
             page = await ReadAsync().ConfigureAwait(false);
+            ActorHistory.Of(client(), name)?.OnRead(client(), page);
             if (page.DeletedTo > after)
                 await RequireNoNewerSnapshotAsync(id, name, after, default).ConfigureAwait(false);
         }

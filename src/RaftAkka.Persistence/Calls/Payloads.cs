@@ -103,7 +103,7 @@ internal sealed class Payloads(
         return system.Serialization.Deserialize(fields.Rest.ToArray(), serializer, name);
     }
 
-    private Serializer SerializerFor(object? payload) =>
+    public Serializer SerializerFor(object? payload) =>
         system.Serialization.FindSerializerFor(payload, defaultSerializer);
 }
 

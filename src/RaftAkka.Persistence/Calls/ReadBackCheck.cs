@@ -20,9 +20,11 @@ internal sealed class ReadBackCheck(ExtendedActorSystem system, Func<bool> isOn,
 {
     public const string Setting = SettingKeys.ReadBack;
 
-    private const string WayOut =
-        "To store such values anyway, set ReadBack to false in the options or the configuration's section, "
-        + $"or {Setting} = off in the journal's HOCON.";
+    public const string HowToTurnOff =
+        "set ReadBack to false in the options or the configuration's section, "
+        + $"or {Setting} = off in the journal's HOCON";
+
+    private const string WayOut = $"To store such values anyway, {HowToTurnOff}.";
 
     private readonly ReadBackBudget _budget = new(clock);
     private readonly JsonShapes _shapes = new();
@@ -94,7 +96,7 @@ internal sealed class ReadBackCheck(ExtendedActorSystem system, Func<bool> isOn,
     }
 
     // A derived serializer may write other bytes.
-    private static NewtonSoftJsonSerializer? AsJson(Serializer serializer) =>
+    public static NewtonSoftJsonSerializer? AsJson(Serializer serializer) =>
         serializer.GetType() == typeof(NewtonSoftJsonSerializer)
             ? (NewtonSoftJsonSerializer)serializer
             : null;

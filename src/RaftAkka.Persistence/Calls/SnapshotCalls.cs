@@ -8,7 +8,8 @@ namespace RaftAkka.Persistence.Calls;
 
 /// <summary>
 /// Saves, loads and deletes the snapshots of actors, in the order of the calls for each id. A snapshot's
-/// bytes are their format, the kind of its timestamp, and what <see cref="Payloads"/> writes.
+/// bytes are their format, the kind of its timestamp with its <see cref="SnapshotLabel"/>, and what
+/// <see cref="Payloads"/> writes.
 /// </summary>
 internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payloads)
 {
@@ -22,18 +23,25 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
     public Task SaveAsync(SnapshotMetadata metadata, object? snapshot, CancellationToken token)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(metadata.SequenceNr);
+        var serialized = snapshot as SerializedSnapshot ?? Serialize(metadata.PersistenceId, snapshot);
         using var fields = new Packer();
-        var payload = payloads.Write(fields.Number(Format).Number((long)metadata.Timestamp.Kind), snapshot);
-        var head = fields.ToArray();
-        if ((long)head.Length + payload.Length > JournalLimits.SnapshotBytesMax)
-            throw new ArgumentException(
-                $"The snapshot of \"{metadata.PersistenceId}\" has {payload.Length} bytes; the limit is "
-                + $"{JournalLimits.SnapshotBytesMax} (1 GiB), with its manifest. It was not stored.");
+        fields.Number(Format).Number(serialized.Label.PackWith(metadata.Timestamp.Kind));
+        RequireFits(
+            metadata.PersistenceId, fields.Length + serialized.Head.Length, serialized.Payload.Length);
 
-        payloads.RequireReadable(snapshot, payload);
-        byte[] bytes = [.. head, .. payload];
+        byte[] bytes = [.. fields.Written, .. serialized.Head, .. serialized.Payload];
         return _turns.RunAsync(
             metadata.PersistenceId, () => SaveBytesAsync(client(), metadata, bytes, token));
+    }
+
+    /// <summary>Any thread can call this. It throws for a state that is too large or unreadable.</summary>
+    public SerializedSnapshot Serialize(string id, object? snapshot)
+    {
+        using var head = new Packer();
+        var payload = payloads.Write(head, snapshot);
+        RequireFits(id, head.Length, payload.Length);
+        payloads.RequireReadable(snapshot, payload);
+        return new SerializedSnapshot(payloads.SerializerFor(snapshot), head.ToArray(), payload);
     }
 
     public static async Task SaveBytesAsync(
@@ -78,8 +86,9 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
     {
         await _turns.EndedAsync(id).WaitAsync(token).ConfigureAwait(false);
         var found = await LoadBytesAsync(client(), id, criteria, token).ConfigureAwait(false);
-        var snapshot = found is { } stored ? Decode(id, stored.Header, stored.Bytes.Span) : null;
-        ActorHistory.Of(client(), NameOf(id))?.OnLoaded();
+        var actor = ActorHistory.Of(client(), NameOf(id));
+        var snapshot = found is { } stored ? Decode(id, stored.Header, stored.Bytes, actor) : null;
+        actor?.OnLoaded();
         return snapshot;
     }
 
@@ -150,6 +159,14 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         return [.. older, newer with { To = newest.SequenceNr, LatestTicks = latest }];
     }
 
+    private static void RequireFits(string id, long headBytes, long payloadBytes)
+    {
+        if (headBytes + payloadBytes > JournalLimits.SnapshotBytesMax)
+            throw new ArgumentException(
+                $"The snapshot of \"{id}\" has {payloadBytes} bytes; the limit is "
+                + $"{JournalLimits.SnapshotBytesMax} (1 GiB), with its manifest. It was not stored.");
+    }
+
     private static byte[] NameOf(string id) => Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
 
     private static SnapshotRange RangeOf(SnapshotSelectionCriteria criteria) => new(
@@ -181,18 +198,21 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         return new ReadOnlyMemory<byte>(bytes);
     }
 
-    private SelectedSnapshot Decode(string id, SnapshotHeader header, ReadOnlySpan<byte> bytes)
+    private SelectedSnapshot Decode(
+        string id, SnapshotHeader header, ReadOnlyMemory<byte> bytes, ActorHistory? actor)
     {
         try
         {
-            var manifest = default(RepeatedText);
-            var reader = new Unpacker(bytes);
+            var reader = new Unpacker(bytes.Span);
             if (reader.Number() is var format and not Format)
                 throw new InvalidDataException($"It has format {format}: upgrade RaftAkka.Persistence.");
 
-            var time = new DateTime(header.Ticks, (DateTimeKind)reader.Number());
+            var (kind, label) = SnapshotLabel.Unpack(reader.Number());
+            var content = reader.RestOf(bytes);
+            var unread = new UnreadSnapshot(label, () => Deserialize(content.Span));
             return new SelectedSnapshot(
-                new SnapshotMetadata(id, header.SequenceNr, time), payloads.Read(reader, ref manifest));
+                new SnapshotMetadata(id, header.SequenceNr, new DateTime(header.Ticks, kind)),
+                actor is { DeserializesSnapshot: true } ? unread : unread.Read());
         }
         catch (Exception e)
         {
@@ -201,5 +221,11 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
                 + "release that reads it. If the id has all its events, its actor can instead recover with "
                 + "SnapshotSelectionCriteria.None.", e);
         }
+    }
+
+    private object Deserialize(ReadOnlySpan<byte> content)
+    {
+        var manifest = default(RepeatedText);
+        return payloads.Read(new Unpacker(content), ref manifest);
     }
 }

@@ -72,7 +72,7 @@ internal sealed record RawSnapshot(
 
         var fields = RawEvent.Content(bytes.Span, SnapshotCalls.Format);
         return new(
-            id, header.SequenceNr, new(header.Ticks, (DateTimeKind)fields.Number()),
+            id, header.SequenceNr, new(header.Ticks, SnapshotLabel.Unpack(fields.Number()).Kind),
             (int)fields.SignedNumber(), fields.Text(), fields.Rest.ToArray());
     }
 

@@ -1,0 +1,32 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace RaftAkka.Persistence.Calls;
+
+/// <summary>
+/// Says which form of an entity's state a snapshot holds, as a hash of 31 bits. The default is no label.
+/// </summary>
+/// <remarks>
+/// The second number of a snapshot has the kind of its timestamp in the lower 32 bits, and the label above
+/// them. Releases up to 0.5.0 read only the lower bits, so they can use such a snapshot. An export drops the
+/// label, which costs the entity one replay.
+/// </remarks>
+internal readonly record struct SnapshotLabel(int Hash)
+{
+    private const int Shift = 32;
+
+    public static SnapshotLabel None => default;
+
+    public static SnapshotLabel Of(string description)
+    {
+        var hash = BinaryPrimitives.ReadInt32LittleEndian(
+            SHA256.HashData(Encoding.UTF8.GetBytes(description)));
+        return new SnapshotLabel(Math.Max(hash & int.MaxValue, 1));
+    }
+
+    public static (DateTimeKind Kind, SnapshotLabel Label) Unpack(long number) =>
+        ((DateTimeKind)(int)number, new SnapshotLabel((int)(number >> Shift)));
+
+    public long PackWith(DateTimeKind kind) => ((long)Hash << Shift) | (uint)kind;
+}
