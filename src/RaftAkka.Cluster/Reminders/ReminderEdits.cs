@@ -49,6 +49,14 @@ internal sealed class ReminderEdits(
         return this;
     }
 
+    /// <summary>Puts an acknowledgement before the changes, which may replace its reminder.</summary>
+    public void AcknowledgeFirst(Reminder reminder)
+    {
+        if (_changes.Count == JournalLimits.ReminderEditsMax) throw TooMany(_changes.Count + 1);
+
+        _changes.Insert(0, (ReminderChange.Acknowledge(reminder), null));
+    }
+
     /// <summary>Call it when the application has finished with the messages.</summary>
     public byte[] Encode()
     {
