@@ -5,11 +5,11 @@ namespace RaftAkka.Cluster.Entities;
 /// <summary>What became of a command that has no answer, and whether another try can help.</summary>
 public enum EntityFailure
 {
-    /// <summary>The command has stored nothing, and the same command would fail again.</summary>
+    /// <summary>The command or its write was not accepted, and it has stored nothing.</summary>
     Rejected,
 
     /// <summary>
-    /// The entity's code or data has a fault, which another try does not cure. The command may have stored
+    /// The entity's code has thrown, or its data or its answer is unusable. The command may have stored
     /// events; the message says what is known.
     /// </summary>
     Faulted,
@@ -22,6 +22,12 @@ public enum EntityFailure
     /// repetition.
     /// </summary>
     OutcomeUnknown,
+
+    /// <summary>
+    /// The entity has refused the command for a business reason, and has stored nothing. The message is
+    /// exactly that reason.
+    /// </summary>
+    Refused,
 }
 
 /// <summary>

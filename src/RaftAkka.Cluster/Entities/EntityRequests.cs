@@ -10,7 +10,9 @@ public static class EntityRequests
 {
     /// <summary>
     /// As <c>Ask</c>, but each failure says what became of the command. A command or an answer that cannot
-    /// travel between nodes fails wherever the entity runs, so also in development and in tests.
+    /// travel between nodes fails wherever the entity runs, so also in development and in tests. One that
+    /// would arrive changed fails between nodes, and gets a warning within one. Members of a typed answer
+    /// that this release does not know are skipped.
     /// </summary>
     /// <param name="region">A shard region, its proxy, or an entity.</param>
     /// <param name="command">The command.</param>
@@ -23,37 +25,24 @@ public static class EntityRequests
     {
         ArgumentNullException.ThrowIfNull(region);
         ArgumentNullException.ThrowIfNull(command);
-        var system = ((IInternalActorRef)region).Provider.Guardian.Underlying.System;
-        if ((CheckRoute(region, command) ?? RemoteLimit.CheckCommand(command, system)) is { } unsent)
-            throw unsent;
+        var values = EntityValues.Of(((IInternalActorRef)region).Provider.Guardian.Underlying.System);
+        var extractor = EntityRoute.ExtractorOf(region);
+        if (CheckRoute(extractor, command) is { } unsent) throw unsent;
 
-        object answer;
-        try
-        {
-            answer = await region.Ask<object>(command, timeout, cancellationToken).ConfigureAwait(false);
-        }
-        catch (AskTimeoutException)
-        {
-            throw new EntityException(
-                EntityFailure.OutcomeUnknown,
-                $"The entity has not answered a {command.GetType().Name} within {timeout.TotalSeconds} s. "
-                + "The command may still take effect.");
-        }
-
-        if (answer is Status.Failure { Cause: { } cause }) throw cause;
-        if (answer is not TAnswer expected)
-            throw new EntityException(
+        var request = new EntityRequest(values, command, extractor);
+        var answer = await request.SendAsync(region, timeout, cancellationToken).ConfigureAwait(false);
+        return answer is TAnswer expected
+            ? expected
+            : throw new EntityException(
                 EntityFailure.Faulted,
                 $"The entity has answered a {command.GetType().Name} with a {answer.GetType().Name}, and the "
                 + $"caller expects a {typeof(TAnswer).Name}.");
-
-        return RemoteLimit.CheckAnswer(answer, system) is { } unsendable ? throw unsendable : expected;
     }
 
     // A region drops a message without an id, and restarts if its extractor throws.
-    private static EntityException? CheckRoute(IActorRef region, object command)
+    private static EntityException? CheckRoute(IMessageExtractor? extractor, object command)
     {
-        if (command is ShardingEnvelope || EntityRoute.ExtractorOf(region) is not { } extractor) return null;
+        if (command is ShardingEnvelope || extractor is null) return null;
 
         try
         {

@@ -11,7 +11,6 @@ namespace RaftAkka.Cluster.Entities;
 internal sealed class FailureAnswers(string persistenceId)
 {
     private const string Repeat = "The command has stored nothing, and is safe to repeat.";
-    private const string Useless = "Repeating the command does not help.";
     private const string Partial = "An earlier write of the command is stored.";
 
     private string Entity => $"The entity \"{MessageText.Line(persistenceId)}\"";
@@ -20,10 +19,15 @@ internal sealed class FailureAnswers(string persistenceId)
         EntityFailure.Rejected,
         $"{Entity} has no handler for a {command.GetType().Name} in its state. Nothing was stored.");
 
+    public EntityException OfPipedFailure(Exception cause) => new(
+        EntityFailure.Faulted,
+        $"{Entity} has no handler for the Status.Failure of this request, which holds "
+        + $"{Unwrap(cause).GetType().Name}: {Reason(cause)} The command may have stored events.");
+
     public EntityException OfRejectedWrite(Exception cause, bool hasStored) => new(
         hasStored ? EntityFailure.Faulted : EntityFailure.Rejected,
         $"{Entity} has made a write that the journal rejects: {Reason(cause)} "
-        + $"{(hasStored ? Partial : "The command has stored nothing.")} {Useless}");
+        + (hasStored ? Partial : "The command has stored nothing."));
 
     public EntityException OfFailedWrite(Exception cause, bool hasStored)
     {
@@ -43,9 +47,9 @@ internal sealed class FailureAnswers(string persistenceId)
     public EntityException OfHandler(Exception cause, bool hasWritten) => new(
         EntityFailure.Faulted,
         $"{Entity} has thrown {Unwrap(cause).GetType().Name}: {Reason(cause)} "
-        + $"The command {(hasWritten ? "may have stored events" : "has stored no event")}. {Useless}");
+        + $"The command {(hasWritten ? "may have stored events" : "has stored no event")}.");
 
-    public EntityException OfRecovery(Exception cause) => IsTemporary(Unwrap(cause))
+    public EntityException OfRecovery(Exception cause) => IsTemporary(cause)
         ? new(EntityFailure.Unavailable, $"{Entity} cannot read its events now: {Reason(cause)} {Repeat}")
         : new(EntityFailure.Faulted, $"{Entity} cannot recover: {Reason(cause)} Nothing was stored.");
 
@@ -59,7 +63,11 @@ internal sealed class FailureAnswers(string persistenceId)
     public EntityException OfStopDuringWrite() =>
         new(EntityFailure.OutcomeUnknown, $"{Entity} has stopped during a write, which may be stored.");
 
-    private static bool IsTemporary(Exception cause) => cause switch
+    public EntityException OfInterruption() =>
+        new(EntityFailure.OutcomeUnknown, $"{Entity} has stopped before the command's handler had ended.");
+
+    /// <summary>Whether a recovery has failed for a cause that says nothing about the events.</summary>
+    public static bool IsTemporary(Exception cause) => Unwrap(cause) switch
     {
         NotPermittedException or QueryFailedException { IsFinal: true } => false,
         RaftClientException call => call.Kind != FailureKind.Permanent,
@@ -71,6 +79,6 @@ internal sealed class FailureAnswers(string persistenceId)
     private static Exception Unwrap(Exception cause) =>
         cause is AggregateException { InnerExceptions: [var only] } ? Unwrap(only) : cause;
 
-    private static string Reason(Exception cause) =>
+    public static string Reason(Exception cause) =>
         $"{MessageText.Line(Unwrap(cause).Message.ReplaceLineEndings(" ")).TrimEnd('.')}.";
 }

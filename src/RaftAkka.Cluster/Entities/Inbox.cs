@@ -19,23 +19,12 @@ internal sealed class Inbox(ActorSystem system, ILoggingAdapter log)
 {
     private const string MessagePrefix = "$from/";
 
-    private readonly List<(Type Type, Action<object> Handle)> _handlers = [];
-
     public static string KeyOfMessage(string sender, long sequenceNr, long count) =>
         $"{MessagePrefix}{Uri.EscapeDataString(sender)}/{sequenceNr:x16}.{count:x16}";
 
-    public void Add<TMessage>(Action<TMessage> handler) =>
-        _handlers.Add((typeof(TMessage), message => handler((TMessage)message)));
-
-    public Action<object>? FindHandler(Reminder reminder)
-    {
-        var handler = _handlers.Find(one => one.Type.IsInstanceOfType(reminder.Message)).Handle;
-        if (handler is null)
-            log.Warning(
-                "The entity has no handler for the {0} in {1}, which stays pending. Add one with Reminded.",
-                reminder.Message.GetType().Name, ReminderText.Of(reminder.Stored));
-        return handler;
-    }
+    public void WarnOfMissingHandler(Reminder reminder) => log.Warning(
+        "The entity has no handler for the {0} in {1}, which stays pending. Add one with Reminded.",
+        reminder.Message.GetType().Name, ReminderText.Of(reminder.Stored));
 
     /// <returns>
     /// The reminder itself, or an earlier message of its sender. Null if it has ended, or that is unknown.

@@ -1,48 +1,73 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Akka.Dispatch;
 using Akka.Event;
 using Akka.Persistence;
-using Akka.Persistence.Journal;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Entities;
 
 namespace RaftAkka.Cluster.Entities;
 
 /// <summary>
-/// A persistent actor whose state is one immutable value. It recovers that state, takes snapshots of it,
-/// handles each reminder once, and answers a command that fails with an <see cref="EntityException"/>.
-/// Register commands with <c>Command</c>, and store events with <see cref="Store"/>, not <c>Persist</c>.
+/// A persistent actor whose state is what its stored events say. It recovers that state, caches it in
+/// snapshots, handles each reminder once, and answers a command that fails with an
+/// <see cref="EntityException"/>. Register commands with <c>Command</c>, and store events with
+/// <c>Store</c>, not <c>Persist</c>.
 /// </summary>
 /// <typeparam name="TState">The state. Snapshots are serialized as events are.</typeparam>
-public abstract class PersistentEntity<TState> : ReceivePersistentActor
+public abstract class PersistentEntity<TState> : PersistentEntityBase
     where TState : notnull
 {
-    private readonly FailureAnswers _failures;
-    private readonly Inbox _inbox = new(Context.System, Context.GetLogger());
+    private readonly IActorRef _self = Context.Self;
+    private readonly EntityValues _values = EntityValues.Of(Context.System);
     private readonly StoppedEntities _stopped = StoppedEntities.Of(Context.System);
+    private readonly HandlerTasks _tasks = new();
+    private readonly FailureAnswers _failures;
+    private readonly EntityState<TState> _state;
+    private readonly SnapshotCache<TState> _snapshots;
+    private readonly EntityRecovery<TState> _recovery;
+    private readonly EntityWriter<TState> _writer;
+    private readonly ReminderReceiver<TState> _reminders;
 
     // Akka stashes all other messages during a write, so this lasts until the events are stored.
-    private Handling _current = new(Caller: null);
-    private long _appliedSequenceNr;
-    private long _snapshotSequenceNr;
+    private Handling _current = new(caller: null);
+    private bool _isStarting = true;
     private long _sentCount;
 
     /// <param name="persistenceId">The id of its events in the journal.</param>
-    /// <param name="initial">The state before the first event.</param>
+    /// <param name="initial">The state before the first event. Share no mutable one between entities.</param>
     protected PersistentEntity(string persistenceId, TState initial)
     {
-        (PersistenceId, State) = (persistenceId, initial);
+        PersistenceId = persistenceId;
+        _snapshots = new SnapshotCache<TState>(this, Context, _values, () => StateVersion);
         _failures = new FailureAnswers(persistenceId);
+        _state = new EntityState<TState>(initial, Apply);
+        _recovery = new EntityRecovery<TState>(this, Context, _state, _snapshots, OnRecover);
+        _writer = new EntityWriter<TState>(this, Context, _state, _snapshots, () => SnapshotInterval);
+        _reminders = new ReminderReceiver<TState>(Context, ReminderHandlers, _tasks, _writer);
 
         // This answer stays if a derived constructor or PreStart throws.
         _stopped.Add(Self, _failures.OfStart);
-        Recover<SnapshotOffer>(Restore);
-        Recover<object>(stored => stored is not RecoveryCompleted, stored => State = Apply(State, stored));
+
+        // This first handler matches only what the derived class must not see.
+        Recover<object>(recovered => !_recovery.Take(recovered), _ => { });
     }
 
     /// <inheritdoc/>
     public sealed override string PersistenceId { get; }
 
-    /// <summary>The state after all stored events.</summary>
-    protected TState State { get; private set; }
+    /// <summary>In <see cref="Apply"/>, the number of its event. Elsewhere, that of the last one.</summary>
+    public new long LastSequenceNr => _state.EventNumber ?? base.LastSequenceNr;
+
+    /// <summary>The state after all stored events. Only <see cref="Apply"/> may change it.</summary>
+    protected TState State => _state.Value;
+
+    /// <summary>
+    /// The sender of the present message. If that is <c>AskEntityAsync</c>, what you tell it is checked as
+    /// an <see cref="Answer"/> is.
+    /// </summary>
+    protected new IActorRef Sender =>
+        ReplyAddress.IsOfRemoteRequest(base.Sender) ? RemoteCaller.For(base.Sender, _values) : base.Sender;
 
     /// <summary>
     /// The number of events between snapshots. Each snapshot replaces the earlier ones, and all events stay.
@@ -51,53 +76,84 @@ public abstract class PersistentEntity<TState> : ReceivePersistentActor
     protected virtual int SnapshotInterval => 100;
 
     /// <summary>
-    /// Returns the state after an event, and changes nothing. It also runs before a new event is written, so
-    /// an event that makes it throw is never stored.
+    /// Change this when <see cref="Apply"/> or the initial state gives another result for old events. The
+    /// entity then replays them in place of its snapshot, as it does after a change of the state's members.
+    /// Default 1.
+    /// </summary>
+    protected virtual int StateVersion => 1;
+
+    /// <summary>Saves the state at once, or, during a write, when that is stored.</summary>
+    public new void SaveSnapshot(object snapshot) => _writer.SaveSnapshot(_current, snapshot);
+
+    /// <summary>Runs a handler when the present write is stored, or at once if there is none.</summary>
+    public new void DeferAsync<TEvent>(TEvent evt, Action<TEvent> handler) =>
+        _current.Defer(() => Awaited(handler)(evt));
+
+    /// <inheritdoc cref="DeferAsync{TEvent}(TEvent, Action{TEvent})"/>
+    public new void DeferAsync<TEvent>(TEvent evt, Func<TEvent, Task> handler) =>
+        DeferAsync(evt, InTask(handler));
+
+    /// <summary>
+    /// Returns the state after an event, and changes nothing but that state. It runs before a new event is
+    /// written, so an event that makes it throw is never stored.
     /// </summary>
     protected abstract TState Apply(TState state, object stored);
 
     /// <summary>Stores an event with changes of reminders, and then answers with the new state.</summary>
-    /// <inheritdoc cref="StoreAll" path="/exception"/>
+    /// <exception cref="InvalidOperationException">An earlier write is still open.</exception>
     protected void Store(object newEvent, params IEnumerable<ReminderChange> reminders) =>
-        StoreAll([newEvent], reminders, () => Answer(State));
+        Write([newEvent], reminders, () =>
+        {
+            if (_current.Caller is { ExpectsReply: true }) Answer(State);
+        });
+
+    /// <summary>Stores an event with changes of reminders, and then gives an answer of your choice.</summary>
+    /// <param name="newEvent">The event.</param>
+    /// <param name="answer">Makes the answer from the new state.</param>
+    /// <param name="reminders">The changes, such as those of <see cref="Send"/>.</param>
+    /// <exception cref="InvalidOperationException">An earlier write is still open.</exception>
+    protected void Store(
+        object newEvent, Func<TState, object> answer, params IEnumerable<ReminderChange> reminders) =>
+        Write([newEvent], reminders, () => Answer(answer(State)));
 
     /// <summary>Stores events and changes of reminders in one write: all of them, or none.</summary>
     /// <param name="events">At least one event.</param>
     /// <param name="reminders">The changes, such as those of <see cref="Send"/>.</param>
-    /// <param name="onStored">Runs with the new state. It usually calls <see cref="Answer"/>.</param>
+    /// <param name="onStored">
+    /// Runs with the new state, and usually calls <see cref="Answer"/>. If it is async, the next message
+    /// waits for it.
+    /// </param>
     /// <exception cref="InvalidOperationException">An earlier write is still open.</exception>
     protected void StoreAll(
-        IEnumerable<object> events, IEnumerable<ReminderChange> reminders, Action onStored)
+        IEnumerable<object> events, IEnumerable<ReminderChange> reminders, Action onStored) =>
+        Write([.. events], reminders, Awaited(onStored));
+
+    /// <summary>Answers the sender of the present message, if it has one.</summary>
+    protected void Answer(object answer)
     {
-        object[] all = [.. events];
-        if (all is [])
-            throw new ArgumentException("There is no event to store. Call Answer instead.", nameof(events));
-        if (_current.IsWriting)
-            throw new InvalidOperationException(
-                "The handler has already begun a write. Give all its events to one call of StoreAll.");
-
-        var next = all.Aggregate(
-            State, (state, one) => Apply(state, one is Tagged tagged ? tagged.Payload : one));
-        if (_current is { Reminder: { } handled, HasStored: false })
-            reminders = reminders.Prepend(ReminderChange.Acknowledge(handled));
-
-        var left = all.Length;
-        this.PersistAll(all, reminders, _ =>
-        {
-            _appliedSequenceNr = LastSequenceNr;
-            if (--left > 0) return;
-
-            Commit(next);
-            onStored();
-        });
-        _current.IsWriting = true;
+        if (IsInHandler()) _current.Caller?.Answer(EntityState<TState>.Detach(answer), _values);
     }
 
-    /// <summary>Answers the sender of the present command, if it has one.</summary>
-    protected void Answer(object answer) => _current.Caller?.Answer(answer, Context.System);
+    /// <summary>
+    /// Refuses the present command for a business reason. Its caller gets an <see cref="EntityException"/>
+    /// with <see cref="EntityFailure.Refused"/>. The handler must then store nothing.
+    /// </summary>
+    /// <param name="reason">The message of that exception.</param>
+    /// <exception cref="InvalidOperationException">The command has begun a write.</exception>
+    protected void RefuseCommand(string reason)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(reason);
+        if (!IsInHandler()) return;
+        if (_current.HasWritten)
+            throw new InvalidOperationException("A command cannot be refused after Store. Decide first.");
+
+        _current.IsRefused = true;
+        if (_current.Caller is { } caller) caller.Refuse(new(EntityFailure.Refused, reason), _values);
+        else Log.Warning("The entity has refused a message that has no sender to tell: {0}", reason);
+    }
 
     /// <summary>
-    /// Makes a message for <see cref="Store"/>, which sends it if the event is stored. Another
+    /// Makes a message for <c>Store</c>, which sends it if the event is stored. Another
     /// <see cref="PersistentEntity{TState}"/> handles this entity's messages once each, and in their order.
     /// </summary>
     /// <param name="recipient">Who gets it, as a reminder without a delay.</param>
@@ -106,15 +162,26 @@ public abstract class PersistentEntity<TState> : ReceivePersistentActor
         recipient, Inbox.KeyOfMessage(PersistenceId, LastSequenceNr, _sentCount++), message, TimeSpan.Zero);
 
     /// <summary>
-    /// Handles the reminders and the messages of <see cref="Send"/> that have a type. The entity acknowledges
-    /// each in the write of its handler, or else after it. If that fails, the reminder comes again. One that
-    /// is canceled, replaced or acknowledged never reaches the handler.
+    /// Handles the reminders and the messages of <see cref="Send"/> that have a type, until another handler
+    /// for that type replaces this one. When the handler has ended, the entity acknowledges the reminder,
+    /// together with the handler's events. If the handler throws, it stores nothing, and the reminder comes
+    /// again. So does one that it stashes. One that is canceled, replaced or acknowledged never reaches it.
     /// </summary>
-    protected void Reminded<TMessage>(Action<TMessage> handler) => _inbox.Add(handler);
+    protected void Reminded<TMessage>(Action<TMessage> handler) =>
+        ReminderHandlers.Set<TMessage>(message => AsyncVoidCall.RunAsync(() => handler(message)));
+
+    /// <inheritdoc cref="Reminded{TMessage}(Action{TMessage})"/>
+    [OverloadResolutionPriority(1)]
+    protected void Reminded<TMessage>(Func<TMessage, Task> handler) => ReminderHandlers.Set(handler);
+
+    /// <inheritdoc cref="Reminded{TMessage}(Action{TMessage})"/>
+    protected void Reminded<TMessage>(Func<TMessage, ValueTask> handler) =>
+        ReminderHandlers.Set<TMessage>(message => handler(message).AsTask());
 
     /// <inheritdoc/>
     public override void AroundPreStart()
     {
+        PrepareStart();
         base.AroundPreStart();
         _stopped.Remove(Self);
     }
@@ -122,6 +189,8 @@ public abstract class PersistentEntity<TState> : ReceivePersistentActor
     /// <inheritdoc/>
     public override void AroundPostRestart(Exception reason, object message)
     {
+        PrepareStart();
+        _writer.FollowsDiscard = reason is StateDiscardedException;
         base.AroundPostRestart(reason, message);
         _stopped.Remove(Self);
     }
@@ -129,15 +198,17 @@ public abstract class PersistentEntity<TState> : ReceivePersistentActor
     /// <inheritdoc/>
     public override void AroundPreRestart(Exception cause, object? message)
     {
-        // The exception of an async handler does not pass AroundReceive. An erase restarts without a message.
-        if (message is not null) _current.Caller?.Fail(_failures.OfHandler(cause, _current.HasWritten));
+        // A task that Akka's own methods have started fails only here. An erase restarts without a message.
+        if (message is not null) FailHandling(cause);
+        else FailIfUnfinished();
         base.AroundPreRestart(cause, message);
     }
 
     /// <inheritdoc/>
     public override void AroundPostStop()
     {
-        if (_current.IsWriting) _current.Caller?.Fail(_failures.OfStopDuringWrite());
+        if (_current.Write is not null) _current.Caller?.Fail(_failures.OfStopDuringWrite());
+        FailIfUnfinished();
         _stopped.Add(Self, _failures.OfStop);
         base.AroundPostStop();
     }
@@ -146,20 +217,32 @@ public abstract class PersistentEntity<TState> : ReceivePersistentActor
     protected override bool AroundReceive(Receive receive, object message)
     {
         var (wasRecovering, sequenceNr) = (IsRecovering, LastSequenceNr);
+        _isStarting = wasRecovering;
+
+        // An override of OnPersistRejected need not call this class.
+        if (message is WriteMessageRejected { Persistent: var rejected }
+            && _current.Write?.Events.Has(rejected.Payload) == true)
+            _writer.OnRejected(_current);
         try
         {
-            base.AroundReceive(delivered => BeginHandling(receive, delivered), message);
-            if (message is WriteMessageSuccess && LastSequenceNr != sequenceNr) RequireApplied();
+            if ((wasRecovering ? _recovery.Intercept(message) : message) is { } passed)
+                base.AroundReceive(delivered => BeginHandling(receive, delivered), passed);
+            if (message is WriteMessageSuccess && LastSequenceNr != sequenceNr)
+                _writer.RequireApplied(_current);
+        }
+        catch (StateDiscardedException e)
+        {
+            // This is no fault, so the supervisor neither logs nor counts it, and cannot resume the entity.
+            ((IInternalActorRef)Self).Suspend();
+            ((IInternalActorRef)Self).Restart(e);
         }
         catch (Exception e) when (wasRecovering)
         {
-            // After an exception at RecoveryCompleted, Akka would restart the entity without end.
-            OnRecoveryFailure(e);
-            Context.Stop(Self);
+            FailRecovery(e);
         }
         catch (Exception e)
         {
-            _current.Caller?.Fail(_failures.OfHandler(e, _current.HasWritten));
+            FailHandling(e);
             throw;
         }
 
@@ -169,7 +252,12 @@ public abstract class PersistentEntity<TState> : ReceivePersistentActor
     /// <inheritdoc/>
     protected override void Unhandled(object message)
     {
-        _current.Caller?.Fail(_failures.OfUnhandled(message));
+        // The base class has handled these.
+        if (IsRecovering || message is SaveSnapshotSuccess or DeleteSnapshotsSuccess) return;
+
+        _current.Caller?.Fail(message is Status.Failure { Cause: { } cause }
+            ? _failures.OfPipedFailure(cause)
+            : _failures.OfUnhandled(message));
         base.Unhandled(message);
     }
 
@@ -183,7 +271,6 @@ public abstract class PersistentEntity<TState> : ReceivePersistentActor
     /// <inheritdoc/>
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
     {
-        _current.IsWriting = false;
         _current.Caller?.Fail(_failures.OfRejectedWrite(cause, _current.HasStored));
         base.OnPersistRejected(cause, @event, sequenceNr);
     }
@@ -195,83 +282,117 @@ public abstract class PersistentEntity<TState> : ReceivePersistentActor
         base.OnPersistFailure(cause, @event, sequenceNr);
     }
 
+    private protected sealed override void StartTask(Func<Task> work)
+    {
+        if (_tasks.AreRunning) _tasks.Join(work);
+        else if (_current.IsInWriteCallback) _current.Postponed.Add(work);
+        else if (IsRecovering) ActorTaskScheduler.RunTask(() => RunHandlerAsync(work));
+        else StartAkkaTask(() => RunHandlerAsync(work));
+    }
+
+    private void PrepareStart()
+    {
+        Stash = new WatchedStash(Stash, () => _current.OnStash());
+        _recovery.Begin();
+    }
+
+    private void Write(object[] events, IEnumerable<ReminderChange> reminders, Action onStored)
+    {
+        if (events is [])
+            throw new ArgumentException("There is no event to store. Call Answer instead.", nameof(events));
+
+        if (IsInHandler()) _writer.Begin(_current, events, reminders, onStored);
+    }
+
+    // Only a running handler gets an exception. Elsewhere it would be lost, or would end the process.
+    private bool IsInHandler()
+    {
+        if (_self.Equals(ActorCell.GetCurrentSelfOrNoSender()) && !_tasks.HaveLeftCaller) return true;
+
+        const string Mistake =
+            "Store, Answer or RefuseCommand was called outside the entity's handler, and has had no effect. "
+            + "Await your tasks in an async handler, without ConfigureAwait(false), or use PipeTo.";
+        Log.Error(Mistake);
+        return _tasks.IncludeCaller ? throw new InvalidOperationException(Mistake) : false;
+    }
+
     private bool BeginHandling(Receive receive, object message)
     {
-        _current = new Handling(CommandSender.Of(message, Sender, Self));
+        if (StashProbe.Owns(receive)) return receive(message);
+        if (message is Continuation next)
+        {
+            if (next.Handling == _current) StartTask(() => _current.RunPostponedAsync(_tasks));
+            return true;
+        }
+
+        _current = new Handling(CallerOf(message));
+        if (!_state.NeedsRecovery) return Dispatch(receive, message);
+
+        // After an exception, Akka returns all commands that it has stashed, so they keep their order.
+        Stash.Stash();
+        throw new StateDiscardedException();
+    }
+
+    // Two entities whose handlers for all messages answer with failures would do that without end.
+    private CommandSender? CallerOf(object message) =>
+        message is not Reminder && CommandSender.Of(message, base.Sender, Self) is { } one
+        && (one.ExpectsReply || HasNamed(message))
+            ? one
+            : null;
+
+    private bool Dispatch(Receive receive, object message)
+    {
         switch (message)
         {
             case Reminder reminder:
-                RunTask(() => HandleAsync(reminder));
+                StartTask(() => _reminders.HandleAsync(reminder, _current));
                 return true;
             case SaveSnapshotSuccess saved:
-                DeleteSnapshots(new SnapshotSelectionCriteria(saved.Metadata.SequenceNr - 1));
+                var outcome = _snapshots.OnSaved(saved);
+                return !HasNamed(outcome) || receive(outcome);
+            case DeleteSnapshotsSuccess:
+                return !HasNamed(message) || receive(message);
+            case var _ when ReplyAddress.HasArrivedChanged(message, base.Sender) && _values.ReadsBack:
+                Sender.Tell(new CommandArrivedChanged());
                 return true;
             default:
-                return message is DeleteSnapshotsSuccess || receive(message);
+                return receive(message);
         }
     }
 
-    private void Restore(SnapshotOffer offer)
+    private async Task RunHandlerAsync(Func<Task> work)
     {
-        State = offer.Snapshot is TState state ? state : throw new InvalidOperationException(
-            $"Snapshot {offer.Metadata.SequenceNr} is a {offer.Snapshot.GetType().Name}, and the state is a "
-            + $"{typeof(TState).Name}. To replay all events instead, override Recovery with "
-            + "SnapshotSelectionCriteria.None.");
-        _snapshotSequenceNr = offer.Metadata.SequenceNr;
+        try
+        {
+            await _tasks.RunAsync(work).ConfigureAwait(true);
+        }
+        catch (Exception e) when (_isStarting)
+        {
+            FailRecovery(e);
+        }
+        catch (Exception e)
+        {
+            FailHandling(e);
+            throw;
+        }
     }
 
-    private void Commit(TState next)
+    // After an exception at RecoveryCompleted, Akka would restart the entity without end.
+    private void FailRecovery(Exception cause)
     {
-        State = next;
-        if (!_current.HasStored) ContinueWithOvertaker();
-        _current.IsWriting = false;
-        _current.HasStored = true;
-        if (LastSequenceNr - _snapshotSequenceNr < SnapshotInterval) return;
-
-        _snapshotSequenceNr = LastSequenceNr;
-        SaveSnapshot(State);
+        OnRecoveryFailure(cause);
+        Context.Stop(Self);
     }
 
-    // The state would lack such an event, and so would the next snapshot. The restart replays it.
-    private void RequireApplied()
-    {
-        if (_appliedSequenceNr == LastSequenceNr) return;
+    private void FailHandling(Exception cause) =>
+        _current.Caller?.Fail(_failures.OfHandler(cause, _current.HasWritten));
 
-        _current.HasStored = true;
-        throw new InvalidOperationException(
-            "The entity has stored an event with Persist, which does not change its State. Call Store.");
+    private void FailIfUnfinished()
+    {
+        if ((_tasks.AreRunning || _current.Postponed is not []) && _current.Caller is { IsWaiting: true } ask)
+            ask.Fail(_failures.OfInterruption());
     }
 
-    private async Task HandleAsync(Reminder arrived)
-    {
-        if (await _inbox.FindNextAsync(arrived).ConfigureAwait(true) is not { } next) return;
-        if (_inbox.FindHandler(next) is not { } handler) return;
-
-        var overtaker = next.Id == arrived.Id ? null : arrived;
-        _current = new Handling(Caller: null) { Reminder = next, Overtaker = overtaker };
-        handler(next.Message);
-        if (!_current.IsWriting && await _inbox.TryAcknowledgeAsync(next).ConfigureAwait(true))
-            ContinueWithOvertaker();
-    }
-
-    private void ContinueWithOvertaker()
-    {
-        if (_current.Overtaker is { } overtaker) Self.Tell(overtaker, ActorRefs.NoSender);
-    }
-
-    /// <summary>One command or reminder, from its arrival until its last write has ended.</summary>
-    private sealed record Handling(CommandSender? Caller)
-    {
-        /// <summary>The reminder that the first write acknowledges.</summary>
-        public Reminder? Reminder { get; init; }
-
-        /// <summary>A later message of that reminder's sender, which has arrived first.</summary>
-        public Reminder? Overtaker { get; init; }
-
-        public bool IsWriting { get; set; }
-
-        public bool HasStored { get; set; }
-
-        public bool HasWritten => IsWriting || HasStored;
-    }
+    private sealed class StateDiscardedException()
+        : Exception("The entity recovers, because its state may differ from its stored events.");
 }

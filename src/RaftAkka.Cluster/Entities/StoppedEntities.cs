@@ -31,6 +31,7 @@ internal sealed class StoppedEntities : MinimalActorRef, IExtension
     {
         if (message is DeadLetter { Recipient: { } entity } letter
             && _reasons.TryGetValue(entity, out var reason)
+            && CommandSender.IsCommand(letter.Message)
             && CommandSender.Of(letter.Message, letter.Sender, entity) is { } caller)
             caller.Fail(reason());
     }

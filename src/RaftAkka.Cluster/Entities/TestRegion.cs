@@ -23,6 +23,7 @@ public static class TestRegion
     {
         ArgumentNullException.ThrowIfNull(system);
         ArgumentException.ThrowIfNullOrEmpty(typeName);
+        EntityDefaults.AddTo(system);
         var guardian = ((Guardian)system.RegisterExtension(new GuardianProvider())).Actor;
         var parent = ChildOf(guardian, Props.Create<Parent>(), Uri.EscapeDataString(typeName));
         var region = ChildOf(parent, Props.Create(() => new Region(create, extractor)), "shard");
@@ -119,12 +120,22 @@ public static class TestRegion
         {
             if (!_entities.TryGetValue(id, out var entity))
             {
-                entity = _entities[id] = Context.ActorOf(create(id), Uri.EscapeDataString(id));
+                entity = _entities[id] = Context.ActorOf(PropsOf(id), Uri.EscapeDataString(id));
                 Context.WatchWith(entity, new Stopped(id));
             }
 
             if (_passivating.TryGetValue(entity, out var waiting)) waiting.Add(new Envelope(message, sender));
             else entity.Tell(message, sender);
+        }
+
+        // With Akka's mailbox, a passivation would overtake a write and the commands that wait for it.
+        private Props PropsOf(string id)
+        {
+            var props = create(id);
+            var hasOwnMailbox = props.Deploy.Mailbox != Deploy.NoMailboxGiven;
+            return props.Type.IsAssignableTo(typeof(PersistentEntityBase)) && !hasOwnMailbox
+                ? props.WithMailbox(EntityDefaults.TestMailbox)
+                : props;
         }
 
         private sealed record Stopped(string Id);

@@ -14,10 +14,20 @@ internal static class StashProbe
     /// </summary>
     public static bool IsStashed(ActorCell cell, Envelope probe)
     {
-        var isReceived = false;
-        cell.BecomeStacked(_ => isReceived = true);
+        var behaviour = new Behaviour();
+        cell.BecomeStacked(behaviour.Receive);
         cell.Invoke(probe);
         cell.UnbecomeStacked();
-        return !isReceived;
+        return !behaviour.HasReceived;
+    }
+
+    /// <summary>Whether an actor's present behaviour is a probe's, so its message is no command.</summary>
+    public static bool Owns(Receive behaviour) => behaviour.Target is Behaviour;
+
+    private sealed class Behaviour
+    {
+        public bool HasReceived { get; private set; }
+
+        public bool Receive(object _) => HasReceived = true;
     }
 }

@@ -22,12 +22,13 @@ public sealed class EntityFailureTests(Notepads notepads)
     [InlineData("then large", Faulted, "An earlier write of the command is stored", "then large")]
     [InlineData("persist", Faulted, "Call Store", "persist")]
     [InlineData("large answer", Faulted, "maximum-frame-size", "")]
-    public async Task A_command_that_fails_for_good_is_answered_and_is_not_called_safe_to_repeat(
+    public async Task A_failed_command_is_answered_and_its_repetition_is_called_neither_safe_nor_useless(
         string note, EntityFailure expected, string fact, string stateAfterwards)
     {
         var failure = await FailAsync(notepads.NoteAsync(note, note), expected, fact);
 
         Assert.DoesNotContain("safe", failure.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("does not help", failure.Message, StringComparison.Ordinal);
         Assert.Equal(stateAfterwards, await notepads.ReadAsync(note));
     }
 
@@ -42,12 +43,12 @@ public sealed class EntityFailureTests(Notepads notepads)
     [Fact]
     public void Akkas_own_messages_get_no_answer_but_a_command_in_a_namespace_below_Akka_does()
     {
-        Assert.Null(SenderOf(new Status.Failure(new FormatException())));
-        Assert.Null(SenderOf(RecoveryCompleted.Instance));
-        Assert.NotNull(SenderOf(new SampleCommand()));
+        Assert.False(ExpectsReply(new Status.Failure(new FormatException())));
+        Assert.False(ExpectsReply(RecoveryCompleted.Instance));
+        Assert.True(ExpectsReply(new SampleCommand()));
 
-        CommandSender? SenderOf(object message) =>
-            CommandSender.Of(message, notepads.TestActor, notepads.Region);
+        bool ExpectsReply(object message) =>
+            CommandSender.Of(message, notepads.TestActor, notepads.Region)!.ExpectsReply;
     }
 
     [Fact]

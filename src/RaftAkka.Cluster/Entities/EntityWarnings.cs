@@ -1,0 +1,32 @@
+using System.Collections.Concurrent;
+using Akka.Event;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Typed.Shapes;
+
+namespace RaftAkka.Cluster.Entities;
+
+/// <summary>The warnings that concern a type, and so appear once for each. It is thread-safe.</summary>
+internal sealed class EntityWarnings(ILoggingAdapter log)
+{
+    private readonly ConcurrentDictionary<(Type Subject, string Template), bool> _logged = new();
+
+    public void OfChangedMessage(Type message, string change) => Once(
+        message, change,
+        "A {0} would arrive changed on another node, so its requests fail between nodes. {1} "
+        + EntityValues.WayOut);
+
+    public void OfChangedSnapshot(Type state, string change) => Once(
+        state, change,
+        "A snapshot does not bring a {0} back, so such an entity replays all its events at each start. {1} "
+        + $"To use such snapshots anyway, {ReadBackCheck.HowToTurnOff}.");
+
+    public void OfOtherSnapshotStore(Type state, string plugin) => Once(
+        state, plugin,
+        "The snapshot store {1} cannot record the shape of a {0}, so its entities trust each snapshot. After "
+        + "a change of that type or of Apply, delete the snapshots, or use RaftAkka's snapshot store.");
+
+    private void Once(Type subject, string fact, string template)
+    {
+        if (_logged.TryAdd((subject, template), true)) log.Warning(template, subject.Display(), fact);
+    }
+}

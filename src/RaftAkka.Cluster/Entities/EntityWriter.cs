@@ -1,0 +1,119 @@
+using Akka.Actor;
+using Akka.Persistence;
+using RaftAkka.Cluster.Reminders;
+
+namespace RaftAkka.Cluster.Entities;
+
+/// <summary>Takes an entity's new events from their trial in <c>Apply</c> to their callbacks.</summary>
+internal sealed class EntityWriter<TState>(
+    Eventsourced entity, IActorContext context, EntityState<TState> state, SnapshotCache<TState> snapshots,
+    Func<int> snapshotInterval)
+    where TState : notnull
+{
+    private long _appliedSequenceNr;
+    private bool _isSnapshotWanted;
+
+    /// <summary>Whether the entity has restarted to drop events that were not stored.</summary>
+    public bool FollowsDiscard { get; set; }
+
+    /// <summary>Applies the events, and writes them unless the handling holds its write.</summary>
+    public void Begin(Handling handling, object[] events, IEnumerable<ReminderChange> changes, Action then)
+    {
+        if (handling.Write is not null || state.EventNumber is not null)
+            throw new InvalidOperationException(
+                "The handler has already begun a write. Give all its events to one call of StoreAll.");
+        if (handling.IsRefused)
+            throw new InvalidOperationException(
+                "The handler has refused its command, so it stores nothing. Return after RefuseCommand.");
+
+        try
+        {
+            if (MayRepeatAtEachStart(handling)) state.KeepCopy();
+            var next = state.Try(events, entity.LastSequenceNr + 1);
+            var write = new PreparedWrite(entity, events, changes);
+            handling.Write = new EntityWrite(write, () => state.Commit(next), then);
+            if (!handling.HoldsWrite) Persist(handling);
+        }
+        catch (Exception)
+        {
+            Discard(handling);
+            throw;
+        }
+    }
+
+    public void Persist(Handling handling)
+    {
+        var write = handling.Write!;
+        var left = write.Events.EventCount;
+        write.Events.Persist(_ =>
+        {
+            _appliedSequenceNr = entity.LastSequenceNr;
+            if (--left == 0) OnStored(handling, write);
+        });
+    }
+
+    /// <summary>Call it if events were applied, but will not be stored.</summary>
+    public void Discard(Handling handling)
+    {
+        handling.Write = null;
+        state.Discard();
+        if (state.NeedsRecovery && MayRepeatAtEachStart(handling)) context.Stop(context.Self);
+    }
+
+    /// <summary>Call it before Akka gets the rejection. As in Akka, deferred handlers still run.</summary>
+    public void OnRejected(Handling handling)
+    {
+        handling.Write!.Deferred.ForEach(handling.Postpone);
+        Discard(handling);
+        if (handling.Postponed is not []) ContinueBeforeOtherMessages(handling);
+    }
+
+    /// <summary>Saves a snapshot as soon as the state has only stored events.</summary>
+    public void SaveSnapshot(Handling handling, object snapshot)
+    {
+        if (handling.Write is not null || state.EventNumber is not null) _isSnapshotWanted = true;
+        else if (!state.NeedsRecovery) snapshots.Save(snapshot);
+    }
+
+    /// <summary>
+    /// Call it after each stored event. The state lacks one that did not come from here, and so would the
+    /// next snapshot. The recovery replays it.
+    /// </summary>
+    public void RequireApplied(Handling handling)
+    {
+        if (_appliedSequenceNr == entity.LastSequenceNr) return;
+
+        handling.HasStored = true;
+        state.OnEventMissed();
+        throw new InvalidOperationException(
+            "The entity has stored an event with Persist, which does not change its State. Call Store.");
+    }
+
+    // If the entity's start makes a write that is rejected, a restart for each rejection would never end.
+    private bool MayRepeatAtEachStart(Handling handling) => FollowsDiscard && handling.Caller is null;
+
+    private void OnStored(Handling handling, EntityWrite write)
+    {
+        write.Commit();
+        handling.Write = null;
+        handling.HasStored = true;
+        if (_isSnapshotWanted || entity.LastSequenceNr - snapshots.SequenceNr >= snapshotInterval())
+        {
+            _isSnapshotWanted = false;
+            SaveSnapshot(handling, state.Value);
+        }
+
+        handling.RunWriteCallbacks([write.OnStored, .. write.Deferred]);
+        if (handling.Postponed is not []) ContinueBeforeOtherMessages(handling);
+    }
+
+    // If the callback of a write begins a task, Akka returns two stashed commands in place of one, and in the
+    // wrong order. So the task gets a message of its own. UnstashAll puts that ahead of those commands.
+    private void ContinueBeforeOtherMessages(Handling handling)
+    {
+        var ofApplication = entity.Stash.ClearStash();
+        entity.Stash.Prepend([new Envelope(new Continuation(handling), context.Sender)]);
+        entity.Stash.UnstashAll();
+        entity.Stash.Prepend(ofApplication);
+    }
+}

@@ -1,0 +1,44 @@
+using System.Runtime.CompilerServices;
+using RaftAkka.Typed;
+using RaftAkka.Typed.Shapes;
+
+namespace RaftAkka.Cluster.Entities;
+
+/// <summary>
+/// Notices when entities share one initial state, such as a static one, and <c>Apply</c> changes it. A copy
+/// for each entity would break those that compare their state with it.
+/// </summary>
+internal sealed class InitialState(object value)
+{
+    private static readonly ConditionalWeakTable<object, InitialState> ByValue = [];
+
+    private readonly Shape _shape = JsonStateMachineCodec.Default.ShapeOf(value.GetType());
+    private object? _original;
+    private int _users;
+
+    /// <summary>Call it for each new entity.</summary>
+    public static InitialState Use(object value)
+    {
+        var initial = ByValue.GetValue(value, Remember);
+        Interlocked.Increment(ref initial._users);
+        return initial;
+    }
+
+    /// <exception cref="InvalidOperationException">It is shared, and has changed.</exception>
+    public void RequireUnchanged()
+    {
+        if (_users > 1 && _original is not null
+            && ValueDiff.Between(_original, value, ShapeCatalog.Foreign.Of(_shape.Type)) is { } change)
+            throw new InvalidOperationException(
+                $"Entities share their initial state, and {change.PathFrom(_shape.Type)} has changed in it. "
+                + "Create the initial state in the entity's constructor.");
+    }
+
+    // A static instance would be its own copy.
+    private static InitialState Remember(object value)
+    {
+        var initial = new InitialState(value);
+        initial._original = StateCopy.Of(Types.ShallowCopy(value), initial._shape);
+        return initial;
+    }
+}

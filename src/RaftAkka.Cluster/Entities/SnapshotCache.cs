@@ -1,0 +1,79 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using Akka.Actor;
+using Akka.Persistence;
+using RaftAkka.Persistence.Calls;
+
+namespace RaftAkka.Cluster.Entities;
+
+/// <summary>
+/// Saves the snapshots of an entity. Each gets a label for the shape and the version of its state, unless a
+/// later recovery should prefer the events to it.
+/// </summary>
+internal sealed class SnapshotCache<TState>(
+    Eventsourced entity, IActorContext context, EntityValues values, Func<int> version)
+    where TState : notnull
+{
+    private static readonly ConcurrentDictionary<int, SnapshotLabel> LabelByVersion = new();
+
+    // Why the last snapshot cannot stand for its events.
+    private string? _doubt;
+
+    public SnapshotStoreLink Link { get; } = new();
+
+    public SnapshotLabel Label => LabelByVersion.GetOrAdd(version(), LabelOf);
+
+    /// <summary>The sequence number of the last snapshot that was loaded or saved.</summary>
+    public long SequenceNr { get; set; }
+
+    /// <summary>
+    /// Set while the state comes from an outdated snapshot, although all events exist. A release that can
+    /// apply them must not trust the snapshots of such a state.
+    /// </summary>
+    public bool AwaitsReplay { get; set; }
+
+    /// <summary>Serializes the state before it returns. The outcome arrives as one of Akka's.</summary>
+    public void Save(object state)
+    {
+        SequenceNr = entity.LastSequenceNr;
+        try
+        {
+            entity.SaveSnapshot(Link.Store is { } store ? Serialize(store, state) : ForOtherStore(state));
+        }
+        catch (Exception e)
+        {
+            var now = context.System.Scheduler.Now.UtcDateTime;
+            var metadata = new SnapshotMetadata(entity.PersistenceId, SequenceNr, now);
+            context.Self.Tell(new SaveSnapshotFailure(metadata, e), ActorRefs.NoSender);
+        }
+    }
+
+    /// <returns>What the application hears of it. After a success, it may delete the events.</returns>
+    public object OnSaved(SaveSnapshotSuccess saved)
+    {
+        entity.DeleteSnapshots(new SnapshotSelectionCriteria(saved.Metadata.SequenceNr - 1));
+        return _doubt is null
+            ? saved
+            : new SaveSnapshotFailure(
+                saved.Metadata, new InvalidOperationException($"The snapshot replaces no events. {_doubt}"));
+    }
+
+    private static SnapshotLabel LabelOf(int version) => SnapshotLabel.Of(
+        string.Create(CultureInfo.InvariantCulture, $"{version}\n{StateShape.Describe(typeof(TState))}"));
+
+    private SerializedSnapshot Serialize(SnapshotCalls store, object state)
+    {
+        var snapshot = store.Serialize(entity.PersistenceId, state);
+        var change = values.FindChange(state, snapshot);
+        if (change is not null) values.Warnings.OfChangedSnapshot(typeof(TState), change);
+        _doubt = change ?? (AwaitsReplay ? "Its state comes from an outdated snapshot." : null);
+        return _doubt is null ? snapshot with { Label = Label } : snapshot;
+    }
+
+    // Such a store serializes later, on its own thread.
+    private object ForOtherStore(object state)
+    {
+        values.Warnings.OfOtherSnapshotStore(typeof(TState), entity.SnapshotStore.Path.Name);
+        return EntityState<TState>.Detach(state);
+    }
+}
