@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Cluster.Sharding;
 using RaftAkka.Cluster.Entities;
 
@@ -15,16 +14,27 @@ public sealed record Bought(int Amount) : CustomerEvent;
 
 public sealed record CustomerState(int PaidOrders, long Spent);
 
+public interface IMailer
+{
+    Task SendReceiptAsync(string customer, int amount);
+}
+
 /// <summary>Adds up what a customer has paid.</summary>
 public sealed class Customer : PersistentEntity<CustomerState>
 {
     public const string Region = "customers";
     public const string IdPrefix = "customer-";
 
-    public Customer(string id) : base(IdPrefix + id, new CustomerState(PaidOrders: 0, Spent: 0))
+    public Customer(string id, IMailer mailer) : base(IdPrefix + id, new CustomerState(PaidOrders: 0, Spent: 0))
     {
         Command<GetCustomer>(_ => Answer(State));
-        Reminded<OrderPaid>(paid => Store(new Bought(paid.Amount)));
+
+        // If this throws or is interrupted, the message comes again. So a mail can go out twice.
+        Reminded<OrderPaid>(async paid =>
+        {
+            await mailer.SendReceiptAsync(id, paid.Amount);
+            Store(new Bought(paid.Amount));
+        });
     }
 
     public static IMessageExtractor Extractor { get; } =
@@ -33,7 +43,8 @@ public sealed class Customer : PersistentEntity<CustomerState>
     // A customer's events never end. A start reads the last snapshot of the state, and the events after it.
     protected override int SnapshotInterval => 20;
 
-    public static Props Create(string id) => Props.Create(() => new Customer(id));
+    // Raise it when Apply gives another result for old events. A new member of the state needs no change.
+    protected override int StateVersion => 1;
 
     protected override CustomerState Apply(CustomerState state, object stored) => stored switch
     {

@@ -30,6 +30,7 @@ public static class HttpErrors
     private static int? StatusOf(Exception failure) => failure switch
     {
         BadHttpRequestException bad => bad.StatusCode,
+        EntityException { Failure: EntityFailure.Refused } => 409,
         EntityException { Failure: EntityFailure.Rejected } => 422,
         EntityException { Failure: EntityFailure.Faulted } or NotPermittedException => 500,
 

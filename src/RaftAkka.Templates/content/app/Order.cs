@@ -5,12 +5,13 @@ using RaftAkka.Cluster.Reminders;
 
 namespace Shop;
 
-// A repeated command changes nothing. Each is answered with the order's state.
+// A repeated command changes nothing.
 public abstract record OrderCommand(string Id);
 public sealed record Place(string Id, int Amount, TimeSpan PayWithin, OrderDetails? Details = null)
     : OrderCommand(Id);
 public sealed record Pay(string Id) : OrderCommand(Id);
 public sealed record GetState(string Id) : OrderCommand(Id);
+public sealed record GetStatus(string Id) : OrderCommand(Id);
 
 // The journal keeps events for good. When you change one, tests/StoredDataTests.cs tells you whether the old
 // ones still read. To rename a class, give it [StoredName("OldName")].
@@ -52,8 +53,12 @@ public sealed class Order : PersistentEntity<OrderState>
         _recipient = Recipient.Entity(Region, id);
 
         Command<Place>(_ => State.Status == OrderStatus.Unknown, OnPlace);
+        Command<Place>(OnPlaceAgain);
         Command<Pay>(_ => State.Status == OrderStatus.Open, OnPay);
-        Command<OrderCommand>(command => command is Place or Pay or GetState, _ => Answer(State));
+        Command<OrderCommand>(command => command is Pay or GetState, _ => Answer(State));
+
+        // An answer can be less than the state, also after a write: Store(event, state => state.Status).
+        Command<GetStatus>(_ => Answer(State.Status));
 
         // The deadline. A payment cancels it, and a canceled reminder never reaches its handler.
         Reminded<string>(_ => Store(new Expired()));
@@ -77,6 +82,18 @@ public sealed class Order : PersistentEntity<OrderState>
     private void OnPlace(Place place) => Store(
         new Placed(place.Amount) { Details = place.Details },
         ReminderChange.Schedule(_recipient, Deadline, "expire", place.PayWithin));
+
+    // The caller gets a refusal as an EntityException, with the reason as its message.
+    private void OnPlaceAgain(Place place)
+    {
+        var hasSameDetails = State.Details?.IsLike(place.Details) ?? place.Details is null;
+        if (State.Amount != place.Amount)
+            RefuseCommand($"That order exists, with the amount {State.Amount}.");
+        else if (!hasSameDetails)
+            RefuseCommand("That order exists, with other details.");
+        else
+            Answer(State);
+    }
 
     // A reminder can be late, such as after a restart. A payment that comes before it still counts.
     private void OnPay(Pay pay)

@@ -22,6 +22,8 @@ public static class OrderApi
             .Accepts<OrderDetails>(isOptional: true, "*/*");
         order.MapPost("/pay", PayAsync);
         order.MapGet("", (string id, IRequiredActor<Order> orders) => AskAsync(orders, new GetState(id)));
+        order.MapGet("/status", (string id, IRequiredActor<Order> orders) =>
+            orders.ActorRef.AskEntityAsync<OrderStatus>(new GetStatus(id), AskTimeout));
         order.MapDelete("", (string id, ActorSystem system) => EraseAsync(system, [Order.IdPrefix + id]));
 
         var customer = app.MapGroup("/customers/{id}").AddEndpointFilter(RequireIdAsync);
@@ -42,12 +44,7 @@ public static class OrderApi
                 "An order can have at most 20 items, each of 1 to 100 characters.");
         }
 
-        var state = await AskAsync(orders, place);
-        Require(state.Amount == place.Amount, $"That order exists, with the amount {state.Amount}.", 409);
-        Require(
-            state.Details?.IsLike(place.Details) ?? place.Details is null,
-            "That order exists, with other details.", 409);
-        return state;
+        return await AskAsync(orders, place);
     }
 
     private static async Task<OrderState> PayAsync(string id, IRequiredActor<Order> orders)

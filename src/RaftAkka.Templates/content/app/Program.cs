@@ -34,7 +34,10 @@ builder.Services.AddAkka("shop", akka => akka
             throw new InvalidOperationException("The setting RaftCluster:DataDirectory is missing.");
     })
     .WithShardRegion<Order>(Order.Region, Order.Create, Order.Extractor, new ShardOptions())
-    .WithShardRegion<Customer>(Customer.Region, Customer.Create, Customer.Extractor, new ShardOptions()));
+    .WithShardRegion<Customer>(
+        Customer.Region, (_, _, services) => id => services.Props<Customer>(id), Customer.Extractor,
+        new ShardOptions()));
+builder.Services.AddSingleton<IMailer, Mailer>();
 
 builder.Services.AddView<OrderList, OrderListHandler>("orders", viewDirectory, view =>
 {

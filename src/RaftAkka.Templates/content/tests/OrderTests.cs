@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Logging.Abstractions;
 using RaftAkka.Cluster.Entities;
 using RaftAkka.Persistence;
 using RaftAkka.TestKit;
@@ -22,7 +23,9 @@ public sealed class OrderTests : JournalTest
     {
         _kit = JournalTestKit.Get(Sys);
         _orders = TestRegion.Start(Sys, Order.Region, Order.Create, Order.Extractor);
-        _customers = TestRegion.Start(Sys, Customer.Region, Customer.Create, Customer.Extractor);
+        var mailer = new Mailer(NullLogger<Mailer>.Instance);
+        _customers = TestRegion.Start(
+            Sys, Customer.Region, id => Props.Create(() => new Customer(id, mailer)), Customer.Extractor);
     }
 
     [Fact]
@@ -35,7 +38,7 @@ public sealed class OrderTests : JournalTest
         await _kit.RunRemindersAsync(PayWithin);
 
         Assert.Equal(OrderStatus.Expired, (await AskAsync(new Pay("apples"))).Status);
-        Assert.Equal(OrderStatus.Paid, (await AskAsync(new GetState("books"))).Status);
+        Assert.Equal(OrderStatus.Paid, await _orders.AskEntityAsync<object>(new GetStatus("books"), Timeout));
         Assert.Equal(
             new CustomerState(PaidOrders: 1, Spent: 10),
             await _customers.AskEntityAsync<CustomerState>(new GetCustomer("ann"), Timeout));
@@ -53,6 +56,9 @@ public sealed class OrderTests : JournalTest
 
         Assert.Equal(OrderStatus.Paid, state.Status);
         Assert.True(Gift.IsLike(state.Details));
+        var other = new Place("apples", 99, PayWithin, Gift);
+        var refusal = await Assert.ThrowsAsync<EntityException>(() => AskAsync(other));
+        Assert.Equal(EntityFailure.Refused, refusal.Failure);
     }
 
     [Fact]

@@ -1,0 +1,11 @@
+namespace Shop;
+
+/// <summary>Stands for a service that an entity calls. This one only logs.</summary>
+public sealed class Mailer(ILogger<Mailer> log) : IMailer
+{
+    public Task SendReceiptAsync(string customer, int amount)
+    {
+        log.LogDebug("A customer would get a receipt for {Amount}.", amount);
+        return Task.CompletedTask;
+    }
+}
