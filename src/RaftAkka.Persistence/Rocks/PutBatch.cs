@@ -1,3 +1,4 @@
+using System.Collections;
 using static RaftAkka.Persistence.Rocks.RocksNative;
 
 namespace RaftAkka.Persistence.Rocks;
@@ -11,6 +12,8 @@ internal sealed class PutBatch(Database database) : IDisposable
     // A put or a batch of this size is worth a write of its own.
     private const int LargeBytes = 64 * 1024;
 
+    private const int FilterBits = 64 * 1024;
+
     // A put uses the handle of its column family, so the batch keeps the database open.
     private readonly RocksHandle _batch =
         new(rocksdb_writebatch_create(), rocksdb_writebatch_destroy, database.Handle);
@@ -18,6 +21,10 @@ internal sealed class PutBatch(Database database) : IDisposable
     // A flush writes the batch from another thread.
     private readonly Lock _lock = new();
     private readonly PutSorter _sorter = new();
+
+    // One bit for the hash of each unwritten key of the default family.
+    private readonly BitArray _filter = new(FilterBits);
+    private bool _hasBits;
     private int _bytes;
 
     public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
@@ -34,6 +41,8 @@ internal sealed class PutBatch(Database database) : IDisposable
             {
                 if (_sorter.IsFull) Write();
                 _sorter.Add(key, value);
+                _filter[BitOf(key)] = true;
+                _hasBits = true;
             }
             else
             {
@@ -52,10 +61,29 @@ internal sealed class PutBatch(Database database) : IDisposable
             if (!_sorter.IsEmpty)
                 _sorter.MoveTo((key, value) => AddToBatch(database.Families.Default, key, value));
             WriteBatch();
+            if (_hasBits) _filter.SetAll(false);
+            _hasBits = false;
         }
     }
 
+    /// <summary>
+    /// Writes the collected puts if one of them may have this key. A machine that looks up a new key for each
+    /// command would otherwise never collect more than that command's puts.
+    /// </summary>
+    public void WriteBeforeFind(ReadOnlySpan<byte> key)
+    {
+        lock (_lock)
+            if (database.Families.Of(key) != database.Families.Default || _filter[BitOf(key)]) Write();
+    }
+
     public void Dispose() => _batch.Dispose();
+
+    private static int BitOf(ReadOnlySpan<byte> key)
+    {
+        var hash = default(HashCode);
+        hash.AddBytes(key);
+        return hash.ToHashCode() & (FilterBits - 1);
+    }
 
     private void AddToBatch(nint family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {

@@ -57,7 +57,8 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath,
 
     public byte[]? Find(ReadOnlySpan<byte> key)
     {
-        WritePuts();
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        _puts.WriteBeforeFind(key);
         return _reader.Find(key);
     }
 
@@ -191,7 +192,7 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath,
         _database.Dispose();
     }
 
-    // Everything but a put starts here. The database would not refuse the call while a view keeps it open.
+    // The database would not refuse a call while a view keeps it open.
     private void WritePuts()
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
