@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using RaftAkka.Persistence.Moving;
 
 namespace RaftAkka.Persistence;
@@ -49,7 +50,13 @@ public sealed class JournalExport(ActorSystem system, string sourcePluginId = Ra
                 DropsReminders = DropReminders,
                 DropsProjections = DropProjections,
             };
-            return CopyTo(target, cancellationToken);
+            var result = CopyTo(target, cancellationToken);
+            if (target.HasDroppedCommandIds)
+                Logging.GetLogger(system, typeof(JournalExport)).Warning(
+                    "The export to SQL has left out the ids of commands, for which the tables have no "
+                    + "column. It has all events, but cannot tell a repeated command from a new one. To keep "
+                    + "the ids, also export to a file.");
+            return result;
         });
 
     private JournalImportResult CopyTo(IRawTarget target, CancellationToken token) =>

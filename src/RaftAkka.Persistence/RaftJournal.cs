@@ -59,7 +59,7 @@ public sealed class RaftJournal : AsyncWriteJournal
     /// <inheritdoc/>
     protected override bool AroundReceive(Receive receive, object message)
     {
-        var plain = WrittenReminders.Detach(message);
+        var plain = WriteAttachments.Detach(message);
         if (plain is WriteMessages write && _droppedWrites.TryDrop(write)) return true;
         if (_directWrites is null || plain is not WriteMessages writes) return PassToAkka(receive, plain);
 

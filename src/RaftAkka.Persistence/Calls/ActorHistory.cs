@@ -216,18 +216,47 @@ internal sealed class ActorHistory(string id)
     public async ValueTask<JournalReply> SettleAsync(
         ActorCommand sent, JournalReply reply, CancellationToken token)
     {
+        var isOutdated = await LearnAsync(sent, reply).ConfigureAwait(false);
+        return isOutdated ? await ExecuteAsync(sent, token).ConfigureAwait(false) : reply;
+    }
+
+    /// <summary>Reads the status of the actor's id. The actor must have an <see cref="Offset"/>.</summary>
+    public Task<IdStatus> ReadStatusAsync(byte[] commandIds, CancellationToken token) =>
+        _journal!.Statuses.ReadAsync(_name, commandIds, token);
+
+    /// <summary>Moves the <see cref="Offset"/> behind an erase or a loss, as the next write would.</summary>
+    /// <returns>False if the actor knows of events that are lost.</returns>
+    public async Task<bool> TryRenewOffsetAsync(CancellationToken token)
+    {
+        // Only the reply to a command says what has survived. This one's range is empty.
+        var probe = new RemoveSnapshots(_name, new SnapshotRange(From: 1, To: 0)) { KnownOffset = Offset };
+        var reply = await _journal!.SendAsync(probe, this, token).ConfigureAwait(false);
+        try
+        {
+            await LearnAsync(probe, reply).ConfigureAwait(false);
+            return true;
+        }
+        catch (WriterConflictException)
+        {
+            return false;
+        }
+    }
+
+    // Returns whether the command was refused only for its offset.
+    private async ValueTask<bool> LearnAsync(ActorCommand sent, JournalReply reply)
+    {
         var offset = sent.KnownOffset!.Value;
         if (reply is HistoryLost lost) await RequireSameEventsAsync(offset, lost).ConfigureAwait(false);
         lock (_changing)
         {
             if (reply is Done) OnStored(sent);
-            if (reply is not HistoryChanged changed) return reply;
+            if (reply is not HistoryChanged changed) return false;
 
             // Unless another call of the actor has settled it meanwhile.
             if (_offset == offset) Accept(changed);
         }
 
-        return await ExecuteAsync(sent, token).ConfigureAwait(false);
+        return true;
     }
 
     // An actor that began in the lost time may know an id that was erased and begun anew. The events that

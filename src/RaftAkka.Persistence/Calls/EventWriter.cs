@@ -117,7 +117,7 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
                     throw new WriterConflictException(command.Id, request.Known, conflict.Highest);
 
                 if (reply is JournalRefusal refusal)
-                    rejections![command.Reminding!.Index] = command.Reminding.Explain(refusal);
+                    rejections![command.Attached!.Index] = command.Attached.Explain(command.Id, refusal);
                 else _stored.Set(command.Id, stored = command.Last);
             }
         }
@@ -144,28 +144,26 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         var commands = new List<WriteCommand>(1);
         Exception?[]? rejections = null;
         using var events = new Packer();
-        (string Id, byte[] Name, long Known, long Last, Reminding? Reminding) open = ("", [], 0, 0, null);
+        (string Id, byte[] Name, long Known, long Last, Attached? Attached) open = ("", [], 0, 0, null);
         for (var index = 0; index < writes.Count; index++)
         {
             var (write, start) = (writes[index], events.Length);
             var all = (IImmutableList<IPersistentRepresentation>)write.Payload;
             var known = Math.Max(write.LowestSequenceNr, 1) - 1;
-            var attached = WrittenReminders.Take(all[0]);
+            var attachments = WriteAttachments.Take(all[0]);
             try
             {
                 var name = Packer.Name(write.PersistenceId, "persistence id", JournalLimits.IdBytesMax);
                 encoder.Write(events, all);
-                var reminding = attached is not null
-                    ? new Reminding(attached.TakeEdits(), attached.Explain, index)
-                    : null;
-                reminding?.RequireSpace(events.Length - start);
-                if (reminding is not null) rejections ??= new Exception?[writes.Count];
+                var attached = attachments is null ? null : new Attached(attachments, index);
+                attached?.RequireSpace(events.Length - start);
+                if (attached is not null) rejections ??= new Exception?[writes.Count];
 
-                // The servers may refuse reminders, and must then store the other writes.
+                // The servers may refuse reminders or a command id, and must then store the other writes.
                 var joins = write.PersistenceId == open.Id && known >= open.Last
-                    && events.Length <= SharedBytesMax && (reminding ?? open.Reminding) is null;
+                    && events.Length <= SharedBytesMax && (attached ?? open.Attached) is null;
                 if (start > 0 && !joins) Close(start);
-                if (start == 0 || !joins) open = (write.PersistenceId, name, known, 0, reminding);
+                if (start == 0 || !joins) open = (write.PersistenceId, name, known, 0, attached);
                 open.Last = write.HighestSequenceNr;
             }
             catch (Exception e)
@@ -182,24 +180,35 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         void Close(int length)
         {
             var bytes = events.Written[..length].ToArray();
-            var request = open.Reminding is { } reminding
-                ? new WriteWithReminders(open.Name, open.Known, bytes, reminding.Edits)
+            var request = open.Attached?.Edits is { } edits
+                ? new WriteWithReminders(open.Name, open.Known, bytes, edits)
                 : new WriteEvents(open.Name, open.Known, bytes);
-            commands.Add(new WriteCommand(open.Id, open.Last, request, open.Reminding));
+            if (open.Attached?.CommandId is { } commandId) request = request with { CommandId = commandId };
+            commands.Add(new WriteCommand(open.Id, open.Last, request, open.Attached));
             var others = events.Written[length..];
             events.Clear().Raw(others);
         }
     }
 
     private readonly record struct WriteCommand(
-        string Id, long Last, WriteEvents Request, Reminding? Reminding);
+        string Id, long Last, WriteEvents Request, Attached? Attached);
 
-    // The reminders of one write, and that write's place in its call.
-    private sealed record Reminding(byte[] Edits, Func<JournalRefusal, Exception> Explain, int Index)
+    // The encoded attachments of one write, and that write's place in its call.
+    private sealed class Attached(WriteAttachments attachments, int index)
     {
+        public int Index => index;
+
+        public byte[]? CommandId { get; } = attachments.Command?.TakeId();
+
+        public byte[]? Edits { get; } = attachments.Reminders?.TakeEdits();
+
+        public Exception Explain(string id, JournalRefusal refusal) => refusal is CommandAlreadyStored
+            ? new CommandAlreadyStoredException(id)
+            : attachments.Reminders!.Explain(refusal);
+
         public void RequireSpace(int eventBytes)
         {
-            if (eventBytes + Edits.Length > JournalLimits.WriteBytesMax)
+            if (Edits is not null && eventBytes + Edits.Length > JournalLimits.WriteBytesMax)
                 throw new ArgumentException(
                     $"The write has {eventBytes} bytes of events and {Edits.Length} of reminders; the limit "
                     + $"for both is {JournalLimits.WriteBytesMax}. Nothing of it was stored. Split it.");

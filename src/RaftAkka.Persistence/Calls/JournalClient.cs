@@ -32,6 +32,8 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
 
     public DeleteGuard Deletes { get; } = new();
 
+    public IdStatusReader Statuses => field ??= new IdStatusReader(this);
+
     /// <param name="command">The request.</param>
     /// <param name="token">Only ends an unsent call: the next call of an id must see the outcome.</param>
     public Task<JournalReply> ExecuteAsync(JournalCommand command, CancellationToken token)
@@ -197,6 +199,13 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
         {
             var message = $"{e.Message} A delete needs room on the disks if a view reads its id, because the "
                 + "journal then keeps the events. An erase of the id needs none.";
+            throw new CommandNotAppliedException(message, e) { Kind = e.Kind };
+        }
+        catch (CommandNotAppliedException e) when (e.Kind == FailureKind.Permanent
+            && command is WriteEvents { CommandId: not null } or ImportEvents { CommandIds: not null })
+        {
+            var message = $"{e.Message} The events have a command id, which a journal only stores once all "
+                + "its servers run a release after 0.5.0.";
             throw new CommandNotAppliedException(message, e) { Kind = e.Kind };
         }
         finally

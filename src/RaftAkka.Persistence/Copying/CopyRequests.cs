@@ -11,7 +11,11 @@ namespace RaftAkka.Persistence.Copying;
 /// <param name="Items">The <see cref="ImportItem"/>s.</param>
 /// <param name="Gap">A gap that follows them.</param>
 internal sealed record ImportEvents(
-    long After, long LastOffset, ReadOnlyMemory<byte> Items = default, Gap? Gap = null) : JournalCommand;
+    long After, long LastOffset, ReadOnlyMemory<byte> Items = default, Gap? Gap = null) : JournalCommand
+{
+    /// <summary>The ids of the events' commands by offset, as the items of a <see cref="Page"/>.</summary>
+    public ReadOnlyMemory<byte>? CommandIds { get; init; }
+}
 
 /// <summary>Stores reminders as they are.</summary>
 /// <param name="Edits"><see cref="ReminderEdit"/>s with <see cref="ReminderAction.Import"/>.</param>
@@ -32,7 +36,10 @@ internal sealed record ReadImported(ReadPage Read) : JournalQuery<Page>
 /// <summary>Reads a page of the keys and values of all projections, after a key.</summary>
 internal sealed record ExportProjections(ReadOnlyMemory<byte> After) : JournalQuery<PairPage>;
 
-/// <summary>The journal does not end at this offset, or has the number of the event after it.</summary>
+/// <summary>Reads a page of command ids after an offset. The last page is empty.</summary>
+internal sealed record ExportCommandIds(long After) : JournalQuery<Page>;
+
+/// <summary>The journal does not end at this offset, or has the next event's number or command id.</summary>
 internal sealed record ImportConflict(long After) : JournalRefusal;
 
 /// <summary>No import is unfinished, or the records are beyond the events that it has stored.</summary>

@@ -8,8 +8,8 @@ namespace RaftAkka.Persistence.Copying;
 
 /// <summary>Applies the commands of an import.</summary>
 internal sealed class ImportCommands(
-    IStateWriter state, Counters counters, ImportLock closed, IdTable ids, EventCommands events, Polls polls,
-    ProjectionTable projections)
+    IStateWriter state, Counters counters, ImportLock closed, IdTable ids, CommandIdTable commandIds,
+    EventCommands events, Polls polls, ProjectionTable projections)
 {
     public JournalReply Import(ImportEvents import)
     {
@@ -19,11 +19,13 @@ internal sealed class ImportCommands(
 
         // The tail of the live queries has no holes, so they continue from the state.
         polls.OnOpened(counters);
+        var idsByOffset = Page.ReadItems(import.CommandIds ?? default).ToDictionary();
         for (var items = new Unpacker(import.Items.Span); items.HasMore;)
         {
             var item = ImportItem.Read(ref items);
             if (item.Offset is not { } offset) RaiseHighest(item.Id, item.Event.SequenceNr);
-            else if (!TryStore(item.Id, item.Event, offset)) return new ImportConflict(offset - 1);
+            else if (!TryStore(item.Id, item.Event, offset, idsByOffset.GetValueOrDefault(offset).Span))
+                return new ImportConflict(offset - 1);
         }
 
         if (import.Gap is { } gap) counters.AddGap(gap);
@@ -61,7 +63,9 @@ internal sealed class ImportCommands(
         events.Advance(name, sequenceNr);
     }
 
-    private bool TryStore(ReadOnlySpan<byte> name, EventFields next, long offset)
+    // The command's id is empty if the event has none.
+    private bool TryStore(
+        ReadOnlySpan<byte> name, EventFields next, long offset, ReadOnlySpan<byte> commandId)
     {
         // A source may have committed the events of an id in another order than that of their numbers.
         var id = ids.FindOrAdd(name);
@@ -69,10 +73,12 @@ internal sealed class ImportCommands(
         if (next.SequenceNr <= id.Highest
             && (next.SequenceNr <= id.Record.HighestMin || state.Find(index) is not null))
             return false;
+        if (!commandId.IsEmpty && commandIds.Contains(id.Record.Number, commandId)) return false;
 
         if (id.Highest == 0 || next.SequenceNr <= id.Record.DeletedTo)
             SetDeletedTo(name, id, next.SequenceNr - 1);
         events.Store(name, id, next, offset);
+        if (!commandId.IsEmpty) commandIds.Add(id.Record.Number, commandId, offset);
         return true;
     }
 

@@ -21,7 +21,8 @@ internal interface IEventKeeper
 }
 
 /// <summary>Applies the commands that store and delete events.</summary>
-internal sealed class EventCommands(IStateWriter state, Counters counters, IdTable ids, Polls polls)
+internal sealed class EventCommands(
+    IStateWriter state, Counters counters, IdTable ids, CommandIdTable commandIds, Polls polls)
 {
     private readonly byte[] _key = new byte[Keys.Bytes];
 
@@ -38,10 +39,20 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
             return new WriterConflict(used);
         }
 
+        // After the conflicts, so that this refusal also tells the writer that it is up to date.
+        if (IsRepeated(write)) return new CommandAlreadyStored();
+
         for (var events = new Unpacker(write.Events.Span); events.HasMore;)
             Store(write.Id.Span, id, EventFields.Read(ref events), counters.LastOffset + 1);
+        if (write.CommandId is { } commandId)
+            commandIds.Add(id.Record.Number, commandId.Span, counters.LastOffset);
         return Done.Instance;
     }
+
+    /// <summary>Whether a write has a command id that its persistence id has already.</summary>
+    public bool IsRepeated(WriteEvents write) =>
+        write.CommandId is { } commandId && ids.Find(write.Id.Span) is { } id
+        && commandIds.Contains(id.Record.Number, commandId.Span);
 
     /// <summary>Stores an event at an offset above the last one.</summary>
     public void Store(ReadOnlySpan<byte> name, KnownId id, EventFields next, long offset)
@@ -72,6 +83,7 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
             return null;
 
         Store(name, id, stored, counters.LastOffset + 1);
+        commandIds.Move(offset, counters.LastOffset);
         return id;
     }
 
@@ -123,7 +135,8 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
         observer.OnDeleting(indexValue);
         state.Delete(indexKey);
         var fields = new Unpacker(indexValue);
-        return 1 + DeleteRecord(fields.Number(), fields);
+        var offset = fields.Number();
+        return 1 + DeleteRecord(offset, fields) + commandIds.Delete(Keys.Owner(indexKey), offset);
     }
 
     private int DeleteRecord(long offset, Unpacker tags)

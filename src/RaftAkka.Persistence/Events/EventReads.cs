@@ -22,6 +22,25 @@ internal static class EventReads
         return PageOf(id, query.After, query.To, view, end.LastOffset, items);
     }
 
+    public static IdStatus StatusOf(ReadIdStatus query, IStateReader view, Gaps end, Packer items)
+    {
+        var gaps = end with { ErasedAt = EraseMarks.OffsetOf(view, query.Id.Span) };
+        if (IdRecord.Find(view, query.Id.Span) is not { } id) return new IdStatus(Highest: 0, default, gaps);
+
+        var count = 0;
+        for (var asked = new Unpacker(query.CommandIds.Span); asked.HasMore;)
+        {
+            if (++count > JournalLimits.CommandIdsMax)
+                throw new InvalidDataException(
+                    $"a query has at most {JournalLimits.CommandIdsMax} command ids");
+
+            var commandId = asked.Bytes(JournalLimits.CommandIdBytesMax);
+            if (CommandIdTable.Contains(view, id.Number, commandId)) items.Bytes(commandId);
+        }
+
+        return new IdStatus(id.ReadHighest(view), items.WrittenMemory, gaps);
+    }
+
     public static Page PageOf(
         IdRecord? found, long after, long to, IStateReader view, long lastOffset, Packer items)
     {

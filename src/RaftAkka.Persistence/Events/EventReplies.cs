@@ -11,6 +11,9 @@ internal sealed record DeleteContinues(long To) : JournalReply;
 /// <param name="Highest">The id's highest sequence number.</param>
 internal sealed record WriterConflict(long Highest) : JournalRefusal;
 
+/// <summary>The writer is up to date, and the id has events with the write's command id.</summary>
+internal sealed record CommandAlreadyStored : JournalRefusal;
+
 /// <summary>
 /// The id's history has changed since the <see cref="ActorCommand.KnownOffset"/>. A sender that knows no more
 /// than what survived may repeat its command with the new offset.
@@ -33,3 +36,9 @@ internal sealed record Rewound(long After, long Passed, bool IsFinished)
 {
     public static readonly Rewound ToStart = new(0, 0, IsFinished: true);
 }
+
+/// <summary>The answer to <see cref="ReadIdStatus"/>.</summary>
+/// <param name="Highest">The id's highest sequence number.</param>
+/// <param name="StoredIds">Those of the query's command ids that are stored, each after its length.</param>
+/// <param name="Gaps">The journal's gaps, with the id's last erase.</param>
+internal sealed record IdStatus(long Highest, ReadOnlyMemory<byte> StoredIds, Gaps Gaps);

@@ -13,6 +13,9 @@ internal record WriteEvents(ReadOnlyMemory<byte> Id, long Known, ReadOnlyMemory<
 {
     /// <summary>The writer's last acknowledged number. The write fails if the id has lost it.</summary>
     public long Required { get; init; }
+
+    /// <summary>The id of the command that has caused the events. A second write with it fails.</summary>
+    public ReadOnlyMemory<byte>? CommandId { get; init; }
 }
 
 /// <summary>Deletes the first events of an id, up to a sequence number.</summary>
@@ -70,6 +73,15 @@ internal sealed record Rewind(Source Source, ReadOnlyMemory<byte> Tag, long From
 
 /// <summary>Reads the journal's end and its gaps, with the last erase of an id.</summary>
 internal sealed record ReadGaps(ReadOnlyMemory<byte> Id) : JournalQuery<Gaps>
+{
+    public override ReadOnlyMemory<byte> Scope => Id;
+}
+
+/// <summary>Reads what tells an actor whether it is up to date, and looks up ids of its commands.</summary>
+/// <param name="Id">The persistence id.</param>
+/// <param name="CommandIds">The ids of commands, each after its length.</param>
+internal sealed record ReadIdStatus(ReadOnlyMemory<byte> Id, ReadOnlyMemory<byte> CommandIds)
+    : JournalQuery<IdStatus>
 {
     public override ReadOnlyMemory<byte> Scope => Id;
 }

@@ -57,7 +57,7 @@ internal sealed class Losses(IStateWriter state, Counters counters, IdTable ids,
         if (counters.Gaps.All is not [.., var last]) return null;
 
         var id = ids.Find(command.Id.Span);
-        if (command.KnownOffset is { } known && (known < last.Resumed || known > counters.LastOffset))
+        if (command.KnownOffset is { } known && counters.Gaps.HasLossSince(known))
         {
             var first = counters.Gaps.All.FirstOrDefault(gap => gap.Resumed > known, last);
             return new HistoryLost(HighestAt(first, id), counters.LastOffset);

@@ -39,6 +39,10 @@ internal sealed record Gaps(long LastOffset, long LastId, IReadOnlyList<Gap> All
     public Gap? Behind(long position, long end) =>
         position > end && position < Limit && All is [.., var last] ? last : null;
 
+    /// <summary>Whether the journal was restored or recovered since it had this last offset.</summary>
+    public bool HasLossSince(long offset) =>
+        All is [.., var last] && (offset < last.Resumed || offset > LastOffset);
+
     /// <summary>The gap that has a position of a source strictly within it.</summary>
     public Gap? Around(long position, Source source)
     {

@@ -11,6 +11,12 @@ internal static class JournalLimits
     /// <summary>The maximum size of a tag in UTF-8.</summary>
     public const int TagBytesMax = 1024;
 
+    /// <summary>The maximum size of a command's id in UTF-8.</summary>
+    public const int CommandIdBytesMax = 128;
+
+    /// <summary>The maximum number of command ids that one query looks up.</summary>
+    public const int CommandIdsMax = 256;
+
     /// <summary>The maximum number of tags of one event.</summary>
     public const int TagsMax = 256;
 

@@ -17,13 +17,16 @@ namespace RaftAkka.Persistence.Moving;
 /// </remarks>
 internal sealed class ExportFile(string path) : IRawTarget, IDisposable
 {
-    private const int Version = 1;
+    private const string Kind = "raftakka-journal";
+    private const int FirstVersion = 1;
 
-    private static readonly RawHeader Header = new("raftakka-journal", Version);
+    // Releases up to 0.5.0 cannot read it, so only an export with command ids has it.
+    private const int VersionWithIds = 2;
 
     private readonly string _partial = !Path.Exists(path) ? $"{path}.{Guid.NewGuid():N}.partial"
         : throw new InvalidOperationException($"{path} exists. Nothing was copied. Choose another name.");
 
+    private int _version = FirstVersion;
     private bool _isWritten;
 
     /// <exception cref="InvalidDataException">The file is no whole export.</exception>
@@ -38,7 +41,8 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
         using var lines = JsonSerializer.DeserializeAsyncEnumerable<JsonElement>(file, topLevelValues: true)
             .ToBlockingEnumerable().GetEnumerator();
         var number = 0L;
-        if (Next() != Header) throw Invalid($"expected the header of version {Header.Version} of the format");
+        if (Next() is not RawHeader { Format: Kind, Version: FirstVersion or VersionWithIds } header)
+            throw Invalid($"expected the header of version {FirstVersion} or {VersionWithIds} of the format");
 
         while (true)
         {
@@ -46,6 +50,8 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
             hash.AppendData("\n"u8);
             var record = Next() ?? throw Invalid("the file ends before its closing record");
             if (record is RawEnd) break;
+            if (VersionFor(record) > header.Version)
+                throw Invalid($"version {header.Version} of the format has no command ids");
 
             yield return record;
         }
@@ -76,11 +82,18 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
 
     public IEnumerable<RawRecord> Read() => _isWritten ? Read(_partial) : [];
 
+    // A copy shows all records here before it writes the first.
+    public RawRecord Admit(RawRecord record)
+    {
+        _version = Math.Max(_version, VersionFor(record));
+        return record;
+    }
+
     public void Write(IEnumerable<RawRecord> records)
     {
         using var file = CreatePrivate(_partial);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        foreach (var record in records.Prepend(Header))
+        foreach (var record in records.Prepend(new RawHeader(Kind, _version)))
         {
             byte[] line = [.. record.ToJson(), (byte)'\n'];
             hash.AppendData(line);
@@ -98,6 +111,9 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
     {
         if (File.Exists(_partial)) File.Delete(_partial);
     }
+
+    private static int VersionFor(RawRecord record) =>
+        record is RawEvent { CommandId: not null } ? VersionWithIds : FirstVersion;
 
     // Through .NET, so that callers get its exceptions, and the folder need not be readable.
     private static FileStream CreatePrivate(string path)

@@ -24,8 +24,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
     /// <param name="isImport">Whether an import reads its own target, which is closed to others.</param>
     public IEnumerable<RawRecord> Events(bool isImport = false)
     {
-        foreach (var (offset, record) in Items(isImport, Source.All))
-            yield return RawEvent.Decode(offset, record.Span);
+        foreach (var stored in EventsWithCommandIds(isImport)) yield return stored;
 
         foreach (var gap in Wait(client.GapsAsync(default)).All)
             yield return new RawGap(gap.Survived, gap.Resumed);
@@ -68,12 +67,13 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
     public void Write(IEnumerable<RawRecord> records)
     {
         using Packer items = new(), reminders = new(), projections = new(), views = new();
+        using var commandIds = new Packer();
         var (saves, edits) = (new List<Task>(), 0);
         var (isLocked, offset, bytes) = (false, 0L, 0L);
         foreach (var record in records)
         {
             // The first command closes the journal to applications.
-            if (!isLocked || bytes >= BatchBytes || saves.Count == CallsAtOnce
+            if (!isLocked || bytes + commandIds.Length >= BatchBytes || saves.Count == CallsAtOnce
                 || edits == JournalLimits.ReminderEditsMax)
                 Flush();
 
@@ -84,6 +84,8 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
                     client, new(snapshot.PersistenceId, snapshot.SequenceNr, snapshot.Timestamp), encoded,
                     default));
             else BufferOf(record).Raw(encoded);
+            if (record is RawEvent { CommandId: { } commandId } stored)
+                commandIds.Number(stored.Offset).Text(commandId);
             if (record is RawReminder) edits++;
             offset = (record as RawEvent)?.Offset ?? (record as RawLastOffset)?.Offset ?? offset;
             if (record is RawGap gap) Flush(gap);
@@ -104,7 +106,9 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
             Task.WhenAll(saves).GetAwaiter().GetResult();
             var to = Math.Max(Math.Max(offset, _lastOffset), gap?.Resumed ?? 0);
             var lost = gap is null ? (Gap?)null : new Gap(gap.Survived, gap.Resumed);
-            Execute(new ImportEvents(_lastOffset, to, items.ToArray(), lost));
+            var import = new ImportEvents(_lastOffset, to, items.ToArray(), lost);
+            Execute(commandIds.Length > 0 ? import with { CommandIds = commandIds.ToArray() } : import);
+            commandIds.Clear();
             _lastOffset = to;
             if (edits > 0) Execute(new ImportReminders(reminders.ToArray()));
             if (projections.Length > 0) Execute(new ImportProjections(new PairPage(projections.ToArray())));
@@ -152,6 +156,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         else if (record is RawEvent stored)
         {
             ArgumentOutOfRangeException.ThrowIfGreaterThan(stored.Tags.Length, JournalLimits.TagsMax);
+            if (stored.CommandId is { } commandId) _ = CommandIdText.Encode(commandId);
             foreach (var tag in stored.Tags) tags.Bytes(Packer.Name(tag, "tag", JournalLimits.TagBytesMax));
             content.Number(EventEncoder.Format).Number(stored.Timestamp.Ticks).Text(stored.Writer)
                 .Text(stored.AdapterManifest).Number(stored.SerializerId).Text(stored.Manifest);
@@ -169,10 +174,34 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         if (reply is ImportConflict conflict)
             throw new InvalidDataException(
                 $"The target refuses the records after offset {conflict.After}: it has had a later one, or "
-                + "the next event's sequence number. Copy into an empty target, while no application "
-                + "uses it.");
+                + "the next event's sequence number or command id. Copy into an empty target, while no "
+                + "application uses it.");
         if (reply is JournalRefusal)
             throw new InvalidDataException("Another import into the target has ended. Run only one.");
+    }
+
+    // Both lists rise by offset, so a copy never holds more than a page of ids.
+    private IEnumerable<RawEvent> EventsWithCommandIds(bool isImport)
+    {
+        using var commandIds = CommandIds().GetEnumerator();
+        (long Offset, string Text) next = (0, "");
+        foreach (var (offset, record) in Items(isImport, Source.All))
+        {
+            while (next.Offset < offset && commandIds.MoveNext()) next = commandIds.Current;
+
+            var stored = RawEvent.Decode(offset, record.Span);
+            yield return next.Offset == offset ? stored with { CommandId = next.Text } : stored;
+        }
+    }
+
+    private IEnumerable<(long Offset, string Text)> CommandIds()
+    {
+        var none = new Page(Reached: 0, Head: 0, LastOffset: 0, DeletedTo: 0, Items: default);
+        for (var page = After(0); !page.Items.IsEmpty; page = After(page.Reached))
+            foreach (var (offset, id) in page.ReadItems())
+                yield return (offset, Encoding.UTF8.GetString(id.Span));
+
+        Page After(long offset) => Wait(client.QueryNewAsync(new ExportCommandIds(offset), none, default));
     }
 
     private List<(byte[] Key, byte[] Value)> ProjectionsAfter(byte[] key) =>

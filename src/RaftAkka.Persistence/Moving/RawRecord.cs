@@ -36,6 +36,10 @@ internal sealed record RawEvent(
     long Offset, string PersistenceId, long SequenceNr, DateTime Timestamp, string Writer, string[] Tags,
     string AdapterManifest, int SerializerId, string Manifest, byte[] Payload) : RawRecord
 {
+    /// <summary>The id of the command whose last event this is. Only a copy reads it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? CommandId { get; init; }
+
     /// <summary>Decodes an item of a page.</summary>
     public static RawEvent Decode(long offset, ReadOnlySpan<byte> record)
     {

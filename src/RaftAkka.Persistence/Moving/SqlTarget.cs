@@ -14,6 +14,9 @@ internal sealed class SqlTarget(SqlLayout journal, SqlLayout snapshots, bool dro
 
     public bool DropsProjections { get; init; }
 
+    /// <summary>Whether an event had a command's id, for which the tables have no column.</summary>
+    public bool HasDroppedCommandIds { get; private set; }
+
     // Not the counter: emptied tables may have given out the offsets that now come back.
     public IEnumerable<RawRecord> Read() => _tables.Events(() => 0).Concat(SqlRecords.Snapshots(snapshots));
 
@@ -44,8 +47,10 @@ internal sealed class SqlTarget(SqlLayout journal, SqlLayout snapshots, bool dro
             throw new InvalidDataException(
                 $"A tag of {stored} is empty or has the tag-separator. Use tag-write-mode = TagTable.");
 
+        HasDroppedCommandIds |= stored.CommandId is not null;
         var admitted = stored with
         {
+            CommandId = null,
             Tags = [.. stored.Tags.Order(StringComparer.Ordinal)],
             Writer = _tables.HasWriters ? stored.Writer : "",
             AdapterManifest = stored.Manifest,

@@ -26,7 +26,9 @@ internal sealed class ReminderCommands(
     public JournalReply Write(WriteWithReminders write, long now)
     {
         var edits = ReminderEdit.ReadAll(write.Edits.Span);
-        if (Refusal(edits) is { } refusal) return refusal;
+
+        // The first write of a repeated command may itself have filled the queue.
+        if (Refusal(edits) is { } refusal && !events.IsRepeated(write)) return refusal;
 
         var written = events.Write(write);
         if (written is not Done) return written;

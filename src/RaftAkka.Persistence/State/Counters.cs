@@ -7,7 +7,8 @@ namespace RaftAkka.Persistence.State;
 internal sealed class Counters
 {
     // The format is the feature level plus 1, so that a release cannot open a state beyond its level.
-    private const int FormatMax = 3;
+    // No state has level 3, which has no commands.
+    private const int FormatMax = 5;
 
     private (long, long, long, int, byte) _stored;
     private IReadOnlyList<Gap> _gaps = [];
@@ -25,6 +26,9 @@ internal sealed class Counters
 
     /// <summary>Whether commands follow the rules of level 2: see <see cref="AdoptRules"/>.</summary>
     public bool HasStrictRules => Level >= 2;
+
+    /// <summary>False until the first command of level 4, which brings the ids of commands.</summary>
+    public bool MayHaveCommandIds => Level >= 4;
 
     /// <summary>False until the first command changes one of them.</summary>
     public bool AreStored => _stored != default;

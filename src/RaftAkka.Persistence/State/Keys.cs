@@ -16,6 +16,8 @@ namespace RaftAkka.Persistence.State;
 /// E number sequence   the event's offset, then its tags
 /// H number offset     the id's highest number that survived the gap up to there (Losses)
 /// I id                the id's number, and what is left of deleted events (IdRecord)
+/// K number command    nothing: the id has the events of the command with that id (CommandIdTable)
+/// L offset            the id of the command whose last event that is
 /// N number            the id
 /// O offset            the id, then the event                              (EventFields)
 /// Pp name             a projection                                        (ProjectionRecord)
@@ -53,6 +55,9 @@ internal readonly ref struct Keys(Span<byte> buffer)
     /// <summary>The last number in a key.</summary>
     public static long Position(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadInt64BigEndian(key[^8..]);
 
+    /// <summary>The first number in a key.</summary>
+    public static long Owner(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadInt64BigEndian(key[1..]);
+
     /// <summary>The number after a position. The highest wraps around to bytes that sort after all.</summary>
     public static long After(long position) => unchecked(position + 1);
 
@@ -86,6 +91,15 @@ internal readonly ref struct Keys(Span<byte> buffer)
     public ReadOnlySpan<byte> Upload(long upload) => Of('U', upload);
 
     public ReadOnlySpan<byte> Erasure(long number) => Of('X', number);
+
+    public ReadOnlySpan<byte> CommandAt(long offset) => Of('L', offset);
+
+    public ReadOnlySpan<byte> Command(long number, scoped ReadOnlySpan<byte> commandId)
+    {
+        var start = Of('K', number).Length;
+        commandId.CopyTo(_buffer[start..]);
+        return _buffer[..(start + commandId.Length)];
+    }
 
     public ReadOnlySpan<byte> Id(scoped ReadOnlySpan<byte> id)
     {

@@ -37,6 +37,7 @@ internal sealed class JournalInvariants
         var check = new JournalInvariants(state);
         check.CheckIds();
         check.CheckEvents();
+        check.CheckCommandIds();
         check.CheckSnapshots();
         check.CheckReminders();
         check.CheckProjections();
@@ -46,8 +47,7 @@ internal sealed class JournalInvariants
 
     private static Keys NewKeys() => new(new byte[Keys.Bytes]);
 
-    // The number after a key's letter.
-    private static long OwnerOf(byte[] key) => Keys.Position(key.AsSpan(..9));
+    private static long OwnerOf(byte[] key) => Keys.Owner(key);
 
     private void CheckIds()
     {
@@ -105,6 +105,21 @@ internal sealed class JournalInvariants
         }
 
         return different.Count;
+    }
+
+    private void CheckCommandIds()
+    {
+        var count = 0;
+        foreach (var (key, index) in All("E"u8))
+        {
+            if (_state.Find(NewKeys().CommandAt(new Unpacker(index).Number())) is not { } id) continue;
+
+            count++;
+            Require(CommandIdTable.Contains(_state, OwnerOf(key), id), "an event's command id has its key");
+        }
+
+        Require(All("K"u8).Count == count && All("L"u8).Count == count, "each command id has one event");
+        Require(count == 0 || _counters.MayHaveCommandIds, "a state with command ids has their level");
     }
 
     private void CheckSnapshots()

@@ -42,7 +42,7 @@ public sealed class JournalMachine :
     private JournalState? _state;
 
     /// <inheritdoc/>
-    public byte FeatureLevelMax => Math.Max(RequestFrame.FeatureLevelMax, LevelOfEventFamily);
+    public byte FeatureLevelMax => RequestFrame.FeatureLevelMax;
 
     /// <summary>Whether a state whose events have no column family yet stays without one.</summary>
     internal bool KeepsLayout { get; init; }
@@ -100,8 +100,8 @@ public sealed class JournalMachine :
         using var copy = Packer.CopyOf(command);
         return RequestDecoder.Decode(copy.WrittenMemory) switch
         {
-            WriteWithReminders write => new(write.Events.Length + GrowthOfEdits(write.Edits.Span)),
-            WriteEvents write => new(write.Events.Length),
+            WriteWithReminders write => new(GrowthOfWrite(write) + GrowthOfEdits(write.Edits.Span)),
+            WriteEvents write => new(GrowthOfWrite(write)),
             ChangeReminders change => new(GrowthOfEdits(change.Edits.Span)),
 
             // An actor needs a snapshot before it can delete its events.
@@ -110,7 +110,7 @@ public sealed class JournalMachine :
 
             AdvanceId or ProbeWrite or RegisterProjection { Tag.IsEmpty: false } => new(command.Length),
             StoreOffset { Effects.Count: > 0 } => new(command.Length),
-            ImportEvents import => new(import.Items.Length),
+            ImportEvents import => new(import.Items.Length + (2 * import.CommandIds?.Length ?? 0)),
             ImportReminders or ImportProjections or ImportViews => new(command.Length),
 
             // A kept event is written a second time. The delete frees those that lack the tags of the views.
@@ -187,6 +187,10 @@ public sealed class JournalMachine :
                 return null;
         }
     }
+
+    // A command's id is stored twice.
+    private static int GrowthOfWrite(WriteEvents write) =>
+        write.Events.Length + (2 * write.CommandId?.Length ?? 0);
 
     // Cancels and acknowledgements pass on a full disk.
     private static int GrowthOfEdits(ReadOnlySpan<byte> edits) =>

@@ -19,7 +19,7 @@ internal static class JournalReads
     {
         var end = Counters.Read(view).Gaps;
         RequireNoLoss(request, end);
-        if (request is ReadPage) ImportLock.RequireOpen(view);
+        if (request is ReadPage or ReadIdStatus) ImportLock.RequireOpen(view);
 
         using var items = new Packer(Page.BytesMax);
         return request switch
@@ -29,6 +29,9 @@ internal static class JournalReads
             Rewind query => AnswerCodec.Encode(EventReads.StepBack(query, view, end.LastOffset)),
             ReadGaps query =>
                 AnswerCodec.Encode(end with { ErasedAt = EraseMarks.OffsetOf(view, query.Id.Span) }),
+            ReadIdStatus query => AnswerCodec.Encode(EventReads.StatusOf(query, view, end, items)),
+            ExportCommandIds query =>
+                AnswerCodec.Encode(CommandIdTable.Read(view, query.After, end.LastOffset, items)),
             FindSnapshot query => AnswerCodec.Encode(SnapshotReads.Find(query, view, end.LastOffset, items)),
             ReadChunk query => SnapshotReads.Chunk(query, view),
             ListReminders query => AnswerCodec.Encode(ReminderReads.List(query, view)),

@@ -38,7 +38,8 @@ internal sealed class JournalState
         Counters = Counters.Read(state);
         _importLock = new ImportLock(state);
         var ids = new IdTable(state, Counters);
-        _events = new EventCommands(state, Counters, ids, polls);
+        var commandIds = new CommandIdTable(state, Counters);
+        _events = new EventCommands(state, Counters, ids, commandIds, polls);
         _losses = new Losses(state, Counters, ids, _events);
         _snapshots = new SnapshotCommands(state, Counters, ids);
         _reminderTable = new ReminderTable(state, Counters, reminderPolls);
@@ -54,7 +55,8 @@ internal sealed class JournalState
         _erasures = new Erasures(
             state, Counters, ids, _events, polls, _snapshots, _reminderTable, ProjectionTable, _kept,
             notices, erasePolls);
-        _import = new ImportCommands(state, Counters, _importLock, ids, _events, polls, ProjectionTable);
+        _import = new ImportCommands(
+            state, Counters, _importLock, ids, commandIds, _events, polls, ProjectionTable);
 
         ProjectionTable.Load();
         polls.OnOpened(Counters);

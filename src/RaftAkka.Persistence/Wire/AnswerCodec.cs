@@ -23,6 +23,7 @@ internal static class AnswerCodec
             ReadChunk => bytes,
             Rewind => RewoundOf(ReplyFrame.Decode(bytes)),
             ReadGaps => DecodeGaps(bytes.Span),
+            ReadIdStatus => DecodeStatus(bytes),
             ReadProgress => bytes.IsEmpty ? null : DecodeProgress(bytes.Span),
             JournalQuery<PairPage> => new PairPage(bytes),
             JournalQuery<List<StoredReminder>> => StoredReminder.ReadAll(bytes.Span),
@@ -74,6 +75,12 @@ internal static class AnswerCodec
         using var fields = new Packer();
         return gaps.WriteAll(
             fields.Number(gaps.ErasedAt).Number(gaps.LastOffset).Number(gaps.LastId)).ToArray();
+    }
+
+    public static byte[] Encode(IdStatus status)
+    {
+        using var fields = new Packer();
+        return fields.Number(status.Highest).Bytes(status.StoredIds.Span).Raw(Encode(status.Gaps)).ToArray();
     }
 
     public static byte[] Encode(ProjectionProgress? progress)
@@ -175,6 +182,12 @@ internal static class AnswerCodec
             LastOffset = offset,
             Events = events.IsEmpty ? null : DecodePage(events),
         };
+    }
+
+    private static IdStatus DecodeStatus(ReadOnlyMemory<byte> bytes)
+    {
+        var fields = new Unpacker(bytes.Span);
+        return new IdStatus(fields.Number(), fields.BytesOf(bytes), DecodeGaps(fields.Rest));
     }
 
     private static Gaps DecodeGaps(ReadOnlySpan<byte> bytes)

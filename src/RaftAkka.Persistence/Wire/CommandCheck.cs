@@ -28,7 +28,9 @@ internal static class CommandCheck
             throw new InvalidDataException($"the data has {length} bytes; the limit is {limit}");
 
         if (command is WriteEvents write) CheckEvents(write);
+        if (command is WriteEvents { CommandId: { } commandId }) CommandIdText.Check(commandId.Span);
         if (command is ImportEvents import) CheckItems(import);
+        if (command is ImportEvents { CommandIds: { } commandIds }) CheckCommandIds(commandIds);
         if (command is ImportProjections projections) ProjectionPairs.Check(projections.Pairs);
         if (command is ProjectionCommand ofProjection) CheckProjection(ofProjection);
         if (command is ImportViews views) ViewPairs.Check(views.Pairs);
@@ -85,6 +87,18 @@ internal static class CommandCheck
             || import.LastOffset > Gaps.OffsetMax)
             throw new InvalidDataException(
                 $"the last offset {import.LastOffset} is below an item, or too high");
+    }
+
+    private static void CheckCommandIds(ReadOnlyMemory<byte> items)
+    {
+        var last = 0L;
+        foreach (var (offset, commandId) in Page.ReadItems(items))
+        {
+            if (offset <= last) throw new InvalidDataException($"offset {offset} follows {last}");
+
+            CommandIdText.Check(commandId.Span);
+            last = offset;
+        }
     }
 
     private static void CheckProjection(ProjectionCommand command)

@@ -25,6 +25,7 @@ internal enum ReplyCode
     NotReached = 19,
     TooManyViews = 20,
     ViewInUse = 21,
+    CommandAlreadyStored = 22,
 }
 
 /// <summary>
@@ -101,6 +102,7 @@ internal static class ReplyCodec
             (ReplyCode.NotReached, _) => new NotReached(Offset: frame.N1),
             (ReplyCode.TooManyViews, _) => new TooManyViews(),
             (ReplyCode.ViewInUse, _) => new ViewInUse(),
+            (ReplyCode.CommandAlreadyStored, _) => new CommandAlreadyStored(),
             _ => throw new InvalidDataException(
                 $"The reply to {command.GetType().Name} has the unknown code {(int)frame.Code}."),
         };
@@ -137,6 +139,7 @@ internal static class ReplyCodec
         ReleaseContinues more => new(ReplyCode.More, more.After),
         TooManyViews => new(ReplyCode.TooManyViews),
         ViewInUse => new(ReplyCode.ViewInUse),
+        CommandAlreadyStored => new(ReplyCode.CommandAlreadyStored),
         _ => throw new ArgumentException($"{reply.GetType().Name} has no bytes.", nameof(reply)),
     };
 }

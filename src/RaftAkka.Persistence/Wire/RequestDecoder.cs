@@ -30,6 +30,7 @@ internal static class RequestDecoder
         {
             Required = frame.N2,
             KnownOffset = Known(frame.N3),
+            CommandId = frame.CommandIds,
         },
         FrameKind.DeleteEvents =>
             new DeleteEvents(frame.Name, To: frame.N2) { KnownOffset = Known(frame.N3) },
@@ -40,6 +41,7 @@ internal static class RequestDecoder
         FrameKind.Poll => new PollPage(frame.Source, frame.Name, After: frame.N1),
         FrameKind.Rewind => new Rewind(frame.Source, frame.Name, From: frame.N2, Count: frame.N1),
         FrameKind.ReadGaps => new ReadGaps(frame.Name),
+        FrameKind.ReadIdStatus => new ReadIdStatus(frame.Name, CommandIds: frame.Data),
         FrameKind.AdoptRules => new AdoptRules(),
         FrameKind.Ping => new PingJournal(),
         _ => null,
@@ -91,6 +93,7 @@ internal static class RequestDecoder
         {
             Required = frame.N2,
             KnownOffset = Known(frame.N3),
+            CommandId = frame.CommandIds,
         },
         FrameKind.ChangeReminders when frame.Source == Source.Id => new ChangeReminders(frame.Edits),
         FrameKind.ClaimReminders
@@ -146,11 +149,13 @@ internal static class RequestDecoder
         FrameKind.ImportEvents => new ImportEvents(After: frame.N1, LastOffset: frame.N2, frame.Data)
         {
             Gap = frame.N4 > 0 ? new Gap(Survived: frame.N3, Resumed: frame.N4) : null,
+            CommandIds = frame.CommandIds,
         },
         FrameKind.ChangeReminders => new ImportReminders(frame.Edits),
         FrameKind.ImportProjections => new ImportProjections(new PairPage(frame.Data)),
         FrameKind.EndImport => new EndImport(LastOffset: frame.N1),
         FrameKind.ReadImported => new ReadImported(OfRead(frame)),
+        FrameKind.ExportCommandIds => new ExportCommandIds(After: frame.N1),
         FrameKind.ExportProjections => new ExportProjections(After: frame.Data),
         _ => null,
     };

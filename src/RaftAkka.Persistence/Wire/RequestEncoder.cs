@@ -48,6 +48,7 @@ internal static class RequestEncoder
         Rewind rewind =>
             new(FrameKind.Rewind, rewind.Source, rewind.Tag) { N1 = rewind.Count, N2 = rewind.From },
         ReadGaps read => OfId(FrameKind.ReadGaps, read.Id),
+        ReadIdStatus read => OfId(FrameKind.ReadIdStatus, read.Id) with { Data = read.CommandIds },
         AdoptRules => OfId(FrameKind.AdoptRules, default),
         PingJournal => OfId(FrameKind.Ping, default),
         _ => null,
@@ -58,6 +59,7 @@ internal static class RequestEncoder
         N1 = write.Known,
         N2 = write.Required,
         N3 = Known(write.KnownOffset),
+        CommandIds = write.CommandId,
         Data = write.Events,
     };
 
@@ -199,12 +201,14 @@ internal static class RequestEncoder
             N2 = import.LastOffset,
             N3 = import.Gap?.Survived ?? 0,
             N4 = import.Gap?.Resumed ?? 0,
+            CommandIds = import.CommandIds,
             Data = import.Items,
         },
         ImportReminders import => OfAll(FrameKind.ChangeReminders) with { Edits = import.Edits },
         ImportProjections import => OfAll(FrameKind.ImportProjections) with { Data = import.Pairs.Bytes },
         EndImport end => OfAll(FrameKind.EndImport) with { N1 = end.LastOffset },
         ReadImported imported => OfRead(imported.Read) with { Kind = FrameKind.ReadImported },
+        ExportCommandIds export => OfAll(FrameKind.ExportCommandIds) with { N1 = export.After },
         ExportProjections export => OfAll(FrameKind.ExportProjections) with { Data = export.After },
         _ => null,
     };

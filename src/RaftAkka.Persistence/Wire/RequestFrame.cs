@@ -62,28 +62,37 @@ internal enum FrameKind
     FindDeleted = 74,
     ListViews = 75,
     ExportViews = 76,
+
+    ReadIdStatus = 80,
+    ExportCommandIds = 81,
 }
 
 /// <summary>
 /// The frozen bytes of every request: <c>J</c>, the format's version, kind, source, name, five numbers, the
-/// edits of reminders for the kinds that have them, and data up to the end. The numbers mean something else
-/// for each kind, so only <see cref="RequestEncoder"/> and <see cref="RequestDecoder"/> use them.
+/// edits of reminders for the kinds that have them, the command ids of events at level 4, and data up to the
+/// end. The numbers mean something else for each kind, so only <see cref="RequestEncoder"/> and
+/// <see cref="RequestDecoder"/> use them.
 /// </summary>
 internal readonly record struct RequestFrame(FrameKind Kind, Source Source, ReadOnlyMemory<byte> Name)
 {
     /// <summary>
-    /// The highest feature level of a request. New requests need level 4, because servers that do not know
-    /// them already report level 3, for the layout of their files.
+    /// The highest feature level of a request. No request has level 3, which servers report for the layout
+    /// of their files.
     /// </summary>
-    public const byte FeatureLevelMax = 2;
+    public const byte FeatureLevelMax = 4;
 
+    private const byte LevelOfCommandIds = 4;
     private const byte Mark = (byte)'J';
 
     // The format's version at feature level 0. Each level adds 1, so older servers ask for an upgrade.
     private const byte Version = 1;
 
-    /// <summary>The level of its kind, or a higher one that its edits or effects need.</summary>
-    public byte Level { get => Math.Max(field, LevelOf(Kind)); init; }
+    /// <summary>The level of its kind, or a higher one that its edits, effects or command ids need.</summary>
+    public byte Level
+    {
+        get => CommandIds is null ? Math.Max(field, LevelOf(Kind)) : LevelOfCommandIds;
+        init;
+    }
 
     public long N1 { get; init; }
 
@@ -96,6 +105,8 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
     public long N5 { get; init; }
 
     public ReadOnlyMemory<byte> Edits { get; init; }
+
+    public ReadOnlyMemory<byte>? CommandIds { get; init; }
 
     public ReadOnlyMemory<byte> Data { get; init; }
 
@@ -132,7 +143,8 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
         var kind = (FrameKind)fields.Number(sbyte.MaxValue);
         var source = (Source)fields.Number((long)Source.Ids);
         var level = (byte)(version - Version);
-        var hasLevel = level == LevelOf(kind) || (level > LevelOf(kind) && HasContentLevel(kind));
+        var hasIds = level == LevelOfCommandIds && MayHaveCommandIds(kind);
+        var hasLevel = level == LevelOf(kind) || (level == 2 && HasContentLevel(kind)) || hasIds;
         if (!Enum.IsDefined(kind) || !Fits(kind, source) || !hasLevel)
             throw new InvalidDataException($"the request has the unknown kind {(int)kind}.{(int)source}");
 
@@ -146,6 +158,9 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
             N4 = fields.Number(),
             N5 = fields.Number(),
             Edits = HasEdits(kind) ? fields.BytesOf(bytes, JournalLimits.WriteBytesMax) : default,
+            CommandIds = hasIds
+                ? fields.BytesOf(bytes, JournalLimits.WriteBytesMax)
+                : default(ReadOnlyMemory<byte>?),
             Data = fields.RestOf(bytes),
         };
     }
@@ -157,11 +172,15 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
         head.Number((long)Kind).Number((long)Source).Bytes(Name.Span);
         head.Number(N1).Number(N2).Number(N3).Number(N4).Number(N5);
         if (HasEdits(Kind)) head.Bytes(Edits.Span);
+        if (CommandIds is { } ids) head.Bytes(ids.Span);
         return [.. head.Written, .. Data.Span];
     }
 
     private static bool HasEdits(FrameKind kind) =>
         kind is FrameKind.WriteWithReminders or FrameKind.ChangeReminders;
+
+    private static bool MayHaveCommandIds(FrameKind kind) =>
+        kind is FrameKind.Write or FrameKind.WriteWithReminders or FrameKind.ImportEvents;
 
     private static bool HasContentLevel(FrameKind kind) => HasEdits(kind) || kind == FrameKind.StoreOffset;
 
@@ -169,7 +188,8 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
     {
         <= FrameKind.RemoveSnapshots or (>= FrameKind.Read and <= FrameKind.Ping) => 0,
         <= FrameKind.PollSlices => 1,
-        _ => 2,
+        <= FrameKind.ExportViews => 2,
+        _ => LevelOfCommandIds,
     };
 
     private static bool Fits(FrameKind kind, Source source) => kind switch
@@ -177,6 +197,7 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
         FrameKind.Read or FrameKind.ReadImported or FrameKind.Poll => true,
         FrameKind.ImportEvents or FrameKind.EndImport or FrameKind.SkipEvent => source == Source.All,
         FrameKind.ImportProjections or FrameKind.ExportProjections => source == Source.All,
+        FrameKind.ExportCommandIds => source == Source.All,
         FrameKind.ChangeReminders => source is Source.Id or Source.All,
         >= FrameKind.RegisterProjection and <= FrameKind.PollSlices => source == Source.All,
         >= FrameKind.RegisterView and <= FrameKind.ExportViews => source == Source.All,

@@ -70,7 +70,7 @@ internal sealed class SimulatedEntity : MinimalActorRef
         if (edits is not null)
             payload = new EventWithReminders(payload, () => edits, refusal => new IOException($"{refusal}"));
         var write = new AtomicWrite(new Persistent(payload, ++_sequenceNr, _id, writerGuid: _writerGuid));
-        var message = (WriteMessages)WrittenReminders.Detach(new WriteMessages([write], this, 1));
+        var message = (WriteMessages)WriteAttachments.Detach(new WriteMessages([write], this, 1));
 
         var rejections =
             await Call(message, () => _writer.WriteAsync(message.Messages.Cast<AtomicWrite>(), default));

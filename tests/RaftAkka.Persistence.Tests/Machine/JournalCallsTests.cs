@@ -54,7 +54,7 @@ public sealed class JournalCallsTests : IDisposable
         var edits = ReminderEdit.Encode([ReminderStateTests.Due("r", "k", DateTimeOffset.UnixEpoch)]);
         var payload = new EventWithReminders("event", () => edits, _ => new IOException());
         var write = new AtomicWrite(new Persistent(payload, 1, "id", writerGuid: $"{Guid.NewGuid()}"));
-        var plain = (WriteMessages)WrittenReminders.Detach(new WriteMessages([write], ActorRefs.Nobody, 1));
+        var plain = (WriteMessages)WriteAttachments.Detach(new WriteMessages([write], ActorRefs.Nobody, 1));
 
         Task written;
         using (ExecutionContext.SuppressFlow())

@@ -33,10 +33,11 @@ public sealed class JournalInvariantsTests : IDisposable
     [Theory]
     [InlineData('#'), InlineData('C'), InlineData('D'), InlineData('E'), InlineData('I'), InlineData('N')]
     [InlineData('O'), InlineData('P'), InlineData('Q'), InlineData('R'), InlineData('S'), InlineData('T')]
-    [InlineData('W')]
+    [InlineData('W'), InlineData('K'), InlineData('L')]
     public void The_loss_of_any_kind_of_key_breaks_one(char kind)
     {
         _journal.Apply(With(WriteOf("a", 0, (1, 1, ["t"])), Due("r", "k", DateTimeOffset.UnixEpoch)));
+        _journal.Apply(WriteOf("a", 1, (2, 1, [])) with { CommandId = Name("c") });
         _journal.Apply(new StageChunk(Name("a"), 0, 0, new byte[JournalLimits.ChunkBytesMax]));
         _journal.Apply(new StoreSnapshot(Name("a"), 1, 0, default) { Upload = 1, Chunks = 1 });
         _journal.Apply(new RegisterProjection(Name("p"), default, Workers: 1));

@@ -1,3 +1,4 @@
+using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Queries;
@@ -48,6 +49,9 @@ public sealed class JournalMachineTests : IDisposable
                     N2 = long.MaxValue,
                     N5 = number,
                 }.Encode())))
+            .Append((WriteOf("other", 0, (1, 2, [])) with { CommandId = Name("c") }).Encode())
+            .Append(new ReadIdStatus(Name("id"), new byte[] { 1, 65 }).Encode())
+            .Append(new ImportEvents(0, 0) { CommandIds = new byte[] { 2, 1, 65, 3, 1, 66 } }.Encode())
             .Append(WriteOf("id", 1, (2, 2, ["t", "t"]), (long.MaxValue, 0, [])).Encode());
 
         foreach (var bytes in requests.SelectMany(valid =>
@@ -66,9 +70,9 @@ public sealed class JournalMachineTests : IDisposable
     public void A_command_of_another_machine_or_a_later_format_is_named() => Assert.Equal(
         [
             "this cluster stores a journal of Akka.Persistence, and the request is not for a journal",
-            "the request has format 4, and this server knows 3: upgrade the servers",
+            "the request has format 6, and this server knows 5: upgrade the servers",
         ],
-        new[] { _journal.Machine.Validate([1, 1, 0])!, _journal.Machine.Validate([(byte)'J', 4, 1])! });
+        new[] { _journal.Machine.Validate([1, 1, 0])!, _journal.Machine.Validate([(byte)'J', 6, 1])! });
 
     [Fact]
     public async Task A_large_delete_takes_steps_and_spares_the_events_that_come_meanwhile()

@@ -118,6 +118,13 @@ public sealed class RequestBytesTests
         (new FindDeleted(Selection: Data, new(N, After: 1, Counted: 2)), "4A03 4A02 016E 0102000000 DD"),
         (new ListViews(After: Data), "4A03 4B02 00 0000000000 DD"),
         (new ExportViews(After: Data), "4A03 4C02 00 0000000000 DD"),
+        (new WriteEvents(N, Known: 1, Data) { CommandId = N }, "4A05 0100 016E 0100000000 016E DD"),
+        (new WriteWithReminders(N, Known: 1, Data, Edits) { CommandId = N },
+            "4A05 0900 016E 0100000000 0F 020000 0172 016B 00 00000000000000 016E DD"),
+        (new ImportEvents(After: 1, LastOffset: 2, Data) { CommandIds = N },
+            "4A05 0702 00 0102000000 016E DD"),
+        (new ReadIdStatus(N, CommandIds: Data), "4A05 5000 016E 0000000000 DD"),
+        (new ExportCommandIds(After: 1), "4A05 5102 00 0100000000"),
     ];
 
     // The code, two numbers, and the rest; with the type of a command that can get the reply.
@@ -152,6 +159,7 @@ public sealed class RequestBytesTests
         (new UnknownView(), "030000", typeof(RemoveView)),
         (new TooManyViews(), "140000", typeof(RegisterView)),
         (new ViewInUse(), "150000", typeof(RemoveView)),
+        (new CommandAlreadyStored(), "160000", typeof(WriteEvents)),
     ];
 
     [Fact]

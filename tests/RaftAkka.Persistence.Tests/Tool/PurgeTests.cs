@@ -19,6 +19,7 @@ public sealed class PurgeTests : IDisposable
     // No four bytes occur twice, so compression leaves these as they are. The tag is the last key of its
     // table, which RocksDB repeats in its manifest.
     private const string Id = "Qz7wKp2Xv9", Tag = "zJ4mYb8Rt3", Event = "Hd6Gs1Nc5f", State = "Wu0Ey3Lk8P";
+    private const string CommandId = "Bn5Tq8Fj2M";
 
     private readonly TempFolder _folder = new();
     private readonly IReadOnlyList<int> _ports = FreePorts.Find(3);
@@ -35,7 +36,7 @@ public sealed class PurgeTests : IDisposable
             await application.WriteAsync("kept", new Diary.Forget(1));
             Assert.True(await persistence.EraseAsync(Id));
             await SnapshotAsync(application.Client);
-            string[] secrets = [Id, Tag, Event, State, "Aq9Zx2Cv7B"];
+            string[] secrets = [Id, Tag, Event, State, CommandId, "Aq9Zx2Cv7B"];
             HashSet<string> logAndTables = [".seg", ".sst"];
             Assert.All(secrets, secret => Assert.Superset(logAndTables, KindsOfFilesWith("n1", secret)));
             Assert.Contains("", KindsOfFilesWith("n1", Tag));
@@ -177,7 +178,8 @@ public sealed class PurgeTests : IDisposable
 
     private static async Task WriteSecretsAsync(DiaryApplication application)
     {
-        await application.WriteAsync(Id, new Tagged(Event, [Tag]), new Diary.Save(State));
+        var first = new EventWithCommandId(new Tagged(Event, [Tag]), CommandId);
+        await application.WriteAsync(Id, first, new Diary.Save(State));
         await SnapshotAsync(application.Client);
     }
 

@@ -1,0 +1,97 @@
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
+using Akka.Persistence;
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Persistence.Calls;
+
+/// <summary>The payload of a write's first event, if that write also changes reminders.</summary>
+/// <param name="event">The event.</param>
+/// <param name="encode">Returns the edits of reminders. An exception rejects the write.</param>
+/// <param name="explain">Makes the cause of the rejection, if the servers refuse the edits.</param>
+internal sealed class EventWithReminders(
+    object @event, Func<byte[]> encode, Func<JournalRefusal, Exception> explain)
+{
+    private volatile bool _isTaken;
+
+    public object Event => @event;
+
+    public Func<JournalRefusal, Exception> Explain => explain;
+
+    /// <summary>Whether the plugin has put the reminders into the command of their events.</summary>
+    public bool IsTaken => _isTaken;
+
+    public byte[] TakeEdits()
+    {
+        _isTaken = true;
+        return encode();
+    }
+}
+
+/// <summary>The payload of a write's first event, if the write's command has an id.</summary>
+/// <param name="payload">The event, or an <see cref="EventWithReminders"/>.</param>
+/// <param name="commandId">An empty or too long id rejects the write.</param>
+internal sealed class EventWithCommandId(object payload, string commandId)
+{
+    private volatile bool _isTaken;
+
+    public object Payload => payload;
+
+    public string CommandId => commandId;
+
+    /// <summary>Whether the plugin has put the id into the command of its events.</summary>
+    public bool IsTaken => _isTaken;
+
+    public byte[] TakeId()
+    {
+        _isTaken = true;
+        return CommandIdText.Encode(commandId);
+    }
+}
+
+/// <summary>
+/// What a write carries beside its events. It is taken out before Akka sees the write, so that event adapters
+/// and the actor's handlers get the plain events. The <see cref="EventWriter"/> finds it again by the writer
+/// and the number of the first event, whenever and on whichever thread Akka calls the plugin.
+/// </summary>
+internal sealed record WriteAttachments(EventWithCommandId? Command, EventWithReminders? Reminders)
+{
+    // Each incarnation of an actor has one instance of its writer's text, which all its events share.
+    // So what a failed write leaves here goes with that actor.
+    private static readonly ConditionalWeakTable<string, Dictionary<long, WriteAttachments>> ByWriter = [];
+
+    /// <summary>Returns a message of the journal with plain events.</summary>
+    public static object Detach(object message) =>
+        message is WriteMessages writes && writes.Messages.Any(HasAttachments)
+            ? new WriteMessages(
+                [.. writes.Messages.Select(Unwrap)], writes.PersistentActor, writes.ActorInstanceId)
+            : message;
+
+    /// <summary>Returns the attachments of the write that begins with an event, once.</summary>
+    public static WriteAttachments? Take(IPersistentRepresentation first)
+    {
+        if (first.WriterGuid is not { } writer || !ByWriter.TryGetValue(writer, out var waiting)) return null;
+
+        lock (waiting) return waiting.Remove(first.SequenceNr, out var attached) ? attached : null;
+    }
+
+    private static IPersistentEnvelope Unwrap(IPersistentEnvelope write)
+    {
+        if (!HasAttachments(write)) return write;
+
+        var events = (IImmutableList<IPersistentRepresentation>)write.Payload;
+        var first = events[0];
+        var command = first.Payload as EventWithCommandId;
+        var payload = command is null ? first.Payload : command.Payload;
+        var reminders = payload as EventWithReminders;
+        var plain = reminders is null ? payload : reminders.Event;
+
+        var waiting = ByWriter.GetOrCreateValue(first.WriterGuid);
+        lock (waiting) waiting[first.SequenceNr] = new WriteAttachments(command, reminders);
+        return new AtomicWrite(events.SetItem(0, first.WithPayload(plain)));
+    }
+
+    private static bool HasAttachments(IPersistentEnvelope write) =>
+        write is AtomicWrite { Payload: IImmutableList<IPersistentRepresentation> and [var first, ..] }
+        && first.Payload is EventWithCommandId or EventWithReminders;
+}
