@@ -36,6 +36,15 @@ public sealed class FeaturesTogetherTests(ITestOutputHelper output) : IDisposabl
         Assert.Empty(wanted.Except(seen.Keys));
     }
 
+    [Fact]
+    public void Commands_are_stored_once_and_confirmations_are_right_where_features_meet()
+    {
+        Run(Sweep.Of(whole: 200, part: 2), PlantedFault.None, usesIds: true);
+
+        string[] wanted = [nameof(CommandAlreadyStored), "current", "behind"];
+        Assert.Empty(wanted.Except(_models.SelectMany(model => model.Seen.Keys)));
+    }
+
     [Theory]
     [InlineData(PlantedFault.KeepsOldRules, JournalModel.Recovers)]
     [InlineData(PlantedFault.IgnoresLosses, JournalModel.Recovers)]
@@ -50,12 +59,15 @@ public sealed class FeaturesTogetherTests(ITestOutputHelper output) : IDisposabl
 
     public void Dispose() => _system.Dispose();
 
-    private SimulationReport Run(int seeds, PlantedFault fault) => Simulator.Run(
+    private SimulationReport Run(int seeds, PlantedFault fault, bool usesIds = false) => Simulator.Run(
         () => new RestorableJournal(() => _models[^1], fault),
         cluster =>
         {
             _models.Add(new JournalModel(cluster.Require));
-            var users = new JournalUsers((ExtendedActorSystem)_system, cluster, _models[^1]);
+            var users = new JournalUsers((ExtendedActorSystem)_system, cluster, _models[^1])
+            {
+                UsesCommandIds = usesIds,
+            };
             cluster.AddUsers(4, users.RunActorAsync);
             cluster.AddUsers(1, JournalUsers.OperateAsync);
             cluster.AddUsers(1, users.ProjectAsync);

@@ -24,9 +24,10 @@ internal sealed class JournalModel(Action<string, bool, string> require)
     public const string KeepsReminders = "the pending reminders are the scheduled ones";
     public const string Erases = "an erased id is gone from every record";
     public const string EmitsOnce = "a projection emits once for an event";
+    public const string StoresOnce = "a command id is refused exactly while its event is stored";
 
-    private Contents _now = new([], []);
-    private Contents _backup = new([], []);
+    private Contents _now = new([], [], []);
+    private Contents _backup = new([], [], []);
     private string _last = "";
 
     /// <summary>The number of commands that it has heard of.</summary>
@@ -55,8 +56,10 @@ internal sealed class JournalModel(Action<string, bool, string> require)
     {
         _last = reply is JournalRefusal ? reply.GetType().Name : command.GetType().Name;
         Count(_last);
+        if (command is WriteEvents { CommandId: { } commandId } once) Judge(once, Text(commandId), reply);
         if (reply is JournalRefusal) return;
 
+        if (command is DeleteEvents delete) ForgetCommands(Text(delete.Id), delete.To);
         if (command is WriteEvents write)
             for (var events = new Unpacker(write.Events.Span); events.HasMore;)
                 Append(Text(write.Id), WordOf(EventFields.Read(ref events)));
@@ -126,6 +129,22 @@ internal sealed class JournalModel(Action<string, bool, string> require)
                 require(Erases, false, $"{id} is in the pair {Convert.ToHexString(pairs.Key)}");
     }
 
+    private void Judge(WriteEvents write, string commandId, JournalReply reply)
+    {
+        if (reply is not (Done or CommandAlreadyStored)) return;
+
+        var key = (Text(write.Id), commandId);
+        require(StoresOnce, _now.Commands.ContainsKey(key) == reply is CommandAlreadyStored, $"{key}");
+        var sequenceNr = EventFields.Of(write.Events.Span).SequenceNr;
+        if (reply is Done) _now = _now with { Commands = _now.Commands.SetItem(key, sequenceNr) };
+    }
+
+    private void ForgetCommands(string id, long to)
+    {
+        var ended = _now.Commands.Where(one => one.Key.Id == id && one.Value <= to).Select(one => one.Key);
+        _now = _now with { Commands = _now.Commands.RemoveRange(ended) };
+    }
+
     private void Append(string id, string word) =>
         _now = _now with { Words = _now.Words.SetItem(id, WordsOf(id).Add(word)) };
 
@@ -150,13 +169,16 @@ internal sealed class JournalModel(Action<string, bool, string> require)
     private void Erase(string id)
     {
         var own = _now.Reminders.Where(reminder => reminder.Value == id).Select(reminder => reminder.Key);
-        _now = new Contents(_now.Words.Remove(id), _now.Reminders.RemoveRange(own));
+        _now = new Contents(_now.Words.Remove(id), _now.Reminders.RemoveRange(own), _now.Commands);
+        ForgetCommands(id, long.MaxValue);
         Epoch++;
     }
 
     /// <param name="Words">The events of each id, also the deleted ones.</param>
     /// <param name="Reminders">The key of each pending reminder, with the id that has scheduled it.</param>
+    /// <param name="Commands">The number of the event of each stored command id.</param>
     private sealed record Contents(
         ImmutableDictionary<string, ImmutableList<string>> Words,
-        ImmutableDictionary<string, string?> Reminders);
+        ImmutableDictionary<string, string?> Reminders,
+        ImmutableDictionary<(string Id, string CommandId), long> Commands);
 }

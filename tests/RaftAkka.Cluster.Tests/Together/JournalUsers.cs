@@ -33,6 +33,9 @@ internal sealed class JournalUsers(
     public static string[] WordsIn(byte[] snapshot) =>
         Encoding.UTF8.GetString(snapshot).Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
+    /// <summary>Whether some writes have a command id. The first one also ends the old rules.</summary>
+    public bool UsesCommandIds { get; init; }
+
     /// <summary>An actor starts, although its predecessor may still run on another node.</summary>
     public async Task RunActorAsync(SimulatedUser user)
     {
@@ -42,6 +45,7 @@ internal sealed class JournalUsers(
         {
             await RecoverAsync(user, actor, id);
             for (var steps = user.Random.Next(1, 6); steps > 0; steps--) await StepAsync(user, actor);
+            if (UsesCommandIds) await ConfirmAsync(user, actor, id);
         }
         catch (Exception e) when (e is WriterConflictException or EventsLostException
             or InvalidOperationException or TimeoutException)
@@ -126,17 +130,32 @@ internal sealed class JournalUsers(
                 wanted), JournalModel.Difference(id, actor.Words, wanted));
     }
 
+    private async Task ConfirmAsync(SimulatedUser user, SimulatedEntity actor, string id)
+    {
+        await PauseAsync(user);
+        var (epoch, before) = (model.Epoch, model.WordsOf(id));
+        var confirmation = await actor.ConfirmAsync();
+        model.Count(confirmation.IsCurrent ? "current" : "behind");
+        if (!confirmation.IsCurrent || model.Epoch != epoch) return;
+
+        cluster.Require(
+            "a confirmed actor has exactly the stored events", actor.Words.SequenceEqual(before),
+            JournalModel.Difference(id, actor.Words, before));
+    }
+
     // The client rejects a tag that is too long, and the servers a reminder for an unknown recipient.
     private async Task StepAsync(SimulatedUser user, SimulatedEntity actor)
     {
         await PauseAsync(user);
         var word = $"w{++_words}";
         var tag = user.Pick("t", "u", "u", new string('x', JournalLimits.TagBytesMax + 1));
-        var isStored = await actor.PersistAsync(word, tag, user.Pick(null, Queue, "nobody") switch
+        var edits = user.Pick(null, Queue, "nobody") switch
         {
             null => null,
             var recipient => Schedule(user, recipient, word),
-        });
+        };
+        var commandId = UsesCommandIds ? user.Pick(null, word, "x", "y") : null;
+        var isStored = await actor.PersistAsync(word, tag, edits, commandId);
         if (!isStored) model.Count("rejection");
         if (user.Random.Next(isStored ? 5 : 2) > 0) return;
 

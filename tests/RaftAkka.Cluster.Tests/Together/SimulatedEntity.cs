@@ -64,11 +64,12 @@ internal sealed class SimulatedEntity : MinimalActorRef
 
     /// <summary>A rejected event uses up its number, and leaves the state alone.</summary>
     /// <returns>Whether the event is stored.</returns>
-    public async Task<bool> PersistAsync(string word, string tag, byte[]? edits)
+    public async Task<bool> PersistAsync(string word, string tag, byte[]? edits, string? commandId)
     {
         object payload = new Tagged(Encoding.UTF8.GetBytes(word), [tag]);
         if (edits is not null)
             payload = new EventWithReminders(payload, () => edits, refusal => new IOException($"{refusal}"));
+        if (commandId is not null) payload = new EventWithCommandId(payload, commandId);
         var write = new AtomicWrite(new Persistent(payload, ++_sequenceNr, _id, writerGuid: _writerGuid));
         var message = (WriteMessages)WriteAttachments.Detach(new WriteMessages([write], this, 1));
 
@@ -79,6 +80,9 @@ internal sealed class SimulatedEntity : MinimalActorRef
         Words.Add(word);
         return true;
     }
+
+    public Task<Confirmation> ConfirmAsync() =>
+        Confirmations.ConfirmAsync(ActorHistory.OfActor(this)!, [], default);
 
     public Task SaveSnapshotAsync()
     {

@@ -15,11 +15,11 @@ public sealed class FormatSamples : IDisposable
     public static IReadOnlyList<string> OfThisBuild { get; } =
     [
         $"{ThisBuild}/target", $"{ThisBuild}/journal-views", $"{ThisBuild}/typed-fields",
-        $"{ThisBuild}/journal-typed",
+        $"{ThisBuild}/journal-typed", $"{ThisBuild}/journal-command-ids",
     ];
 
     public static IEnumerable<string> All =>
-        StoredFormat.All.SelectMany(format => format.Samples).Concat(OfThisBuild).Distinct();
+        StoredFormat.All.SelectMany(format => format.Samples).OfType<string>().Concat(OfThisBuild).Distinct();
 
     public void Dispose()
     {

@@ -6,10 +6,10 @@ namespace RaftAkka.Hosting.Tests.ReleasedData;
 /// <param name="VersionsIn">Finds its versions in the bytes of a sample.</param>
 /// <param name="Samples">
 /// The fixture with version 1, then that with version 2, and so on. For a version that is not released yet,
-/// name a scenario of <see cref="FormatSamples.ThisBuild"/>.
+/// name a scenario of <see cref="FormatSamples.ThisBuild"/>. Null stands for a version that nothing writes.
 /// </param>
 internal sealed record StoredFormat(
-    string Name, string[] Owners, Func<StoredBytes, IEnumerable<int>> VersionsIn, params string[] Samples)
+    string Name, string[] Owners, Func<StoredBytes, IEnumerable<int>> VersionsIn, params string?[] Samples)
 {
     private const string First = "aed9852/snapshot";
     private const string Second = "70fefb1/history";
@@ -18,6 +18,7 @@ internal sealed record StoredFormat(
     private const string Views = "460a43d6/journal-views";
     private const string LabeledViews = "16e8e4ab/journal-views";
     private const string TypedJournal = "16e8e4ab/journal-typed";
+    private const string CommandIds = $"{FormatSamples.ThisBuild}/journal-command-ids";
     private const string Typed = "70fefb1/typed";
     private const string Etcd = "0fb5db39/etcd";
     private const string EtcdUsers = "d949f0fb/etcd-users";
@@ -44,10 +45,12 @@ internal sealed record StoredFormat(
             First, Etcd, EtcdUsers),
         new(
             "request to a journal", ["RequestFrame"], bytes => bytes.JournalRequests,
-            FirstJournal, Shop, Views),
-        new("state of a journal", ["Counters"], bytes => bytes.JournalStates, FirstJournal, Shop, Views),
+            FirstJournal, Shop, Views, null, CommandIds),
+        new(
+            "state of a journal", ["Counters"], bytes => bytes.JournalStates,
+            FirstJournal, Shop, Views, null, CommandIds),
         new("content of an event", ["EventEncoder", "SnapshotCalls"], bytes => bytes.Events, FirstJournal),
-        new("export of a journal", ["ExportFile"], bytes => bytes.Exports, Shop),
+        new("export of a journal", ["ExportFile"], bytes => bytes.Exports, Shop, CommandIds),
         new("piece of a log", ["LogPiece"], bytes => bytes.Pieces, "460a43d6/target"),
         new("file of a view", ["ViewContexts`1"], bytes => bytes.ViewFiles, Views),
         new("typed envelope", ["Envelope"], bytes => bytes.Envelopes, Typed),

@@ -52,6 +52,8 @@ public sealed partial class StoredFormatTests(FormatSamples samples)
         Assert.All(format.Owners, owner => Assert.Equal(format.Samples.Length, Declared.Value[owner].Max()));
         foreach (var (index, sample) in format.Samples.Index())
         {
+            if (sample is null) continue;
+
             using var fixture = await samples.OpenAsync(sample);
             Assert.Contains(index + 1, format.VersionsIn(new StoredBytes(fixture)));
         }
@@ -66,7 +68,8 @@ public sealed partial class StoredFormatTests(FormatSamples samples)
         var bytes = new StoredBytes(fixture);
 
         Assert.All(StoredFormat.All, format => Assert.All(
-            format.VersionsIn(bytes), version => Assert.InRange(version, 1, format.Samples.Length)));
+            format.VersionsIn(bytes),
+            version => Assert.NotNull(format.Samples.ElementAtOrDefault(version - 1))));
     }
 
     private static ILookup<string, int> FindConstants() =>

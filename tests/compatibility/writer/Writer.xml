@@ -12,6 +12,7 @@
     <DefineConstants Condition="'$(ReleaseName)' == '0fb5db39'">RELEASE_0FB5DB39</DefineConstants>
     <DefineConstants Condition="'$(ReleaseName)' == 'd949f0fb'">RELEASE_D949F0FB</DefineConstants>
     <DefineConstants Condition="'$(ReleaseName)' == '460a43d6'">RELEASE_460A43D6</DefineConstants>
+    <DefineConstants Condition="'$(ReleaseName)' == '16e8e4ab'">RELEASE_16E8E4AB</DefineConstants>
     <IsEarly Condition="'$(ReleaseName)' == 'aed9852' Or '$(ReleaseName)' == '70fefb1'">true</IsEarly>
     <HasViews Condition="'$(IsEarly)' != 'true' And '$(ReleaseName)' != '0fb5db39' And '$(ReleaseName)' != 'd949f0fb'">true</HasViews>
   </PropertyGroup>
@@ -23,6 +24,8 @@
     <Compile Remove="SinceD949f0fb/**" Condition="'$(IsEarly)' == 'true' Or '$(ReleaseName)' == '0fb5db39'" />
     <Compile Remove="Since460a43d6/**" Condition="'$(HasViews)' != 'true'" />
     <Compile Remove="Since16e8e4ab/**" Condition="'$(HasViews)' != 'true' Or '$(ReleaseName)' == '460a43d6'" />
+    <Compile Remove="SinceCommandIds/**"
+             Condition="'$(HasViews)' != 'true' Or '$(ReleaseName)' == '460a43d6' Or '$(ReleaseName)' == '16e8e4ab'" />
     <ProjectReference Include="$(ReleaseSources)/src/RaftAkka.Views/RaftAkka.Views.csproj"
                       Condition="'$(HasViews)' == 'true'" />
   </ItemGroup>

@@ -30,6 +30,9 @@ internal static class LaterScenarios
 #if !RELEASE_0FB5DB39 && !RELEASE_D949F0FB && !RELEASE_460A43D6
         TypedShop.Scenario,
 #endif
+#if !RELEASE_0FB5DB39 && !RELEASE_D949F0FB && !RELEASE_460A43D6 && !RELEASE_16E8E4AB
+        CommandsOnce.Scenario,
+#endif
     ];
 
     // The log has a skip of revisions and a memory limit, and the final backup has that limit in its state.
