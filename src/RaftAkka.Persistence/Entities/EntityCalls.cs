@@ -13,8 +13,8 @@ namespace RaftAkka.Persistence.Entities;
 /// </remarks>
 internal sealed class EntityCalls(ActorCell cell)
 {
-    [ThreadStatic]
-    private static IActorRef? _continued;
+    // It flows with the calling code, which continues on another thread if a call ends while it is awaited.
+    private static readonly AsyncLocal<IActorRef?> Continued = new();
 
     private readonly Lock _changing = new();
     private readonly List<int> _positions = [];
@@ -23,7 +23,7 @@ internal sealed class EntityCalls(ActorCell cell)
     private int _openSelfErases;
 
     /// <summary>The actor whose handler this thread runs, or whose call that code has awaited.</summary>
-    public static IActorRef? Caller => ActorCell.GetCurrentSelfOrNoSender() ?? _continued;
+    public static IActorRef? Caller => ActorCell.GetCurrentSelfOrNoSender() ?? Continued.Value;
 
     /// <param name="call">Reports each failure in its task.</param>
     /// <param name="isSelfErase">Whether it erases the entity's own id.</param>
@@ -35,6 +35,7 @@ internal sealed class EntityCalls(ActorCell cell)
             if (isSelfErase) _openSelfErases++;
         }
 
+        Continued.Value = cell.Self;
         var returned = new TaskCompletionSource<bool>();
         _ = FinishAsync(call(), returned, isSelfErase);
         return returned.Task;
@@ -67,7 +68,7 @@ internal sealed class EntityCalls(ActorCell cell)
         if (isHeld && cell.Parent is ActorRefWithCell { Underlying: ActorCell parent })
             await ActorThread.RunBeforeNextMessage(parent, () => CompleteAndNotePositions(call, returned))
                 .WaitAsync(EraseWatch.RestartTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        Complete(call, returned);
+        returned.TrySetFromTask(call);
 
         lock (_changing)
             if (--_open == 0) _results?.TrySetResult([.. _positions]);
@@ -77,23 +78,18 @@ internal sealed class EntityCalls(ActorCell cell)
     {
         if (returned.Task.IsCompleted) return;
 
-        // The application's code must not run in the parent's context.
-        var completion = Task.Run(() =>
-        {
-            var before = cell.NumberOfMessages;
-            Complete(call, returned);
-            return Enumerable.Range(before, Math.Max(0, cell.NumberOfMessages - before));
-        });
+        // The application's code must not run in the parent's context, and the pool may have no free thread.
+        var completion = Task.Factory.StartNew(
+            Complete, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         if (!completion.Wait(EraseWatch.RestartTimeout)) return;
 
         lock (_changing) _positions.AddRange(completion.Result);
-    }
 
-    private void Complete(Task<bool> call, TaskCompletionSource<bool> returned)
-    {
-        var outer = _continued;
-        _continued = cell.Self;
-        returned.TrySetFromTask(call);
-        _continued = outer;
+        IEnumerable<int> Complete()
+        {
+            var before = cell.NumberOfMessages;
+            returned.TrySetFromTask(call);
+            return Enumerable.Range(before, Math.Max(0, cell.NumberOfMessages - before));
+        }
     }
 }
