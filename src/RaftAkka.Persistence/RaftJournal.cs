@@ -45,6 +45,7 @@ public sealed class RaftJournal : AsyncWriteJournal
     public override async Task<long> ReadHighestSequenceNrAsync(
         string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
     {
+        ActorHistory.Current?.Writer = _writer;
         var highest = await _replays.ReadHighestAsync(persistenceId, fromSequenceNr, cancellationToken)
             .ConfigureAwait(false);
         await _connection.Erases.AddAsync(persistenceId, ActorHistory.Current, _droppedWrites)

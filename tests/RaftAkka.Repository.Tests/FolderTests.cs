@@ -118,7 +118,7 @@ public sealed partial class FolderTests
             Handling    : Calls Views Projections Formats
             Connections : Entities Calls Storage Wire Views Formats
             Inspecting  : Entities
-            Entities    : Calls Erasing
+            Entities    : Calls Erasing Formats
             Moving      : Calls Copying Views Projections Reminders Events Formats
             Queries     : Calls Wire Projections Events Formats
             Calls       : Wire Copying Erasing Views Projections Reminders Snapshots Events Formats Json Mending

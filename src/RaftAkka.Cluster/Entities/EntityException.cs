@@ -18,8 +18,8 @@ public enum EntityFailure
     Unavailable,
 
     /// <summary>
-    /// The command may have taken effect, or may still do so. Repeat it only if the entity ignores a
-    /// repetition.
+    /// The command may have taken effect, or may still do so. Repeat it only with the same
+    /// <see cref="EntityCommandId"/>, or if the entity ignores a repetition.
     /// </summary>
     OutcomeUnknown,
 
@@ -37,15 +37,35 @@ public enum EntityFailure
 public sealed class EntityException : Exception
 {
     private const string ForAkkaRemote = "Only Akka.Remote calls this, to send the exception.";
+    private const string ReasonLength = "ReasonLength";
 
-    internal EntityException(EntityFailure failure, string message) : base(message) => Failure = failure;
+    private readonly int _reasonLength = int.MaxValue;
+
+    /// <param name="failure">What became of the command.</param>
+    /// <param name="reason">What has happened.</param>
+    /// <param name="outcome">What this attempt has stored, in words.</param>
+    internal EntityException(EntityFailure failure, string reason, string? outcome = null)
+        : base(outcome is null ? reason : $"{reason} {outcome}")
+    {
+        Failure = failure;
+        _reasonLength = reason.Length;
+    }
 
     [Obsolete(ForAkkaRemote)]
-    private EntityException(SerializationInfo info, StreamingContext context) : base(info, context) =>
+    private EntityException(SerializationInfo info, StreamingContext context) : base(info, context)
+    {
         Failure = (EntityFailure)info.GetInt32(nameof(Failure));
+
+        // Release 0.5.0 does not send this.
+        foreach (var entry in info)
+            if (entry.Name == ReasonLength) _reasonLength = info.GetInt32(ReasonLength);
+    }
 
     /// <summary>What became of the command.</summary>
     public EntityFailure Failure { get; }
+
+    /// <summary>The message without its claim about events, which holds only for one attempt.</summary>
+    internal string Reason => Message[..Math.Min(_reasonLength, Message.Length)];
 
     /// <inheritdoc/>
     [Obsolete(ForAkkaRemote)]
@@ -53,5 +73,6 @@ public sealed class EntityException : Exception
     {
         base.GetObjectData(info, context);
         info.AddValue(nameof(Failure), (int)Failure);
+        info.AddValue(ReasonLength, _reasonLength);
     }
 }

@@ -1,34 +1,58 @@
 using Akka.Actor;
-using Akka.Cluster.Sharding;
+using RaftAkka.Persistence.Entities;
 
 namespace RaftAkka.Cluster.Entities;
 
 /// <summary>The caller's side of one command: it checks and sends it, and reads the reply.</summary>
 /// <exception cref="EntityException">The command cannot travel between nodes.</exception>
-internal sealed class EntityRequest(EntityValues values, object command, IMessageExtractor? extractor)
+internal sealed class EntityRequest(EntityValues values, IActorRef region, object command)
 {
+    public CommandRoute Route { get; } = new(region, command);
+
     // Only the entity knows whether the command has travelled, so the reply's address tells it of this.
     private readonly string? _change = values.CheckCommand(command);
 
-    /// <param name="region">Who gets the command.</param>
-    /// <param name="timeout">As for <c>Ask</c>, no limit unless it is positive.</param>
-    /// <param name="token">Ends the wait.</param>
-    public async Task<object> SendAsync(IActorRef region, TimeSpan timeout, CancellationToken token)
+    /// <summary>As for <c>Ask</c>, a timeout that is not positive means no limit.</summary>
+    public static CancellationTokenSource LimitOf(TimeSpan timeout, CancellationToken token)
     {
-        var reply = new TaskCompletionSource<object>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var path = ReplyAddress.Create(values.Provider, _change is null ? null : DeliveredType());
-        var sender = new ReplyRef(reply, path, values);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-        using var ending = limit.Token.Register(() => _ = token.IsCancellationRequested
-            ? reply.TrySetCanceled(token)
-            : reply.TrySetException(Silence(timeout)));
+        var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
         if (timeout > TimeSpan.Zero) limit.CancelAfter(timeout);
+        return limit;
+    }
 
-        values.Provider.RegisterTempActor(sender, path);
+    /// <summary>Sends the command once, as it is.</summary>
+    public async Task<object> SendAsync(TimeSpan timeout, CancellationToken token)
+    {
+        using var limit = LimitOf(timeout, token);
         try
         {
-            region.Tell(command, sender);
-            return Read(await reply.Task.ConfigureAwait(false));
+            return await ReadAsync(Attempt(command, limit.Token)).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+            when (limit.IsCancellationRequested && !token.IsCancellationRequested)
+        {
+            throw Silence(timeout);
+        }
+    }
+
+    /// <summary>Sends the command or its envelope from an address of its own.</summary>
+    /// <returns>A task for <see cref="ReadAsync"/>. Such tasks end in the order of their replies.</returns>
+    public Task<object> Attempt(object message, CancellationToken token)
+    {
+        var reply = new TaskCompletionSource<object>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var path = ReplyAddress.Create(values.Provider, _change is null ? null : Route.Delivered.GetType());
+        var sender = new ReplyRef(reply, path, values);
+        values.Provider.RegisterTempActor(sender, path);
+        token.UnsafeRegister(_ => sender.Abandon(token), null);
+        region.Tell(message, sender);
+        return reply.Task;
+    }
+
+    public async ValueTask<object> ReadAsync(Task<object> attempt)
+    {
+        try
+        {
+            return Read(await attempt.ConfigureAwait(false));
         }
         catch (AskTimeoutException e)
         {
@@ -38,16 +62,6 @@ internal sealed class EntityRequest(EntityValues values, object command, IMessag
                 $"The entity has answered a {command.GetType().Name} with a timeout: "
                 + $"{FailureAnswers.Reason(e)} The command may still take effect.");
         }
-        finally
-        {
-            values.Provider.UnregisterTempActor(path);
-        }
-    }
-
-    private Type DeliveredType()
-    {
-        var content = command is ShardingEnvelope envelope ? envelope.Message : command;
-        return (extractor?.EntityMessage(content) ?? content).GetType();
     }
 
     private object Read(object reply) => reply switch
@@ -65,7 +79,7 @@ internal sealed class EntityRequest(EntityValues values, object command, IMessag
         $"The entity has answered a {command.GetType().Name} with a Status.Failure that arrived without an "
         + "exception. The command may have stored events.");
 
-    private EntityException Silence(TimeSpan timeout) => new(
+    public EntityException Silence(TimeSpan timeout) => new(
         EntityFailure.OutcomeUnknown,
         $"The entity has not answered a {command.GetType().Name} within {timeout.TotalSeconds} s. "
         + "The command may still take effect."
@@ -75,8 +89,16 @@ internal sealed class EntityRequest(EntityValues values, object command, IMessag
     private sealed class ReplyRef(TaskCompletionSource<object> reply, ActorPath path, EntityValues values)
         : FutureActorRef<object>(reply, path, values.Provider)
     {
+        private readonly TaskCompletionSource<object> _reply = reply;
+
+        public void Abandon(CancellationToken token)
+        {
+            if (_reply.TrySetCanceled(token)) Provider.UnregisterTempActor(Path);
+        }
+
         protected override void TellInternal(object? message, IActorRef sender)
         {
+            Provider.UnregisterTempActor(Path);
             try
             {
                 if (message is not (EntityMessage or Status.Failure { Cause: EntityException }))

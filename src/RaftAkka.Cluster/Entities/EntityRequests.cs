@@ -1,7 +1,4 @@
 using Akka.Actor;
-using Akka.Cluster.Sharding;
-using RaftAkka.Cluster.Reminders;
-using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Entities;
 
@@ -25,37 +22,46 @@ public static class EntityRequests
     {
         ArgumentNullException.ThrowIfNull(region);
         ArgumentNullException.ThrowIfNull(command);
-        var values = EntityValues.Of(((IInternalActorRef)region).Provider.Guardian.Underlying.System);
-        var extractor = EntityRoute.ExtractorOf(region);
-        if (CheckRoute(extractor, command) is { } unsent) throw unsent;
-
-        var request = new EntityRequest(values, command, extractor);
-        var answer = await request.SendAsync(region, timeout, cancellationToken).ConfigureAwait(false);
-        return answer is TAnswer expected
-            ? expected
-            : throw new EntityException(
-                EntityFailure.Faulted,
-                $"The entity has answered a {command.GetType().Name} with a {answer.GetType().Name}, and the "
-                + $"caller expects a {typeof(TAnswer).Name}.");
+        var request = new EntityRequest(EntityValues.Of(SystemOf(region)), region, command);
+        var answer = await request.SendAsync(timeout, cancellationToken).ConfigureAwait(false);
+        return answer is TAnswer expected ? expected : throw WrongAnswer<TAnswer>(command, answer, null);
     }
 
-    // A region drops a message without an id, and restarts if its extractor throws.
-    private static EntityException? CheckRoute(IMessageExtractor? extractor, object command)
+    /// <summary>
+    /// Asks a <see cref="PersistentEntity{TState}"/>, which stores the events of a command with this id once.
+    /// Within the timeout, the command is repeated after <see cref="EntityFailure.Unavailable"/>, after
+    /// <see cref="EntityFailure.OutcomeUnknown"/>, and when the cluster removes a member. So its handler may
+    /// run again. Use this only when all instances have RaftAkka 0.6.0 or later.
+    /// </summary>
+    /// <param name="region">A shard region of this node, its proxy, or an entity.</param>
+    /// <param name="command">The command, or a read.</param>
+    /// <param name="id">Your caller's key for the command, or <see cref="EntityCommandId.New"/>.</param>
+    /// <param name="timeout">The time for all attempts. A takeover after a crash takes about 12 s.</param>
+    /// <param name="cancellationToken">Ends the wait, but does not recall the command.</param>
+    /// <exception cref="EntityException">The command has failed, or has no answer in time.</exception>
+    public static async Task<TAnswer> AskEntityAsync<TAnswer>(
+        this IActorRef region, object command, EntityCommandId id, TimeSpan timeout,
+        CancellationToken cancellationToken = default)
     {
-        if (command is ShardingEnvelope || extractor is null) return null;
+        ArgumentNullException.ThrowIfNull(region);
+        ArgumentNullException.ThrowIfNull(command);
+        ArgumentNullException.ThrowIfNull(id);
+        var system = SystemOf(region);
+        var removals = MemberRemovals.Of(system);
+        var request = new RepeatedRequest(
+            new EntityRequest(EntityValues.Of(system), region, command), id, () => removals.Next, Task.Delay);
+        var answer = await request.RunAsync(timeout, cancellationToken).ConfigureAwait(false);
+        if (answer is TAnswer expected) return expected;
 
-        try
-        {
-            return string.IsNullOrEmpty(extractor.EntityId(command)) ? Unsent("gives no entity id") : null;
-        }
-        catch (Exception e)
-        {
-            return Unsent($"throws {e.GetType().Name} ({MessageText.Line(e.Message)})");
-        }
-
-        EntityException Unsent(string fact) => new(
-            EntityFailure.Rejected,
-            $"The command was not sent. The region's extractor {fact} for this {command.GetType().Name}. "
-            + "Correct the command or the extractor.");
+        const string Cure = "The command was stored earlier. Override AnswerForRepetition in the entity.";
+        throw WrongAnswer<TAnswer>(command, answer, request.IsRepetition ? Cure : null);
     }
+
+    private static ActorSystem SystemOf(IActorRef actor) =>
+        ((IInternalActorRef)actor).Provider.Guardian.Underlying.System;
+
+    private static EntityException WrongAnswer<TAnswer>(object command, object answer, string? cure) => new(
+        EntityFailure.Faulted,
+        $"The entity has answered a {command.GetType().Name} with a {answer.GetType().Name}, and the caller "
+        + $"expects a {typeof(TAnswer).Name}.", cure);
 }

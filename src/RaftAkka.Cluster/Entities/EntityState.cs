@@ -20,6 +20,8 @@ internal sealed class EntityState<TState>(TState initial, Func<TState, object, T
     private readonly InitialState? _initial =
         HasWritableParts && initial is not null ? InitialState.Use(initial) : null;
 
+    private readonly TState _first = initial!;
+
     private object? _beforeTrial;
 
     public TState Value { get; private set; } = initial!;
@@ -34,8 +36,11 @@ internal sealed class EntityState<TState>(TState initial, Func<TState, object, T
     /// Copies a value that may share objects with the state, so that later events do not reach it. A value
     /// without an exact copy, such as one with subscribers or ignored members, stays as it is.
     /// </summary>
-    public static object Detach(object value) =>
-        HasWritableParts && value is not null ? TryCopy(value) ?? value : value!;
+    public static object Detach(object value) => TryDetach(value) ?? value;
+
+    /// <returns>Null if <see cref="Detach"/> would need a copy, and has none.</returns>
+    public static object? TryDetach(object? value) =>
+        HasWritableParts && value is not null ? TryCopy(value) : value;
 
     public void Restore(TState snapshot) => Value = snapshot;
 
@@ -97,8 +102,11 @@ internal sealed class EntityState<TState>(TState initial, Func<TState, object, T
         else NeedsRecovery |= IsMutable;
     }
 
-    /// <summary>Call it if an event is stored that was not applied.</summary>
-    public void OnEventMissed() => NeedsRecovery = true;
+    /// <summary>Makes the entity recover before its next message, whatever its state's type is.</summary>
+    public void Invalidate() => NeedsRecovery = true;
+
+    /// <summary>Returns to the initial state, for the time between an erase and its restart.</summary>
+    public void Erase() => Value = _initial?.CopyOriginal() is TState copy ? copy : _first;
 
     private static object DetachEvent(object one) =>
         one is Tagged tagged ? new Tagged(Detach(tagged.Payload), tagged.Tags) : Detach(one);

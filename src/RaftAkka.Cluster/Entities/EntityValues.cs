@@ -4,6 +4,7 @@ using Akka.Event;
 using Akka.Serialization;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
+using RaftAkka.Persistence.Entities;
 using RaftAkka.Persistence.Json;
 using RaftAkka.Settings;
 using RaftAkka.Typed;
@@ -43,7 +44,10 @@ internal sealed class EntityValues : IExtension
 
     private EntityValues(ExtendedActorSystem system)
     {
-        EntityDefaults.AddTo(system);
+        // A node that only asks may have no journal, whose defaults bring the serializer of replies.
+        if (!system.Settings.Config.HasPath("akka.actor.serializers.raft-entity"))
+            system.Settings.InjectTopLevelFallback(JournalDefaults.Plugins);
+
         var config = system.Settings.Config;
         var journal = config.GetString("akka.persistence.journal.plugin") is { Length: > 0 } plugin
             ? plugin
@@ -53,7 +57,9 @@ internal sealed class EntityValues : IExtension
         _stateChanges = new ChangedValues(system, JsonStateMachineCodec.Default.ShapeOf);
         _typed = TypedValueSerializer.Of(system);
         _journal = JournalConnection.Of(system, journal);
-        _isOnInHocon = _journal.IsConfigured || config.GetBoolean($"{journal}.{ReadBackCheck.Setting}", true);
+        var readBack = $"{journal}.{ReadBackCheck.Setting}";
+        _isOnInHocon = _journal.IsConfigured || string.IsNullOrEmpty(config.GetString(readBack))
+            || config.GetBoolean(readBack);
         _bytesMax = (config.GetByteSize(FrameSetting, null) ?? FrameBytesDefault) - EnvelopeBytes;
         Warnings = new EntityWarnings(Logging.GetLogger(system, typeof(EntityRequests)));
     }

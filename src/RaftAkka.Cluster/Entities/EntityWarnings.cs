@@ -25,6 +25,12 @@ internal sealed class EntityWarnings(ILoggingAdapter log)
         "The snapshot store {1} cannot record the shape of a {0}, so its entities trust each snapshot. After "
         + "a change of that type or of Apply, delete the snapshots, or use RaftAkka's snapshot store.");
 
+    public void OfWriteWithoutId(Type message, string persistenceId) => Once(
+        message, persistenceId,
+        "A {0} without a sender has made the entity \"{1}\" store events, after a command with an id was "
+        + "left without an Answer. If those are that command's events, they lack its id, and a repetition "
+        + "stores them again. Keep the sender, as PipeTo(Self, Sender) does.");
+
     private void Once(Type subject, string fact, string template)
     {
         if (_logged.TryAdd((subject, template), true)) log.Warning(template, subject.Display(), fact);

@@ -30,7 +30,7 @@ internal sealed class EntityWriter<TState>(
         {
             if (MayRepeatAtEachStart(handling)) state.KeepCopy();
             var next = state.Try(events, entity.LastSequenceNr + 1);
-            var write = new PreparedWrite(entity, events, changes);
+            var write = new PreparedWrite(entity, events, changes) { CommandId = handling.Request.UnstoredId };
             handling.Write = new EntityWrite(write, () => state.Commit(next), then);
             if (!handling.HoldsWrite) Persist(handling);
         }
@@ -84,7 +84,8 @@ internal sealed class EntityWriter<TState>(
         if (_appliedSequenceNr == entity.LastSequenceNr) return;
 
         handling.HasStored = true;
-        state.OnEventMissed();
+        handling.Request.OnStored();
+        state.Invalidate();
         throw new InvalidOperationException(
             "The entity has stored an event with Persist, which does not change its State. Call Store.");
     }
@@ -95,6 +96,7 @@ internal sealed class EntityWriter<TState>(
     private void OnStored(Handling handling, EntityWrite write)
     {
         write.Commit();
+        handling.Request.OnStored();
         handling.Write = null;
         handling.HasStored = true;
         if (_isSnapshotWanted || entity.LastSequenceNr - snapshots.SequenceNr >= snapshotInterval())
@@ -104,6 +106,7 @@ internal sealed class EntityWriter<TState>(
         }
 
         handling.RunWriteCallbacks([write.OnStored, .. write.Deferred]);
+        if (handling.Caller is { IsWaiting: true } caller) handling.Request.KeepFor(caller.Actor);
         if (handling.Postponed is not []) ContinueBeforeOtherMessages(handling);
     }
 

@@ -11,13 +11,14 @@ namespace RaftAkka.Cluster.Entities;
 internal sealed class FailureAnswers(string persistenceId)
 {
     private const string Repeat = "The command has stored nothing, and is safe to repeat.";
+    private const string Nothing = "Nothing was stored.";
     private const string Partial = "An earlier write of the command is stored.";
 
     private string Entity => $"The entity \"{MessageText.Line(persistenceId)}\"";
 
     public EntityException OfUnhandled(object command) => new(
         EntityFailure.Rejected,
-        $"{Entity} has no handler for a {command.GetType().Name} in its state. Nothing was stored.");
+        $"{Entity} has no handler for a {command.GetType().Name} in its state.", Nothing);
 
     public EntityException OfPipedFailure(Exception cause) => new(
         EntityFailure.Faulted,
@@ -26,8 +27,8 @@ internal sealed class FailureAnswers(string persistenceId)
 
     public EntityException OfRejectedWrite(Exception cause, bool hasStored) => new(
         hasStored ? EntityFailure.Faulted : EntityFailure.Rejected,
-        $"{Entity} has made a write that the journal rejects: {Reason(cause)} "
-        + (hasStored ? Partial : "The command has stored nothing."));
+        $"{Entity} has made a write that the journal rejects: {Reason(cause)}",
+        hasStored ? Partial : "The command has stored nothing.");
 
     public EntityException OfFailedWrite(Exception cause, bool hasStored)
     {
@@ -37,28 +38,45 @@ internal sealed class FailureAnswers(string persistenceId)
         return Unwrap(cause) switch
         {
             NotPermittedException or CommandNotAppliedException { Kind: FailureKind.Permanent } =>
-                new(EntityFailure.Faulted, $"{facts} The command has stored nothing."),
+                new(EntityFailure.Faulted, facts, "The command has stored nothing."),
             CommandNotAppliedException or WriterConflictException or OpenCircuitException =>
-                new(EntityFailure.Unavailable, $"{facts} {Repeat}"),
+                new(EntityFailure.Unavailable, facts, Repeat),
             _ => new(EntityFailure.OutcomeUnknown, $"{facts} The write may be stored."),
         };
     }
 
     public EntityException OfHandler(Exception cause, bool hasWritten) => new(
         EntityFailure.Faulted,
-        $"{Entity} has thrown {Unwrap(cause).GetType().Name}: {Reason(cause)} "
-        + $"The command {(hasWritten ? "may have stored events" : "has stored no event")}.");
+        $"{Entity} has thrown {Unwrap(cause).GetType().Name}: {Reason(cause)}",
+        $"The command {(hasWritten ? "may have stored events" : "has stored no event")}.");
 
     public EntityException OfRecovery(Exception cause) => IsTemporary(cause)
-        ? new(EntityFailure.Unavailable, $"{Entity} cannot read its events now: {Reason(cause)} {Repeat}")
-        : new(EntityFailure.Faulted, $"{Entity} cannot recover: {Reason(cause)} Nothing was stored.");
+        ? new(EntityFailure.Unavailable, $"{Entity} cannot read its events now: {Reason(cause)}", Repeat)
+        : new(EntityFailure.Faulted, $"{Entity} cannot recover: {Reason(cause)}", Nothing);
+
+    /// <param name="outage">Null if the journal has answered that the entity is behind.</param>
+    /// <param name="hasWritten">Whether the request has a write beside that answer.</param>
+    public EntityException OfUnconfirmedAnswer(Exception? outage, bool hasWritten)
+    {
+        var facts = outage is null
+            ? $"{Entity} has withheld its answer, because the journal has other events. It recovers now."
+            : $"{Entity} has withheld its answer, which the journal does not confirm: {Reason(outage)}";
+        return hasWritten
+            ? new(EntityFailure.OutcomeUnknown, facts, "The command may have stored events.")
+            : new(EntityFailure.Unavailable, facts, Repeat);
+    }
+
+    public EntityException OfOtherJournal(string plugin) => new(
+        EntityFailure.Rejected,
+        $"{Entity} uses the journal {plugin}, which cannot store a command's id. Use RaftAkka's journal, or "
+        + "send the command without an id.", Nothing);
 
     public EntityException OfStart() => new(
         EntityFailure.Faulted,
-        $"{Entity} has thrown an exception while it started; its node's log has that. Nothing was stored.");
+        $"{Entity} has thrown an exception while it started; its node's log has that.", Nothing);
 
     public EntityException OfStop() =>
-        new(EntityFailure.Unavailable, $"{Entity} has stopped before it got the command. {Repeat}");
+        new(EntityFailure.Unavailable, $"{Entity} has stopped before it got the command.", Repeat);
 
     public EntityException OfStopDuringWrite() =>
         new(EntityFailure.OutcomeUnknown, $"{Entity} has stopped during a write, which may be stored.");
@@ -66,13 +84,18 @@ internal sealed class FailureAnswers(string persistenceId)
     public EntityException OfInterruption() =>
         new(EntityFailure.OutcomeUnknown, $"{Entity} has stopped before the command's handler had ended.");
 
+    /// <summary>Corrects a failure of a later message of a request that has stored events.</summary>
+    public static EntityException AfterEarlierWrite(EntityException failure) => new(
+        failure.Failure == EntityFailure.Unavailable ? EntityFailure.OutcomeUnknown : EntityFailure.Faulted,
+        failure.Reason, Partial);
+
     /// <summary>Whether a recovery has failed for a cause that says nothing about the events.</summary>
     public static bool IsTemporary(Exception cause) => Unwrap(cause) switch
     {
         NotPermittedException or QueryFailedException { IsFinal: true } => false,
         RaftClientException call => call.Kind != FailureKind.Permanent,
         { InnerException: IdErasedException } => true,
-        _ => cause is RecoveryTimedOutException or OpenCircuitException or EventsLostException
+        var other => other is RecoveryTimedOutException or OpenCircuitException or EventsLostException
             or TimeoutException or OperationCanceledException,
     };
 

@@ -5,9 +5,11 @@ using RaftAkka.Cluster.Reminders;
 namespace RaftAkka.Cluster.Entities;
 
 /// <summary>One command or reminder, from its arrival until its last write and callback have ended.</summary>
-internal sealed class Handling(CommandSender? caller)
+internal sealed class Handling(CommandSender? caller, RequestProgress request)
 {
     public CommandSender? Caller => caller;
+
+    public RequestProgress Request => request;
 
     /// <summary>The write that has begun, and has no outcome yet.</summary>
     public EntityWrite? Write { get; set; }
@@ -27,7 +29,8 @@ internal sealed class Handling(CommandSender? caller)
 
     public bool IsRefused { get; set; }
 
-    public bool HasWritten => Write is not null || HasStored;
+    /// <summary>Whether the request has an open or a stored write. Another thread can ask.</summary>
+    public bool HasWritten => Write is not null || request.HasStored;
 
     public void OnStash()
     {

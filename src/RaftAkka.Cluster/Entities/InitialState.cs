@@ -24,6 +24,9 @@ internal sealed class InitialState(object value)
         return initial;
     }
 
+    /// <summary>The value before its first event; null if it has no exact copy.</summary>
+    public object? CopyOriginal() => _original is null ? null : StateCopy.Of(_original, _shape);
+
     /// <exception cref="InvalidOperationException">It is shared, and has changed.</exception>
     public void RequireUnchanged()
     {

@@ -1,10 +1,9 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
-using Akka.Dispatch;
 using Akka.Event;
 using Akka.Persistence;
 using RaftAkka.Cluster.Reminders;
-using RaftAkka.Persistence.Entities;
+using RaftAkka.Persistence.Calls;
 
 namespace RaftAkka.Cluster.Entities;
 
@@ -18,20 +17,14 @@ namespace RaftAkka.Cluster.Entities;
 public abstract class PersistentEntity<TState> : PersistentEntityBase
     where TState : notnull
 {
-    private readonly IActorRef _self = Context.Self;
     private readonly EntityValues _values = EntityValues.Of(Context.System);
     private readonly StoppedEntities _stopped = StoppedEntities.Of(Context.System);
-    private readonly HandlerTasks _tasks = new();
     private readonly FailureAnswers _failures;
     private readonly EntityState<TState> _state;
-    private readonly SnapshotCache<TState> _snapshots;
     private readonly EntityRecovery<TState> _recovery;
     private readonly EntityWriter<TState> _writer;
-    private readonly ReminderReceiver<TState> _reminders;
-
-    // Akka stashes all other messages during a write, so this lasts until the events are stored.
-    private Handling _current = new(caller: null);
-    private bool _isStarting = true;
+    private readonly EntityReplies _replies;
+    private readonly EntityDispatcher<TState> _dispatcher;
     private long _sentCount;
 
     /// <param name="persistenceId">The id of its events in the journal.</param>
@@ -39,12 +32,13 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
     protected PersistentEntity(string persistenceId, TState initial)
     {
         PersistenceId = persistenceId;
-        _snapshots = new SnapshotCache<TState>(this, Context, _values, () => StateVersion);
+        var snapshots = new SnapshotCache<TState>(this, Context, _values, () => StateVersion);
         _failures = new FailureAnswers(persistenceId);
         _state = new EntityState<TState>(initial, Apply);
-        _recovery = new EntityRecovery<TState>(this, Context, _state, _snapshots, OnRecover);
-        _writer = new EntityWriter<TState>(this, Context, _state, _snapshots, () => SnapshotInterval);
-        _reminders = new ReminderReceiver<TState>(Context, ReminderHandlers, _tasks, _writer);
+        _recovery = new EntityRecovery<TState>(this, Context, _state, snapshots, OnRecover);
+        _writer = new EntityWriter<TState>(this, Context, _state, snapshots, () => SnapshotInterval);
+        _replies = new EntityReplies(Self, _values, _failures, () => ConfirmsAnswers);
+        _dispatcher = new EntityDispatcher<TState>(this, Context, _state, snapshots, _writer, _replies);
 
         // This answer stays if a derived constructor or PreStart throws.
         _stopped.Add(Self, _failures.OfStart);
@@ -63,11 +57,13 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
     protected TState State => _state.Value;
 
     /// <summary>
-    /// The sender of the present message. If that is <c>AskEntityAsync</c>, what you tell it is checked as
-    /// an <see cref="Answer"/> is.
+    /// The sender of the present message. If that is <c>AskEntityAsync</c>, what you tell it must be able to
+    /// travel, as an <see cref="Answer"/> must. But the journal does not confirm it.
     /// </summary>
     protected new IActorRef Sender =>
-        ReplyAddress.IsOfRemoteRequest(base.Sender) ? RemoteCaller.For(base.Sender, _values) : base.Sender;
+        ReplyAddress.IsOfRemoteRequest(base.Sender) ? RemoteCaller.For(base.Sender, _values)
+        : Current.Caller is null || ReplyAddress.IsOfAnyAsk(base.Sender) ? base.Sender
+        : _replies.Order.KeepOrderFor(base.Sender);
 
     /// <summary>
     /// The number of events between snapshots. Each snapshot replaces the earlier ones, and all events stay.
@@ -82,12 +78,21 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
     /// </summary>
     protected virtual int StateVersion => 1;
 
+    /// <summary>
+    /// Whether the journal first confirms that the entity is up to date, if it answers or refuses without a
+    /// write. False saves that read, and answers without a majority, but perhaps from a stale state. The id
+    /// of a command is looked up in any case. Default true.
+    /// </summary>
+    protected virtual bool ConfirmsAnswers => true;
+
+    private Handling Current => _dispatcher.Current;
+
     /// <summary>Saves the state at once, or, during a write, when that is stored.</summary>
-    public new void SaveSnapshot(object snapshot) => _writer.SaveSnapshot(_current, snapshot);
+    public new void SaveSnapshot(object snapshot) => _writer.SaveSnapshot(Current, snapshot);
 
     /// <summary>Runs a handler when the present write is stored, or at once if there is none.</summary>
     public new void DeferAsync<TEvent>(TEvent evt, Action<TEvent> handler) =>
-        _current.Defer(() => Awaited(handler)(evt));
+        Current.Defer(() => Awaited(handler)(evt));
 
     /// <inheritdoc cref="DeferAsync{TEvent}(TEvent, Action{TEvent})"/>
     public new void DeferAsync<TEvent>(TEvent evt, Func<TEvent, Task> handler) =>
@@ -99,12 +104,18 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
     /// </summary>
     protected abstract TState Apply(TState state, object stored);
 
+    /// <summary>
+    /// Makes the answer to a command whose <see cref="EntityCommandId"/> is stored already. Override it if
+    /// your commands answer with something else than the state. Default: the present state.
+    /// </summary>
+    protected virtual object AnswerForRepetition(object command) => State;
+
     /// <summary>Stores an event with changes of reminders, and then answers with the new state.</summary>
     /// <exception cref="InvalidOperationException">An earlier write is still open.</exception>
     protected void Store(object newEvent, params IEnumerable<ReminderChange> reminders) =>
         Write([newEvent], reminders, () =>
         {
-            if (_current.Caller is { ExpectsReply: true }) Answer(State);
+            if (Current.Caller is { ExpectsReply: true }) Answer(State);
         });
 
     /// <summary>Stores an event with changes of reminders, and then gives an answer of your choice.</summary>
@@ -128,10 +139,18 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
         IEnumerable<object> events, IEnumerable<ReminderChange> reminders, Action onStored) =>
         Write([.. events], reminders, Awaited(onStored));
 
-    /// <summary>Answers the sender of the present message, if it has one.</summary>
+    /// <summary>
+    /// Answers the sender of the present message, if it has one. Unless a write has come first, the answer
+    /// leaves when the journal has confirmed it: see <see cref="ConfirmsAnswers"/>.
+    /// </summary>
     protected void Answer(object answer)
     {
-        if (IsInHandler()) _current.Caller?.Answer(EntityState<TState>.Detach(answer), _values);
+        if (!_dispatcher.IsInHandler(Log)) return;
+
+        // Without a copy, the next command could change the answer while it waits for the journal.
+        var copy = EntityState<TState>.TryDetach(answer);
+        _replies.Answer(Current, copy ?? answer);
+        if (copy is null && _replies.Order.Sent is { IsCompleted: false } sent) StartTask(() => sent);
     }
 
     /// <summary>
@@ -143,12 +162,12 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
     protected void RefuseCommand(string reason)
     {
         ArgumentException.ThrowIfNullOrEmpty(reason);
-        if (!IsInHandler()) return;
-        if (_current.HasWritten)
+        if (!_dispatcher.IsInHandler(Log)) return;
+        if (Current.HasWritten)
             throw new InvalidOperationException("A command cannot be refused after Store. Decide first.");
 
-        _current.IsRefused = true;
-        if (_current.Caller is { } caller) caller.Refuse(new(EntityFailure.Refused, reason), _values);
+        Current.IsRefused = true;
+        if (Current.Caller is not null) _replies.Refuse(Current, reason);
         else Log.Warning("The entity has refused a message that has no sender to tell: {0}", reason);
     }
 
@@ -199,16 +218,16 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
     public override void AroundPreRestart(Exception cause, object? message)
     {
         // A task that Akka's own methods have started fails only here. An erase restarts without a message.
-        if (message is not null) FailHandling(cause);
-        else FailIfUnfinished();
+        if (message is not null) _dispatcher.OnThrown(cause);
+        else _dispatcher.OnInterrupted();
         base.AroundPreRestart(cause, message);
     }
 
     /// <inheritdoc/>
     public override void AroundPostStop()
     {
-        if (_current.Write is not null) _current.Caller?.Fail(_failures.OfStopDuringWrite());
-        FailIfUnfinished();
+        if (Current.Write is not null) _replies.Fail(Current, _failures.OfStopDuringWrite());
+        _dispatcher.OnInterrupted();
         _stopped.Add(Self, _failures.OfStop);
         base.AroundPostStop();
     }
@@ -217,18 +236,13 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
     protected override bool AroundReceive(Receive receive, object message)
     {
         var (wasRecovering, sequenceNr) = (IsRecovering, LastSequenceNr);
-        _isStarting = wasRecovering;
-
-        // An override of OnPersistRejected need not call this class.
-        if (message is WriteMessageRejected { Persistent: var rejected }
-            && _current.Write?.Events.Has(rejected.Payload) == true)
-            _writer.OnRejected(_current);
+        _dispatcher.OnArrived(message);
         try
         {
             if ((wasRecovering ? _recovery.Intercept(message) : message) is { } passed)
-                base.AroundReceive(delivered => BeginHandling(receive, delivered), passed);
+                base.AroundReceive(Dispatch, passed);
             if (message is WriteMessageSuccess && LastSequenceNr != sequenceNr)
-                _writer.RequireApplied(_current);
+                _writer.RequireApplied(Current);
         }
         catch (StateDiscardedException e)
         {
@@ -242,11 +256,17 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
         }
         catch (Exception e)
         {
-            FailHandling(e);
+            _dispatcher.OnThrown(e);
             throw;
         }
 
         return true;
+
+        bool Dispatch(object delivered)
+        {
+            _dispatcher.Dispatch(receive, delivered);
+            return true;
+        }
     }
 
     /// <inheritdoc/>
@@ -255,7 +275,7 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
         // The base class has handled these.
         if (IsRecovering || message is SaveSnapshotSuccess or DeleteSnapshotsSuccess) return;
 
-        _current.Caller?.Fail(message is Status.Failure { Cause: { } cause }
+        _replies.Reject(Current, message is Status.Failure { Cause: { } cause }
             ? _failures.OfPipedFailure(cause)
             : _failures.OfUnhandled(message));
         base.Unhandled(message);
@@ -271,28 +291,35 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
     /// <inheritdoc/>
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
     {
-        _current.Caller?.Fail(_failures.OfRejectedWrite(cause, _current.HasStored));
+        if (cause is CommandAlreadyStoredException) return;
+
+        _replies.Fail(Current, _failures.OfRejectedWrite(cause, Current.Request.HasStored));
         base.OnPersistRejected(cause, @event, sequenceNr);
     }
 
     /// <inheritdoc/>
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr)
     {
-        _current.Caller?.Fail(_failures.OfFailedWrite(cause, _current.HasStored));
+        _replies.Fail(Current, _failures.OfFailedWrite(cause, Current.Request.HasStored));
         base.OnPersistFailure(cause, @event, sequenceNr);
     }
 
-    private protected sealed override void StartTask(Func<Task> work)
+    private protected sealed override void StartTask(Func<Task> work) => _dispatcher.StartTask(work);
+
+    internal void OnRepetition(object command) => Answer(AnswerForRepetition(command));
+
+    internal void OnUnhandled(object command) => Unhandled(command);
+
+    // After an exception at RecoveryCompleted, Akka would restart the entity without end.
+    internal void FailRecovery(Exception cause)
     {
-        if (_tasks.AreRunning) _tasks.Join(work);
-        else if (_current.IsInWriteCallback) _current.Postponed.Add(work);
-        else if (IsRecovering) ActorTaskScheduler.RunTask(() => RunHandlerAsync(work));
-        else StartAkkaTask(() => RunHandlerAsync(work));
+        OnRecoveryFailure(cause);
+        Context.Stop(Self);
     }
 
     private void PrepareStart()
     {
-        Stash = new WatchedStash(Stash, () => _current.OnStash());
+        Stash = new WatchedStash(Stash, () => Current.OnStash());
         _recovery.Begin();
     }
 
@@ -301,98 +328,6 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
         if (events is [])
             throw new ArgumentException("There is no event to store. Call Answer instead.", nameof(events));
 
-        if (IsInHandler()) _writer.Begin(_current, events, reminders, onStored);
+        if (_dispatcher.IsInHandler(Log)) _writer.Begin(Current, events, reminders, onStored);
     }
-
-    // Only a running handler gets an exception. Elsewhere it would be lost, or would end the process.
-    private bool IsInHandler()
-    {
-        if (_self.Equals(ActorCell.GetCurrentSelfOrNoSender()) && !_tasks.HaveLeftCaller) return true;
-
-        const string Mistake =
-            "Store, Answer or RefuseCommand was called outside the entity's handler, and has had no effect. "
-            + "Await your tasks in an async handler, without ConfigureAwait(false), or use PipeTo.";
-        Log.Error(Mistake);
-        return _tasks.IncludeCaller ? throw new InvalidOperationException(Mistake) : false;
-    }
-
-    private bool BeginHandling(Receive receive, object message)
-    {
-        if (StashProbe.Owns(receive)) return receive(message);
-        if (message is Continuation next)
-        {
-            if (next.Handling == _current) StartTask(() => _current.RunPostponedAsync(_tasks));
-            return true;
-        }
-
-        _current = new Handling(CallerOf(message));
-        if (!_state.NeedsRecovery) return Dispatch(receive, message);
-
-        // After an exception, Akka returns all commands that it has stashed, so they keep their order.
-        Stash.Stash();
-        throw new StateDiscardedException();
-    }
-
-    // Two entities whose handlers for all messages answer with failures would do that without end.
-    private CommandSender? CallerOf(object message) =>
-        message is not Reminder && CommandSender.Of(message, base.Sender, Self) is { } one
-        && (one.ExpectsReply || HasNamed(message))
-            ? one
-            : null;
-
-    private bool Dispatch(Receive receive, object message)
-    {
-        switch (message)
-        {
-            case Reminder reminder:
-                StartTask(() => _reminders.HandleAsync(reminder, _current));
-                return true;
-            case SaveSnapshotSuccess saved:
-                var outcome = _snapshots.OnSaved(saved);
-                return !HasNamed(outcome) || receive(outcome);
-            case DeleteSnapshotsSuccess:
-                return !HasNamed(message) || receive(message);
-            case var _ when ReplyAddress.HasArrivedChanged(message, base.Sender) && _values.ReadsBack:
-                Sender.Tell(new CommandArrivedChanged());
-                return true;
-            default:
-                return receive(message);
-        }
-    }
-
-    private async Task RunHandlerAsync(Func<Task> work)
-    {
-        try
-        {
-            await _tasks.RunAsync(work).ConfigureAwait(true);
-        }
-        catch (Exception e) when (_isStarting)
-        {
-            FailRecovery(e);
-        }
-        catch (Exception e)
-        {
-            FailHandling(e);
-            throw;
-        }
-    }
-
-    // After an exception at RecoveryCompleted, Akka would restart the entity without end.
-    private void FailRecovery(Exception cause)
-    {
-        OnRecoveryFailure(cause);
-        Context.Stop(Self);
-    }
-
-    private void FailHandling(Exception cause) =>
-        _current.Caller?.Fail(_failures.OfHandler(cause, _current.HasWritten));
-
-    private void FailIfUnfinished()
-    {
-        if ((_tasks.AreRunning || _current.Postponed is not []) && _current.Caller is { IsWaiting: true } ask)
-            ask.Fail(_failures.OfInterruption());
-    }
-
-    private sealed class StateDiscardedException()
-        : Exception("The entity recovers, because its state may differ from its stored events.");
 }

@@ -19,7 +19,7 @@ public abstract class PersistentEntityBase : ReceivePersistentActor
     {
     }
 
-    private protected ReminderHandlers ReminderHandlers { get; } = new();
+    internal ReminderHandlers ReminderHandlers { get; } = new();
 
     /// <summary>Registers a handler of commands. If it is async, the next message waits for it.</summary>
     protected new void Command<T>(Action<T> handler, Predicate<T>? shouldHandle = null) =>
@@ -127,7 +127,7 @@ public abstract class PersistentEntityBase : ReceivePersistentActor
 
     // If a task fails before its first await, Akka first returns one stashed command, and at the restart puts
     // the others ahead of that one. An exception of the handler itself keeps their order.
-    private protected void StartAkkaTask(Func<Task> work)
+    internal void StartAkkaTask(Func<Task> work)
     {
         var ended = Task.CompletedTask;
         base.RunTask(() =>
@@ -145,7 +145,7 @@ public abstract class PersistentEntityBase : ReceivePersistentActor
     /// Whether a handler has asked for such messages by their type. One for all messages has not, and may
     /// take the outcome of a snapshot that it never saved for a wrong command.
     /// </summary>
-    private protected bool HasNamed(object message) =>
+    internal bool HasNamed(object message) =>
         _namedTypes.Exists(type => type.IsInstanceOfType(message));
 
     private protected Action<T> Awaited<T>(Action<T> handler) => AsyncVoidCall.IsAsync(handler)

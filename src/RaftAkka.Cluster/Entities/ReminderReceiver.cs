@@ -9,7 +9,8 @@ namespace RaftAkka.Cluster.Entities;
 /// stashed it: in the handler's write, or else on its own.
 /// </summary>
 internal sealed class ReminderReceiver<TState>(
-    IActorContext context, ReminderHandlers handlers, HandlerTasks tasks, EntityWriter<TState> writer)
+    IActorContext context, ReminderHandlers handlers, HandlerTasks tasks, EntityWriter<TState> writer,
+    EntityReplies replies)
     where TState : notnull
 {
     private readonly Inbox _inbox = new(context.System, context.GetLogger());
@@ -30,9 +31,10 @@ internal sealed class ReminderReceiver<TState>(
                 handling.Write = write with { OnStored = OnAcknowledged + write.OnStored };
             writer.Persist(handling);
         }
-        else if (!handling.IsStashed && await _inbox.TryAcknowledgeAsync(next).ConfigureAwait(true))
+        else if (!handling.IsStashed && await replies.TryConfirmAsync().ConfigureAwait(true))
         {
-            OnAcknowledged();
+            // A stale entity might have ignored a reminder whose event it lacks.
+            if (await _inbox.TryAcknowledgeAsync(next).ConfigureAwait(true)) OnAcknowledged();
         }
 
         // The reminder that has arrived may be a later message of the same sender.

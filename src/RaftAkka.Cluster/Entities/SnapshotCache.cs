@@ -17,7 +17,7 @@ internal sealed class SnapshotCache<TState>(
     private static readonly ConcurrentDictionary<int, SnapshotLabel> LabelByVersion = new();
 
     // Why the last snapshot cannot stand for its events.
-    private string? _doubt;
+    private string? _doubt = "The entity has restarted since, so it does not know whether it is exact.";
 
     public SnapshotStoreLink Link { get; } = new();
 
@@ -51,7 +51,9 @@ internal sealed class SnapshotCache<TState>(
     /// <returns>What the application hears of it. After a success, it may delete the events.</returns>
     public object OnSaved(SaveSnapshotSuccess saved)
     {
-        entity.DeleteSnapshots(new SnapshotSelectionCriteria(saved.Metadata.SequenceNr - 1));
+        // If events are deleted, an older snapshot may be all that has their effect.
+        if (_doubt is null || Link.Recovery?.DeletedTo == 0)
+            entity.DeleteSnapshots(new SnapshotSelectionCriteria(saved.Metadata.SequenceNr - 1));
         return _doubt is null
             ? saved
             : new SaveSnapshotFailure(
@@ -73,6 +75,7 @@ internal sealed class SnapshotCache<TState>(
     // Such a store serializes later, on its own thread.
     private object ForOtherStore(object state)
     {
+        _doubt = null;
         values.Warnings.OfOtherSnapshotStore(typeof(TState), entity.SnapshotStore.Path.Name);
         return EntityState<TState>.Detach(state);
     }

@@ -33,7 +33,11 @@ internal sealed class StoppedEntities : MinimalActorRef, IExtension
             && _reasons.TryGetValue(entity, out var reason)
             && CommandSender.IsCommand(letter.Message)
             && CommandSender.Of(letter.Message, letter.Sender, entity) is { } caller)
-            caller.Fail(reason());
+        {
+            var hasStored = RequestProgress.HasStoredFor(caller.Actor);
+            var failure = hasStored ? FailureAnswers.AfterEarlierWrite(reason()) : reason();
+            caller.Actor.Tell(new Status.Failure(failure), entity);
+        }
     }
 
     private sealed class Registration : ExtensionIdProvider<StoppedEntities>

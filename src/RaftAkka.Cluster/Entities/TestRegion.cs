@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
+using Akka.Configuration;
 using RaftAkka.Cluster.Reminders;
 
 namespace RaftAkka.Cluster.Entities;
@@ -7,6 +8,8 @@ namespace RaftAkka.Cluster.Entities;
 /// <summary>Takes the place of a shard region in a test without a cluster.</summary>
 public static class TestRegion
 {
+    private const string Mailbox = "akka.actor.mailbox.raft-test-region";
+
     private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(1);
 
     /// <summary>
@@ -23,7 +26,6 @@ public static class TestRegion
     {
         ArgumentNullException.ThrowIfNull(system);
         ArgumentException.ThrowIfNullOrEmpty(typeName);
-        EntityDefaults.AddTo(system);
         var guardian = ((Guardian)system.RegisterExtension(new GuardianProvider())).Actor;
         var parent = ChildOf(guardian, Props.Create<Parent>(), Uri.EscapeDataString(typeName));
         var region = ChildOf(parent, Props.Create(() => new Region(create, extractor)), "shard");
@@ -53,6 +55,8 @@ public static class TestRegion
     {
         public override Guardian CreateExtension(ExtendedActorSystem system)
         {
+            system.Settings.InjectTopLevelFallback(ConfigurationFactory.FromResource(
+                "RaftAkka.Cluster.Entities.reference.conf", typeof(TestRegion).Assembly));
             var name = system.Settings.Config.GetString("akka.cluster.sharding.guardian-name", "sharding");
             var actor = system.SystemActorOf(Props.Create<Parent>(), name);
 
@@ -134,7 +138,7 @@ public static class TestRegion
             var props = create(id);
             var hasOwnMailbox = props.Deploy.Mailbox != Deploy.NoMailboxGiven;
             return props.Type.IsAssignableTo(typeof(PersistentEntityBase)) && !hasOwnMailbox
-                ? props.WithMailbox(EntityDefaults.TestMailbox)
+                ? props.WithMailbox(Mailbox)
                 : props;
         }
 

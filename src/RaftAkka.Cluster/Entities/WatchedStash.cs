@@ -1,4 +1,5 @@
 using Akka.Actor;
+using RaftAkka.Persistence.Entities;
 
 namespace RaftAkka.Cluster.Entities;
 
@@ -25,7 +26,8 @@ internal sealed class WatchedStash(IStash stash, Action beforeStash) : IStash
 
     public void UnstashAll() => stash.UnstashAll();
 
-    public void UnstashAll(Func<Envelope, bool> predicate) => stash.UnstashAll(predicate);
+    public void UnstashAll(Func<Envelope, bool> predicate) => stash.UnstashAll(one =>
+        predicate(one.Message is CommandWithId inner ? new Envelope(inner.Command, one.Sender) : one));
 
     public IEnumerable<Envelope> ClearStash() => stash.ClearStash();
 

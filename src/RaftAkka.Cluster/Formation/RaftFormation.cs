@@ -22,8 +22,7 @@ public sealed class RaftFormation : IExtension
     private static readonly TimeSpan WarningInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(30);
 
-    private static readonly Config Defaults =
-        DefaultsOf("Formation").WithFallback(DefaultsOf("HandOver")).WithFallback(DefaultsOf("Entities"));
+    private static readonly Config Defaults = DefaultsOf("Formation").WithFallback(DefaultsOf("HandOver"));
 
     private readonly Akka.Cluster.Cluster _cluster;
     private readonly ILoggingAdapter _log;

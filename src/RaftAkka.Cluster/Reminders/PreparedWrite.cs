@@ -13,6 +13,7 @@ internal sealed class PreparedWrite
     private ReminderEdits? _edits;
     private Exception? _mistake;
     private EventWithReminders? _attached;
+    private EventWithCommandId? _identified;
 
     /// <summary>Takes the changes at once, but no more than fit.</summary>
     /// <exception cref="InvalidOperationException">The reminders are in another journal.</exception>
@@ -28,6 +29,9 @@ internal sealed class PreparedWrite
 
         Edit(edits => edits.Take(FromCurrent(changes)));
     }
+
+    /// <summary>The journal rejects the write if it has this id. Only RaftAkka's journal knows ids.</summary>
+    public string? CommandId { get; init; }
 
     public int EventCount => _events.Length;
 
@@ -75,21 +79,26 @@ internal sealed class PreparedWrite
 
     private object[] Attach()
     {
-        if (_edits is not { } edits) return _events;
+        if (_edits is null && CommandId is null) return _events;
 
-        _attached = new EventWithReminders(
-            _events[0], () => _mistake is null ? edits.Encode() : throw _mistake,
-            ReminderRefusedException.Of);
-        return [_attached, .. _events.AsSpan(1)];
+        var first = _events[0];
+        if (_edits is { } edits)
+            first = _attached = new EventWithReminders(
+                first, () => _mistake is null ? edits.Encode() : throw _mistake, ReminderRefusedException.Of);
+        if (CommandId is not null) first = _identified = new EventWithCommandId(first, CommandId);
+        return [first, .. _events.AsSpan(1)];
     }
 
     // Should a later Akka or another plugin store the events alone, the actor must not take that for success.
     private Action<object> Checked(Action<object> handler) => stored =>
     {
-        if (_attached is { IsTaken: false })
+        var lost = _attached is { IsTaken: false } ? "reminders"
+            : _identified is { IsTaken: false } ? "command ids"
+            : null;
+        if (lost is not null)
             throw new InvalidOperationException(
                 $"The journal has reported the events of \"{MessageText.Line(_actor.PersistenceId)}\" as "
-                + "stored, but their reminders did not reach RaftAkka's plugin, and are not stored. Use "
+                + $"stored, but their {lost} did not reach RaftAkka's plugin, and are not stored. Use "
                 + "RaftJournal as the journal's class, without a proxy, and a version of Akka that this "
                 + "package supports.");
 

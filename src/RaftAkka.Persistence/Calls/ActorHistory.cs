@@ -75,6 +75,14 @@ internal sealed class ActorHistory(string id)
     /// <summary>The number up to which its events are deleted; null before the first page.</summary>
     public long? DeletedTo { get; private set; }
 
+    /// <summary>What writes its events; null until it asks the journal for them.</summary>
+    public EventWriter? Writer { get; set; }
+
+    public LocalErase LocalErase { get; set; }
+
+    /// <summary>Whether its id is erased, and its restart has begun.</summary>
+    public bool AwaitsRestart { get; set; }
+
     /// <summary>The actor; null until it asks the journal for its events.</summary>
     public IActorRef? Actor { get; private set; }
 

@@ -9,7 +9,11 @@ namespace RaftAkka.Persistence.Calls;
 /// Whether the actor's recovery and its acknowledged writes are the whole history of its persistence id.
 /// </param>
 /// <param name="StoredIds">Those of the command ids in question that the persistence id has.</param>
-internal sealed record Confirmation(bool IsCurrent, IReadOnlySet<string> StoredIds);
+internal sealed record Confirmation(bool IsCurrent, IReadOnlySet<string> StoredIds)
+{
+    /// <summary>Whether the actor is not current, and its id was erased after its recovery.</summary>
+    public bool IsErased { get; init; }
+}
 
 /// <summary>Tells an actor whether it is up to date, by a linearizable read and without a clock.</summary>
 internal static class Confirmations
@@ -28,14 +32,15 @@ internal static class Confirmations
             var offset = actor.Offset!.Value;
             var status = await actor.ReadStatusAsync(asked, token).ConfigureAwait(false);
             var stored = Decode(status.StoredIds.Span);
+            var isErased = status.Gaps.ErasedAt > offset;
             if (status.Highest < actor.Highest || status.Highest > actor.Known)
-                return new Confirmation(IsCurrent: false, stored);
-            if (status.Gaps.ErasedAt <= offset && !status.Gaps.HasLossSince(offset))
+                return new Confirmation(IsCurrent: false, stored) { IsErased = isErased };
+            if (!isErased && !status.Gaps.HasLossSince(offset))
                 return new Confirmation(IsCurrent: true, stored);
 
             // After an erase or a loss, the same number can stand for other events.
             if (!await actor.TryRenewOffsetAsync(token).ConfigureAwait(false))
-                return new Confirmation(IsCurrent: false, stored);
+                return new Confirmation(IsCurrent: false, stored) { IsErased = isErased };
         }
     }
 

@@ -29,6 +29,9 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         await Task.WhenAll(deletes).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
+    /// <summary>Runs a call after the id's earlier writes. Later writes and recoveries wait for it.</summary>
+    public Task RunInTurnAsync(string id, Func<Task> call) => _writes.RunAsync(id, call);
+
     /// <summary>Writes on behalf of the actor whose message the plugin is handling.</summary>
     public Task<IImmutableList<Exception?>?> WriteAsync(
         IEnumerable<AtomicWrite> writes, CancellationToken token) =>

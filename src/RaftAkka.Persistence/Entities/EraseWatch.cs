@@ -63,6 +63,26 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
     public Task<bool> RunForCallerAsync(string? erasedId, Func<Task<bool>> call) =>
         Find(EntityCalls.Caller) is { } entity ? entity.Calls.RunAsync(call, entity.Id == erasedId) : call();
 
+    /// <summary>Runs an erase, and notes it as a <see cref="LocalErase"/> of that id's actors.</summary>
+    public async Task<bool> RunLocalEraseAsync(string id, Func<Task<bool>> erase)
+    {
+        ArgumentNullException.ThrowIfNull(id, "persistenceId");
+        if (ActorHistory.OfActor(EntityCalls.Caller) is { LocalErase: LocalErase.None } own && own.Id == id)
+            own.LocalErase = LocalErase.CalledByActor;
+
+        var running = Take(through: 0, [EraseNews.FingerprintOf(Encoding.UTF8.GetBytes(id))])
+            .FindAll(entity => entity.Id == id);
+        running.ForEach(entity => entity.OnLocalErase());
+        try
+        {
+            return await erase().ConfigureAwait(false);
+        }
+        finally
+        {
+            running.ForEach(entity => entity.OnLocalEraseEnded());
+        }
+    }
+
     /// <summary>Does <see cref="RestartAsync"/> on all nodes that answer.</summary>
     public Task RestartEverywhereAsync(string id, CancellationToken token) => Task.WhenAll(
         RestartAsync(id, RestartTimeout, token), RestartOnOtherNodes?.Invoke(id) ?? Task.CompletedTask);

@@ -55,6 +55,9 @@ internal sealed class TestedEntity
     public Task<object> AskAsync(object command) =>
         _region.AskEntityAsync<object>(new ShardingEnvelope(Id, command), Patience.Limit);
 
+    public Task<object> AskAsync(object command, string commandId) => _region.AskEntityAsync<object>(
+        new ShardingEnvelope(Id, command), new EntityCommandId(commandId), Patience.Limit);
+
     public Task<EntityException> FailAsync(object command) =>
         Assert.ThrowsAsync<EntityException>(() => AskAsync(command));
 

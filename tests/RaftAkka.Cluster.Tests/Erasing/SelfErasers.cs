@@ -140,7 +140,7 @@ internal sealed class ForgetfulEntity : PersistentEntity<string>
 
     private void Erasing()
     {
-        Command<bool>(_ => Answer("gone"));
+        Command<bool>(_ => Answer($"gone{State}"));
         CommandAny(_ => Stash.Stash());
     }
 }

@@ -23,6 +23,8 @@ public sealed class Account : PersistentEntity<AccountState>
         });
     }
 
+    protected override object AnswerForRepetition(object command) => State.Balance;
+
     protected override AccountState Apply(AccountState state, object stored) =>
         new(state.Balance - ((Withdrawn)stored).Amount, state.Withdrawals + 1);
 }

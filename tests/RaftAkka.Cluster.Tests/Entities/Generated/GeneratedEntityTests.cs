@@ -5,6 +5,7 @@ using Akka.Persistence.Query;
 using RaftAkka.Cluster.Entities;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Cluster.Tests.Projections;
+using RaftAkka.Persistence.Entities;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 
@@ -39,6 +40,7 @@ public sealed class GeneratedEntityTests
 
         private readonly ConcurrentDictionary<string, bool> _tried = new();
         private readonly List<Exchange> _exchanges = [];
+        private readonly List<Exchange> _withIds = [];
 
         private string Hocon => $$"""
             akka.persistence.journal.raft {
@@ -62,6 +64,7 @@ public sealed class GeneratedEntityTests
             for (var step = 0; step < StepsPerDeploy; step++)
             {
                 await SendCommandsAsync(deployment, Pick(Ids));
+                await RepeatCommandAsync(deployment);
                 foreach (var id in Ids) await DeliverLettersAsync(deployment, id);
                 await CheckAsync(deployment);
             }
@@ -100,6 +103,7 @@ public sealed class GeneratedEntityTests
                 var exchange = new Exchange(DrawPost(id), new Recorder(deployment.Node.System));
                 _exchanges.Add(exchange);
                 if (isRemote) _ = AskFromOtherNodeAsync(deployment, exchange);
+                else if (OneIn(2)) SendWithId(deployment, exchange);
                 else deployment.Near.Tell(exchange.Post, exchange.Replies);
                 if (OneIn(10)) TestRegion.Passivate(deployment.Near, id);
             }
@@ -109,6 +113,27 @@ public sealed class GeneratedEntityTests
             // A failed write stops the entity. This makes the region keep what follows for the next one.
             if (_exchanges[first..].Exists(one => one.Post.Fault == CommandFault.WriteFails))
                 TestRegion.Passivate(deployment.Near, id);
+        }
+
+        // One attempt, so that the commands keep their order.
+        private void SendWithId(Deployment deployment, Exchange exchange)
+        {
+            var post = exchange.Post;
+            _withIds.Add(exchange);
+            deployment.Near.Tell(
+                new ShardingEnvelope(post.Id, new CommandWithId(post.Token, post)), exchange.Replies);
+        }
+
+        // Whatever its handler does this time, a stored command gets the state, and changes nothing.
+        private async Task RepeatCommandAsync(Deployment deployment)
+        {
+            var stored = _withIds.Where(one => one.Replies.Messages.First() is IBook).ToArray();
+            var choice = random.Next();
+            var fault = Pick<CommandFault>();
+            if (stored is [] || fault == CommandFault.WriteFails) return;
+
+            var post = stored[choice % stored.Length].Post with { Fault = fault };
+            await deployment.Near.AskEntityAsync<IBook>(post, new(post.Token), Patience.Limit);
         }
 
         private static Task AskFromOtherNodeAsync(Deployment deployment, Exchange exchange) =>

@@ -1,0 +1,199 @@
+using Akka.Actor;
+using Akka.Dispatch;
+using Akka.Event;
+using Akka.Persistence;
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Entities;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Cluster.Entities;
+
+/// <summary>The entity restarts to drop its state. This never reaches its supervisor.</summary>
+internal sealed class StateDiscardedException()
+    : Exception("The entity recovers, because its state may differ from its stored events.");
+
+/// <summary>
+/// Gives each message of an entity a <see cref="Handling"/>, passes it to its handler, and runs that
+/// handler's tasks. If the handling fails or is cut short, this tells the caller.
+/// </summary>
+internal sealed class EntityDispatcher<TState>(
+    PersistentEntity<TState> entity, IActorContext context, EntityState<TState> state,
+    SnapshotCache<TState> snapshots, EntityWriter<TState> writer, EntityReplies replies)
+    where TState : notnull
+{
+    private readonly HandlerTasks _tasks = new();
+    private readonly FailureAnswers _failures = new(entity.PersistenceId);
+
+    // The handlers of RecoveryCompleted still belong to the start.
+    private bool _isStarting = true;
+
+    // The last request with an id whose handler has neither stored nor answered, until it continues.
+    private RequestProgress? _unanswered;
+
+    /// <summary>Akka stashes other messages during a write, so this lasts until that has ended.</summary>
+    public Handling Current { get; private set; } = new(caller: null, new(entity.PersistenceId, null));
+
+    private ReminderReceiver<TState> Reminders =>
+        field ??= new(context, entity.ReminderHandlers, _tasks, writer, replies);
+
+    /// <summary>Sees each message before Akka does. An override of a hook need not call its base.</summary>
+    public void OnArrived(object message)
+    {
+        _isStarting = entity.IsRecovering;
+        if (message is RecoverySuccess && _isStarting) replies.OnRecovered();
+        if (message is not WriteMessageRejected rejected
+            || Current.Write?.Events.Has(rejected.Persistent.Payload) != true)
+            return;
+
+        writer.OnRejected(Current);
+        if (rejected.Cause is not CommandAlreadyStoredException) return;
+
+        // The handler may have entered a behaviour that only the callback of its write would end.
+        state.Invalidate();
+        replies.End(Current, new CommandIsStored());
+    }
+
+    /// <summary>Takes a message that Akka has for the entity's present behaviour.</summary>
+    /// <exception cref="StateDiscardedException">The message is stashed for the next incarnation.</exception>
+    public void Dispatch(Receive behaviour, object message)
+    {
+        if (StashProbe.Owns(behaviour))
+        {
+            behaviour(message);
+        }
+        else if (message is Continuation next)
+        {
+            if (next.Handling == Current) StartTask(() => Current.RunPostponedAsync(_tasks));
+        }
+        else
+        {
+            replies.OnEnded(Current);
+            if (Current is { Request.UnstoredId: not null, Caller.IsWaiting: true, IsStashed: false })
+                _unanswered = Current.Request;
+            Current = Begin(message);
+            if (_unanswered == Current.Request) _unanswered = null;
+            RequireCurrentState();
+            Handle(behaviour, message);
+        }
+    }
+
+    public void StartTask(Func<Task> work)
+    {
+        if (_tasks.AreRunning) _tasks.Join(work);
+        else if (Current.IsInWriteCallback) Current.Postponed.Add(work);
+        else if (entity.IsRecovering) ActorTaskScheduler.RunTask(() => RunHandlerAsync(work));
+        else entity.StartAkkaTask(() => RunHandlerAsync(work));
+    }
+
+    /// <summary>
+    /// Whether the calling code may store and answer. If not, only a running handler gets an exception.
+    /// Elsewhere that would be lost, or would end the process.
+    /// </summary>
+    public bool IsInHandler(ILoggingAdapter log)
+    {
+        if (context.Self.Equals(ActorCell.GetCurrentSelfOrNoSender()) && !_tasks.HaveLeftCaller) return true;
+
+        const string Mistake =
+            "Store, Answer or RefuseCommand was called outside the entity's handler, and has had no effect. "
+            + "Await your tasks in an async handler, without ConfigureAwait(false), or use PipeTo.";
+        log.Error(Mistake);
+        return _tasks.IncludeCaller ? throw new InvalidOperationException(Mistake) : false;
+    }
+
+    public void OnThrown(Exception cause) =>
+        replies.Fail(Current, _failures.OfHandler(cause, Current.HasWritten));
+
+    /// <summary>Call it when the entity stops, or restarts for a cause outside its handler.</summary>
+    public void OnInterrupted()
+    {
+        if ((_tasks.AreRunning || Current.Postponed is not []) && Current.Caller is { IsWaiting: true })
+            replies.Fail(Current, _failures.OfInterruption());
+    }
+
+    private Handling Begin(object message)
+    {
+        // Two entities whose handlers for all messages answer with failures would do that without end.
+        var sender = message is Reminder ? null : CommandSender.Of(message, context.Sender, context.Self);
+        var caller = sender is { ExpectsReply: false } && !entity.HasNamed(message) ? null : sender;
+        if (caller is not null && RequestProgress.Find(caller.Actor, entity.PersistenceId) is { } continued)
+            return new Handling(caller, continued);
+
+        var request = new RequestProgress(entity.PersistenceId, (message as CommandWithId)?.Id);
+        if (caller is not null && request.UnstoredId is not null) request.KeepFor(caller.Actor);
+        return new Handling(caller, request);
+    }
+
+    // After an exception, Akka returns all commands that it has stashed, so they keep their order.
+    private void RequireCurrentState()
+    {
+        if (replies.IsErased) state.Erase();
+        if (!state.NeedsRecovery && !replies.IsBehind) return;
+
+        entity.Stash.Stash();
+        throw new StateDiscardedException();
+    }
+
+    private void Handle(Receive behaviour, object message)
+    {
+        switch (message)
+        {
+            case Reminder reminder:
+                StartTask(() => Reminders.HandleAsync(reminder, Current));
+                break;
+            case SaveSnapshotSuccess saved:
+                PassIfNamed(behaviour, snapshots.OnSaved(saved));
+                break;
+            case DeleteSnapshotsSuccess:
+                PassIfNamed(behaviour, message);
+                break;
+            case CommandWithId when !replies.CanConfirm:
+                replies.Fail(Current, _failures.OfOtherJournal(entity.Journal.Path.Name));
+                break;
+            case CommandWithId identified:
+                PassCommand(behaviour, identified.Command);
+                break;
+            case RepeatedCommand repeated:
+                entity.OnRepetition(repeated.Command);
+                break;
+            default:
+                PassCommand(behaviour, message);
+                break;
+        }
+    }
+
+    private void PassIfNamed(Receive behaviour, object outcome)
+    {
+        if (entity.HasNamed(outcome)) behaviour(outcome);
+    }
+
+    private void PassCommand(Receive behaviour, object command)
+    {
+        if (ReplyAddress.HasArrivedChanged(command, context.Sender)
+            && EntityValues.Of(context.System).ReadsBack)
+            replies.End(Current, new CommandArrivedChanged());
+        else if (!behaviour(command))
+            entity.OnUnhandled(command);
+
+        if (_unanswered is not null && Current is { Caller: null, Write: not null })
+            EntityValues.Of(context.System).Warnings
+                .OfWriteWithoutId(command.GetType(), MessageText.Line(entity.PersistenceId));
+    }
+
+    private async Task RunHandlerAsync(Func<Task> work)
+    {
+        try
+        {
+            await _tasks.RunAsync(work).ConfigureAwait(true);
+        }
+        catch (Exception e) when (_isStarting)
+        {
+            entity.FailRecovery(e);
+        }
+        catch (Exception e)
+        {
+            OnThrown(e);
+            throw;
+        }
+    }
+}

@@ -1,0 +1,49 @@
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+
+namespace RaftAkka.Cluster.Entities;
+
+/// <summary>
+/// Sends an entity's replies in the order in which it has made them, although some wait for the journal. It
+/// outlives the entity's restarts and its stop. It is thread-safe.
+/// </summary>
+internal sealed class ReplyOrder(IActorRef entity)
+{
+    private static readonly ConditionalWeakTable<IActorRef, ReplyOrder> ByEntity = [];
+
+    private readonly Lock _sending = new();
+
+    /// <summary>Ends when all replies up to now have left.</summary>
+    public Task Sent { get; private set; } = Task.CompletedTask;
+
+    public static ReplyOrder Of(IActorRef entity) => ByEntity.GetValue(entity, one => new ReplyOrder(one));
+
+    public void Send(IActorRef caller, object reply)
+    {
+        if (Sent.IsCompleted) caller.Tell(reply, entity);
+        else SendLater(caller, Task.FromResult(reply));
+    }
+
+    public void SendLater(IActorRef caller, Task<object> reply) => Enqueue(caller, reply, entity);
+
+    /// <summary>A handler may answer an actor, and then tell it more, which must not arrive first.</summary>
+    public IActorRef KeepOrderFor(IActorRef caller) =>
+        Sent.IsCompleted || caller is not IInternalActorRef ? caller : new OrderedCaller(caller, this);
+
+    private static async Task SendAsync(Task earlier, IActorRef caller, Task<object> reply, IActorRef from)
+    {
+        await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        caller.Tell(await reply.ConfigureAwait(false), from);
+    }
+
+    private void Enqueue(IActorRef caller, Task<object> reply, IActorRef from)
+    {
+        lock (_sending) Sent = SendAsync(Sent, caller, reply, from);
+    }
+
+    private sealed class OrderedCaller(IActorRef caller, ReplyOrder order) : SenderProxy(caller)
+    {
+        protected override void TellInternal(object message, IActorRef sender) =>
+            order.Enqueue(Target, Task.FromResult(message), sender);
+    }
+}
