@@ -68,10 +68,12 @@ build_new() {
   cp "$new"/template/*.cs "$app"
   edit "$app/Program.cs" 'WithTypedValues(typeof(Order).Assembly)' \
     'WithTypedValues(new RaftAkka.Typed.TypedValueOptions(typeof(Order).Assembly) { ReadOnly = true })'
+  # The plain actors of release 2 cannot take a command with an id.
+  edit "$app/OrderApi.cs" 'command, key ?? EntityCommandId.New(), AskTimeout' 'command, AskTimeout'
   publish "$new" 3
 
-  # 4: it writes typed values.
-  cp "$new/template/Program.cs" "$app"
+  # 4: it writes typed values, and gives its commands ids.
+  cp "$new"/template/{Program,OrderApi}.cs "$app"
   publish "$new" 4
 
   # 5: an event gets another name and a new member.

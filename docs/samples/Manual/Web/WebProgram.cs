@@ -20,6 +20,7 @@ builder.Services.AddAkka("shop", akka => akka
 
 var app = builder.Build();
 app.MapPost("/counters/{id}", (string id, IRequiredActor<Counter> counters) =>
-    counters.ActorRef.AskEntityAsync<Total>(new Add(id, 1), TimeSpan.FromSeconds(20)));
+    counters.ActorRef.AskEntityAsync<Total>(
+        new Add(id, 1), EntityCommandId.New(), TimeSpan.FromSeconds(20)));
 app.MapHealthChecks("/ready", new() { Predicate = check => check.Name == "raft-cluster" });
 app.Run();

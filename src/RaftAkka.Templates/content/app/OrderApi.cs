@@ -9,7 +9,8 @@ namespace Shop;
 /// <summary>The HTTP routes. Any instance takes any request, and a repetition changes nothing.</summary>
 public static class OrderApi
 {
-    private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(10);
+    // After a crash, another instance takes an entity over in about 12 s.
+    private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(20);
 
     public static void MapOrders(this WebApplication app, TimeSpan payWithin)
     {
@@ -17,22 +18,24 @@ public static class OrderApi
 
         // The caller chooses the id, so a repeated request places no second order. The body is optional.
         var order = app.MapGroup("/orders/{id}").AddEndpointFilter(RequireIdAsync);
-        order.MapPut("", (string id, int amount, OrderDetails? details, IRequiredActor<Order> orders) =>
-                PlaceAsync(orders, new Place(id, amount, payWithin, details)))
+        order.MapPut("", (
+                string id, int amount, OrderDetails? details, IRequiredActor<Order> orders,
+                HttpRequest http) => PlaceAsync(orders, new Place(id, amount, payWithin, details), http))
             .Accepts<OrderDetails>(isOptional: true, "*/*");
         order.MapPost("/pay", PayAsync);
         order.MapGet("", (string id, IRequiredActor<Order> orders) => AskAsync(orders, new GetState(id)));
         order.MapGet("/status", (string id, IRequiredActor<Order> orders) =>
-            orders.ActorRef.AskEntityAsync<OrderStatus>(new GetStatus(id), AskTimeout));
+            AskAsync<OrderStatus>(orders.ActorRef, new GetStatus(id)));
         order.MapDelete("", (string id, ActorSystem system) => EraseAsync(system, [Order.IdPrefix + id]));
 
         var customer = app.MapGroup("/customers/{id}").AddEndpointFilter(RequireIdAsync);
         customer.MapGet("", (string id, IRequiredActor<Customer> customers) =>
-            customers.ActorRef.AskEntityAsync<CustomerState>(new GetCustomer(id), AskTimeout));
+            AskAsync<CustomerState>(customers.ActorRef, new GetCustomer(id)));
         customer.MapDelete("", EraseCustomerAsync);
     }
 
-    private static async Task<OrderState> PlaceAsync(IRequiredActor<Order> orders, Place place)
+    private static async Task<OrderState> PlaceAsync(
+        IRequiredActor<Order> orders, Place place, HttpRequest http)
     {
         Require(place.Amount >= 1, "The amount must be at least 1.");
         if (place.Details is { } details)
@@ -44,12 +47,13 @@ public static class OrderApi
                 "An order can have at most 20 items, each of 1 to 100 characters.");
         }
 
-        return await AskAsync(orders, place);
+        return await AskAsync(orders, place, KeyOf(http));
     }
 
-    private static async Task<OrderState> PayAsync(string id, IRequiredActor<Order> orders)
+    private static async Task<OrderState> PayAsync(string id, IRequiredActor<Order> orders, HttpRequest http)
     {
-        var state = await AskAsync(orders, new Pay(id));
+        var state = await AskAsync(orders, new Pay(id), KeyOf(http));
+        Require(state.Status != OrderStatus.Open, "Another request has used that Idempotency-Key.", 422);
         Require(state.Status == OrderStatus.Paid, "That order has expired.", 409);
         return state;
     }
@@ -84,10 +88,29 @@ public static class OrderApi
         return Results.NoContent();
     }
 
-    // Ask, not Tell: RaftAkka repeats an Ask that meets the move of its entity during a deploy.
-    private static async Task<OrderState> AskAsync(IRequiredActor<Order> orders, OrderCommand command)
+    // With an id, RaftAkka repeats a command that meets a crash, and stores its events once.
+    private static Task<T> AskAsync<T>(IActorRef region, object command, EntityCommandId? key = null) =>
+        region.AskEntityAsync<T>(command, key ?? EntityCommandId.New(), AskTimeout);
+
+    // A client that sends its own key can also repeat a request that has died with this instance.
+    private static EntityCommandId? KeyOf(HttpRequest http)
     {
-        var state = await orders.ActorRef.AskEntityAsync<OrderState>(command, AskTimeout);
+        if (!http.Headers.TryGetValue("Idempotency-Key", out var key)) return null;
+
+        try
+        {
+            return new EntityCommandId($"{key}");
+        }
+        catch (ArgumentException)
+        {
+            throw new BadHttpRequestException("The Idempotency-Key must have 1 to 128 bytes.");
+        }
+    }
+
+    private static async Task<OrderState> AskAsync(
+        IRequiredActor<Order> orders, OrderCommand command, EntityCommandId? key = null)
+    {
+        var state = await AskAsync<OrderState>(orders.ActorRef, command, key);
         Require(state.Status != OrderStatus.Unknown, "There is no such order.", 404);
         return state;
     }
