@@ -16,14 +16,17 @@ namespace RaftAkka.Persistence.Calls;
 /// <param name="serverFailure">
 /// Why the only server has failed, which is the real cause of later errors.
 /// </param>
+/// <param name="permit">Ends the open commands when this node may no longer write.</param>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no handle, and calls outlast it.")]
-internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFailure = null)
+internal sealed class JournalClient(
+    IRaftClient raft, Func<Exception?>? serverFailure = null, ISendPermit? permit = null)
 {
     // A command's timeout begins when it is admitted. Few large ones keep the wait of all others short.
     private const int LargeBytes = 64 * 1024;
     private const int LargeCallsMax = 8;
 
-    private static readonly Queueing Writes = Queueing.BeforeTimeout with { CancelsOnlyUnsent = true };
+    private readonly Queueing _writes =
+        Queueing.BeforeTimeout with { CancelsOnlyUnsent = true, Permit = permit };
 
     private readonly SemaphoreSlim _largePlaces = new(LargeCallsMax);
     private volatile bool _hasStrictRules;
@@ -231,7 +234,7 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
     {
         try
         {
-            using (Writes.Enter()) return raft.ExecuteAsync(command, null, token);
+            using (_writes.Enter()) return raft.ExecuteAsync(command, null, token);
         }
         catch (Exception e)
         {

@@ -202,7 +202,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         Func<Exception?>? failure = plan.IsEmbedded ? () => host.Failure : null;
         var gate = NodeRuntime.Of(application).Gate;
         var gated = new GatedClient(host.Client, gate, plan.Client.Settings.Timeout);
-        var client = new JournalClient(gated, failure);
+        var client = new JournalClient(gated, failure, permit: gate);
         if (application.Settings.Setup.Get<DependencyResolverSetup>().HasValue)
             client.Deletes.Expect(HostedViews);
         return new Started(host, client, plan.ReadsBack);

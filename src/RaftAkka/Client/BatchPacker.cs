@@ -53,6 +53,13 @@ internal sealed class BatchPacker(OpenCalls calls)
                 continue;
             }
 
+            if (call.Queueing?.Permit?.Obstacle is { } obstacle)
+            {
+                calls.Close(call);
+                call.EndWithoutPermit(obstacle, mayBeInLog: false);
+                continue;
+            }
+
             if (!call.TryBeginSending())
             {
                 calls.Close(call);   // Canceled while it waited.

@@ -15,12 +15,14 @@ internal sealed class CallExpiry(ClientContext context, OpenCalls calls, OpenBat
 
     private readonly List<ClientCall> _found = [];
 
-    /// <summary>Ends the calls whose deadline has passed, at least the time of grace ago.</summary>
+    /// <summary>Ends the calls whose permit has ended, or whose deadline and grace have passed.</summary>
     public void EndExpired(TimeSpan grace = default)
     {
         calls.TakeExpired(context.Now - grace, _found);
         foreach (var call in _found) Expire(call);
         _found.Clear();
+        foreach (var permit in calls.Permits)
+            if (permit.Obstacle is { } obstacle) EndCallsOf(permit, obstacle);
     }
 
     /// <summary>Call when a caller has canceled its call. The call is not sent again, and makes room for another one.</summary>
@@ -70,6 +72,17 @@ internal sealed class CallExpiry(ClientContext context, OpenCalls calls, OpenBat
         }
 
         _found.Clear();
+    }
+
+    private void EndCallsOf(ISendPermit permit, string obstacle)
+    {
+        calls.Permits.Remove(permit);   // A set allows this during its enumeration.
+        foreach (var call in calls.All.Where(call => call.Queueing?.Permit == permit).ToList())
+        {
+            var mayBeInLog = call.Batch is { MayBeInLog: true };
+            Close(call);
+            call.EndWithoutPermit(obstacle, mayBeInLog);
+        }
     }
 
     private void Close(ClientCall call)

@@ -153,6 +153,13 @@ public sealed class ClientCall : IFacadeRequest
             ? new QueryFailedException(reason)
             : new OutcomeUnknownException(reason));
 
+    /// <summary>Ends a command whose <see cref="ISendPermit"/> has an obstacle.</summary>
+    internal void EndWithoutPermit(string obstacle, bool mayBeInLog)
+    {
+        if (mayBeInLog) LeaveUnknown($"The command may be applied or not, and is not sent again. {obstacle}");
+        else Refuse($"The command was not applied, and never will be. {obstacle}");
+    }
+
     /// <summary>Ends a call that the servers do not permit. A command was not applied, and never will be.</summary>
     internal void Deny(string reason) => Fail(new NotPermittedException(reason) { Kind = FailureKind.Permanent });
 

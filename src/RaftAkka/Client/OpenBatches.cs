@@ -92,10 +92,18 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
     {
         foreach (var call in batch.Calls)
         {
-            if (!call.IsOpen || !call.IsCanceled) continue;
+            if (!call.IsOpen) continue;
 
-            calls.Close(call, batch);
-            call.EndCanceled();
+            if (call.IsCanceled)
+            {
+                calls.Close(call, batch);
+                call.EndCanceled();
+            }
+            else if (call.Queueing?.Permit?.Obstacle is { } obstacle)
+            {
+                calls.Close(call, batch);
+                call.EndWithoutPermit(obstacle, batch.MayBeInLog);
+            }
         }
 
         if (batch.OpenCalls == 0)

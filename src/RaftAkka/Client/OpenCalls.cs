@@ -22,6 +22,9 @@ internal sealed class OpenCalls(int callsMax, TimeSpan now)
 
     public int Count { get; private set; }
 
+    /// <summary>The permits of all open calls, and perhaps of some that have ended.</summary>
+    public HashSet<ISendPermit> Permits { get; } = [];
+
     /// <summary>The commands that wait to be sent.</summary>
     public WaitingCalls Commands { get; } = new(2 * callsMax);
 
@@ -61,6 +64,7 @@ internal sealed class OpenCalls(int callsMax, TimeSpan now)
 
         (call.IsOpen, call.IsInBacklog) = (true, call.Queueing is not null);
         if (call.Queueing is not { DelaysTimeout: true }) StartTimeout(call, now);
+        if (call.Queueing?.Permit is { } permit) Permits.Add(permit);
         Count++;
         if (call.IsUrgent) _urgent++;
         if (call.IsInBacklog) _queued++;

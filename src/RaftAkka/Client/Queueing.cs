@@ -28,6 +28,9 @@ internal sealed record Queueing
     /// <summary>Whether a call that was sent ignores its token, so its caller learns the outcome.</summary>
     public bool CancelsOnlyUnsent { get; init; }
 
+    /// <summary>The commands end when this has an obstacle; null if they need no permit.</summary>
+    public ISendPermit? Permit { get; init; }
+
     /// <summary>Runs a function whose calls to the cluster queue.</summary>
     public Task<T> RunAsync<T>(Func<Task<T>> calls)
     {

@@ -4,15 +4,18 @@ namespace RaftAkka.Hosting.Runtime;
 
 /// <summary>
 /// Holds back a node's journal writes and lease acquisitions while it cannot prove that it belongs to the one
-/// Akka cluster. The gate is always open unless RaftAkka forms that cluster.
+/// Akka cluster. The gate is always open unless RaftAkka forms that cluster. When it closes, the writes that
+/// have passed it and are still open end.
 /// </summary>
-internal sealed class MembershipGate
+internal sealed class MembershipGate : ISendPermit
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
 
     private volatile Func<string?> _obstacle = () => null;
 
-    public bool IsOpen => _obstacle() is null;
+    public string? Obstacle => _obstacle();
+
+    public bool IsOpen => Obstacle is null;
 
     /// <param name="obstacle">Says in a sentence why the gate is closed; null if it is open.</param>
     public void CloseWhile(Func<string?> obstacle) => _obstacle = obstacle;
