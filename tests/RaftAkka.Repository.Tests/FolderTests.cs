@@ -36,9 +36,12 @@ public sealed partial class FolderTests
             Client              : Client.Connections Inbound Hosts Tls Operations Snapshots Log Settings Dispatch Telemetry Wire
                                   Platform
             Tcp                 : Hosts Tls Inbound Access Dispatch Telemetry Wire Settings Platform
-            Server              : Server.Roles Server.Healing Server.StateMachine Server.Membership Server.State
-                                  Server.Messages Machine Snapshots Peers Log Digests Settings Dispatch Telemetry
-                                  Server.Archiving
+            Server              : Server.Admission Server.Handlers Server.Roles Server.Archiving Server.State
+                                  Settings Dispatch Telemetry
+            Server.Admission    : Server.Roles Server.Membership Server.State Telemetry
+            Server.Handlers     : Server.Roles Server.Archiving Server.Healing Server.StateMachine
+                                  Server.State Server.Messages Machine Snapshots Peers Log Digests Dispatch
+                                  Telemetry
             Server.Archiving    : Server.Messages Backups Targets Machine Snapshots Peers Log Settings Dispatch
                                   Telemetry Server.State
             Operations          : Snapshots Log Backups Targets
