@@ -58,7 +58,7 @@ internal sealed class MemberVerbs(string program, UseMembers use, ClusterId? fal
         };
         return WithAction(
             new Verb("transfer", "Transfers leadership without an outage: commands wait during the transfer. If the next leader is "
-                + "dead or far behind, the current leader gives up after an election timeout and the time of four commits, "
+                + "dead, or does not apply the committed entries within 5 s, the current leader gives up "
                 + "and continues." + Statuses,
                 $"{program} transfer --seed 127.0.0.1:4051 n2", $"{program} transfer --config hocon/client.conf")
             {

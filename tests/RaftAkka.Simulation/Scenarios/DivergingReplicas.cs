@@ -155,8 +155,12 @@ public sealed class DivergingReplicas
             _story.RunFor(Story.Second);
         }
 
+        // The leader would refuse such voters, unless they get new addresses, where all may be well.
+        foreach (var joiner in joiners)
+            joiner.Addresses = [joiner.Addresses[0], World.AddressAt($"{joiner.Name}-1")];
         MemberChange[] replace =
         [
+            .. joiners.Select(one => new MemberChange.SetAddress(one.Id, one.Addresses[1])),
             .. joiners.Select(one => new MemberChange.SetRole(one.Id, MemberRole.Voter)),
             .. old.Select(one => new MemberChange.Remove(one.Id)),
         ];

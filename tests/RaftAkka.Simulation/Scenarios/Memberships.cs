@@ -78,7 +78,8 @@ public sealed class Memberships
 
         leader.Ask(new TransferLeadership(story.World.Cluster, story.World.Group, 1, target.Id), answers.Add);
         story.User("bea").Put("k");
-        story.RunUntil(() => !story.User("bea").IsWaiting, "writes go on", Story.Second / 2);
+        story.RunUntil(() => !story.User("bea").IsWaiting, "writes go on", Story.Second / 10);
+        story.RunUntil(() => answers.Count > 0, "the leader gives up", 0.4 * Story.Second);
 
         Assert.IsType<LeadershipNotTransferred>(Assert.Single(answers));
         Assert.Equal((Outcome.Known, leader), (story.User("bea").LastOutcome, story.Leader));
@@ -201,6 +202,57 @@ public sealed class Memberships
 
         Assert.Equal(MembershipRefusal.NoQuorumLeft, reason);
         story.EndsWell();
+    }
+
+    [Fact]
+    public void A_new_leader_does_not_count_on_a_voter_without_room_for_its_snapshot()
+    {
+        var story = Serving(3);
+        var (first, second, full) = (story.Leader, story.Followers[0], story.Followers[1]);
+        story.Isolate(full);
+        story.RunFor(Story.Second);
+        story.Puts("ann", "k", times: 130);
+        full.SnapshotDisk.Faults.IsFull = true;
+        story.World.Network.MendAll();
+        first.Ask(new TransferLeadership(story.World.Cluster, story.World.Group, 1, second.Id), _ => { });
+        story.RunFor(Story.Second);
+
+        var answer = AnswerTo(story, new MemberChange.Remove(first.Id));
+
+        Assert.Equal(MembershipRefusal.NoQuorumLeft, Assert.IsType<MembersNotChanged>(answer).Reason);
+        story.Puts("ann", "k");
+        full.SnapshotDisk.Faults.Heal();
+        story.RunFor(2 * Story.Second);
+        Assert.IsType<MembersChanged>(AnswerTo(story, new MemberChange.Remove(first.Id)));
+    }
+
+    [Theory, InlineData(0), InlineData(1000)]
+    public void A_transfer_and_a_removal_succeed_while_writes_never_pause(int syncMilliseconds)
+    {
+        var story = Serving(3);
+        var (first, second) = (story.Leader, story.Followers[0]);
+        foreach (var server in story.World.Servers)
+            server.Disk.Faults.SlowedBy = TimeSpan.FromMilliseconds(syncMilliseconds);
+        var answers = new List<object>();
+        WriteUntil(() => first.Applied > 30, "the load is steady");
+
+        first.Ask(new TransferLeadership(story.World.Cluster, story.World.Group, 1, second.Id), answers.Add);
+        WriteUntil(() => story.World.Leader == second, "the target leads");
+        var applied = second.Applied;
+        WriteUntil(() => second.Applied > applied + 10, "it serves");
+        second.Ask(Asks(new MemberChange.Remove(first.Id)), answers.Add);
+        WriteUntil(() => answers.Count == 2, "it answers");
+
+        Assert.IsType<MembersChanged>(answers[1]);
+
+        void WriteUntil(Func<bool> condition, string what) => story.RunUntil(
+            () =>
+            {
+                foreach (var name in (string[])["ann", "bea", "cid"])
+                    if (!story.User(name).IsWaiting) story.User(name).Put(name);
+                return condition();
+            },
+            what, within: Story.Second * (syncMilliseconds == 0 ? 1 : 60));
     }
 
     private static object AnswerTo(Story story, MemberChange change)

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Server.Membership;

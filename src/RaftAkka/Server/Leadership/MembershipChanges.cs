@@ -15,12 +15,24 @@ namespace RaftAkka.Server.Leadership;
 /// </summary>
 internal sealed class MembershipChanges(
     ServerContext server, Members members, Replicator replicator, Followers followers,
-    FailureTolerance tolerance)
+    VoterReadiness readiness)
 {
+    private readonly QuorumGuard _quorum = new(server, members, readiness);
+    private (ChangeMembership Change, IActorRef From)? _held;   // Waits for a voter's acknowledgement.
     private (IActorRef From, long Id)? _request;   // The request that is in progress.
 
     public void OnRequest(ChangeMembership change, IActorRef from)
     {
+        if (_held is { } held && !from.Equals(held.From))
+        {
+            from.Tell(new MembersNotChanged(
+                change.Id, MembershipRefusal.ChangeUnderWay,
+                "another change waits for a voter to catch up; try again in a moment", server.View.Current));
+            return;
+        }
+
+        _held = null;
+
         // A new server passes on the addresses in the log, and a recovered copy has the original's there.
         var addsToCopy = members.IsDisplaced && change.Changes.Any(one => one is MemberChange.Add);
         switch (Decide([.. addsToCopy ? members.Moves : [], .. ForPresentIds(change.Changes)]))
@@ -38,15 +50,23 @@ internal sealed class MembershipChanges(
                     "only voters whose state is lost or has diverged would remain; repair them first",
                     server.View.Current));
                 break;
-            case MembershipDecision.Accepted accepted when LossOfQuorum(accepted.Next) is { } facts:
-                from.Tell(new MembersNotChanged(
-                    change.Id, MembershipRefusal.NoQuorumLeft, facts, server.View.Current));
+            case MembershipDecision.Accepted accepted
+                when _quorum.Check(accepted.Next, change, from) is { } loss:
+                if (loss.MayEndSoon) _held = (change, from);
+                else from.Tell(new MembersNotChanged(
+                    change.Id, MembershipRefusal.NoQuorumLeft, loss.Facts, server.View.Current));
                 break;
             case MembershipDecision.Accepted accepted:
                 Append(accepted.Next);
                 _request = (from, change.Id);
                 break;
         }
+    }
+
+    /// <summary>Call with each heartbeat. Decides again on a request that waits for a voter.</summary>
+    public void Beat()
+    {
+        if (_held is var (change, from)) OnRequest(change, from);
     }
 
     /// <summary>Starts a change that nobody waits for.</summary>
@@ -116,6 +136,8 @@ internal sealed class MembershipChanges(
     public void Abandon()
     {
         if (_request is var (from, id)) from.Tell(new MembersNotChanged(id, null, "", server.View.Current));
+        if (_held is var (change, sender))
+            sender.Tell(new MembersNotChanged(change.Id, null, "", server.View.Current));
     }
 
     // An id that the request adds is no successor yet, or its repetition would remove the new server.
@@ -126,19 +148,6 @@ internal sealed class MembershipChanges(
             : change is MemberChange.Add add ? new MemberChange.Add(add.Member with { Id = id })
             : change with { Id = id };
     })];
-
-    // A configuration counts once it is appended. So nothing would commit any more, not even a change that
-    // undoes this one. A member that gets another address may answer there.
-    private string? LossOfQuorum(Configuration next)
-    {
-        var missing = next.Members.Where(member => member.IsVoter && !tolerance.CanStore(member.Id)
-            && member.Address == members.Current.Find(member.Id)?.Address).Select(one => one.Id).ToList();
-        if (!next.IsJoint || next.LeaveJoint().HasMajority(id => !missing.Contains(id))) return null;
-
-        return "the cluster would lose its quorum, because these voters do not answer the leader, or store "
-            + $"nothing: {string.Join(", ", missing)}. First start or repair them, or remove those that are "
-            + "gone for good";
-    }
 
     private bool IsOutvoted(ServerId id) => id == server.Id
         ? server.MachineHealth.Divergence is not null

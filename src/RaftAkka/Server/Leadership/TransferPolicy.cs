@@ -11,7 +11,8 @@ namespace RaftAkka.Server.Leadership;
 /// own fails, to one without a backlog if its own is severe, and to a voter with a higher priority.
 /// </summary>
 internal sealed class TransferPolicy(
-    ServerContext server, Members members, Followers followers, DiskMonitor disk, Applier applier, LeadershipTransfer transfer)
+    ServerContext server, Members members, Followers followers, DiskMonitor disk, Applier applier,
+    VoterReadiness readiness, LeadershipTransfer transfer)
 {
     // The pause between two attempts, because failing transfers to a member with a higher priority would
     // block commands.
@@ -20,6 +21,8 @@ internal sealed class TransferPolicy(
 
     private readonly TransferBackoff _backoff = new(server.Settings.ElectionTimeoutMax);
     private readonly TimeSpan _electedAt = server.Now;
+    // For each voter with a higher priority that is heard, the commit index when it became one.
+    private readonly Dictionary<ServerId, LogIndex> _preferredSince = [];
     private TimeSpan? _lastPreference;
     private int _failedPreferences;   // After a successful transfer, this server no longer leads.
 
@@ -46,7 +49,8 @@ internal sealed class TransferPolicy(
         if (applier.Backlog.HindersLeading)
         {
             var needed = _appliedBySuccessor ??= server.State.CommitIndex;
-            TryTransfer(one => one.Backlog == 0 && one.Applied >= needed, "storage is far behind");
+            TryTransfer(
+                one => one.Backlog == 0 && readiness.CanTakeOver(one.Peer, needed), "storage is far behind");
             return true;
         }
 
@@ -56,11 +60,21 @@ internal sealed class TransferPolicy(
         return true;
     }
 
+    /// <summary>Call when the server stops or was removed. It cannot wait for a replay.</summary>
+    /// <returns>False if no voter is heard.</returns>
+    public bool TryTransferAtOnce()
+    {
+        if (readiness.BestSuccessor() is not { } target) return false;
+
+        transfer.Begin(target);
+        return true;
+    }
+
     private bool TryTransfer(Func<PeerProgress, bool> works, string reason)
     {
         if (!_backoff.IsDue(server.Now)) return true;
 
-        if (transfer.BestTarget(works) is not { } named) return false;
+        if (readiness.BestSuccessor(works) is not { } named) return false;
 
         _backoff.OnAttempt(server.Now);
         server.Events.TransfersAfterFault(named, reason);
@@ -77,7 +91,7 @@ internal sealed class TransferPolicy(
         var (waiting, successor) = ((ServerId?)null, false);
         foreach (var follower in followers.All)
         {
-            if (!members.Current.IsVoter(follower.Peer) || !transfer.IsHeard(follower)) continue;
+            if (!members.Current.IsVoter(follower.Peer) || !readiness.IsHeard(follower)) continue;
 
             if (follower.Window.IsReading) waiting = follower.Peer;
             if (follower.Match >= server.State.CommitIndex) successor = true;
@@ -95,7 +109,7 @@ internal sealed class TransferPolicy(
     {
         if (server.MachineHealth.Divergence is null || !members.Current.IsJoint) return false;
 
-        var voters = followers.All.ToArray().Where(one => members.Current.IsVoter(one.Peer) && transfer.IsHeard(one)).ToList();
+        var voters = followers.All.ToArray().Where(one => members.Current.IsVoter(one.Peer) && readiness.IsHeard(one)).ToList();
         if (voters.Find(voter => voter.Mode == PeerMode.Installing) is not { } waiting
             || !voters.Exists(voter => voter.Match >= server.State.Log.Last.Index))
             return false;
@@ -120,11 +134,18 @@ internal sealed class TransferPolicy(
         var own = members.Current.Find(server.Id)?.Priority ?? 0;
         foreach (var member in members.Current.Members.OrderByDescending(member => member.Priority))
         {
-            if (member.Priority <= own) return;
-            if (!member.IsVoter || !followers.TryFind(member.Id, out var follower)) continue;
-            if (!transfer.IsHeard(follower) || follower.Match < server.State.CommitIndex) continue;
-            if (follower.Backlog > 0) continue;
+            if (member.Priority <= own || !member.IsVoter
+                || !followers.TryFind(member.Id, out var follower) || !readiness.IsHeard(follower))
+            {
+                _preferredSince.Remove(member.Id);
+                continue;
+            }
 
+            _preferredSince.TryAdd(member.Id, server.State.CommitIndex);
+            if (follower.Backlog > 0) continue;
+            if (!readiness.CanTakeOver(member.Id, _preferredSince[member.Id])) continue;
+
+            _preferredSince.Clear();
             if (_lastPreference is not null && _failedPreferences < PauseDoublingsMax) _failedPreferences++;
             _lastPreference = server.Now;
             transfer.Begin(member.Id);

@@ -27,8 +27,10 @@ internal sealed class Leader : Role
     private readonly ProposalQueue _proposals;
     private readonly MachineUpkeep _upkeep;
     private readonly LeaderReads _reads;
+    private readonly VoterReadiness _readiness;
     private readonly MembershipChanges _changes;
     private readonly LeadershipTransfer _transfer;
+    private readonly TransferRequests _transferRequests;
     private readonly TransferPolicy _transferPolicy;
     private readonly LeaderHealing _healing;
 
@@ -46,10 +48,13 @@ internal sealed class Leader : Role
         var sessions = new SessionExpiry(server, context.Applier, _proposals);
         var memoryLimit = new MemoryLimit(server, members, _followers, context.Applier, _proposals);
         _reads = new LeaderReads(server, members, context.Reads, lease, rounds, _followers, _replicator);
-        Tolerance = new FailureTolerance(server, members, _followers, () => context.Fitness);
-        _changes = new MembershipChanges(server, members, _replicator, _followers, Tolerance);
-        _transfer = new LeadershipTransfer(server, members, _followers, lease);
-        _transferPolicy = new TransferPolicy(server, members, _followers, context.Disk, context.Applier, _transfer);
+        _readiness = new VoterReadiness(server, members, _followers, context.Applier, () => context.Fitness);
+        Tolerance = new FailureTolerance(server, members, _readiness);
+        _changes = new MembershipChanges(server, members, _replicator, _followers, _readiness);
+        _transfer = new LeadershipTransfer(server, _followers, lease);
+        _transferRequests = new TransferRequests(server, members, _followers, _readiness, _replicator, _transfer);
+        _transferPolicy = new TransferPolicy(
+            server, members, _followers, context.Disk, context.Applier, _readiness, _transfer);
         var rollbacks = new RollbackDetection(server, members, rounds, _reads, _installs, _replicator, _changes);
         var comparisons = new ReplicaComparisons(server, members, _followers, context.Replica, _installs);
         RepairStream Stream(PeerProgress to) =>
@@ -77,7 +82,7 @@ internal sealed class Leader : Role
 
     public override CheckpointNeeds CheckpointNeeds => _followers.CheckpointNeedsAt(Server.Now, AnswerTimeout);
 
-    public override IEnumerable<string> FollowerProblems => Tolerance.Lags.Problems.Concat(Autopilot.Problems);
+    public override IEnumerable<string> FollowerProblems => _readiness.Lags.Problems.Concat(Autopilot.Problems);
 
     public override IReadOnlyList<MemberProgress> Progress => _followers.ProgressAt(Server.Now);
 
@@ -111,6 +116,7 @@ internal sealed class Leader : Role
         _healing.Verifications.Stop();
         foreach (var follower in _followers.All) _installs.End(follower);
         _transfer.End();
+        _transferRequests.Abandon();
         _reads.RefuseAll();
     }
 
@@ -130,7 +136,7 @@ internal sealed class Leader : Role
             case SessionEvent activity: Server.Parts.Machine.Tell(activity); break;
             case SessionConfirmed confirmed: _upkeep.Sessions.OnConfirmed(confirmed.Event); break;
             case ChangeMembership change: _changes.OnRequest(change, Sender); break;
-            case TransferLeadership request: _transfer.OnRequest(request, Sender); break;
+            case TransferLeadership request: _transferRequests.OnRequest(request, Sender); break;
             case PrepareToStop: OnPrepareToStop(); break;
             case SnapshotChunkStored stored: OnChunkStored(stored); break;
             case SnapshotMeasured measured when _followers.TryFind(measured.To, out var to):
@@ -207,6 +213,7 @@ internal sealed class Leader : Role
 
             _replicator.Replicate(follower);
             _changes.PromoteIfCaughtUp(follower);
+            _transferRequests.Check();
             _transfer.TellIfCaughtUp();
         }
 
@@ -299,7 +306,7 @@ internal sealed class Leader : Role
 
         // The leader has committed its own removal (§6). It transfers leadership, or steps down if there is
         // no target, and the others elect a leader.
-        if (_transfer.TryBegin()) return true;
+        if (_transferPolicy.TryTransferAtOnce()) return true;
 
         StepDown();
         return false;
@@ -326,7 +333,10 @@ internal sealed class Leader : Role
         _reads.RenewRound();
         _upkeep.Beat();
         _healing.CompareStates();
+        _readiness.Beat();
         Tolerance.Beat();
+        _changes.Beat();
+        _transferRequests.Beat();
         _replicator.SendDueHeartbeats();
         Frame.StartTimer(Server.Settings.HeartbeatInterval, timer);
     }
@@ -379,7 +389,7 @@ internal sealed class Leader : Role
         Server.View.DelayShutdown(Sender);
         if (_transfer.IsPending) return;   // The transfer in progress is sufficient.
 
-        if (!State.HasCommittedInTerm || !_transfer.TryBegin()) Server.View.ReleaseShutdown();
+        if (!State.HasCommittedInTerm || !_transferPolicy.TryTransferAtOnce()) Server.View.ReleaseShutdown();
     }
 
     // The last heartbeats tell the followers that the removal is committed.

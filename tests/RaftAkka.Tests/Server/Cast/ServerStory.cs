@@ -250,16 +250,17 @@ public abstract class ServerStory : StillTestKit
     internal void LeadsInHarmony(int term, int[]? log = null, int servers = 3)
     {
         Leads(term, log, servers);
-        AllAccept(term, (log?.Length ?? 0) + 1);
+        var last = (log?.Length ?? 0) + 1;
+        AllAccept(term, last, applied: last);
         foreach (var apply in Machine.HearsAll().Cast<RaftAkka.Machine.ApplyEntries>())
             Machine.Says(new Applied(apply.Entries.Last.Index));
         ForgetAllThatWasSaid();
     }
 
     /// <summary>Every follower has the leader's log up to an index.</summary>
-    internal void AllAccept(int term, int matched)
+    internal void AllAccept(int term, int matched, int applied = 0)
     {
-        foreach (var peer in Peers) peer.Accepts(term, matched);
+        foreach (var peer in Peers) peer.Accepts(term, matched, applied: applied);
     }
 
     /// <summary>Commits batches of Cora's, from the first on, each with one follower's help.</summary>

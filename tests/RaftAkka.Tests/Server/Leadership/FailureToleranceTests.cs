@@ -65,7 +65,7 @@ public sealed class FailureToleranceTests : ServerStory
     }
 
     [Fact]
-    public void A_change_can_count_on_a_follower_whose_disk_was_full_once_it_stores_a_snapshot()
+    public void A_change_can_count_on_a_follower_whose_disk_was_full_once_it_has_caught_up()
     {
         var snapshot = Snapshot(9, 4);
         LeadsFrom(snapshot, term: 5, @base: Id(8, 4), log: [4]);
@@ -77,6 +77,10 @@ public sealed class FailureToleranceTests : ServerStory
         Assert.Equal(MembershipRefusal.NoQuorumLeft, Clem.Hears<MembersNotChanged>().Reason);
 
         Ann.Stored(term: 5, snapshot, next: 100);
+        AsksToRemove(Bea);
+        Assert.Equal(MembershipRefusal.NoQuorumLeft, Clem.Hears<MembersNotChanged>().Reason);
+
+        Ann.Accepts(term: 5, matched: 10);
         AsksToRemove(Bea);
         Clem.HearsNothing();
         Assert.Equal(At(11), Indexes().Last);

@@ -18,7 +18,7 @@ public sealed class LeadershipTransferTests
     {
         _followers = new Followers(_sam.Members, At(2), _sam.MonotonicClock, TimeSpan.FromMilliseconds(250));
         _lease = new LeaderLease(_sam.Server, _sam.Members);
-        _transfer = new LeadershipTransfer(_sam.Server, _sam.Members, _followers, _lease);
+        _transfer = new LeadershipTransfer(_sam.Server, _followers, _lease);
     }
 
     [Fact]

@@ -31,7 +31,7 @@ public sealed class TransferTests : ServerStory
 
         Clem.Says(new TransferLeadership(Cluster, Group, 7, Bea.Id));
         Assert.DoesNotContain(Bea.HearsAll(), message => message is TimeoutNow);
-        Bea.Accepts(5, 1);
+        Bea.Accepts(5, 1, applied: 1);
 
         Assert.Contains(Bea.HearsAll(), message => message is TimeoutNow);
     }
@@ -42,7 +42,7 @@ public sealed class TransferTests : ServerStory
         LeadsInHarmony(term: 5);
         Cora.Proposes(1);
         Disk.CatchesUp();
-        Bea.Accepts(5, 2);
+        Bea.Accepts(5, 2, applied: 2);
         ForgetAllThatWasSaid();
 
         Clem.Says(new TransferLeadership(Cluster, Group, 7, null));
@@ -217,7 +217,7 @@ public sealed class TransferTests : ServerStory
         Preferred = Bea.Id;
         LeadsInHarmony(term: 5);
 
-        ForBeats(12, () => AllAccept(5, 1));
+        ForBeats(12, () => AllAccept(5, 1, applied: 1));
 
         Assert.Contains(Bea.HearsAll(), message => message is TimeoutNow);
         Assert.DoesNotContain(Ann.HearsAll(), message => message is TimeoutNow);
@@ -290,7 +290,8 @@ public sealed class TransferTests : ServerStory
 
     private void AllGrantLeases()
     {
-        foreach (var peer in Peers) peer.Accepts(5, 1, round: (int)peer.Hears<AppendEntries>().Round.Value, lease: 250);
+        foreach (var peer in Peers)
+            peer.Accepts(5, 1, round: (int)peer.Hears<AppendEntries>().Round.Value, lease: 250, applied: 1);
         ForgetAllThatWasSaid();
     }
 }

@@ -348,7 +348,7 @@ public sealed class MembershipChangesTests : ServerStory
         Cid.Accepts(5, 2);
         Tim.Accepts(5, 2);
         Disk.CatchesUp();
-        Ann.Accepts(5, 4);
+        Each("ann cid", peer => peer.Accepts(5, 4));
         foreach (var listener in new[] { Clem, Cid, Tim }) listener.HearsAll();
         Clem.Says(Asks(
             new MemberChange.Remove(Sam), new MemberChange.Remove(Bea.Id),
