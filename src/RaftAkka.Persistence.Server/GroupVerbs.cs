@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using RaftAkka.Backups;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Server.Groups;
@@ -96,6 +97,12 @@ internal sealed class GroupVerbs(ToolConsole console)
         return verb;
     }
 
+    // A position that lacks a group would not restore.
+    private static string? Joined(List<BackupPosition?> parts) =>
+        parts.Contains(null) ? null : BackupPosition.Join(parts.OfType<BackupPosition>());
+
+    private static string[] LinesOf(string? position) => position is null ? [] : [$"position: {position}"];
+
     private static ClusterReport Reworded(ClusterReport report) => report with
     {
         Servers = [.. report.Servers.Select(Reworded)],
@@ -128,9 +135,10 @@ internal sealed class GroupVerbs(ToolConsole console)
                 () => StatusTable.Write(report, console.Out, console.UsesColour), StatusJson.Of(report)));
 
         var areKnown = found.Silence is null || target.Group is not null;
+        var position = areKnown ? Joined([.. reports.Select(report => report.Position)]) : null;
         outcomes.Write(
-            new JsonObject { ["groupsKnown"] = areKnown },
-            areKnown ? [] : ["No server has named its groups, so there may be others."]);
+            new JsonObject { ["groupsKnown"] = areKnown, ["position"] = position },
+            areKnown ? LinesOf(position) : ["No server has named its groups, so there may be others."]);
         return areKnown && Array.TrueForAll(reports, report => report.Serves)
             ? ExitCode.Done
             : ExitCode.Unknown;
@@ -157,14 +165,17 @@ internal sealed class GroupVerbs(ToolConsole console)
         var clients = (await RequireGroupsAsync(finder, "No backup was ordered.", stop)).Clients;
         ServerGroup[] groups = [.. clients.Select(ServerGroup.Of)];
         var outcomes = new GroupOutcomes(groups, isJson, console);
+        List<BackupPosition?> parts = [];
         foreach (var (group, client) in groups.Zip(clients))
             await outcomes.ChangeAsync(group, async () =>
             {
                 var name = await BackupsTakeVerb.RunAsync(client.Client, target.Timeout, stop);
+                parts.Add(BackupsTakeVerb.PositionOf(name));
                 return new GroupOutcome(
                     () => console.Out.WriteLine(BackupsTakeVerb.Text(name)), BackupsTakeVerb.Json(name));
             });
-        outcomes.Write();
+        var position = Joined(parts);
+        outcomes.Write(new JsonObject { ["position"] = position }, LinesOf(position));
         return ExitCode.Done;
     }
 

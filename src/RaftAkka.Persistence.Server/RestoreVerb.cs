@@ -1,4 +1,5 @@
 using System.CommandLine;
+using RaftAkka.Backups;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Server.Groups;
 using RaftAkka.Protocol;
@@ -59,7 +60,7 @@ internal sealed class RestoreVerb(ToolConsole console)
         Description = "For a journal without WithRaftCluster: restore into the directory itself.",
     };
 
-    private readonly Option<RestoreMoment?> _time = BackupsVerbs.TimeOption();
+    private readonly Option<RestoreGoal?> _goal = BackupsVerbs.GoalOption();
 
     public Verb Make()
     {
@@ -68,7 +69,7 @@ internal sealed class RestoreVerb(ToolConsole console)
             $"{JournalProgram.Name} restore s3://backups/shop --data /var/lib/shop --to 2026-03-01T12:00:00Z",
             $"{JournalProgram.Name} restore friday.backup --data /var/lib/shop --cluster shop-2 --id n2")
         {
-            _source, _data, _cluster, _id, _group, _plain, _time,
+            _source, _data, _cluster, _id, _group, _plain, _goal,
         };
         verb.SetAction((line, stop) => Task.FromResult(Run(line, stop)));
         return verb;
@@ -77,7 +78,7 @@ internal sealed class RestoreVerb(ToolConsole console)
     private int Run(ParseResult line, CancellationToken stop)
     {
         var (source, cluster) = (line.GetRequiredValue(_source), line.GetValue(_cluster));
-        var time = line.GetValue(_time)?.Time;
+        var goal = line.GetValue(_goal);
         var server = line.GetValue(_id) ?? new ServerId(GroupPlan.EmbeddedId);
         var restore = new GroupRestore(new ServerDirectory(line.GetRequiredValue(_data)), server, console)
         {
@@ -86,11 +87,11 @@ internal sealed class RestoreVerb(ToolConsole console)
         };
         if (BackupsVerbs.IsTarget(source))
         {
-            restore.FromTarget(source, cluster, time, stop);
+            restore.FromTarget(source, cluster, goal, stop);
         }
         else
         {
-            BackupsVerbs.RequireOptionsOfFile(source, cluster, time);
+            BackupsVerbs.RequireOptionsOfFile(source, cluster, goal);
             restore.FromFile(source, cluster);
         }
 

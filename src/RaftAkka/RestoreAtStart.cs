@@ -53,7 +53,7 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
             throw new BackupTargetException(
                 $"There is no folder {target.Location}. Mount it, or create it for a cluster's first start.");
 
-        return new StartBackups(settings, target).List(HasLog);
+        return new StartBackups(settings, target, HasLog).List();
     });
 
     /// <inheritdoc/>
@@ -85,7 +85,7 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
         InBackground(() =>
         {
             using var target = openTarget();
-            new StartBackups(settings, target).MarkRestored(restore, addresses);
+            new StartBackups(settings, target, HasLog).MarkRestored(restore, addresses);
             return true;
         });
 
@@ -147,7 +147,8 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
         using var target = openTarget();
         using var log = FileDisk.At(StagedLog);
         using var snapshots = FileDisk.At(StagedSnapshots);
-        return new StartBackups(settings, target).Restore(catalogue, identity, log, snapshots, cancellation);
+        return new StartBackups(settings, target, HasLog)
+            .Restore(catalogue, identity, log, snapshots, cancellation);
     }
 
     private void Install(IDisk log)

@@ -11,11 +11,16 @@ using RaftAkka.Targets;
 namespace RaftAkka;
 
 /// <summary>Uses a backup target for a server without a cluster. Each call blocks.</summary>
-internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget target)
+/// <param name="settings">The server's settings.</param>
+/// <param name="target">The target.</param>
+/// <param name="hasLog">Whether a data directory of this node has entries.</param>
+internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget target, Func<string, bool> hasLog)
 {
-    /// <param name="hasLog">Whether a data directory of this node has entries.</param>
+    /// <inheritdoc cref="TargetRestore.Progress"/>
+    public RestoreProgress? Progress { get; init; }
+
     /// <exception cref="BackupTargetException">The target failed.</exception>
-    public TargetListing List(Func<string, bool> hasLog)
+    public TargetListing List()
     {
         // A group has a log before it has backups, so the target comes first. Otherwise, a group that begins
         // in between would look lost. Groups that are alike restore at the same time, and a look at a
@@ -36,22 +41,19 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
         BackupCatalogue catalogue, LogIdentity identity, IDisk log, IDisk snapshots,
         CancellationToken cancellation)
     {
-        _ = RestoreTimes.TryParse(settings.BackupRestore!, out var time);
-        var restore = new TargetRestore(target, catalogue, time)
-        {
-            Cluster = identity.Cluster,
-            Settings = new LogSettings { SegmentBytes = settings.SegmentBytes },
-        };
-
-        // Otherwise, a time that was left in the settings would undo all that was written since.
-        if (restore.IsSuperseded)
-            throw new UnusableBackupException(
-                $"The backups have been restored since {settings.BackupRestore}, and have later writes. Set "
-                + "backup.restore = latest. To go back to that time anyway, stop one server, run "
-                + $"'{RestoreCommand.For(settings)}' for it, and start it again.");
+        var siblings = settings.Siblings.Where(sibling => sibling.Restore is not null)
+            .Select(sibling => (Server: sibling, Backups: Read(sibling.Group)))
+            .Where(sibling => sibling.Backups.Head is not null).ToList();
+        BackupCatalogue[] all = [catalogue, .. siblings.Select(sibling => sibling.Backups)];
+        var restore = Plan(SiblingGroup.Of(settings), catalogue, all, cancellation);
+        foreach (var (sibling, backups) in siblings) RequirePlan(sibling, backups, all, cancellation);
 
         var restored = restore.WriteTo(log, snapshots, identity.Server, cancellation);
-        string[] summary = [$"It has restored {restored}, from {target.Location}.", .. restored.Damages];
+        string[] summary =
+        [
+            $"It has restored {restored}, from {target.Location}.", $"Its position is {restored.Position}.",
+            restored.Dating, .. restored.Skipped, .. restored.Warnings,
+        ];
         return new PreparedRestore(string.Join(' ', summary), restored.Source);
     }
 
@@ -59,10 +61,11 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
     /// <exception cref="HarmlessRefusalException">That failed, but the restore undoes nothing.</exception>
     public void MarkRestored(RestoreNote restore, IReadOnlyList<string> addresses)
     {
-        if (Read(settings.Group) is not { HasSuccessor: false, Head.LastPiece: { } last }) return;
+        if (Read(settings.Group) is not { HasSuccessor: false, Head: { LastPiece: { } last } head })
+            return;
 
         var founding = last.History.Founding;
-        if (!founding.IsRelatedTo(restore.Predecessor) || !AdmitsSuccessor(last, addresses)) return;
+        if (!founding.IsRelatedTo(restore.Predecessor) || !AdmitsSuccessor(head, addresses)) return;
 
         try
         {
@@ -74,17 +77,49 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
         }
     }
 
-    private bool AdmitsSuccessor(PieceName last, IReadOnlyList<string> addresses)
+    private TargetRestore Plan(
+        SiblingGroup server, BackupCatalogue catalogue, BackupCatalogue[] all, CancellationToken cancellation)
+    {
+        var goal = RestoreTimes.GoalOf(server.Restore!)!;
+        var restore = new TargetRestore(target, catalogue, goal, all, cancellation)
+        {
+            Cluster = settings.Cluster,
+            Settings = new LogSettings { SegmentBytes = settings.SegmentBytes },
+            Progress = Progress,
+        };
+        if (!restore.IsSuperseded) return restore;
+
+        // Otherwise, a time or a position that was left in the settings would undo all writes since.
+        var command = RestoreCommand.For(settings with { BackupRestore = server.Restore }, server);
+        throw new UnusableBackupException(
+            $"The backups have been restored since {server.Restore}, and have later writes. Set "
+            + $"backup.restore = latest. To go back there anyway, stop one server, run '{command}' for it, "
+            + "and start it again.");
+    }
+
+    // A group that is restored begins a new history. If its sibling were then refused, and the operator gave
+    // up, "latest" would lack the writes that this restore has undone.
+    private void RequirePlan(
+        SiblingGroup sibling, BackupCatalogue backups, BackupCatalogue[] all, CancellationToken cancellation)
     {
         try
         {
-            return BackupLog.ReadPiece(target, last, CancellationToken.None).AdmitsSuccessorAt(addresses);
+            Plan(sibling, backups, all, cancellation);
         }
-        catch (UnusableBackupException)
+        catch (UnusableBackupException refusal)
         {
-            return false;   // A damaged end needs no mark, because no restore takes it.
+            // A sibling that was faster has changed the target, and needs no plan any more.
+            if (hasLog(sibling.DataDirectory)) return;
+
+            throw new UnusableBackupException(
+                $"The restore of group {sibling.Group} is refused, so none begins. {refusal.Message}");
         }
     }
+
+    // A damaged end needs no mark, because no restore takes it.
+    private bool AdmitsSuccessor(BackupHistory head, IReadOnlyList<string> addresses) =>
+        HistoryEnd.Read(target, head, CancellationToken.None) is { Piece: var piece }
+        && piece.Name == head.LastPiece && piece.AdmitsSuccessorAt(addresses);
 
     private BackupCatalogue Read(GroupName group) =>
         BackupCatalogue.Read(target, group, CancellationToken.None);

@@ -69,7 +69,7 @@ public sealed partial class FolderTests
             Hosts               : Tls Access Memory Settings Telemetry Wire
             Tls                 : Access Settings Dispatch Telemetry Hocon Platform
             Access              : Hocon
-            Settings            : Log Wire Hocon Targets
+            Settings            : Log Wire Hocon Targets Backups
             Backups             : Targets
             Targets             : Log Platform
             Log                 : Dispatch Telemetry Platform

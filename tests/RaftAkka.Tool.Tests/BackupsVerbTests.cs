@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using RaftAkka.KeyValue;
 using RaftAkka.Log;
 using RaftAkka.Operations;
@@ -63,6 +64,44 @@ public sealed class BackupsVerbTests : IDisposable
             ((string[])["journal", "leases"]).Select(
                 group => DataDirectory.Inspect(Path.Combine(Data, group))),
             report => Assert.Equal(("rehearsal", Id(33)), (report.Identity!.Cluster.Value, report.LogLast)));
+    }
+
+    [Fact]
+    public void The_list_prints_one_position_for_all_groups_which_check_and_restore_take_and_print()
+    {
+        Write("leases");
+        Assert.EndsWith($"position: {Position(40, 40)}\n", _call.With("backups", "list", Target).Out);
+
+        var position = Position(leases: 12, journal: 33);
+        Assert.EndsWith(
+            $"position: {position}\n", _call.With("backups", "check", Target, "--to", position).Out);
+        var restored = Restore("--to", position).Error;
+
+        Assert.Contains($"position: {position}\n", restored);
+        Assert.Contains("group raft is from 2026-03-01T12:00:33.000Z, by its leader's clock", restored);
+        Assert.Equal(Id(12), DataDirectory.Inspect(Path.Combine(Data, "leases")).LogLast);
+        Assert.Equal(Id(33), DataDirectory.Inspect(Path.Combine(Data, "journal")).LogLast);
+    }
+
+    [Theory]
+    [InlineData("latest", 40), InlineData("2026-03-01T12:00:35Z", 35)]
+    [InlineData("raft/000001-0000123400000001-1@17", 17)]
+    public void A_refusal_of_one_group_changes_nothing_and_names_a_position_for_all(string goal, int journal)
+    {
+        File.Delete(Path.Combine(Target, Write("leases").Piece(after: 20)));
+
+        var refused = Restore("--to", goal);
+
+        Assert.Equal((1, false), (refused.Status, Directory.Exists(Data)));
+        var advised = Regex.Match(refused.Error, @"--to \S+@[0-9]+").Value.Split(' ');
+        Assert.Contains($"position: {Position(leases: 20, journal)}\n", Restore(advised).Error);
+    }
+
+    [Fact]
+    public void A_position_with_a_group_that_the_target_lacks_restores_only_a_chosen_group()
+    {
+        Assert.Contains("with --group raft.", Restore("--to", Position(12, 33)).Error);
+        Assert.Contains("up to index 33", Restore("--to", Position(12, 33), "--group", "raft").Error);
     }
 
     [Fact]
@@ -253,6 +292,9 @@ public sealed class BackupsVerbTests : IDisposable
         Assert.Equal(1, called.Status);
         Assert.Contains($"is a {format} file. Unpack it", called.Error);
     }
+
+    private string Position(int leases, int journal) =>
+        $"leases/{_journal.History}@{leases},raft/{_journal.History}@{journal}";
 
     private SampleBackups Write(string group) =>
         new SampleBackups(new FolderTarget(Target), group).WriteAll();

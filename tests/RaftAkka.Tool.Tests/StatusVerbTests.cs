@@ -202,7 +202,7 @@ public sealed class StatusVerbTests
         Assert.Equal(
             "{\"leader\":\"n1\",\"term\":3,\"quorum\":true,\"quorumKnown\":true,\"stateLost\":false,"
             + "\"failuresTolerated\":null,\"foundingId\":null,\"lastRestorable\":null,"
-            + "\"lastFullBackup\":null,"
+            + "\"lastFullBackup\":null,\"position\":null,"
             + "\"servers\":[{\"id\":\"n1\",\"address\":\"127.0.0.1:4051\","
             + "\"role\":\"leader\",\"term\":3,\"lastIndex\":9,\"commitIndex\":9,\"appliedIndex\":9,"
             + "\"snapshotIndex\":0,\"firstIndex\":1,\"reachable\":true,"

@@ -1,3 +1,4 @@
+using RaftAkka.Backups;
 using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Persistence.Connections;
@@ -22,9 +23,9 @@ internal sealed class GroupRestore(ServerDirectory directory, ServerId server, T
 
     /// <param name="location">The target.</param>
     /// <param name="cluster">The new name; null to keep the old one.</param>
-    /// <param name="time">The moment; null for the latest.</param>
+    /// <param name="goal">Where the restore ends; null for the latest moment.</param>
     /// <param name="stop">Interrupts the restore.</param>
-    public void FromTarget(string location, ClusterId? cluster, DateTimeOffset? time, CancellationToken stop)
+    public void FromTarget(string location, ClusterId? cluster, RestoreGoal? goal, CancellationToken stop)
     {
         using var target = BackupsVerbs.Open(location);
         var catalogues = DirectoryRestore.CataloguesOf(target, only: null, stop);
@@ -53,7 +54,8 @@ internal sealed class GroupRestore(ServerDirectory directory, ServerId server, T
 
         var restore = new DirectoryRestore(target)
         {
-            Time = time,
+            Goal = goal,
+            Progress = BackupsVerbs.Progress(console),
             Group = Group,
             Cluster = cluster,
             FoldersOf = GroupFolders.Of,

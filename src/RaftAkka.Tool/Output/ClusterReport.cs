@@ -76,6 +76,9 @@ internal sealed record ClusterReport(
     /// <summary>The last restorable moment according to the leader; null if it knows none.</summary>
     public string? LastRestorable => Servers.FirstOrDefault(server => server.Id == Leader)?.State?.LastRestorable;
 
+    /// <summary>The last restorable position according to the leader; null for none.</summary>
+    public BackupPosition? Position => Servers.FirstOrDefault(server => server.Id == Leader)?.State?.Position;
+
     /// <summary>The time of the last verified full backup according to the leader; null for none.</summary>
     public string? LastFullBackup =>
         Servers.FirstOrDefault(server => server.Id == Leader)?.State?.LastFullBackup;
@@ -103,6 +106,7 @@ internal sealed record ClusterReport(
         IsSpare = status.IsSpare,
         IsContradicted = status.IsContradicted,
         LastRestorable = status.LastRestorable is { } moment ? BackupCatalogue.Text(moment) : null,
+        Position = BackupPosition.Parse(status.BackupPosition),
         LastFullBackup = status.LastFullBackup is { } full ? BackupCatalogue.Text(full) : null,
         IsStateUnusable = status.Replica == ReplicaState.Outvoted,
         Version = status.Version is { Length: > 0 } version ? MessageText.Line(version) : null,
@@ -173,6 +177,9 @@ internal sealed record ServerState(
 
     /// <inheritdoc cref="ServerStatus.LastRestorable"/>
     public string? LastRestorable { get; init; }
+
+    /// <inheritdoc cref="ServerStatus.BackupPosition"/>
+    public BackupPosition? Position { get; init; }
 
     /// <inheritdoc cref="ServerStatus.LastFullBackup"/>
     public string? LastFullBackup { get; init; }

@@ -16,6 +16,7 @@ internal static class StatusJson
         ["foundingId"] = report.FoundingId,
         ["lastRestorable"] = report.LastRestorable,
         ["lastFullBackup"] = report.LastFullBackup,
+        ["position"] = report.Position?.ToString(),
         ["servers"] = report.Servers.ToJson(server => Of(server, report)),
         ["nonMembers"] = report.Outsiders.ToJson(server => Of(server, report)),
     };

@@ -18,6 +18,7 @@ internal static class StatusTable
         if (Strength(report) is { } strength) output.WriteLine(strength);
         else if (report.Quorum) output.WriteLine("failures tolerated: unknown");
         if (report.LastRestorable is { } moment) output.WriteLine($"backups: restorable until {moment}");
+        if (report.Position is { } position) output.WriteLine($"restorable position: {position}");
         if (report.LastFullBackup is { } full) output.WriteLine($"last verified full backup: {full}");
         foreach (var server in report.Servers)
             if (Healing(server, report) is { } step) output.WriteLine(step);

@@ -11,24 +11,25 @@ internal static class BackupsCheckVerb
 {
     public static Verb Make(ToolConsole console, string program, NodeMachine? journal)
     {
-        var (location, time) = (BackupsVerbs.TargetArgument(), BackupsVerbs.TimeOption());
+        var (location, goal) = (BackupsVerbs.TargetArgument(), BackupsVerbs.GoalOption());
         var verb = new Verb(
             "check",
             "Restores all groups into a temporary directory, verifies every byte, and replays the stores. "
             + "raftakka-journal also replays journals. TMPDIR needs room for twice the full backup, and for "
             + "the log. The output names each group that was not replayed. Exit status 0: every byte is "
-            + "sound; 1: an object or a group is damaged or missing, or a replay fails.",
+            + "sound; 1: an object or a group is damaged, unreadable or missing, or a replay fails.",
             $"{program} backups check s3://backups/shop",
             $"{program} backups check /mnt/backups --to 2026-03-01T12:00:00Z")
         {
-            location, time,
+            location, goal,
         };
         verb.SetAction(async (result, stop) =>
         {
             using var target = BackupsVerbs.Open(result.GetRequiredValue(location));
             var restore = new DirectoryRestore(target)
             {
-                Time = result.GetValue(time)?.Time,
+                Goal = result.GetValue(goal),
+                Progress = BackupsVerbs.Progress(console),
                 RequireAllGroups = new MissingGroups(target).Refuse,
             };
             var copy = ScratchFolder.Create("raftakka-check-");
@@ -47,15 +48,15 @@ internal static class BackupsCheckVerb
     }
 
     private static async Task ReplayAsync(
-        IEnumerable<(string Directory, RestoredGroup Group)> restored, NodeMachine? journal,
+        IReadOnlyList<(string Directory, RestoredGroup Group)> restored, NodeMachine? journal,
         ToolConsole console, CancellationToken stop)
     {
         List<string> damages = [];
         foreach (var (place, group) in restored)
         {
-            console.Warn([.. group.Doubts.Select(doubt => $"{doubt}")]);
+            console.Warn([.. group.Warnings]);
             var report = DataDirectory.Inspect(place);
-            damages.AddRange([.. group.Damages, .. report.Damages]);
+            damages.AddRange([.. group.Skipped, .. report.Damages]);
             if (report.Verdict != DataVerdict.Valid)
             {
                 damages.Add($"The restored directory of {group} is not valid.");
@@ -78,5 +79,7 @@ internal static class BackupsCheckVerb
         }
 
         if (damages.Count > 0) throw ToolException.Failed(string.Join('\n', damages));
+
+        BackupsVerbs.WritePosition(restored, console.Out);
     }
 }

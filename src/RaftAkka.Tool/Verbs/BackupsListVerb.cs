@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using RaftAkka.Backups;
 using RaftAkka.Operations;
 using RaftAkka.Protocol;
+using RaftAkka.Targets;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Output;
 
@@ -18,6 +19,7 @@ internal static class BackupsListVerb
         var verb = new Verb(
             "list",
             "Lists the times to which each group can be restored, in UTC, and the cluster that wrote them. "
+            + "It ends with the latest position, in which you can put any listed history and index. "
             + "Exit status 0: the latest moment of each group can be restored; 1: it cannot, or a group is "
             + "missing, and standard error says why.",
             $"{program} backups list s3://backups/shop")
@@ -32,35 +34,55 @@ internal static class BackupsListVerb
                     Key: (group.Group, history.Id),
                     Value: BackupSources.Of(target, history, CancellationToken.None))))
                 .ToDictionary();
-            if (result.GetValue(json)) WriteJson(groups, sources, console);
-            else WriteTable(groups, sources, console);
+            var problems =
+                groups.Select(group => RefusalOfLatest(target, group, groups)).OfType<string>().ToList();
+            var latest = problems.Count == 0
+                ? BackupPosition.Join(groups.Select(group => group.Head!.LastPiece!.Position))
+                : null;
+            if (result.GetValue(json)) WriteJson(groups, sources, latest, console);
+            else WriteTable(groups, sources, latest, console);
 
-            console.Warn([.. groups.SelectMany(group => group.Clocks.Doubts).Select(doubt => $"{doubt}")]);
+            console.Warn([.. groups.SelectMany(group => group.Timeline.Steps).Select(step => step.Facts)]);
             new MissingGroups(target).Refuse(groups);
-            var problems = groups.Select(group => group.ProblemOfLatest).OfType<string>().ToList();
             if (problems.Count > 0) throw ToolException.Failed(string.Join('\n', problems));
             return ExitCode.Done;
         });
         return verb;
     }
 
+    private static string? RefusalOfLatest(
+        IBackupTarget target, BackupCatalogue group, IReadOnlyList<BackupCatalogue> all)
+    {
+        try
+        {
+            _ = new TargetRestore(target, group, new RestoreGoal.Latest(), all);
+            return null;
+        }
+        catch (Exception e) when (e is UnusableBackupException or BackupTargetException)
+        {
+            return e.Message;
+        }
+    }
+
     private static void WriteTable(
         IEnumerable<BackupCatalogue> groups, Dictionary<(GroupName, HistoryId), ClusterId?> sources,
-        ToolConsole console)
+        string? latest, ToolConsole console)
     {
-        var table = new Table("group", "from", "until", "history", "cluster");
+        var table = new Table("group", "from", "until", "history", "cluster", "indexes");
         foreach (var group in groups)
             foreach (var range in group.Ranges)
                 table.Add(
                     colour: null, $"{group.Group}", BackupCatalogue.Text(range.From),
                     BackupCatalogue.Text(range.Until), $"{range.History}",
-                    sources[(group.Group, range.History)]?.Value ?? "?");
+                    sources[(group.Group, range.History)]?.Value ?? "?",
+                    $"{range.First.Index} to {range.Last.Index}");
         table.Write(console.Out, console.UsesColour);
+        if (latest is not null) console.Out.WriteLine($"position: {latest}");
     }
 
     private static void WriteJson(
         IEnumerable<BackupCatalogue> groups, Dictionary<(GroupName, HistoryId), ClusterId?> sources,
-        ToolConsole console) =>
+        string? latest, ToolConsole console) =>
         console.WriteBytes(JsonLine.Of(new JsonObject
         {
             ["groups"] = groups.ToJson(group => new JsonObject
@@ -72,7 +94,10 @@ internal static class BackupsListVerb
                     ["until"] = BackupCatalogue.Text(range.Until),
                     ["history"] = $"{range.History}",
                     ["cluster"] = sources[(group.Group, range.History)]?.Value,
+                    ["firstPosition"] = $"{range.First}",
+                    ["lastPosition"] = $"{range.Last}",
                 }),
             }),
+            ["position"] = latest,
         }));
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using RaftAkka.Backups;
 using RaftAkka.Client;
 using RaftAkka.Settings;
 using RaftAkka.Tool.Cli;
@@ -20,8 +21,15 @@ internal static class BackupsTakeVerb
         {
             await using var cluster = RaftCommands.Connect(options.Target(line), console.Warn);
             var name = await RunAsync(cluster.Client, ClientOptions.Timeout(line), stop);
-            if (options.IsJson(line)) console.WriteBytes(JsonLine.Of(Json(name)));
-            else console.Out.WriteLine(Text(name));
+            if (options.IsJson(line))
+            {
+                console.WriteBytes(JsonLine.Of(Json(name)));
+                return ExitCode.Done;
+            }
+
+            console.Out.WriteLine(Text(name));
+            if (PositionOf(name) is { } position)
+                console.Out.WriteLine(BackupsVerbs.PositionLine([position]));
             return ExitCode.Done;
         });
         return verb;
@@ -33,7 +41,8 @@ internal static class BackupsTakeVerb
         var verb = new Verb(
             "take",
             "Makes the leader store a full backup in its raft.backup.target now, and waits until it has read "
-                + "it back. From then on, a restore of latest needs no earlier object. Exit status 0: it is "
+                + "it back. It prints the position, which has all earlier writes, for restore --to. "
+                + "From then on, a restore of latest needs no earlier object. Exit status 0: it is "
                 + "verified; 1: it has failed; 2: wrong usage; 3: no leader answers, or the backup takes "
                 + "longer than the timeout, by default 4h; 4: not permitted.",
             example);
@@ -51,5 +60,9 @@ internal static class BackupsTakeVerb
 
     public static string Text(string name) => $"ok, verified {name}";
 
-    public static JsonObject Json(string name) => new() { ["fullBackup"] = name };
+    public static JsonObject Json(string name) =>
+        new() { ["fullBackup"] = name, ["position"] = PositionOf(name)?.ToString() };
+
+    /// <returns>Null if a later release has named the object.</returns>
+    public static BackupPosition? PositionOf(string name) => BackupName.Parse(name)?.Position;
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using RaftAkka.Backups;
 using RaftAkka.Operations;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
@@ -28,11 +29,11 @@ internal static class BackupsVerbs
     /// <summary>Whether an argument names a target, and so no backup file.</summary>
     public static bool IsTarget(string source) => BackupTargets.IsAddress(source) || Directory.Exists(source);
 
-    public static Option<RestoreMoment?> TimeOption() => new("--to")
+    public static Option<RestoreGoal?> GoalOption() => new("--to")
     {
         Description = $"The moment of a backup target to restore: {RestoreTimes.Expected}. Default: latest.",
-        HelpName = "TIME",
-        CustomParser = ParseTime,
+        HelpName = "POSITION|TIME",
+        CustomParser = ParseGoal,
     };
 
     public static int Restore(
@@ -52,22 +53,39 @@ internal static class BackupsVerbs
         + $"'{program} init'. Restart the clients.";
 
     public static void Report(
-        IEnumerable<(string Directory, RestoredGroup Group)> restored, ToolConsole console)
+        IReadOnlyList<(string Directory, RestoredGroup Group)> restored, ToolConsole console)
     {
         foreach (var (place, group) in restored)
         {
-            console.Warn([.. group.Damages, .. group.Doubts.Select(doubt => $"{doubt}")]);
+            console.Warn([.. group.Skipped, .. group.Warnings]);
             console.Error.WriteLine($"ok, {place} contains {group}");
         }
+
+        WritePosition(restored, console.Error);
     }
 
-    /// <summary>Checks the options of a restore whose source is no target.</summary>
-    public static void RequireOptionsOfFile(string file, ClusterId? cluster, DateTimeOffset? time)
+    public static void WritePosition(
+        IReadOnlyList<(string Directory, RestoredGroup Group)> restored, TextWriter output)
     {
+        foreach (var (_, group) in restored) output.WriteLine(group.Dating);
+        output.WriteLine(PositionLine(restored.Select(one => one.Group.Position)));
+    }
+
+    public static string PositionLine(IEnumerable<BackupPosition> parts) =>
+        $"position: {BackupPosition.Join(parts)}";
+
+    public static RestoreProgress Progress(ToolConsole console) =>
+        new(console.Error.WriteLine, TimeProvider.System);
+
+    /// <summary>Checks the options of a restore whose source is no target.</summary>
+    public static void RequireOptionsOfFile(string file, ClusterId? cluster, RestoreGoal? goal)
+    {
+        var needsTarget = goal is not (null or RestoreGoal.Latest);
+
         // With the options of a file, opening it names the cause.
-        if ((cluster is null || time is not null) && !File.Exists(file))
+        if ((cluster is null || needsTarget) && !File.Exists(file))
             throw ToolException.Usage($"There is no file or folder {Described(file)}");
-        if (time is not null)
+        if (needsTarget)
             throw ToolException.Usage("--to needs a backup target: a folder, or s3://bucket/prefix.");
     }
 
@@ -96,12 +114,13 @@ internal static class BackupsVerbs
     public static Argument<string> TargetArgument() =>
         new("TARGET") { Description = "The servers' raft.backup.target: a folder, or s3://bucket/prefix." };
 
-    private static RestoreMoment ParseTime(ArgumentResult result)
+    private static RestoreGoal? ParseGoal(ArgumentResult result)
     {
         var text = result.Tokens[0].Value;
-        if (!RestoreTimes.TryParse(text, out var time))
+        var goal = RestoreTimes.GoalOf(text);
+        if (goal is null)
             result.AddError(
                 $"invalid time '{text}': expected {RestoreTimes.Expected}.{RestoreTimes.FaultOf(text)}");
-        return new RestoreMoment(time);
+        return goal;
     }
 }

@@ -98,7 +98,7 @@ internal static class DataVerbs
             HelpName = "NAME",
             CustomParser = Parse.GroupName,
         };
-        var time = BackupsVerbs.TimeOption();
+        var goal = BackupsVerbs.GoalOption();
         var verb = new Verb(
             "restore",
             RestoreDescription,
@@ -106,7 +106,7 @@ internal static class DataVerbs
             "raftakka restore friday.backup --data /var/lib/raft/n1 --cluster orders-2 --id n1",
             "raftakka restore friday.backup --data /var/lib/raft/n2 --cluster orders-2 --id n2")
         {
-            file, data, cluster, id, group, time,
+            file, data, cluster, id, group, goal,
         };
         verb.SetAction(result =>
         {
@@ -115,11 +115,12 @@ internal static class DataVerbs
                     result.GetRequiredValue(file), result.GetRequiredValue(data), result.GetRequiredValue(id)!.Value, console,
                     target => new(target)
                     {
-                        Time = result.GetValue(time)?.Time, Group = result.GetValue(group), Cluster = result.GetValue(cluster),
+                        Goal = result.GetValue(goal), Group = result.GetValue(group), Cluster = result.GetValue(cluster),
                         FoldersOf = GroupFolders.Of, RequireAllGroups = new MissingGroups(target).Refuse,
+                        Progress = BackupsVerbs.Progress(console),
                     });
 
-            BackupsVerbs.RequireOptionsOfFile(result.GetRequiredValue(file), result.GetValue(cluster), result.GetValue(time)?.Time);
+            BackupsVerbs.RequireOptionsOfFile(result.GetRequiredValue(file), result.GetValue(cluster), result.GetValue(goal));
             var (name, server) = (result.GetValue(cluster), result.GetRequiredValue(id)!.Value);
             using var ofEtcd = EtcdBackup.From(result.GetRequiredValue(file), console);
             RestoreFile(

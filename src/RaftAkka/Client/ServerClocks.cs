@@ -31,7 +31,7 @@ internal sealed class ServerClocks(TimeSpan began)
 
         var difference =
             ahead > behind ? $"{ahead.TotalSeconds:F0} s ahead of" : $"{behind.TotalSeconds:F0} s behind";
-        return $"Its clock is {difference} that of the leader {leader}. A wrong clock makes backups that "
-            + "cannot be restored to a time. Synchronize the clocks.";
+        return $"Its clock is {difference} that of the leader {leader}. A wrong clock shifts the times of "
+            + "the backups. Synchronize the clocks.";
     }
 }

@@ -80,9 +80,17 @@ public sealed class ClusterBackupTests : IDisposable
         await shop.Copy(0).WriteAsync(OperatedShop.Account, "opened");
         await new KeyValueClient(leases).PutAsync("last", "write");
         var written = (Journal: await CommitOfAsync(shop.Copy(0).Client), Store: await CommitOfAsync(leases));
+        var status = string.Join('\n', await shop.Tool.LinesAsync("status"));
         await shop.StopAllAsync();
 
         Assert.Matches("(?s)verified raft/.*verified leases/", taken);
+        Assert.All([taken, status], text => Assert.Matches(@"\nposition: leases/\S+,raft/\S+$", text));
+        var position = taken.Split(' ')[^1];
+        var restored = new DirectoryRestore(new FolderTarget(_folder["backups"]))
+        {
+            Goal = RestoreGoal.Position.Parse(position),
+        }.Run(_folder["restored"], new("n1"), default);
+        Assert.Equal(position, BackupPosition.Join(restored.Select(one => one.Group.Position)));
         Assert.True(Latest("raft") >= written.Journal);
         Assert.True(Latest("leases") >= written.Store);
     }

@@ -77,6 +77,19 @@ public sealed class FormatReadersTests(FormatSamples samples)
         await fixture.AssertSurvivedLossAsync("restored", "r1");
     }
 
+    [Theory, InlineData("460a43d6/target"), InlineData("16e8e4ab/target")]
+    public async Task The_target_of_a_release_has_positions(string sample)
+    {
+        using var fixture = await samples.OpenAsync(sample);
+        var list = JsonElement.Parse(await Tools.RaftAkkaAsync("backups", "list", fixture.Target, "--json"));
+
+        await Tools.RaftAkkaAsync(
+            "restore", fixture.Target, "--data", Path.Combine(fixture.Root, "r1"), "--cluster", "restored",
+            "--id", "r1", "--to", list.GetProperty("position").GetString()!);
+
+        await fixture.AssertSurvivedLossAsync("restored", "r1");
+    }
+
     [Theory, MemberData(nameof(All))]
     public async Task Check_replays_the_target_if_the_tool_has_its_machine(string sample)
     {

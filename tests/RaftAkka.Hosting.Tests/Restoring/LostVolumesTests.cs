@@ -1,3 +1,4 @@
+using RaftAkka.Backups;
 using RaftAkka.Client;
 using RaftAkka.KeyValue;
 using RaftAkka.Operations;
@@ -59,7 +60,7 @@ public sealed class LostVolumesTests
         await cluster.BackedUpAsync();
 
         await cluster.LoseAsync(2);
-        new DirectoryRestore(new FolderTarget(cluster.Target)) { Time = beforeDeploy }
+        new DirectoryRestore(new FolderTarget(cluster.Target)) { Goal = new RestoreGoal.Time(beforeDeploy) }
             .Run(cluster.DirectoryOf(2), new ServerId("n2"), default);
         await cluster.StartAsync(2);
         await cluster.LogsAsync(2, "still runs the cluster of those backups");

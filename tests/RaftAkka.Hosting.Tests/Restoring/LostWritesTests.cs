@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Microsoft.Extensions.DependencyInjection;
+using RaftAkka.Backups;
 using RaftAkka.Hosting.Leadership;
 using RaftAkka.KeyValue;
 using RaftAkka.Operations;
@@ -58,7 +59,7 @@ public sealed class LostWritesTests
         var first = await NextTokenAsync(cluster);
 
         await cluster.LoseAsync(0);
-        new DirectoryRestore(new FolderTarget(cluster.Target)) { Time = moment }
+        new DirectoryRestore(new FolderTarget(cluster.Target)) { Goal = new RestoreGoal.Time(moment) }
             .Run(cluster.DirectoryOf(0), new("n0"), default);
         var (restored, restarted) = (await NextTokenAsync(cluster), await NextTokenAsync(cluster));
 

@@ -64,9 +64,11 @@ public sealed class SiblingGroupTests : IDisposable
         using var target = new MemoryTarget();
         new SampleBackups(target, "orders").WriteAll();
         new SampleBackups(target, "stock").WriteAll();
-        var backups = new StartBackups(SiblingGroup.AddTo(Settings("orders"), [Settings("stock")]), target);
+        var backups = new StartBackups(
+            SiblingGroup.AddTo(Settings("orders"), [Settings("stock")]), target,
+            hasLog: directory => throw new IOException($"{directory} is changing"));
 
-        var listing = backups.List(hasLog: directory => throw new IOException($"{directory} is changing"));
+        var listing = backups.List();
 
         Assert.NotNull(listing.Catalogue.Head);
     }

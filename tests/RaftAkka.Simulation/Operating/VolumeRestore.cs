@@ -15,7 +15,7 @@ namespace RaftAkka.Simulation.Operating;
 internal sealed class VolumeRestore(
     DataCenter center, Host host, RaftNodeSettings settings, IBackupTarget target) : IRestoreSource
 {
-    private readonly StartBackups _backups = new(settings, target);
+    private readonly StartBackups _backups = new(settings, target, hasLog: _ => false);
     private Volume? _prepared;
     private Volume? _adopted;
 
@@ -23,7 +23,7 @@ internal sealed class VolumeRestore(
 
     public BackupHistory? Silent { get; private set; }
 
-    public Task<TargetListing> ListAsync() => Later(() => _backups.List(hasLog: _ => false));
+    public Task<TargetListing> ListAsync() => Later(_backups.List);
 
     public Task<PreparedRestore> PrepareAsync(BackupCatalogue catalogue, LogIdentity identity)
     {

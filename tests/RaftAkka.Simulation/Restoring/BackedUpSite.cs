@@ -89,7 +89,8 @@ internal sealed class BackedUpSite
     {
         var (tool, volume) = (new Host(Center.World.Loop, Center.NewName("restore")), machine.Volume);
         var settings = new LogSettings { SegmentBytes = Site.Node.SegmentBytes };
-        new TargetRestore(Target, Catalogue, moment) { Settings = settings }
+        RestoreGoal goal = moment is { } time ? new RestoreGoal.Time(time) : new RestoreGoal.Latest();
+        new TargetRestore(Target, Catalogue, goal) { Settings = settings }
             .WriteTo(volume.Log.Mount(tool), volume.Snapshots.Mount(tool), machine.Id, default);
         tool.Kill();
     }

@@ -64,7 +64,7 @@ public sealed class BackupStatus
         Story.Puts("ann", "a", times: 15, pause: Story.Second);
 
         Assert.Empty(_cluster.IsBackedUp().LeadersProblems);
-        Assert.Empty(_cluster.Catalogue.Clocks.Doubts);
+        Assert.Empty(_cluster.Catalogue.Timeline.Steps);
         _cluster.Checks.RestoreMoment(meanwhile);
         Story.EndsWell();
     }
@@ -77,29 +77,14 @@ public sealed class BackupStatus
 
         host.CalendarOffset = TimeSpan.FromMinutes(-1);
         Story.Puts("ann", "a", times: 1, pause: Story.Second);
-        Assert.Contains("clock was wrong", _cluster.LeadersProblems, StringComparison.Ordinal);
+        Assert.Contains("clock went back", _cluster.LeadersProblems, StringComparison.Ordinal);
         Assert.Equal(
             _cluster.Catalogue.Ranges.LastOrDefault()?.Until, _cluster.StatusOf(Story.Leader).LastRestorable);
 
         host.CalendarOffset = TimeSpan.Zero;
         Story.Puts("ann", "a", times: 8, pause: Story.Second);
-        Assert.Contains("clock was wrong", _cluster.LeadersProblems, StringComparison.Ordinal);
+        Assert.Contains("clock went back", _cluster.LeadersProblems, StringComparison.Ordinal);
         Assert.True(_cluster.StatusOf(Story.Leader).LastRestorable > sound + Story.Second);
-    }
-
-    [Fact]
-    public void After_a_leaders_fast_clock_is_set_right_the_status_says_when_the_doubt_ends()
-    {
-        var host = Story.Leader.Host!;
-        host.CalendarOffset = TimeSpan.FromSeconds(4);
-        Story.Puts("ann", "a", times: 2, pause: Story.Second);
-
-        host.CalendarOffset = TimeSpan.Zero;
-        Story.Puts("ann", "a", times: 2, pause: Story.Second);
-        Assert.Matches("ends by itself within [34] minutes", _cluster.LeadersProblems);
-
-        _cluster.RunFor(seconds: 260);
-        Assert.DoesNotContain("Synchronize the clocks", _cluster.LeadersProblems, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -110,8 +95,10 @@ public sealed class BackupStatus
         Story.Leader.Host!.CalendarOffset = TimeSpan.FromHours(-1);
         Assert.Equal(FullBackupStage.Verified, Order(id: 1).Stage);
 
-        Assert.Contains("clock was wrong", _cluster.LeadersProblems, StringComparison.Ordinal);
-        Assert.DoesNotContain(_cluster.Catalogue.Ranges, range => range.From < first);
+        Assert.Contains("clock went back", _cluster.LeadersProblems, StringComparison.Ordinal);
+        var earlier = _cluster.Catalogue.Ranges.Last();
+        Assert.True(earlier.From < first);
+        Assert.Throws<UnusableBackupException>(() => _cluster.Catalogue.PlansFor(earlier.From));
     }
 
     [Fact]
@@ -126,7 +113,7 @@ public sealed class BackupStatus
     }
 
     [Theory, InlineData(-3600), InlineData(-20), InlineData(20), InlineData(3600)]
-    public void A_clock_that_dates_entries_but_no_piece_leaves_no_listed_moment_that_is_refused(int seconds)
+    public void A_clock_that_dates_entries_but_no_piece_leaves_a_note(int seconds)
     {
         var (host, target) = (Story.Leader.Host!, _cluster.Target);
         target.Fails = (step, _) => step == TargetStep.Begin;
@@ -138,11 +125,8 @@ public sealed class BackupStatus
         target.Fails = (_, _) => false;
         _cluster.RunFor(seconds: 2);
 
-        var catalogue = _cluster.Catalogue;
-        Assert.All(
-            catalogue.Ranges.SelectMany(range => (DateTimeOffset[])[range.From, range.Until]),
-            moment => _ = BackupLog.Read(target, catalogue.PlansFor(moment)[0], default).Count());
-        Assert.Contains("clock was wrong", _cluster.LeadersProblems, StringComparison.Ordinal);
+        var step = Assert.Single(_cluster.Catalogue.Timeline.Steps);
+        Assert.Equal(Math.Abs(seconds), step.Size.TotalSeconds, tolerance: 1);
     }
 
     [Fact]
@@ -182,6 +166,32 @@ public sealed class BackupStatus
 
         Assert.Equal(FullBackupStage.Failed, progress.Stage);
         Assert.Contains(why, progress.Facts, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void An_unreadable_last_piece_blocks_no_order(bool hasNewLeader)
+    {
+        Story.Puts("ann", "a", times: 3, pause: Story.Second / 2);
+        var last = _cluster.Catalogue.Head!.LastPiece!.Path;
+        _cluster.Target.Fails = (step, name) => step == TargetStep.Open && name == last;
+        if (hasNewLeader) Story.Leader.Kill("for good");
+        Story.Puts("ann", "a", times: 2, pause: Story.Second);
+
+        Assert.Equal(FullBackupStage.Verified, Order(id: 1).Stage);
+        _cluster.IsBackedUp();
+    }
+
+    [Fact]
+    public void A_read_of_the_last_piece_that_fails_once_begins_no_history()
+    {
+        Story.Puts("ann", "a", times: 3, pause: Story.Second / 2);
+        var (last, reads) = (_cluster.Catalogue.Head!.LastPiece!.Path, 0);
+        _cluster.Target.Fails = (step, name) => step == TargetStep.Open && name == last && reads++ == 0;
+
+        Story.Leader.Kill("for good");
+        Story.Puts("ann", "a");
+
+        Assert.Single(_cluster.IsBackedUp().Catalogue.Histories);
     }
 
     private FullBackupProgress Order(long id)

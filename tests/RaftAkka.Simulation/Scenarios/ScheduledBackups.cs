@@ -60,7 +60,7 @@ public sealed class ScheduledBackups
         cluster.RunFor(seconds: 40);
         Assert.InRange(cluster.IsBackedUp().Target.Names.Count, 4, ObjectsMax);
         var now = SimulatedClock.Epoch + cluster.World.Loop.Now;
-        Assert.InRange(cluster.Catalogue.PlansForLatest()[0].Moment, now - Story.Second, now);
+        Assert.InRange(cluster.Catalogue.PlansForLatest()[0].Moment!.Value, now - Story.Second, now);
         Assert.InRange(cluster.StatusOf(cluster.Story.Leader).LastRestorable!.Value, now - Story.Second, now);
         Assert.All(cluster.World.Servers, server => Assert.Empty(cluster.ProblemsOf(server)));
     }
@@ -197,7 +197,7 @@ public sealed class ScheduledBackups
     }
 
     [Theory, InlineData(0), InlineData(3)]
-    public void A_clock_that_was_days_ahead_costs_one_full_backup_each_way_and_no_old_one(int writes)
+    public void A_clock_that_was_days_ahead_costs_one_full_backup_and_no_old_one(int writes)
     {
         var cluster = new BackupStory().Started().IsBackedUp();
         var (first, host) = (cluster.Catalogue.Head!.FullBackups.Single(), cluster.Story.Leader.Host!);
@@ -209,11 +209,10 @@ public sealed class ScheduledBackups
         cluster.RunFor(seconds: 14);
 
         Assert.Equal(first, cluster.Catalogue.Head!.FullBackups[0]);
-        Assert.Equal(3, cluster.Catalogue.Head!.FullBackups.Count);
-        var plan =
-            cluster.Catalogue.PlansFor(SimulatedClock.Epoch + cluster.World.Loop.Now - Story.Second)[0];
-        var end = BackupLog.Read(cluster.Target, plan, default).LastOrDefault()?.Id ?? plan.Full.Last;
-        Assert.Equal(cluster.World.Protocol.CommittedIndex, end.Index);
+        Assert.Equal(2, cluster.Catalogue.Head!.FullBackups.Count);
+        var present = new RestoreGoal.Time(SimulatedClock.Epoch + cluster.World.Loop.Now - Story.Second);
+        var positions = new PositionSearch(cluster.Target, cluster.Catalogue, default).Near(present);
+        Assert.Equal(cluster.World.Protocol.CommittedIndex, positions[^1].Index);
     }
 
     [Theory, InlineData("full-"), InlineData("log-"), InlineData("raft/")]

@@ -97,7 +97,7 @@ internal sealed class BackupChecks
         Require(hasCaughtUp, CatchesUp);
         if (_world.Violations.Any) return;
 
-        var restored = Restore(moment: null);
+        var restored = Restore(new RestoreGoal.Latest());
         _world.Violations.Require(
             restored >= committed, NothingMissing, $"the latest moment ends at {restored}");
     }
@@ -125,9 +125,23 @@ internal sealed class BackupChecks
         RestoreMoment(range.From + ((range.Until - range.From) * (dice.Below(1001) / 1000.0)));
     }
 
+    public void RestoreRandomPosition(Dice dice)
+    {
+        var catalogue = Catalogue;
+        var (full, end) = dice.Pick(
+        [
+            .. from run in catalogue.RestorableRuns
+               from verified in run.FullBackups.Where(catalogue.Find(run.History)!.IsVerified)
+               select (verified, run.Last.Index),
+        ]);
+        var index = full.Last.Index + dice.Below((int)(end.Value - full.Last.Index.Value) + 1);
+        var restored = Restore(new RestoreGoal.Position([full.Position with { Index = index }]));
+        _world.Violations.Require(restored == index, SameState, $"position {index} ends at {restored}");
+    }
+
     public void RestoreMoment(DateTimeOffset moment)
     {
-        if (Restore(moment) is not { } restored || HadWrongClock) return;
+        if (Restore(new RestoreGoal.Time(moment)) is not { } restored || HadWrongClock) return;
 
         var due = CommittedBefore(moment - SimulatedClock.Epoch);
         var tooLate =
@@ -172,9 +186,9 @@ internal sealed class BackupChecks
     private void Require(bool holds, string promise) => _world.Violations.Require(
         _world.Violations.Any || holds, promise, $"the target has {string.Join(' ', _target.Names)}");
 
-    /// <summary>Restores a moment, or the latest, and starts a server that replays the log.</summary>
+    /// <summary>Restores a goal, and starts a server that replays the log.</summary>
     /// <returns>The last restored entry; null if a wrong clock or damage is rightly named.</returns>
-    public LogIndex? Restore(DateTimeOffset? moment)
+    public LogIndex? Restore(RestoreGoal goal)
     {
         var (catalogue, server) = (Catalogue, _world[1]);
         var (host, dice) =
@@ -183,7 +197,7 @@ internal sealed class BackupChecks
         RestoredGroup restored;
         try
         {
-            var restore = new TargetRestore(_target, catalogue, moment)
+            var restore = new TargetRestore(_target, catalogue, goal)
             {
                 Settings = new() { SegmentBytes = _world.Settings.Node.SegmentBytes },
             };
@@ -191,13 +205,14 @@ internal sealed class BackupChecks
             using var snapshotDisk = snapshots.Mount(host);
             restored = restore.WriteTo(logDisk, snapshotDisk, server.Id, CancellationToken.None);
         }
-        catch (MomentInDoubtException) when (HadWrongClock && moment is not null)
+        catch (UnusableBackupException refusal)
+            when (HadWrongClock && refusal.Message.Contains("more than once", StringComparison.Ordinal))
         {
             host.Kill();
             return null;
         }
-        catch (Exception e) when (e is UnusableBackupException or UnusableLogException && moment is { } time
-            && !catalogue.PlansFor(time).Any(
+        catch (Exception e) when (e is UnusableBackupException or UnusableLogException
+            && goal is RestoreGoal.Time(var time) && !catalogue.PlansFor(time).Any(
                 plan => catalogue.Find(plan.Full.History)!.IsVerified(plan.Full)))
         {
             host.Kill();

@@ -117,7 +117,7 @@ internal sealed class BackupOperations(World world, MemoryTarget target, BackupC
         world.Violations.Require(
             Running.Length == 0 && end >= committed, StopLosesNothing,
             $"{Running.Length} servers run, entry {committed} is committed, and latest ends at {end}");
-        if (checks.HasOnlyCommitted()) checks.Restore(moment: null);
+        if (checks.HasOnlyCommitted()) checks.Restore(new RestoreGoal.Latest());
     }
 
     private void Purge(SimulatedServer server, Action ended)

@@ -78,6 +78,7 @@ internal sealed class BackupWorkload : IWorkload
         _checks.AwaitLatest();
         if (!_world.Violations.Any) _moments?.End();
         for (var i = 0; i < Restores && !_world.Violations.Any; i++) _checks.RestoreRandomMoment(_dice);
+        if (!_world.Violations.Any) _checks.RestoreRandomPosition(_dice);
         if (!_world.Violations.Any) _checks.AwaitExpiry();
         if (!_world.Violations.Any) _operations!.Check();
         (_counts["purges"], _counts["orderly stops"]) = (_operations!.Purges, _operations.Stops);
@@ -86,7 +87,7 @@ internal sealed class BackupWorkload : IWorkload
     public WorkloadResult Result()
     {
         _counts["calendar is wrong"] = _calendar?.TimesWrong ?? 0;
-        _counts["moments compared"] = _moments?.Compared ?? 0;
+        foreach (var (outcome, count) in _moments?.Counts ?? []) _counts[outcome] = count;
         return _registers.Result() with { Faults = _counts };
     }
 

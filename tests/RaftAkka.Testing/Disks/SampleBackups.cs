@@ -50,7 +50,7 @@ internal sealed class SampleBackups(IBackupTarget target, string group = "raft")
         return this;
     }
 
-    public void WriteFull(int index) => target.Put(Full(index), SnapshotAt(index), default);
+    public void WriteFull(int index) => target.Put(Full(index), SnapshotAt(Id(index)), default);
 
     public string Full(int index) =>
         new FullBackupName(new GroupName(group), History, Id(index), At(index)).Path;
@@ -71,10 +71,11 @@ internal sealed class SampleBackups(IBackupTarget target, string group = "raft")
     private PieceName PieceAfter(int after) =>
         new(new GroupName(group), History, new LogIndex(after), Id(after + 10), At(after + 10));
 
-    private byte[] SnapshotAt(int index)
+    /// <summary>The bytes of a full backup.</summary>
+    public byte[] SnapshotAt(EntryId last)
     {
         using var bytes = new MemoryStream();
-        var head = new SnapshotHead(Id(index), OldMembers());
+        var head = new SnapshotHead(last, OldMembers());
         var encoder =
             new SnapshotEncoder(new SnapshotFileHeader(Cluster, new GroupName(group), head), bytes.Write);
         using (var sessions = encoder.Begin(SnapshotSection.Sessions)) sessions.Write([1, 2, 3]);

@@ -22,14 +22,13 @@ public sealed class BackupReportTests
     private readonly BackupHealth _health = new(Settings, "the target", new StoppedClock(At(50)));
 
     [Fact]
-    public void An_idle_leader_whose_clock_was_ahead_names_the_time_in_the_future()
+    public void A_last_piece_with_a_time_in_the_future_is_named()
     {
         _sample.Piece(0, 1);
         _sample.Full(1);
         _sample.Piece(1, 1, second: 3650);
 
-        _health.OnShipped(_sample.Piece(1, 1, second: 50), after: LogIndex.Zero);
-        _health.OnListed(_sample.Catalogue, First.Founding, names: 5);
+        _health.OnListed(_sample.Catalogue, First.Founding, names: 4);
 
         Assert.Contains(
             "3600 s after this server's clock", $"{Assert.Single(_health.Problems(knowsLeader: true))}");
@@ -120,14 +119,5 @@ public sealed class BackupReportTests
 
         protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null) =>
             All.Add($"{message}");
-    }
-
-    private sealed class StoppedClock(DateTimeOffset start) : ITimeProvider
-    {
-        public DateTimeOffset Now => start + MonotonicClock;
-
-        public TimeSpan MonotonicClock { get; set; }
-
-        public TimeSpan HighResMonotonicClock => MonotonicClock;
     }
 }

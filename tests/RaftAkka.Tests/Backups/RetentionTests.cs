@@ -63,90 +63,38 @@ public sealed class RetentionTests
         Assert.Equal([old.Verified, old, entries], Expired(retention: 10));
     }
 
-    [Theory, InlineData(-Month), InlineData(Month), InlineData(-600), InlineData(600)]
-    public void A_wrong_clock_makes_nothing_expire_while_it_leads_or_afterwards(int offset)
+    [Theory, InlineData(0, Month), InlineData(-Month, 60)]
+    public void No_clock_leaves_fewer_verified_backups_than_the_schedule_keeps(int offset, int now)
     {
-        _sample.Leads(0, 50);
-        _sample.Full(10);
-        _sample.Leads(50, 60, offset);
-        _sample.Full(52);
-        Assert.Empty(Expired(retention: 30).OfType<FullBackupName>());
+        _sample.Leads(0, 60, offset);
+        var fulls = Enumerable.Range(1, 5).Select(count => _sample.Full(10 * count)).ToList();
+        _sample.Full(55, isVerified: false);
 
-        _sample.Leads(60, 70);
-        _sample.Full(62);
-        Assert.Empty(Expired(retention: 30).OfType<FullBackupName>());
+        var settings = Settings with { BackupRetention = 3 * Settings.BackupInterval };
+        var expired = Retention.Expired(_sample.Catalogue, settings, At(now));
+
+        Assert.Equal([fulls[0]], expired.OfType<FullBackupName>());
     }
 
     [Fact]
-    public void The_full_backup_of_a_wrong_clock_never_becomes_the_first()
+    public void A_step_outlives_the_pieces_that_showed_it_and_expires_with_the_log_before_it()
     {
         _sample.Leads(0, 20);
-        var first = _sample.Full(1);
-        _sample.Leads(20, 30, -Month);
-        var misdated = _sample.Full(22);
-        _sample.Leads(30, 70);
-        Assert.DoesNotContain(first, Expired(retention: 10));
+        _sample.Full(1);
+        _sample.Leads(20, 30, offset: -15);
+        _sample.Piece(0, 30);
+        var (step, clock) = (Assert.Single(_sample.Catalogue.Timeline.Steps), new StoppedClock(At(30)));
+        var health = new BackupHealth(Settings, "memory", clock);
+        var pruner = new Pruner(new(Settings, _sample.Target, health, null!, null!, default));
 
-        _sample.Full(40);
-        Assert.Equal([first, misdated], Expired(retention: 10).OfType<FullBackupName>());
-    }
+        pruner.Prune(_sample.Catalogue, clock);
+        pruner.Prune(_sample.Catalogue, clock);
 
-    [Fact]
-    public void The_last_sound_piece_before_a_slow_clock_stays_to_contradict_it()
-    {
-        _sample.Leads(0, 20);
-        _sample.Full(20);
-        _sample.Leads(20, 30, -Month);
-        _sample.Leads(30, 70);
-
-        foreach (var name in Expired(retention: 10)) _sample.Target.Delete(name.Path, default);
-
-        Assert.Single(_sample.Catalogue.Clocks.Doubts);
-    }
-
-    [Fact]
-    public void Backups_expire_although_nothing_is_written_after_a_wrong_clock()
-    {
-        _sample.Leads(0, 20);
-        var first = _sample.Full(1);
-        _sample.Leads(20, 30, -Month);
-        _sample.Leads(30, 31);
-        var (second, _) = (_sample.Full(31, second: 50), _sample.Full(31, second: 80));
-        _sample.Piece(31, 31, second: 100);
-
-        Assert.Equal([first, second], Expired(retention: 10).OfType<FullBackupName>());
-    }
-
-    [Fact]
-    public void A_jump_of_the_leaders_clock_does_not_count_and_waiting_for_a_full_target_does()
-    {
-        var clock = new RetentionClock(Settings);
-        double RetentionAt(int second, int ahead, int piece)
-        {
-            _sample.Piece(0, piece);
-            return clock.RetentionAt(_sample.Catalogue, At(second + ahead), TimeSpan.FromSeconds(second))
-                .TotalSeconds;
-        }
-
-        Assert.Equal(100, RetentionAt(1, ahead: 0, piece: 1));
-        Assert.Equal(700, RetentionAt(2, ahead: 600, piece: 2));
-        Assert.Equal(100, RetentionAt(103, ahead: 600, piece: 3));
-        Assert.Equal(95, RetentionAt(108, ahead: 600, piece: 3));
-        Assert.Equal(80, RetentionAt(1000, ahead: 600, piece: 3));
-    }
-
-    [Fact]
-    public void An_idle_leader_does_not_seem_to_wait_after_its_clock_was_ahead()
-    {
-        var clock = new RetentionClock(Settings);
-        _sample.Piece(0, 1);
-        _sample.Piece(1, 1, second: Month);
-        clock.RetentionAt(_sample.Catalogue, At(10), TimeSpan.FromSeconds(10));
-
-        _sample.Piece(1, 1, second: 50);
-
-        Assert.Equal(
-            Settings.BackupRetention, clock.RetentionAt(_sample.Catalogue, At(50), TimeSpan.FromSeconds(50)));
+        Assert.Single(_sample.Catalogue.Head!.Pieces);
+        Assert.Equal([step], _sample.Catalogue.Timeline.Steps);
+        Assert.DoesNotContain(step, Expired(retention: 0));
+        _sample.Full(25);
+        Assert.Equal(step, Expired(retention: 0)[^1]);
     }
 
     [Fact]
@@ -159,6 +107,11 @@ public sealed class RetentionTests
         Assert.Equal(covered, Retention.Covered(_sample.Catalogue));
     }
 
-    private BackupName[] Expired(int retention) =>
-        [.. Retention.Expired(_sample.Catalogue, TimeSpan.FromSeconds(retention))];
+    // At the time of the last piece, and with an interval that asks for no further full backups.
+    private BackupName[] Expired(int retention)
+    {
+        var (catalogue, span) = (_sample.Catalogue, TimeSpan.FromSeconds(retention));
+        var settings = Settings with { BackupRetention = span, BackupInterval = TimeSpan.FromDays(1) };
+        return [.. Retention.Expired(catalogue, settings, catalogue.Head!.LastPiece!.Time)];
+    }
 }

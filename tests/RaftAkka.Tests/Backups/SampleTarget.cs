@@ -1,10 +1,13 @@
+using System.Text.RegularExpressions;
 using RaftAkka.Backups;
+using RaftAkka.Operations;
+using RaftAkka.TestKit.Disks;
 using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Tests.Backups;
 
 /// <summary>A target with pieces of one log, in which entry N was written at second N.</summary>
-internal sealed class SampleTarget
+internal sealed partial class SampleTarget
 {
     public static readonly GroupName Group = new("raft");
     public static readonly HistoryId First = new(1, new FoundingId(0x7_0000_0001), new Term(1));
@@ -26,6 +29,9 @@ internal sealed class SampleTarget
     /// <summary>By how many seconds the clock is wrong that dates the next objects and entries.</summary>
     public int Offset { get; set; }
 
+    /// <summary>What the next pieces say of forced recoveries.</summary>
+    public TokenOffset Tokens { get; set; }
+
     public BackupCatalogue Catalogue => BackupCatalogue.Read(Target, Group, CancellationToken.None);
 
     public static DateTimeOffset At(int second) =>
@@ -36,20 +42,35 @@ internal sealed class SampleTarget
         var time = At((second ?? last) + Offset);
         var name = new PieceName(Group, History, new LogIndex(after), Entry(last).Id, time);
         var entries = LogSlice.Of([.. Enumerable.Range(after + 1, last - after).Select(Entry)]);
-        Target[name.Path] = new LogPiece(name, LogPosition.Of(Entry(after)), ["h:1"], entries).Encode();
+        var piece = new LogPiece(name, LogPosition.Of(Entry(after)), ["h:1"], entries) { Tokens = Tokens };
+        Target[name.Path] = piece.Encode();
         return name;
     }
 
     public FullBackupName Full(int last, int? second = null, bool isVerified = true)
     {
         var name = new FullBackupName(Group, History, Entry(last).Id, At((second ?? last) + Offset));
-        Target[name.Path] = [];
+        Target[name.Path] = new SampleBackups(Target) { State = [] }.SnapshotAt(name.Last);
         if (isVerified) Target[name.Verified.Path] = [];
         return name;
     }
 
     public long[] Read(RestorePlan plan) =>
-        [.. BackupLog.Read(Target, plan, CancellationToken.None).Select(entry => entry.Index.Value)];
+        [.. new PlanReader(Target, plan).Read(CancellationToken.None).Select(entry => entry.Index.Value)];
+
+    public RestoredGroup Restore(DateTimeOffset time) => Restore(new RestoreGoal.Time(time));
+
+    public RestoredGroup Restore(RestoreGoal goal) =>
+        new TargetRestore(Target, Catalogue, goal) { Settings = new() { SegmentBytes = 4096 } }
+            .WriteTo(new MemoryDisk(), new MemoryDisk(), new("n1"), default);
+
+    /// <summary>Restores each position in a message.</summary>
+    /// <returns>The last index of each restore.</returns>
+    public long[] FollowAdvice(string message) =>
+    [
+        .. Advised().Matches(message)
+            .Select(advised => Restore(RestoreGoal.Position.Parse(advised.Value)!).Last.Index.Value),
+    ];
 
     /// <summary>Fixes the term and time of entries, so that a later leader's pieces have the same.</summary>
     public void Commit(int after, int last)
@@ -71,6 +92,9 @@ internal sealed class SampleTarget
         Commit(after, last);
         for (var index = after; index < last; index++) Piece(index, index + 1);
     }
+
+    [GeneratedRegex(@"(?<=--to )\S+@[0-9]+")]
+    private static partial Regex Advised();
 
     private LogEntry Entry(int index) => _entries.GetValueOrDefault(index) ?? LogEntry.Create(
         new EntryId(new(Term), new(index)), EntryKind.Commands, [Payload], At(index + Offset));

@@ -1,10 +1,9 @@
 using RaftAkka.Backups;
-using RaftAkka.Server.Archiving;
 using static RaftAkka.Tests.Backups.SampleTarget;
 
 namespace RaftAkka.Tests.Backups;
 
-/// <summary>Entry N is really written at second N, so a right restore to second N ends with it.</summary>
+/// <summary>What a time means where the log's times go back. No step here has a note, as in 0.5.0.</summary>
 public sealed class WrongClockTests
 {
     private const int Month = 30 * 86_400;
@@ -13,323 +12,119 @@ public sealed class WrongClockTests
 
     public WrongClockTests()
     {
-        _sample.Leads(0, 100);
+        _sample.Leads(0, 40);
         _sample.Full(1);
     }
 
-    [Theory]
-    [InlineData(-Month), InlineData(-3600), InlineData(-60), InlineData(-15), InlineData(-5)]
-    [InlineData(Month), InlineData(3600), InlineData(60), InlineData(15)]
-    public void A_leader_with_a_wrong_clock_costs_only_its_own_times(int offset)
+    [Fact]
+    public void Without_a_step_of_more_than_two_seconds_a_time_ends_before_the_first_later_write()
     {
-        _sample.Leads(100, 130, offset);
-        _sample.Full(102);
-        _sample.Leads(130, 200);
-        MergeAndPrune((0, 30), (30, 100), (100, 130), (130, 200));
+        _sample.Leads(40, 50, offset: -3);
 
-        AllListedMomentsAreExact();
-        Assert.Equal((30, 199), (Restore(30), Restore(199)));
-        Assert.Throws<MomentInDoubtException>(() => Restore(115));
-        var doubt = Assert.Single(_sample.Catalogue.Clocks.Doubts);
-        Assert.Equal((At(100), At(132).AddMilliseconds(1)), (doubt.From, doubt.Until));
+        var restored = _sample.Restore(At(39));
+
+        Assert.Equal(39, restored.Last.Index.Value);
+        Assert.Empty(restored.Warnings);
     }
 
-    [Theory, InlineData(-Month), InlineData(-3600), InlineData(-60), InlineData(Month)]
-    public void A_clock_that_is_set_wrong_and_right_again_within_a_term_does_the_same(int offset)
+    [Theory, InlineData(-15, 30, 45), InlineData(-15, 40, 55), InlineData(-Month, 5, 90)]
+    public void A_time_that_the_log_has_twice_is_refused_with_both_positions(int offset, int time, int again)
     {
-        _sample.Continues(100, 130, offset);
-        _sample.Full(102);
-        _sample.Continues(130, 200);
-        MergeAndPrune((0, 30), (30, 200));
+        _sample.Leads(40, 90, offset);
 
-        AllListedMomentsAreExact();
-        Assert.Equal((30, 199), (Restore(30), Restore(199)));
+        Assert.Equal([time, again], _sample.FollowAdvice(Refusal(time)));
     }
 
-    [Theory, InlineData(-Month), InlineData(-60), InlineData(-15), InlineData(-5)]
-    public void A_slow_clock_that_leads_to_the_end_blocks_neither_earlier_times_nor_the_latest(int offset)
+    [Theory, InlineData(20, 20, 4, 51), InlineData(28, 28, 12, 59), InlineData(60, 75, 59, 90)]
+    public void Any_other_time_restores_and_warns_with_the_positions_that_far_before_and_after(
+        int time, int end, int before, int after)
     {
-        _sample.Leads(100, 200, offset);
-        _sample.Full(102);
-        MergeAndPrune((0, 30), (30, 100), (100, 200));
+        _sample.Leads(40, 90, offset: -15);
 
-        AllListedMomentsAreExact();
-        Assert.Equal(30, Restore(30));
-        Assert.Equal(200, _sample.Read(_sample.Catalogue.PlansForLatest()[0])[^1]);
-        Assert.Null(Assert.Single(_sample.Catalogue.Clocks.Doubts).Until);
+        var restored = _sample.Restore(At(time));
+
+        Assert.Equal(end, restored.Last.Index.Value);
+        Assert.Contains("went back by 14 s", Assert.Single(restored.Warnings));
+        Assert.Equal([before, after], _sample.FollowAdvice(restored.Warnings[0]));
     }
 
     [Fact]
-    public void A_jump_that_merged_pieces_may_hide_is_neither_restorable_nor_time_that_has_passed()
+    public void The_return_to_a_right_clock_takes_no_time_away()
     {
-        _sample.Full(50);
-        _sample.Continues(100, 130, offset: 3600);
-        _sample.Continues(130, 200);
+        _sample.Leads(40, 90, offset: -15);
+        _sample.Leads(90, 100);
 
-        AllListedMomentsAreExact();
-        Assert.Equal(100, Restore(100));
-        Assert.Empty(Retention.Expired(_sample.Catalogue, TimeSpan.FromSeconds(200)));
+        Assert.Equal(75, _sample.Restore(At(60)).Last.Index.Value);
+        Assert.Equal(95, _sample.Restore(At(95)).Last.Index.Value);
     }
 
     [Fact]
-    public void The_warning_of_such_a_jump_names_the_last_time_that_is_restorable()
+    public void The_log_has_the_times_twice_that_a_fast_clock_has_jumped_over()
     {
-        _sample.Continues(100, 110, offset: 3600);
-        _sample.Continues(110, 120);
+        _sample.Leads(40, 50, offset: Month);
+        _sample.Leads(50, 70);
 
-        Assert.Equal(At(100), Assert.Single(_sample.Catalogue.Clocks.Doubts).From);
+        Assert.Equal([40, 60], _sample.FollowAdvice(Refusal(60)));
+        Assert.Equal(30, _sample.Restore(At(30)).Last.Index.Value);
+    }
+
+    [Theory, InlineData(-15, 35, 35, 45), InlineData(600, 55, 42, 55)]
+    public void The_entries_show_a_step_that_was_merged_away(int offset, int time, int first, int again)
+    {
+        var merged = new SampleTarget();
+        merged.Commit(0, 42);
+        merged.Full(1);
+        merged.Offset = offset;
+        merged.Commit(42, 45);
+        merged.Offset = 0;
+        merged.Piece(0, 45);
+        merged.Piece(45, 60);
+
+        var refusal = Assert.Throws<UnusableBackupException>(() => merged.Restore(At(time)));
+
+        Assert.Equal([first, again], merged.FollowAdvice(refusal.Message));
     }
 
     [Fact]
-    public void A_clock_that_stood_still_during_an_outage_is_not_taken_for_the_right_one()
+    public void A_fast_clock_that_dated_no_write_does_not_end_a_time_just_after_its_step()
     {
-        _sample.Leads(100, 110, offset: 3600);
-        _sample.Leads(110, 120);
-        _sample.Leads(120, 130, offset: 3600);
+        _sample.Piece(40, 40, second: 600);
+        _sample.Continues(40, 50);
 
-        Assert.Throws<MomentInDoubtException>(() => Restore(115));
-        var doubt = Assert.Single(_sample.Catalogue.Clocks.Doubts);
-        Assert.Equal((At(100), At(3722).AddMilliseconds(1)), (doubt.From, doubt.Until));
+        Assert.Equal(42, _sample.Restore(At(42)).Last.Index.Value);
     }
 
     [Fact]
-    public void A_fast_clock_that_leads_again_does_not_acquit_its_first_jump()
+    public void A_full_backup_that_a_slow_clock_has_dated_brings_no_later_writes()
     {
-        _sample.Continues(100, 110, offset: 3600);
-        _sample.Leads(110, 120);
-        _sample.Leads(120, 130, offset: 3600);
+        _sample.Leads(40, 50, offset: -30);
+        _sample.Full(40);
 
-        Assert.All([105, 115, 125], second => Assert.Throws<MomentInDoubtException>(() => Restore(second)));
+        Assert.Equal(12, _sample.Restore(At(12)).Last.Index.Value);
     }
 
     [Fact]
-    public void An_entry_that_was_committed_late_does_not_acquit_the_fast_clock_before_it()
+    public void A_time_that_a_restored_cluster_has_again_is_refused_and_that_cluster_is_the_latest()
     {
-        _sample.Piece(100, 100, second: 104);
-        _sample.Piece(100, 100, second: 3705);
-        _sample.Continues(100, 101);
-        _sample.Continues(101, 110, offset: 3605);
+        _sample.Target[_sample.Catalogue.Head!.LastPiece!.RestoredMark] = [];
+        _sample.History = Restored;
+        _sample.Leads(45, 60, offset: -30);
+        _sample.Full(46);
 
-        Assert.Throws<MomentInDoubtException>(() => Restore(108));
+        Assert.Equal([25, 55], _sample.FollowAdvice(Refusal(25)));
+        Assert.Equal(Restored, _sample.Restore(new RestoreGoal.Latest()).Position.History);
     }
 
     [Fact]
-    public void The_pieces_of_a_slow_clock_expire_before_those_that_contradict_them()
+    public void A_history_that_repeats_a_part_of_the_log_shows_no_step()
     {
-        _sample.Leads(100, 110, offset: -Month);
-        _sample.Leads(110, 200);
-        _sample.Full(150);
+        _sample.History = First with { Number = 2 };
+        _sample.Piece(10, 50);
+        _sample.Full(10);
 
-        var expired = Retention.Expired(_sample.Catalogue, TimeSpan.FromSeconds(10)).OfType<PieceName>();
-
-        Assert.All(expired.Take(10), piece => Assert.True(piece.Time < At(0)));
-        Assert.True(expired.Count() > 10);
+        Assert.Empty(_sample.Restore(At(20)).Warnings);
     }
 
-    [Fact]
-    public void A_clock_that_nothing_contradicts_again_is_trusted_after_a_while()
-    {
-        _sample.Leads(100, 420, offset: -6);
-
-        Assert.Throws<MomentInDoubtException>(() => Restore(300));
-        Assert.Equal(416, Restore(410));
-    }
-
-    [Fact]
-    public void The_refusal_names_the_nearest_sound_moments()
-    {
-        _sample.Leads(100, 130, offset: -60);
-        _sample.Leads(130, 140);
-
-        Assert.EndsWith(
-            "The nearest sound moments are: 2030-01-01T00:01:40.000Z, 2030-01-01T00:02:12.001Z, latest.",
-            Assert.Throws<MomentInDoubtException>(() => Restore(110)).Message);
-    }
-
-    [Theory, InlineData(-Month), InlineData(-60), InlineData(60), InlineData(Month)]
-    public void The_warning_and_the_refusal_reach_up_to_the_next_restorable_moment(int offset)
-    {
-        _sample.Leads(100, 130, offset);
-        _sample.Leads(130, 140);
-
-        var next = _sample.Catalogue.Ranges.Last().From;
-        Assert.Throws<MomentInDoubtException>(() => _sample.Catalogue.PlansFor(next.AddMilliseconds(-1)));
-        Assert.Equal(next, Assert.Single(_sample.Catalogue.Clocks.Doubts).Until);
-    }
-
-    [Fact]
-    public void The_last_piece_of_an_idle_leader_stays_to_contradict_the_next()
-    {
-        _sample.Piece(100, 100, second: 200);
-        _sample.Term++;
-        _sample.Piece(100, 101, second: 150);
-        MergeAndPrune();
-
-        Assert.Single(_sample.Catalogue.Clocks.Doubts);
-    }
-
-    [Fact]
-    public void The_full_backup_of_an_idle_log_does_not_count_from_a_time_before_its_entries()
-    {
-        _sample.Full(100, second: 20);
-
-        Assert.Equal(30, Restore(30));
-    }
-
-    [Theory, InlineData(-Month), InlineData(-60), InlineData(-5), InlineData(8), InlineData(Month)]
-    public void The_entries_show_a_wrong_clock_that_no_name_shows(int offset)
-    {
-        (_sample.Term, _sample.Offset) = (3, offset);
-        _sample.Commit(100, 103);
-        (_sample.Term, _sample.Offset) = (4, 0);
-        _sample.Commit(103, 110);
-        _sample.Piece(100, 110);
-
-        Assert.EndsWith(
-            "Restore to 2030-01-01T00:01:40.000Z or earlier, or to latest.",
-            Assert.Throws<MomentInDoubtException>(() => Restore(102)).Message);
-        Assert.Equal(100, Restore(100));
-    }
-
-    [Fact]
-    public void A_slow_entry_is_noticed_after_an_idle_reading_that_seems_to_end_the_doubt()
-    {
-        _sample.Full(100);
-        _sample.Offset = -Month;
-        _sample.Piece(100, 100, second: 101);
-        _sample.Commit(100, 103);
-        _sample.Offset = 0;
-        _sample.Piece(100, 104);
-
-        Assert.Throws<MomentInDoubtException>(() => Restore(102));
-    }
-
-    [Fact]
-    public void A_piece_that_was_dated_before_the_clock_went_back_proves_nothing_of_its_last_entry()
-    {
-        _sample.Commit(100, 101);
-        _sample.Offset = -Month;
-        _sample.Commit(101, 102);
-        _sample.Offset = 0;
-        _sample.Piece(100, 102, second: 101);
-
-        Assert.Throws<MomentInDoubtException>(() => Restore(101));
-
-        _sample.Piece(102, 102, second: 103);
-        Assert.Equal(102, Restore(103));
-    }
-
-    [Theory, InlineData(8), InlineData(20), InlineData(3600), InlineData(Month)]
-    public void A_jump_between_the_oldest_full_backup_and_the_oldest_piece_is_not_restorable(int offset)
-    {
-        var sample = new SampleTarget();
-        sample.Full(5, second: 6);
-        sample.Piece(5, 5, second: 7 + offset);
-        sample.Commit(5, 6);
-        sample.Piece(5, 6, second: 5);
-        sample.Continues(6, 9, offset);
-        sample.Continues(9, 12);
-
-        Assert.Throws<MomentInDoubtException>(() => sample.Catalogue.PlansFor(At(8)));
-    }
-
-    [Theory, InlineData(8), InlineData(3600), InlineData(Month)]
-    public void A_jump_between_the_oldest_full_backup_and_the_piece_with_its_end_is_refused(int offset)
-    {
-        var sample = new SampleTarget();
-        sample.Full(5);
-        sample.Piece(3, 5, second: 6 + offset);
-        sample.Continues(5, 9, offset);
-        sample.Continues(9, 12);
-
-        Assert.Throws<MomentInDoubtException>(() => sample.Catalogue.PlansFor(At(8)));
-    }
-
-    [Fact]
-    public void A_restored_cluster_is_the_latest_although_its_clock_is_behind()
-    {
-        (_sample.History, _sample.Offset) = (Restored, -Month);
-        _sample.Piece(100, 101);
-        var full = _sample.Full(101, second: 200);
-
-        Assert.Equal(full, _sample.Catalogue.PlansForLatest()[0].Full);
-    }
-
-    [Fact]
-    public void A_history_that_a_deposed_leader_begins_late_puts_no_clock_in_doubt()
-    {
-        var late = First with { Number = 2, Term = new Term(_sample.Term) };
-        _sample.Leads(100, 160);
-        _sample.History = late;
-        _sample.Piece(100, 100);
-
-        Assert.Equal(At(160), Assert.Single(_sample.Catalogue.Ranges).Until);
-
-        // The present leader moves there, and stores the log since then again, in parts.
-        _sample.Piece(100, 130);
-        _sample.Piece(130, 160);
-        _sample.Continues(160, 200);
-        _sample.Full(162);
-
-        Assert.Empty(_sample.Catalogue.Clocks.Doubts);
-        AllListedMomentsAreExact();
-        Assert.Equal((130, 199), (Restore(130), Restore(199)));
-    }
-
-    [Fact]
-    public void A_fast_clock_still_shows_when_a_right_one_continues_such_a_history()
-    {
-        var late = First with { Number = 2, Term = new Term(_sample.Term) };
-        _sample.Leads(100, 130, offset: 60);
-        (_sample.History, _sample.Offset) = (late, 0);
-        _sample.Piece(100, 100);
-        _sample.Term++;
-        _sample.Piece(100, 135);
-
-        Assert.Throws<MomentInDoubtException>(() => Restore(170));
-    }
-
-    [Theory, InlineData(0), InlineData(5)]
-    public void A_step_back_shows_after_a_forced_recovery_with_a_shorter_log(int rightPieces)
-    {
-        _sample.Leads(100, 200);
-        var recovered = new SampleTarget { History = First with { Number = 2 } };
-        recovered.Continues(110, 110 + rightPieces, offset: 200);
-        recovered.Continues(110 + rightPieces, 140, offset: rightPieces == 0 ? 50 : 150);
-        recovered.Full(120);
-        foreach (var name in recovered.Target.Names) _sample.Target[name] = recovered.Target[name];
-
-        Assert.Single(_sample.Catalogue.Clocks.Doubts);
-    }
-
-    private void MergeAndPrune(params (int After, int Last)[] merged)
-    {
-        foreach (var (after, last) in merged)
-        {
-            var end = _sample.Catalogue.Head!.Runs[0].Pieces.Single(piece => piece.Last.Index.Value == last);
-            _sample.Offset = (int)(end.Time - At(last)).TotalSeconds;
-            _sample.Piece(after, last);
-        }
-
-        // The second round must not delete what only the pieces of the first made look important.
-        for (var round = 0; round < 2; round++)
-            foreach (var piece in Retention.Covered(_sample.Catalogue))
-                _sample.Target.Delete(piece.Path, CancellationToken.None);
-    }
-
-    private void AllListedMomentsAreExact()
-    {
-        foreach (var range in _sample.Catalogue.Ranges)
-        {
-            var (from, until) = ((range.From - At(0)).TotalSeconds, (range.Until - At(0)).TotalSeconds);
-            for (var second = (int)Math.Ceiling(from); second <= until; second++)
-                Assert.Equal(second, Restore(second));
-        }
-    }
-
-    private int Restore(int second)
-    {
-        var plan = _sample.Catalogue.PlansFor(At(second))[0];
-        return (int)_sample.Read(plan).DefaultIfEmpty(plan.Full.Last.Index.Value).Last();
-    }
+    private string Refusal(int second) =>
+        Assert.Throws<UnusableBackupException>(() => _sample.Restore(At(second))).Message;
 }

@@ -76,7 +76,7 @@ public sealed class TargetRestoreTests : IDisposable
         var restored = Restore();
 
         Assert.Equal((Id(10), Id(40)), (restored.Plan.Full.Last, restored.Last));
-        Assert.Contains(_backups.Full(20), Assert.Single(restored.Damages));
+        Assert.Contains(_backups.Full(20), Assert.Single(restored.Skipped));
     }
 
     [Fact]
@@ -96,7 +96,7 @@ public sealed class TargetRestoreTests : IDisposable
     {
         _target[_backups.Full(20)] = _target[_backups.Full(10)];
 
-        Assert.Contains("is another backup", Assert.Single(Restore().Damages));
+        Assert.Contains("is another backup", Assert.Single(Restore().Skipped));
     }
 
     [Fact]
@@ -107,34 +107,9 @@ public sealed class TargetRestoreTests : IDisposable
         var failure = Assert.Throws<UnusableBackupException>(() => Restore());
 
         Assert.Contains(_backups.Piece(after: 30), failure.Message);
-        Assert.Contains($"restore to {BackupCatalogue.Text(At(30))} or earlier", failure.Message);
+        Assert.Contains($"up to entry 30, of {BackupCatalogue.Text(At(30))}", failure.Message);
         Assert.Equal(Id(30), RestoreAnew(At(30)));
         Assert.Throws<UnusableBackupException>(() => RestoreAnew(At(30).AddMilliseconds(1)));
-    }
-
-    [Fact]
-    public void The_advised_time_precedes_a_damaged_piece_that_spans_the_last_full_backup()
-    {
-        _backups.WriteFull(35);
-        _backups.Damage(_backups.Piece(after: 30));
-
-        var failure = Assert.Throws<UnusableBackupException>(() => Restore());
-
-        Assert.Contains($"restore to {BackupCatalogue.Text(At(30))} or earlier", failure.Message);
-        Assert.Contains(_backups.Full(35), failure.Message);
-        Assert.Equal(Id(30), RestoreAnew(At(30)));
-    }
-
-    [Fact]
-    public void No_time_is_advised_if_all_need_the_damaged_piece()
-    {
-        foreach (var index in (int[])[10, 20]) _target.Delete(_backups.Full(index), default);
-        _backups.WriteFull(35);
-        _backups.Damage(_backups.Piece(after: 30));
-
-        var failure = Assert.Throws<UnusableBackupException>(() => Restore());
-
-        Assert.Contains("No earlier time is restorable", failure.Message);
     }
 
     [Fact]
@@ -156,8 +131,11 @@ public sealed class TargetRestoreTests : IDisposable
         _snapshots.Dispose();
     }
 
+    private static RestoreGoal GoalOf(DateTimeOffset? time) =>
+        time is { } moment ? new RestoreGoal.Time(moment) : new RestoreGoal.Latest();
+
     private TargetRestore Plan(DateTimeOffset? time, ClusterId? cluster = null) =>
-        new(_target, BackupCatalogue.Read(_target, new GroupName("raft"), default), time)
+        new(_target, BackupCatalogue.Read(_target, new GroupName("raft"), default), GoalOf(time))
         {
             Cluster = cluster,
             Settings = new LogSettings { SegmentBytes = 4096 },

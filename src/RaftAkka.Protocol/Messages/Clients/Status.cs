@@ -100,6 +100,9 @@ public sealed record ServerStatus(
     /// </summary>
     public DateTimeOffset? LastRestorable { get; init; }
 
+    /// <summary>That moment's position, as a restore takes it; empty if it is unknown.</summary>
+    internal string BackupPosition { get; init; } = "";
+
     /// <summary>
     /// The time of the last verified full backup from which a restore can begin. Null without one, or if an
     /// older release does not send it.

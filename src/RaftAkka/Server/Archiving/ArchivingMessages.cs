@@ -31,6 +31,12 @@ internal sealed record CommitState(Term? Leads, FoundingId Founding, EntryId Bas
     /// <inheritdoc cref="State.RaftState.CommittedAsLeader"/>
     public EntryId CommittedAsLeader { get; init; }
 
+    /// <summary>The last entry of the log, whether it is committed or not.</summary>
+    public EntryId Last { get; init; }
+
+    /// <summary>The server's calendar time while its log ended there.</summary>
+    public DateTimeOffset Clock { get; init; }
+
     public bool KnowsLeader { get; init; }
 }
 

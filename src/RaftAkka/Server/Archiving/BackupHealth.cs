@@ -48,8 +48,8 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
     /// <summary>Why <c>latest</c> has been refused for some time; null if it works, or never has.</summary>
     public string? RefusalOfLatest => _known.Refusal is { IsLasting: true } refusal ? refusal.Text : null;
 
-    /// <summary>The last wrong clock that the target proves; null if there is none.</summary>
-    public ClockDoubt? LastDoubt => _known.LastDoubt;
+    /// <summary>The largest step back of a clock that the target shows; null if there is none.</summary>
+    public ClockStep? Step => _known.Step;
 
     /// <inheritdoc cref="TargetSuccession.IsShutOut"/>
     public bool IsShutOut => _known is { IsShutOut: true, Shipped: null };
@@ -77,8 +77,9 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
             var still = clock.MonotonicClock - known.AdvancedAt;
             if (known.Reach is not { } reach) return Uptime;
 
-            var byCalendar = clock.Now - reach.Piece.Time;
-            return reach.SoundUntil is not null && byCalendar > still ? byCalendar : still;
+            // After a step, the piece's time may be too early by that much.
+            var byCalendar = clock.Now - reach.Piece.Time - (known.Step?.Size ?? TimeSpan.Zero);
+            return byCalendar > still ? byCalendar : still;
         }
     }
 
@@ -115,7 +116,7 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
         var (reach, now) = (Reach.Of(catalogue, founding), clock.MonotonicClock);
         var end = catalogue.Head?.Id.Founding == founding ? catalogue.Head.LastPiece : null;
         var problem = reach is null ? catalogue.Ambiguity : catalogue.ProblemOfLatest;
-        var doubt = catalogue.Clocks.Doubts is [.., var last] ? last : null;
+        var step = catalogue.Timeline.LargestStep;
         Change(end, known =>
         {
             // A listing is not atomic, and a new history needs a moment for its first full backup.
@@ -127,7 +128,7 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
                 Reach = reach,
                 Names = names,
                 Refusal = refusal,
-                LastDoubt = doubt,
+                Step = step,
                 HasListedAsWriter = known.Shipped is not null,
             };
         });
@@ -144,7 +145,7 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
 
         var newest = full.Time > listed.Full.Time ? full : listed.Full;
         Change(piece, known => known with { Reach = known.Reach!.With(piece) with { Full = newest } });
-        return !Reach.HasSteppedBack;
+        return true;
     }
 
     /// <param name="piece">The piece that this server has just stored.</param>
@@ -196,7 +197,7 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
 
         public Refusal? Refusal { get; init; }
 
-        public ClockDoubt? LastDoubt { get; init; }
+        public ClockStep? Step { get; init; }
 
         public bool IsShutOut { get; init; }
 

@@ -60,11 +60,9 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         }
     }
 
-    // The shipper may have stored further pieces by now, so the reach alone would miss a short step back.
     private void OnShipped(PieceName piece)
     {
-        var stepsBack = _shippedAt - piece.Time > ClockReadings.Tolerance;
-        if (!_hasShipped || stepsBack || context.Health.Reach?.HasSteppedBack == true) ListNow();
+        if (!_hasShipped || ClockStep.GoesBack(_shippedAt, piece.Time)) ListNow();
         (_hasShipped, _shippedAt) = (true, piece.Time);
     }
 
@@ -179,15 +177,13 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         context.Succeed(BackupJob.FullBackup);
     }
 
-    // A full backup also ends the moments that a clock which was ahead has made ambiguous.
+    // A backup with a time in the future must not put off the next one.
     private bool IsFullBackupDue(BackupHistory head, LogRun run)
     {
         var now = Scheduler.Now;
         var latest = now + BackupLog.ClockErrorMax;
-        var recent = run.FullBackups.LastOrDefault(full => head.IsVerified(full)
+        return !run.FullBackups.Any(full => head.IsVerified(full)
             && now - context.Settings.BackupInterval < full.Time && full.Time <= latest);
-        return recent is null
-            || head.Objects.Any(name => name.Time > latest && name.Last.Index > recent.Last.Index);
     }
 
     private void OnFullBackupEnded(FullBackupEnded ended)

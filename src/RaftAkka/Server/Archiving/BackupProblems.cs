@@ -38,10 +38,7 @@ internal sealed class BackupProblems(BackupHealth health, RaftNodeSettings setti
                 + "Until the next, restores are slower and nothing expires."
             : null;
 
-    // In an idle log, no later entry contradicts a clock that has gone back.
-    private DateTimeOffset? LatestTime => _reach?.HasSteppedBack == true ? _reach.Moment : _reach?.Piece.Time;
-
-    private string? FuturePiece => LatestTime - now is { } lead && lead > BackupLog.ClockErrorMax
+    private string? FuturePiece => _reach?.Piece.Time - now is { } lead && lead > BackupLog.ClockErrorMax
         ? $"The last backup in {health.Location} has a time {(long)lead.TotalSeconds} s after this server's "
             + "clock. Its leader's clock was wrong, or this one is. Synchronize the clocks."
         : null;
@@ -58,15 +55,8 @@ internal sealed class BackupProblems(BackupHealth health, RaftNodeSettings setti
         if (knowsLeader && (Lag ?? Overdue) is { } late) yield return code.Degraded(late);
         if (FuturePiece is { } future) yield return code.Degraded(future);
 
-        // A doubt that has ended stays until its backups expire, and needs no operator.
-        if (health.LastDoubt is { Until: null } open)
-            yield return code.Degraded(Describe(open));
-        else if (health.LastDoubt is { } ended)
-            yield return code.Notice($"{ended}");
+        // A step stays until its backups expire. It may be the correction itself, which needs no operator.
+        if (health.Step is { } step)
+            yield return code.Notice($"{step.Facts} A restore to a position, or of latest, needs no clock.");
     }
-
-    // A step back may be the correction itself, and the operator then has nothing left to do.
-    private static string Describe(ClockDoubt open) =>
-        $"{open} A restore of latest still works. Synchronize the clocks. If they are right, this ends by "
-        + $"itself within {Math.Ceiling(ClockReadings.DoubtAfter(open.Step).TotalMinutes)} minutes.";
 }

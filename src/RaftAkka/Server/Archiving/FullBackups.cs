@@ -19,7 +19,6 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store,
 {
     private IActorRef _shipper = ActorRefs.Nobody;
     private HistoryId? _shippedTo;
-    private DateTimeOffset _shippedAt;
     private Job? _job;
 
     public static Props Props(ArchivingContext context, SnapshotStore store, SnapshotLoan loan) =>
@@ -73,7 +72,6 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store,
         job.Source = store.Export(snapshot);
         job.Name = new FullBackupName(
             context.Settings.Group, job.History, snapshot.Last, BackupName.Truncate(Scheduler.Now));
-        job.IsDatedBack = _shippedAt - job.Name.Time > ClockReadings.Tolerance;
 
         // The open snapshot takes disk space, so it does not wait for ever.
         job.Timer = Scheduler.TellAfter(context.Health.ListingInterval, Self, new LogOverdue(job));
@@ -82,20 +80,19 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store,
 
     private void OnShipped(PieceName piece)
     {
-        _shippedAt = piece.Time;
         if (_job is not { Steps: null, Name: { } name } job) return;
+        if (piece.Last.Index < name.Last.Index || piece.Time < name.Time) return;
 
-        if (job.IsDatedBack)
-            End(hasFailed: false);
-        else if (piece.Last.Index >= name.Last.Index && piece.Time >= name.Time)
-            Run(job, UploadAndVerify(job, new FullBackupFile(context, name)));
+        // With the piece's time, no clock dates a full backup without also showing in the log.
+        job.Name = name with { Time = piece.Time };
+        Run(job, UploadAndVerify(job, new FullBackupFile(context, job.Name)));
     }
 
     // A job without a name waits for the server's answer, which must not reach the next job. An upload is
     // finished, or a slow target and frequent elections would never leave a full backup.
     private void OnShippingEnded()
     {
-        (_shippedTo, _shippedAt) = (null, DateTimeOffset.MinValue);
+        _shippedTo = null;
         context.Health.Forget(BackupJob.FullBackup);
         if (_job is { Name: not null, Steps: null }) End(hasFailed: false);
     }
@@ -203,12 +200,6 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store,
         public CancellationToken Recalled { get; set; }
 
         public FullBackupName? Name { get; set; }
-
-        /// <summary>
-        /// Whether the clock has gone back since the last piece. In an idle log, the name would then precede
-        /// objects that are older. So the backup begins again when the log shows the step.
-        /// </summary>
-        public bool IsDatedBack { get; set; }
 
         public ICancelable? Timer { get; set; }
 

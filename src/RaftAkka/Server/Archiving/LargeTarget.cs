@@ -23,7 +23,7 @@ internal sealed class LargeTarget(ArchivingContext context)
     public static void WriteNote(ArchivingContext context)
     {
         // Earlier than the followers need it, because their listings are of other times.
-        if (context.Health is not { ListedNames: >= NamesPerInterval / 2, Reach: var (piece, full, _, _, _) })
+        if (context.Health is not { ListedNames: >= NamesPerInterval / 2, Reach: var (piece, full, _) })
             return;
 
         try
@@ -50,7 +50,8 @@ internal sealed class LargeTarget(ArchivingContext context)
     /// <returns>False if only a listing can tell: the note names a new history, or has become old.</returns>
     public bool TryFollowNote()
     {
-        if (ReadNote() is [PieceName piece, FullBackupName full])
+        if (ReadNote() is not { } note) return false;
+        if (note is [PieceName piece, FullBackupName full])
         {
             var isKnown = context.Health.TryAdvanceTo(piece, full) || piece.History == _noted;
             _noted = piece.History;
@@ -66,11 +67,17 @@ internal sealed class LargeTarget(ArchivingContext context)
     private static string NoteOf(ArchivingContext context) =>
         $"{BackupName.FolderOf(context.Settings.Group)}latest";
 
-    private BackupName?[] ReadNote()
+    /// <returns>Null if the note is unreadable.</returns>
+    private BackupName?[]? ReadNote()
     {
-        if (!context.Target.Has(NoteOf(context), context.Stopping)) return [];
-
-        var text = Encoding.UTF8.GetString(context.Target.Get(NoteOf(context), context.Stopping));
-        return [.. text.Split(' ').Select(BackupName.Parse)];
+        try
+        {
+            var text = Encoding.UTF8.GetString(context.Target.Get(NoteOf(context), context.Stopping));
+            return [.. text.Split(' ').Select(BackupName.Parse)];
+        }
+        catch (BackupTargetException failure)
+        {
+            return failure.IsNotFound ? [] : null;
+        }
     }
 }

@@ -74,9 +74,6 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
                 _step = new RoundStep.AskingRest();
                 context.Server.Tell(new AskCommitState());
                 break;
-            case (CommitState { Leads: not null }, RoundStep.AskingCommit(var began)) when IsOutdated(began):
-                BeginNextRound();
-                break;
             case (CommitState { Leads: not null } state, RoundStep.AskingCommit(var began)):
                 Attempt(() => OnLeading(new Round(state, began)));
                 break;
@@ -86,10 +83,6 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
             default: Unhandled(message); break;
         }
     }
-
-    // A piece is dated before its last entries. If the clock was set in between, its name would hide that.
-    private static bool IsOutdated(DateTimeOffset began) =>
-        Scheduler.Now < began - ClockReadings.Tolerance || Scheduler.Now > began + ClockTrail.UploadMax;
 
     private void OnView(ClusterView view)
     {
@@ -232,8 +225,7 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
     {
         if (!(_firstTerm <= last.End.Id.Term || HasEnded(head, OwnWatch))) return;
 
-        var times = new PieceTimes(last.End.Id.Term, last.Name.Time, last.Entries);
-        Write(round, new PieceWriter(context, head.Id, last.End, times));
+        Write(round, new PieceWriter(context, last));
     }
 
     private bool HasEnded(BackupHistory head, double pieces)
@@ -265,8 +257,7 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
             LogId.BackupHistoryBegun, "raft {0}: backups go to the new history {1}/{2} in {3}{4}",
             context.Settings.Server, context.Settings.Group, history, context.Target.Location,
             head is null ? "" : $", because this server's log does not continue {head.Id}");
-        var times = new PieceTimes(state.Commit.Term, time, entries: []);
-        Write(round, new PieceWriter(context, history, new LogPosition(state.Commit, Checksum: 0), times));
+        Write(round, new PieceWriter(context, history, new LogPosition(state.Commit, Checksum: 0), time));
     }
 
     private void Write(Round round, PieceWriter writer)
@@ -285,7 +276,12 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
         var (round, writer, entries, bytes) = step;
         var reached = entries.Count > 0 ? entries[^1].Index : writer.End.Id.Index;
         var isComplete = reached >= round.Through.Index;
-        if (isComplete && entries.Count == 0 && round.Confirmed is { } time && writer.NeedsEntry(time))
+        if (round.Confirmed is { } began && writer.IsAfter(began) && !writer.IsAfter(round.State.Clock))
+        {
+            // The round has stalled since before the last leader's piece. Its time would look like a step.
+            BeginNextRound();
+        }
+        else if (isComplete && entries.Count == 0 && round.Confirmed is { } time && writer.NeedsEntry(time))
         {
             context.Server.Tell(new Propose(Batch: 0, EntryKind.NoOp, Payload: default), ActorRefs.Nobody);
             EndRoundAndPause(context.PieceInterval / 2);
@@ -324,12 +320,10 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
 
     private void Store(RoundStep.Collecting step, DateTimeOffset? confirmed)
     {
-        step.Writer.Append(step.Entries, confirmed, step.Round.State, onStored: piece =>
-        {
-            context.Succeed(BackupJob.Log);
-            context.Health.OnShipped(piece, step.Writer.After);
-            foreach (var listener in listeners) listener.Tell(new Shipped(piece));
-        });
+        var piece = step.Writer.Append(step.Entries, confirmed, step.Round.State);
+        context.Succeed(BackupJob.Log);
+        context.Health.OnShipped(piece, step.Writer.After);
+        foreach (var listener in listeners) listener.Tell(new Shipped(piece));
         if (_tenure is Tenure.Writing) LargeTarget.WriteNote(context);
     }
 

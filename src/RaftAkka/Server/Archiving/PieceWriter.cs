@@ -13,15 +13,27 @@ namespace RaftAkka.Server.Archiving;
 /// <param name="context">The target.</param>
 /// <param name="history">The history.</param>
 /// <param name="end">The last entry that the history has, or after which it begins.</param>
-/// <param name="times">The times of the history so far.</param>
+/// <param name="endTime">The time of its last piece, or of its beginning.</param>
 internal sealed class PieceWriter(
-    ArchivingContext context, HistoryId history, LogPosition end, PieceTimes times)
+    ArchivingContext context, HistoryId history, LogPosition end, DateTimeOffset endTime)
 {
     private const int MergedPieces = 16;
     private const int MergedBytesMax = 4 * 1024 * 1024;
 
     private readonly List<(LogPiece Piece, int Level)> _recent = [];
+    private readonly StepFinder _steps = new(context.Settings.Group, history);
+    private readonly Queue<ClockStep> _unnoted = [];
+    private ClockStep? _lastStep;
     private PieceName? _last;
+    private DateTimeOffset _endTime = endTime;   // The latest of the pieces that end with the last entry.
+
+    /// <summary>Continues a history after its last piece.</summary>
+    public PieceWriter(ArchivingContext context, LogPiece last)
+        : this(context, last.Name.History, last.End, last.Name.Time)
+    {
+        foreach (var entry in last.Entries) _steps.OnEntry(entry);
+        _steps.OnPiece(last.Name);
+    }
 
     public HistoryId History => history;
 
@@ -36,31 +48,55 @@ internal sealed class PieceWriter(
     /// </summary>
     public bool HasLostItsEnd() => _last is not null && !context.Target.Has(_last.Path, context.Stopping);
 
-    /// <inheritdoc cref="PieceTimes.NeedsEntry"/>
-    public bool NeedsEntry(DateTimeOffset time) => times.NeedsEntry(time);
+    /// <summary>Whether the history's time would go back with a piece of that time.</summary>
+    public bool IsAfter(DateTimeOffset time) => ClockStep.GoesBack(_endTime, time);
+
+    /// <summary>
+    /// Whether a piece with a time needs a new entry. Only their times order the pieces of an idle log, so
+    /// without one, a piece from after a step would seem to have come before it.
+    /// </summary>
+    public bool NeedsEntry(DateTimeOffset time) => IsAfter(time) || _lastStep?.Last == End.Id;
 
     /// <summary>Keeps earlier entries out of later pieces, so that retention can delete them.</summary>
     public void Seal() => _recent.Clear();
 
     /// <summary>
-    /// Stores the entries after <see cref="End"/>, and reads them back. Only a wrong clock takes more than
-    /// one piece. After a failure, <see cref="End"/> tells what is stored.
+    /// Stores the entries after <see cref="End"/>, and reads them back. If the time goes back among them, a
+    /// note comes first, because the name of a merged piece would not show that.
     /// </summary>
     /// <param name="entries">The entries.</param>
     /// <param name="confirmed">They include all writes before this time; null if that is unknown.</param>
     /// <param name="state">The server's state.</param>
-    /// <param name="onStored">Gets each piece.</param>
-    public void Append(
-        List<LogEntry> entries, DateTimeOffset? confirmed, CommitState state, Action<PieceName> onStored)
+    public PieceName Append(List<LogEntry> entries, DateTimeOffset? confirmed, CommitState state)
     {
-        while (true)
-        {
-            var (count, time) = times.Next(entries, confirmed);
-            onStored(AppendPiece(entries[..count], time, state));
-            if (count == entries.Count && (confirmed is null || time == confirmed)) return;
+        // After a failure, the same entries come again.
+        foreach (var entry in entries.Where(entry => entry.Index > _steps.Reached.Index))
+            Keep(_steps.OnEntry(entry));
+        if (confirmed is not null && state.Last == state.Commit)
+            Keep(_steps.OnTime(state.Last, BackupName.Truncate(state.Clock)));
 
-            entries = entries[count..];
+        while (_unnoted.TryPeek(out var step))
+        {
+            context.Target.Put(step.Path, [], context.Stopping);
+            _lastStep = _unnoted.Dequeue();
         }
+
+        return AppendPiece(entries, confirmed ?? TimeOfPart(entries), state);
+    }
+
+    private void Keep(ClockStep? step)
+    {
+        if (step is not null) _unnoted.Enqueue(step);
+    }
+
+    private DateTimeOffset TimeOfPart(List<LogEntry> entries)
+    {
+        if (entries.FindLast(entry => entry.Time is not null) is not { Time: { } created } last)
+            return _endTime;
+
+        // Later writes were acknowledged after that entry was created, perhaps in the same millisecond.
+        var isSameClock = last.Term == End.Id.Term && !(_lastStep?.Last.Index >= End.Id.Index);
+        return isSameClock && created <= _endTime ? _endTime : created.AddMilliseconds(-1);
     }
 
     private PieceName AppendPiece(List<LogEntry> entries, DateTimeOffset time, CommitState state)
@@ -79,7 +115,7 @@ internal sealed class PieceWriter(
         Store(piece);
 
         (End, _last) = (piece.End, name);
-        times.OnStored(End.Id.Term, time, entries);
+        if (entries.Count > 0 || time > _endTime) _endTime = time;
         _recent.RemoveRange(kept, _recent.Count - kept);
         if (isFull) Seal();
         else if (entries.Count > 0) _recent.Add((piece, level));

@@ -1,12 +1,12 @@
 using Akka.Actor;
 using RaftAkka.Backups;
+using RaftAkka.Targets;
 
 namespace RaftAkka.Server.Archiving;
 
 /// <summary>Deletes what <see cref="Retention"/> chooses, and the uploads of dead processes.</summary>
 internal sealed class Pruner(ArchivingContext context)
 {
-    private readonly RetentionClock _clock = new(context.Settings);
     private HashSet<PieceName> _covered = [];
     private TimeSpan _sweepsAt;
 
@@ -15,10 +15,14 @@ internal sealed class Pruner(ArchivingContext context)
     {
         var before = _covered;
         _covered = [.. Retention.Covered(catalogue)];
-        var retention = _clock.RetentionAt(catalogue, clock.Now, clock.MonotonicClock);
-        var covered = Retention.Covered(catalogue).Where(before.Contains);
-        foreach (var name in Retention.Expired(catalogue, retention).Union(covered))
-            context.Target.Delete(name.Path, context.Stopping);
+        var expired = Retention.Expired(catalogue, context.Settings, clock.Now);
+        var obsolete = expired.Union(Retention.Covered(catalogue).Where(before.Contains)).ToList();
+
+        // Pieces that show a step go only after its note, for which a full target must first get space.
+        Delete(obsolete.Where(name => name is FullBackupName or VerifiedName));
+        foreach (var step in catalogue.Histories.SelectMany(history => history.UnnotedSteps))
+            context.Target.Put(step.Path, [], context.Stopping);
+        Delete(obsolete.Where(name => name is not (FullBackupName or VerifiedName)));
 
         if (clock.MonotonicClock >= _sweepsAt || context.Health.Failures.Any())
         {
@@ -28,5 +32,10 @@ internal sealed class Pruner(ArchivingContext context)
 
         // Last, because a full target must be pruned first.
         TargetSuccession.NoteSucceeded(context, catalogue);
+    }
+
+    private void Delete(IEnumerable<BackupName> names)
+    {
+        foreach (var name in names) context.Target.Delete(name.Path, context.Stopping);
     }
 }

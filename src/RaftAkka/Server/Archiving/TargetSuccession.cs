@@ -46,19 +46,23 @@ internal sealed class TargetSuccession(ArchivingContext context)
 
         if (head.Id.Founding != state.Founding
             && (catalogue.Histories.Any(one => one.Id.Founding == state.Founding)
-                || context.Target.Has(SucceededNote(catalogue, state.Founding), context.Stopping)))
+                || context.Target.Has(catalogue.SucceededNote(state.Founding), context.Stopping)))
             throw new UnusableBackupException(
                 $"A restored cluster has succeeded this one there, as {catalogue.Group}/{head.Id}. "
                 + $"So this cluster may have outdated data. {OwnTarget}, or move the other's histories out.");
 
-        var piece = LastSoundPiece(head);
+        // A new history follows a piece that stays unreadable during the watch. Only a leader can begin one.
+        var end = EndOf(head);
+        if (end?.ReadFailure is { } failure && state.Leads is null) throw failure;
+
+        var piece = end?.Piece;
         if (piece?.AdmitsSuccessorAt(state.Addresses) == false)
             throw new UnusableBackupException(
                 $"It has the backups of the servers at {string.Join(", ", piece.Addresses)}. This cluster "
                 + $"has none of these addresses, so it may be a rehearsal or a clone. {OwnTarget}.");
 
         var isWhole = piece is not null && piece.Name == head.LastPiece && catalogue.Ambiguity is null
-            && head.Contradiction is null
+            && head.Contradiction is null && end?.ReadFailure is null
             && head.Objects.All(name => name.Last.Index <= piece.Name.Last.Index);
         var own = head.Id.Founding == state.Founding ? piece : null;
         if (own is not null && own.Tokens.IsLaterThan(state.Tokens))
@@ -72,7 +76,7 @@ internal sealed class TargetSuccession(ArchivingContext context)
     public bool IsShutOut(BackupCatalogue catalogue, CommitState state) =>
         state.Founding != FoundingId.None && catalogue.Head is { } head && head.Id.Founding != state.Founding
         && (UnrelatedHistory(catalogue, state) is not null
-            || LastSoundPiece(head)?.AdmitsSuccessorAt(state.Addresses) == false);
+            || EndOf(head)?.Piece.AdmitsSuccessorAt(state.Addresses) == false);
 
     /// <summary>
     /// Leaves a note for each cluster that the latest has succeeded. Once its histories have expired, its old
@@ -82,7 +86,7 @@ internal sealed class TargetSuccession(ArchivingContext context)
     {
         var notes = catalogue.Histories.Select(history => history.Id.Founding).Distinct()
             .Where(founding => founding != catalogue.Head!.Id.Founding)
-            .Select(founding => SucceededNote(catalogue, founding));
+            .Select(catalogue.SucceededNote);
         foreach (var note in notes.Where(note => !context.Target.Has(note, context.Stopping)))
             context.Target.Put(note, [], context.Stopping);
     }
@@ -148,9 +152,6 @@ internal sealed class TargetSuccession(ArchivingContext context)
     private static BackupHistory? UnrelatedHistory(BackupCatalogue catalogue, CommitState state) =>
         catalogue.Histories.FirstOrDefault(one => !one.Id.Founding.IsRelatedTo(state.Founding));
 
-    private static string SucceededNote(BackupCatalogue catalogue, FoundingId founding) =>
-        $"{catalogue.Group}/succeeded-{founding}";
-
     private void RefuseUnfit(CommitState state)
     {
         if (_rival is { } rival)
@@ -167,20 +168,17 @@ internal sealed class TargetSuccession(ArchivingContext context)
                 "The cluster has no founding id yet. It gets one when all members run 0.3.0 or later.");
     }
 
-    private LogPiece? LastSoundPiece(BackupHistory head)
+    private HistoryEnd? EndOf(BackupHistory head)
     {
-        foreach (var name in head.Runs.SelectMany(run => run.Pieces).Reverse())
+        try
         {
-            try
-            {
-                return BackupLog.ReadPiece(context.Target, name, context.Stopping);
-            }
-            catch (UnusableBackupException)
-            {
-                // An earlier piece tells the addresses, and a new history replaces this one.
-            }
+            return HistoryEnd.Read(context.Target, head, context.Stopping);
         }
-
-        return null;
+        catch (BackupTargetException failure) when (!failure.IsNotFound)
+        {
+            throw new BackupTargetException(
+                $"{failure.Message} Only the last pieces of the log tell whose backups these are. If they "
+                + "stay unreadable, give this cluster a new raft.backup.target.");
+        }
     }
 }

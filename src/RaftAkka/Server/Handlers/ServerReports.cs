@@ -28,7 +28,8 @@ internal static class ServerReports
             CommitDuration = server.Times.CommitDuration,
             Progress = role.Progress,
             Healing = Healing(context),
-            LastRestorable = backups?.Reach?.Moment,
+            LastRestorable = backups?.Reach?.Piece.Time,
+            BackupPosition = backups?.Reach?.Piece.Position.ToString() ?? "",
             LastFullBackup = backups?.Reach?.Full.Time,
             TakesBackupOrders = true,
             Clock = backups is null ? null : server.CalendarTime,
@@ -73,6 +74,8 @@ internal static class ServerReports
             IsDisplaced = context.Members.IsDisplaced,
             Replaceable = context.Snapshots.Replaceable,
             CommittedAsLeader = state.CommittedAsLeader,
+            Last = state.Log.Last,
+            Clock = server.CalendarTime,
             KnowsLeader = server.View.Current.Leader is not null,
         };
     }

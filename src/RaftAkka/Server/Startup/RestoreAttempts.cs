@@ -48,7 +48,7 @@ internal sealed class RestoreAttempts(ServerContext server, IRestoreSource sourc
         _step ??= new Listing(source.ListAsync());
         while (_step is { Work.IsCompleted: true } done)
         {
-            if (done.Work.Exception?.InnerException is { } failure) return Fail(failure.Message);
+            if (done.Work.Exception?.InnerException is { } failure) return Fail(StartTexts.Of(failure));
 
             switch (done)
             {

@@ -1,3 +1,4 @@
+using RaftAkka.Backups;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
 
@@ -21,7 +22,7 @@ internal static class StartTexts
 
     public static string KeepsItsData(RaftNodeSettings settings) =>
         $"backup.restore is {settings.BackupRestore}, but {settings.DataDirectory} has data, so the server "
-        + "continues with that, and restores nothing. To go back to that time, stop all servers, and move "
+        + "continues with that, and restores nothing. To go back there, stop all servers, and move "
         + "their data directories away. If the restore is done, set backup.restore = latest.";
 
     public static string AreForeign(string target, ClusterId source, RaftNodeSettings settings) =>
@@ -32,7 +33,7 @@ internal static class StartTexts
 
     public static string WereForeign(ClusterId source, RaftNodeSettings settings) =>
         $"This server is of cluster {settings.Cluster}, but has restored the backups of cluster {source} "
-        + $"from {settings.BackupTarget}, because backup.restore names a time. For a rehearsal or a clone, "
+        + $"from {settings.BackupTarget}, because backup.restore is not latest. For a rehearsal or a clone, "
         + $"backup.source-cluster = {source} avoids this warning. If you want no data of {source}, stop all "
         + "servers of this cluster, move their data directories away, and correct backup.target.";
 
@@ -58,6 +59,10 @@ internal static class StartTexts
 
     public static string Failed(string failure) =>
         $"It could not restore the backups, and bootstraps no cluster without them. {failure}";
+
+    public static string Of(Exception failure) => failure is UnusableBackupException
+        ? $"{failure.Message} The setting backup.restore takes positions, too, in quotes."
+        : failure.Message;
 
     public static string IsStillWritten(string target) =>
         $"A cluster has written to {target} during the restore, so it may still run. Let this server reach "

@@ -75,7 +75,7 @@ internal sealed class Starter
     /// <summary>Call once the server has read its data.</summary>
     public void OnRecovered()
     {
-        if (Log == OwnLog.OfCluster && _server.Settings.RestoresToTime)
+        if (Log == OwnLog.OfCluster && _server.Settings.RestoresToPast)
             _server.Events.Warn(LogId.RestoreIgnored, StartTexts.KeepsItsData(_server.Settings));
     }
 
@@ -130,13 +130,13 @@ internal sealed class Starter
     {
         { BackupRestore: null } => RestoreSetting.Off,
         { Founder: FounderKind.RestoreOnly } => RestoreSetting.Required,
-        { RestoresToTime: true } => RestoreSetting.Required,
+        { RestoresToPast: true } => RestoreSetting.Required,
         _ => RestoreSetting.IfBackedUp,
     };
 
     // "latest" stays in the settings for good, and is copied with them. A time is set for one restore.
     private bool MayRestoreFrom(ClusterId other) => string.IsNullOrEmpty(_server.Settings.BackupSourceCluster)
-        ? _server.Settings.RestoresToTime
+        ? _server.Settings.RestoresToPast
         : _server.Settings.BackupSourceCluster == other.Value;
 
     private string? StepOf(StartFacts facts) => _server.Rules.Start(facts).Reason switch

@@ -14,7 +14,7 @@ internal sealed partial record HealthProblem(string Check, string Status, string
         "This node is a member of the Akka cluster.",
         "The cluster is not at full strength. It can take * more failure*.",
         "* has not answered the leader for * s. Check that it runs, and what it reports itself.",
-        "A leader's clock was wrong: *. A restore to a time cannot end among the writes * and before *.");
+        "A clock went back by *. A restore to a position, or of latest, needs no clock.");
 
     /// <summary>Whether the description has all sentences of the text.</summary>
     public bool Names(string text) =>

@@ -26,7 +26,7 @@ internal static class ProblemTexts
     public const string DiskIsFull = "Its disk is nearly full: *. It takes no new data. Delete data, *.";
 
     public const string ClockDiffers =
-        "The server *: Its clock is * that of the leader *. A wrong clock makes *. Synchronize the clocks.";
+        "The server *: Its clock is * that of the leader *. A wrong clock shifts *. Synchronize the clocks.";
 
     /// <summary>Between two clocks, each event, reminder and backup looks a minute older or newer.</summary>
     public static string[] OfWrongClock { get; } =
@@ -37,7 +37,5 @@ internal static class ProblemTexts
             + "It is not acknowledged *. Check that a node has its recipient, *. Or run *.",
         "The last restorable moment that this server finds in * is *. The loss of all volumes would cost *.",
         "The last backup in * has a time * after this server's clock. Its leader's clock was wrong, or *.",
-        "A leader's clock was wrong: *. A restore to a time cannot end among the writes after *. "
-            + "A restore of latest still works. If they are right, this ends by itself within *.",
     ];
 }

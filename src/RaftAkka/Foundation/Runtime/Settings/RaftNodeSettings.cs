@@ -232,21 +232,21 @@ public sealed record RaftNodeSettings
     public TimeSpan BackupRetention { get; init; } = TimeSpan.FromDays(7);
 
     /// <summary>
-    /// What servers that are all empty restore at their start: <c>latest</c>, or a time such as
-    /// <c>2026-03-01T12:00:00Z</c>. Default off, which is null.
+    /// What servers that are all empty restore at their start: <c>latest</c>, a position that the tools
+    /// print, or a time such as <c>2026-03-01T12:00:00Z</c>. Default off, which is null.
     /// </summary>
     public string? BackupRestore { get; init; }
 
     /// <summary>
     /// The name of another cluster whose backups <see cref="BackupRestore"/> may take, as in a rehearsal.
     /// Default: none. Then <c>latest</c> takes only backups with the name in <see cref="Cluster"/>, and a
-    /// time also takes those of another cluster, with a warning.
+    /// time or a position also takes those of another cluster, with a warning.
     /// </summary>
     public string? BackupSourceCluster { get; init; }
 
-    /// <summary>Whether <see cref="BackupRestore"/> is a time, and not <c>latest</c>.</summary>
-    internal bool RestoresToTime =>
-        BackupRestore is { } text && RestoreTimes.TryParse(text, out var time) && time is not null;
+    /// <summary>Whether <see cref="BackupRestore"/> is a time or a position, and not <c>latest</c>.</summary>
+    internal bool RestoresToPast =>
+        BackupRestore is { } text && RestoreTimes.GoalOf(text) is not (null or Backups.RestoreGoal.Latest);
 
     /// <summary>Whether <see cref="Spares"/> names this server.</summary>
     internal bool IsSpare => Spares.Count > 0 && Spares.Any(

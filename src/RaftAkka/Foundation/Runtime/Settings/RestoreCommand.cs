@@ -12,7 +12,7 @@ internal static class RestoreCommand
             "raftakka", "restore", settings.BackupTarget!, "--group", group.Group.Value,
             "--id", $"{group.Server}", "--data", Path.GetFullPath(group.DataDirectory),
         ];
-        if (settings.RestoresToTime) words.AddRange(["--to", settings.BackupRestore!]);
+        if (settings.RestoresToPast) words.AddRange(["--to", settings.BackupRestore!]);
         if (group.NewName is { } name) words.AddRange(["--cluster", name.Value]);
         return string.Join(' ', words.Select(ForShell));
     }
@@ -20,5 +20,5 @@ internal static class RestoreCommand
     public static string For(RaftNodeSettings settings) => For(settings, SiblingGroup.Of(settings));
 
     private static string ForShell(string word) =>
-        word.All(c => char.IsLetterOrDigit(c) || "/:.,_+-".Contains(c)) ? word : $"\"{word}\"";
+        word.All(c => char.IsLetterOrDigit(c) || "/:.,_+-@".Contains(c)) ? word : $"\"{word}\"";
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using RaftAkka.Backups;
 
 namespace RaftAkka.Settings;
 
@@ -9,13 +10,21 @@ namespace RaftAkka.Settings;
 /// </summary>
 internal static partial class RestoreTimes
 {
-    public const string Expected = "latest, or a time with its zone, such as 2026-03-01T12:00:00Z";
+    public const string Expected =
+        "latest, or a time with its zone, such as 2026-03-01T12:00:00Z, or a position from 'backups list'";
 
     // As HTTP, date(1) and git write a time, after their zone has become an offset.
     private static readonly string[] WithMonthNames =
     [
         "ddd, d MMM yyyy HH:mm:ss zzz", "ddd MMM d HH:mm:ss zzz yyyy", "ddd MMM d HH:mm:ss yyyy zzz",
     ];
+
+    /// <returns>Null if the text is invalid.</returns>
+    public static RestoreGoal? GoalOf(string text)
+    {
+        if (!TryParse(text, out var time)) return RestoreGoal.Position.Parse(text);
+        return time is { } moment ? new RestoreGoal.Time(moment) : new RestoreGoal.Latest();
+    }
 
     /// <param name="text">
     /// The text. A time without a zone is invalid: servers and operators differ in it.
@@ -31,6 +40,8 @@ internal static partial class RestoreTimes
     /// <summary>What is wrong with an invalid text, as a sentence after a space; empty if unknown.</summary>
     public static string FaultOf(string text) => Spelling().Match(Tidy(text)).Groups switch
     {
+        _ when text.Contains('@', StringComparison.Ordinal) =>
+            " A position is GROUP/HISTORY@INDEX, once for each group, with commas between them.",
         [{ Success: false }, ..] => "",
         var parts when !parts["hour"].Success => " It has no time of day.",
         var parts when parts["zone"].Length == 0 =>
@@ -42,7 +53,7 @@ internal static partial class RestoreTimes
 
     public static IEnumerable<string> Mistakes(string? text, string name)
     {
-        if (text is not null && !TryParse(text, out _))
+        if (text is not null && GoalOf(text) is null)
             yield return $"{name} is '{MessageText.Line(text)}'; expected off, {Expected}.{FaultOf(text)}";
     }
 

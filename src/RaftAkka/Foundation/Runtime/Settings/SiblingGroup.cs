@@ -11,11 +11,17 @@ namespace RaftAkka.Settings;
 internal sealed record SiblingGroup(
     GroupName Group, ServerId Server, string DataDirectory, ClusterId? NewName)
 {
+    /// <summary>Its server's <see cref="RaftNodeSettings.BackupRestore"/>.</summary>
+    public string? Restore { get; init; }
+
     public static SiblingGroup Of(RaftNodeSettings server) => new(
         server.Group, server.Server, server.DataDirectory,
-        server.RestoresToTime || !string.IsNullOrEmpty(server.BackupSourceCluster)
+        server.RestoresToPast || !string.IsNullOrEmpty(server.BackupSourceCluster)
             ? server.Cluster
-            : (ClusterId?)null);
+            : (ClusterId?)null)
+    {
+        Restore = server.BackupRestore,
+    };
 
     /// <summary>A server's settings, with more siblings from among the servers of its node.</summary>
     /// <remarks>A spare, or a server that awaits its admission, is empty beside a living cluster.</remarks>

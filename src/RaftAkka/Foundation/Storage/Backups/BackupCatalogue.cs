@@ -1,49 +1,58 @@
 using System.Globalization;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Targets;
 
 namespace RaftAkka.Backups;
 
-/// <summary>A span of time to which a group can be restored, including both ends.</summary>
+/// <summary>The times and positions of a <see cref="Stretch"/> that are restorable, with both ends.</summary>
 internal sealed record RestorableRange(
-    HistoryId History, LogRun Run, DateTimeOffset From, DateTimeOffset Until);
+    LogRun Run, DateTimeOffset From, DateTimeOffset Until, BackupPosition First, BackupPosition Last)
+{
+    public HistoryId History => Run.History;
+}
 
-/// <summary>
-/// The objects that have the state of one moment. <see cref="BackupLog"/> reads the entries.
-/// </summary>
+/// <summary>The objects that have one state. A <see cref="PlanReader"/> reads the entries.</summary>
 /// <param name="Full">The full backup to begin with.</param>
-/// <param name="Pieces">All pieces that follow it, also those after the moment.</param>
-/// <param name="Moment">Every write that was acknowledged before this time is restored.</param>
-/// <param name="Cut">The part of the log that has the moment; null to restore all of the log.</param>
+/// <param name="Pieces">All pieces that follow it, also those after the end.</param>
+/// <param name="End">The last entry, unless the cut comes earlier.</param>
+/// <param name="Moment">All writes that were acknowledged before it are restored; null if unknown.</param>
+/// <param name="Cut">For a restore to a time, the part of the log that has the moment.</param>
 internal sealed record RestorePlan(
-    FullBackupName Full, IReadOnlyList<PieceName> Pieces, DateTimeOffset Moment, SoundLog? Cut);
+    FullBackupName Full, IReadOnlyList<PieceName> Pieces, LogIndex End, DateTimeOffset? Moment = null,
+    Stretch? Cut = null);
 
 /// <summary>What a target has of one group, according to a listing.</summary>
 internal sealed class BackupCatalogue
 {
-    private static readonly TimeSpan Millisecond = TimeSpan.FromMilliseconds(1);
-
-    private ClockTimeline? _clocks;
-    private IReadOnlyList<SoundLog>? _soundLogs;
+    private readonly string[] _paths;
+    private Timeline? _timeline;
 
     /// <param name="group">The group.</param>
     /// <param name="listing">The objects; those of other groups are ignored.</param>
     public BackupCatalogue(GroupName group, IEnumerable<TargetObject> listing)
     {
         Group = group;
-        string[] paths = [.. listing.Select(item => item.Name)];
+        _paths = [.. listing.Select(item => item.Name)];
+        BackupName[] names =
+            [.. _paths.Select(BackupName.Parse).OfType<BackupName>().Where(name => name.Group == group)];
+        Notes = [.. names.OfType<ClockStep>()];
         Histories =
         [
-            .. from name in paths.Select(BackupName.Parse)
-               where name is not null && name.Group == @group
+            .. from name in names
+               where name is not ClockStep
                group name by name.History into objects
-               orderby objects.Key.Number, objects.Key.Term, objects.Key.Founding.Value
-               select new BackupHistory(objects.Key, [.. objects]),
+               let id = objects.Key
+               orderby id.Number, id.Term, id.Founding.Value
+               select new BackupHistory(id, [.. objects], [.. Notes.Where(note => note.History == id)]),
         ];
-        HasSuccessor = Head?.LastPiece?.RestoredMark is { } mark && paths.Contains(mark);
+        HasSuccessor = Head is { } head && IsMarked(head);
     }
 
     public GroupName Group { get; }
+
+    /// <summary>The noted steps, also those whose history an older release has deleted.</summary>
+    public IReadOnlyList<ClockStep> Notes { get; }
 
     /// <summary>The histories, each after those that it succeeds.</summary>
     public IReadOnlyList<BackupHistory> Histories { get; }
@@ -56,14 +65,16 @@ internal sealed class BackupCatalogue
     /// <summary>Whether a restored cluster has followed the latest history, and has begun none yet.</summary>
     public bool HasSuccessor { get; }
 
-    /// <summary>What the order of the log proves about the leaders' clocks.</summary>
-    public ClockTimeline Clocks => _clocks ??= new ClockTimeline(Histories);
+    public Timeline Timeline => _timeline ??= new Timeline(Histories);
 
-    /// <summary>The parts of the log with sound times, in its order.</summary>
-    public IReadOnlyList<SoundLog> SoundLogs => _soundLogs ??= [.. SoundLog.Of(Histories, Clocks)];
-
-    /// <summary>The times to which a restore can go, in the order of the log.</summary>
-    public IEnumerable<RestorableRange> Ranges => SoundLogs.SelectMany(RangesOf);
+    /// <summary>What a restore can reach, in the order of the log. After a step, times overlap.</summary>
+    public IEnumerable<RestorableRange> Ranges =>
+        from stretch in Timeline.Stretches
+        where stretch.From <= stretch.Until
+        let run = stretch.Run
+        select new RestorableRange(
+            run, stretch.From!.Value, stretch.Until, run.PositionNear(stretch.After),
+            run.PositionNear(stretch.Last));
 
     /// <summary>The runs with a full backup, whatever the clocks say, in the order of the log.</summary>
     public IEnumerable<LogRun> RestorableRuns =>
@@ -79,7 +90,7 @@ internal sealed class BackupCatalogue
         { } head when HasSuccessor =>
             $"A restored cluster has followed {Describe(head)}, and has stored no backup yet. So that "
             + "history lacks the new cluster's writes, and may have some that the restore has undone. If the "
-            + "new cluster runs, wait for its first backup. If it is lost, restore to a time. "
+            + "new cluster runs, wait for its first backup. If it is lost, restore to a position. "
             + DescribeRanges(),
         { Contradiction: var (one, other) } =>
             $"Two clusters have written to one history: {one} contradicts {other}. {DescribeRanges()}",
@@ -116,7 +127,7 @@ internal sealed class BackupCatalogue
     /// <summary>The groups that have an object in a listing of a whole target.</summary>
     public static IReadOnlyList<GroupName> GroupsIn(IEnumerable<TargetObject> listing) =>
         [.. listing.Select(item => BackupName.Parse(item.Name)).OfType<BackupName>()
-            .Select(name => name.Group).Distinct()];
+            .Where(name => name is not ClockStep).Select(name => name.Group).Distinct()];
 
     /// <summary>A time as messages show it.</summary>
     public static string Text(DateTimeOffset time) =>
@@ -129,14 +140,19 @@ internal sealed class BackupCatalogue
         ? run.Last.Index >= piece.Last.Index
         : run.History.Number > piece.History.Number);
 
-    /// <summary>The last restorable moment that needs nothing after an entry; null if none.</summary>
-    public DateTimeOffset? LastMomentUpTo(HistoryId history, LogIndex index) => (
-        from log in SoundLogs
-        where log.History.Id.Number <= history.Number
-        let complete = log.History.Id == history ? log.CompleteAt(index) : log.Until
-        from range in RangesOf(log)
-        where range.From <= complete
-        select range.Until < complete ? range.Until : complete).LastOrDefault();
+    /// <summary>The empty object that says that another cluster has followed one in the target.</summary>
+    public string SucceededNote(FoundingId founding) => $"{Group}/succeeded-{founding}";
+
+    /// <summary>Whether a restored cluster has noted that it follows the cluster of a history.</summary>
+    public bool IsSucceeded(BackupHistory history) => _paths.Contains(SucceededNote(history.Id.Founding))
+        || Histories.Any(one => one.Id.Founding == history.Id.Founding && IsMarked(one));
+
+    /// <summary>The same listing with further notes.</summary>
+    public BackupCatalogue With(IEnumerable<ClockStep> steps) =>
+        new(Group, _paths.Union(steps.Select(step => step.Path)).Select(path => new TargetObject(path)));
+
+    public string Describe(BackupHistory history) =>
+        $"{Group}/{history.Id} (last written {Text(history.LastWritten)})";
 
     public string DescribeRanges() => Ranges.Any()
         ? "These times are restorable: "
@@ -156,66 +172,60 @@ internal sealed class BackupCatalogue
     {
         if (Ambiguity is { } ambiguity) throw new UnusableBackupException(ambiguity);
 
-        var log = SoundLogs.LastOrDefault(
-            log => RangesOf(log).Any(range => range.From <= moment && moment <= range.Until));
-        if (log is null) throw RefusalOf(moment);
+        RefuseRepeated(moment);
+        if (Timeline.PlacesOf(moment) is not [var stretch])
+            throw new UnusableBackupException(
+                $"Group {Group} cannot be restored to {Text(moment)}. {DescribeRanges()}");
 
+        var run = stretch.Run;
         return
         [
-            .. from full in log.Run.FullBackups.Reverse()
-               where log.FirstMomentOf(full) <= moment
-               select new RestorePlan(full, log.Run.PiecesAfter(full), moment, log),
+            .. from full in run.FullBackups.Reverse()
+               where stretch.FirstMomentOf(full) <= moment
+               select new RestorePlan(full, run.PiecesAfter(full), run.Last.Index, moment, stretch),
         ];
+    }
+
+    /// <summary>The same for a position. No clock and no other history has a say.</summary>
+    /// <exception cref="UnusableBackupException">The position is not restorable.</exception>
+    public IReadOnlyList<RestorePlan> PlansFor(BackupPosition position)
+    {
+        var history = Find(position.History)
+            ?? throw new UnusableBackupException($"The target has no history {Group}/{position.History}.");
+        var end = position.Index ?? history.End;
+        RestorePlan[] plans =
+        [
+            .. from run in history.Runs
+               from full in run.FullBackups.Reverse()
+               where full.Last.Index <= end && run.Has(end)
+               select new RestorePlan(full, run.PiecesAfter(full), end),
+            .. from full in history.LoneFullBackups
+               where full.Last.Index == end
+               select new RestorePlan(full, Pieces: [], end),
+        ];
+        return plans.Length > 0
+            ? plans
+            : throw new UnusableBackupException(
+                $"{Describe(history)} has no full backup with an unbroken log up to entry {end}.");
     }
 
     /// <summary>The same for the end of the log. An earlier moment is never taken for it.</summary>
     /// <exception cref="UnusableBackupException">The end of the log is not restorable.</exception>
     public IReadOnlyList<RestorePlan> PlansForLatest()
     {
-        var run = LatestRun ?? throw new UnusableBackupException(ProblemOfLatest!);
-        return
-        [
-            .. from full in run.FullBackups.Reverse()
-               select new RestorePlan(full, run.PiecesAfter(full), run.Pieces[^1].Time, Cut: null),
-        ];
+        var last = LatestRun?.Pieces[^1] ?? throw new UnusableBackupException(ProblemOfLatest!);
+        return [.. PlansFor(last.Position).Select(plan => plan with { Moment = last.Time })];
     }
 
-    private IEnumerable<RestorableRange> RangesOf(SoundLog log)
+    /// <exception cref="UnusableBackupException">The log has the time more than once.</exception>
+    public void RefuseRepeated(DateTimeOffset moment)
     {
-        if (log is not { From: { } from, Until: { } until }) yield break;
+        if (Timeline.PlacesOf(moment).Count <= 1) return;
 
-        foreach (var ambiguous in Clocks.Ambiguous.OrderBy(times => times.From))
-        {
-            if (ambiguous.Until < from || ambiguous.From > until) continue;
-            if (from < ambiguous.From)
-                yield return new(log.History.Id, log.Run, from, ambiguous.From - Millisecond);
-            from = ambiguous.Until + Millisecond;
-        }
-
-        if (from <= until) yield return new(log.History.Id, log.Run, from, until);
-    }
-
-    private UnusableBackupException RefusalOf(DateTimeOffset moment)
-    {
-        var refusal = $"Group {Group} cannot be restored to {Text(moment)}.";
-        var doubt = Clocks.Doubts.LastOrDefault(doubt => (doubt.From <= moment && !(doubt.Until < moment))
-            || (doubt.Later.Time <= moment && moment <= doubt.Earlier.Time));
-        if (doubt is null && Clocks.Ambiguous.Any(times => times.From <= moment && moment <= times.Until))
-            doubt = Clocks.Doubts.MinBy(one => (one.Later.Time - moment).Duration());
-        if (doubt is null) return new UnusableBackupException($"{refusal} {DescribeRanges()}");
-
-        DateTimeOffset?[] nearest =
-        [
-            Ranges.Where(range => range.Until < moment).Max(range => (DateTimeOffset?)range.Until),
-            Ranges.Where(range => range.From > moment).Min(range => (DateTimeOffset?)range.From),
-        ];
-        var choices = nearest.OfType<DateTimeOffset>().Select(Text).ToList();
-        if (LatestRun is not null) choices.Add("latest");
-        return new MomentInDoubtException(
-            $"{refusal} {doubt.Facts} So that time has no clear place in the log. "
-            + (choices.Count > 0
-                ? $"The nearest sound moments are: {string.Join(", ", choices)}."
-                : DescribeRanges()));
+        var step = Timeline.Steps.Where(step => step.Time <= moment).MaxBy(step => step.From);
+        throw new UnusableBackupException(
+            $"The log of group {Group} has the time {Text(moment)} more than once, so you must choose a "
+            + $"position. {step?.Facts}");
     }
 
     private static string DescribeGap(BackupHistory history) => history.Runs switch
@@ -228,6 +238,6 @@ internal sealed class BackupCatalogue
         _ => "the log after its last full backup is missing",
     };
 
-    private string Describe(BackupHistory history) =>
-        $"{Group}/{history.Id} (last written {Text(history.LastWritten)})";
+    private bool IsMarked(BackupHistory history) =>
+        history.LastPiece is { } last && _paths.Contains(last.RestoredMark);
 }

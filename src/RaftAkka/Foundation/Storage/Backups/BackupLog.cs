@@ -10,60 +10,13 @@ internal static class BackupLog
     /// <summary>A name that is later than a server's clock by more than this is of another clock.</summary>
     public static readonly TimeSpan ClockErrorMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>
-    /// The entries after a plan's full backup, up to its cut. One piece is in memory at a time.
-    /// </summary>
-    /// <exception cref="UnusableBackupException">A piece is damaged, missing, or of another log.</exception>
-    /// <exception cref="BackupTargetException">The target failed.</exception>
-    public static IEnumerable<LogEntry> Read(
-        IBackupTarget target, RestorePlan plan, CancellationToken cancellation)
-    {
-        var cut = plan.Cut is { } log ? new MomentCut(log, plan.Moment) : null;
-        foreach (var (entry, piece) in EntriesOf(target, plan, cancellation))
-        {
-            if (cut?.Includes(entry, piece) == false) break;
-            yield return entry;
-        }
-
-        cut?.Confirm();
-    }
-
     /// <exception cref="UnusableBackupException">The piece is damaged.</exception>
     /// <exception cref="BackupTargetException">The target failed, or lacks the piece.</exception>
     public static LogPiece ReadPiece(IBackupTarget target, PieceName name, CancellationToken cancellation) =>
         LogPiece.Decode(name, target.Get(name.Path, cancellation));
 
-    private static IEnumerable<(LogEntry, LogPiece)> EntriesOf(
-        IBackupTarget target, RestorePlan plan, CancellationToken cancellation)
-    {
-        var reached = new LogPosition(plan.Full.Last, Checksum: 0);
-        var end = plan.Pieces[^1].Last.Index;
-        foreach (var name in plan.Pieces)
-        {
-            while (reached.Id.Index < name.Last.Index)
-            {
-                LogPiece piece;
-                LogSlice entries;
-                try
-                {
-                    piece = ReadOrSuccessor(target, name, reached.Id.Index, cancellation);
-                    entries = EntriesAfter(reached, piece);
-                }
-                catch (UnusableBackupException) when (plan.Moment <= plan.Cut?.CompleteAt(reached.Id.Index))
-                {
-                    yield break;   // Its writes were acknowledged after the moment.
-                }
-
-                foreach (var entry in entries.TakeWhile(entry => entry.Index <= end))
-                    yield return (entry, piece);
-
-                reached = piece.End;
-            }
-        }
-    }
-
-    // A living cluster replaces small pieces by larger ones, also while its backups are being read.
-    private static LogPiece ReadOrSuccessor(
+    /// <summary>A living cluster replaces small pieces by larger ones, also while they are read.</summary>
+    public static LogPiece ReadOrSuccessor(
         IBackupTarget target, PieceName name, LogIndex after, CancellationToken cancellation)
     {
         try
@@ -82,7 +35,8 @@ internal static class BackupLog
         }
     }
 
-    private static LogSlice EntriesAfter(LogPosition reached, LogPiece piece)
+    /// <exception cref="UnusableBackupException">The piece is of another log.</exception>
+    public static LogSlice EntriesAfter(LogPosition reached, LogPiece piece)
     {
         var known = (int)(reached.Id.Index.Value - piece.After.Id.Index.Value);
         var same = known == 0 ? piece.After : LogPosition.Of(piece.Entries[known - 1]);

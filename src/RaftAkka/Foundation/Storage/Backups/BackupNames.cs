@@ -10,6 +10,7 @@ namespace RaftAkka.Backups;
 /// GROUP/HISTORY/full-INDEX-TERM-TIME.backup     a backup file, as 'raftakka backup' writes it
 /// GROUP/HISTORY/full-INDEX-TERM-TIME.verified   empty; a leader has read that file back
 /// GROUP/HISTORY/log-AFTER-INDEX-TERM-TIME.v1    a <see cref="LogPiece"/>
+/// GROUP/HISTORY/clock-FROM-INDEX-TERM-TIME.step empty; a <see cref="ClockStep"/>
 /// </code>
 /// Indexes have 19 digits, and times are UTC, such as <c>20260301T120000123Z</c>. Other names are ignored.
 /// So a later format must end in <c>-INDEX-TERM-TIME.vN</c>: see <see cref="LaterFormatName"/>.
@@ -25,6 +26,9 @@ internal abstract record BackupName(GroupName Group, HistoryId History, EntryId 
     /// <summary>The whole name in the target.</summary>
     public abstract string Path { get; }
 
+    /// <summary>The position of its last entry.</summary>
+    public BackupPosition Position => new(Group, History, Last.Index);
+
     /// <summary>The folder with all objects of a group.</summary>
     public static string FolderOf(GroupName group) => $"{group}/";
 
@@ -39,9 +43,7 @@ internal abstract record BackupName(GroupName Group, HistoryId History, EntryId 
             || HistoryId.Parse(historyText) is not { } history
             || file.Split('-', '.') is not [.., var indexText, var termText, var timeText, _] parts
             || NumberIn(indexText) is not { } index || NumberIn(termText) is not { } term
-            || !DateTimeOffset.TryParseExact(
-                timeText, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal,
-                out var time))
+            || TimeIn(timeText) is not { } time)
             return null;
 
         var (group, last) = (new GroupName(groupText), new EntryId(new Term(term), new LogIndex(index)));
@@ -51,6 +53,8 @@ internal abstract record BackupName(GroupName Group, HistoryId History, EntryId 
             ["full", _, _, _, "verified"] => new VerifiedName(group, history, last, time),
             ["log", var afterText, _, _, _, "v1"] when NumberIn(afterText) is { } after && after <= index =>
                 new PieceName(group, history, new LogIndex(after), last, time),
+            ["clock", var fromText, _, _, _, "step"] when TimeIn(fromText) is { } earlier =>
+                new ClockStep(group, history, last, earlier, time),
             [.. var start, _, _, _, ['v', .. var version]] when NumberIn(version) > 1 =>
                 new LaterFormatName(group, history, string.Join('-', start), last, time, parts[^1]),
             _ => null,
@@ -64,10 +68,17 @@ internal abstract record BackupName(GroupName Group, HistoryId History, EntryId 
     protected static string Digits(LogIndex index) =>
         index.Value.ToString("D19", CultureInfo.InvariantCulture);
 
+    protected static string Digits(DateTimeOffset time) =>
+        time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
+
     protected string PathOf(string start, string extension) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{Group}/{History}/{start}-{Digits(Last.Index)}-{Last.Term.Value}-"
-        + $"{Time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}.{extension}");
+        $"{Group}/{History}/{start}-{Digits(Last.Index)}-{Last.Term.Value}-{Digits(Time)}.{extension}");
+
+    private static DateTimeOffset? TimeIn(string text) => DateTimeOffset.TryParseExact(
+        text, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+        ? time
+        : null;
 
     private static long? NumberIn(string text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;

@@ -18,6 +18,13 @@ internal sealed record LogRun(IReadOnlyList<PieceName> Pieces, IReadOnlyList<Ful
     /// <summary>Whether the run leads from or to an entry.</summary>
     public bool Has(LogIndex index) => After <= index && index <= Last.Index;
 
+    /// <summary>The position of an entry of the run, or else the first that can be restored.</summary>
+    public BackupPosition PositionNear(LogIndex index)
+    {
+        var first = FullBackups[0].Position;
+        return index > first.Index ? first with { Index = index } : first;
+    }
+
     /// <summary>
     /// The pieces that a restore needs after a full backup. The first one has or follows its end.
     /// </summary>

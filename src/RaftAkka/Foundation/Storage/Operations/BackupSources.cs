@@ -9,7 +9,6 @@ namespace RaftAkka.Operations;
 internal static class BackupSources
 {
     /// <returns>Null if no full backup of the history has a readable header.</returns>
-    /// <exception cref="BackupTargetException">The target failed.</exception>
     public static ClusterId? Of(
         IBackupTarget target, BackupHistory history, CancellationToken cancellation) =>
         history.FullBackups.Reverse().Select(full => ClusterIn(target, full, cancellation))
@@ -25,9 +24,9 @@ internal static class BackupSources
             content.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
             return SnapshotFileHeader.ClusterIn(start);
         }
-        catch (BackupTargetException missing) when (missing.IsNotFound)
+        catch (BackupTargetException)
         {
-            return null;   // It has expired since the listing.
+            return null;   // Any other full backup of the history has the same name.
         }
     }
 }

@@ -15,8 +15,11 @@ internal sealed class DirectoryRestore(IBackupTarget target)
     /// <summary>Names the folder of each of several groups. Default: the group's name.</summary>
     public Func<string[], string[]> FoldersOf { get; init; } = groups => groups;
 
-    /// <summary>The moment to restore; null for each group's latest.</summary>
-    public DateTimeOffset? Time { get; init; }
+    /// <summary>Where the restore ends; null for each group's latest moment.</summary>
+    public RestoreGoal? Goal { get; init; }
+
+    /// <inheritdoc cref="TargetRestore.Progress"/>
+    public RestoreProgress? Progress { get; init; }
 
     /// <summary>The only group to restore; null for all.</summary>
     public GroupName? Group { get; init; }
@@ -57,10 +60,18 @@ internal sealed class DirectoryRestore(IBackupTarget target)
         string directory, ServerId server, CancellationToken cancellation)
     {
         var catalogues = CataloguesOf(target, Group, cancellation);
-        if (Group is null) RequireAllGroups(catalogues);
+        if (Group is null)
+        {
+            RequireAllGroups(catalogues);
+            RequireGroupsOfPosition(catalogues);
+        }
 
-        var restores = catalogues
-            .Select(group => new TargetRestore(target, group, Time) { Cluster = Cluster }).ToList();
+        var goal = Goal ?? new RestoreGoal.Latest();
+        var restores = catalogues.Select(one => new TargetRestore(target, one, goal, catalogues, cancellation)
+        {
+            Cluster = Cluster,
+            Progress = Progress,
+        }).ToList();
         List<IDisk> logs = [];
         List<IDisk> snapshots = [];
         try
@@ -86,6 +97,16 @@ internal sealed class DirectoryRestore(IBackupTarget target)
         {
             foreach (var disk in snapshots.Concat(logs)) disk.Dispose();
         }
+    }
+
+    private void RequireGroupsOfPosition(IReadOnlyList<BackupCatalogue> catalogues)
+    {
+        foreach (var part in (Goal as RestoreGoal.Position)?.Parts ?? [])
+            if (catalogues.All(stored => stored.Group != part.Group))
+                throw new UnusableBackupException(
+                    $"The position names group {part.Group}, of which {target.Location} has no backups. If "
+                    + "the target is a copy, complete it. To restore one group, run restore with --group "
+                    + $"{catalogues[0].Group}.");
     }
 
     // Its server would start empty beside the folders.

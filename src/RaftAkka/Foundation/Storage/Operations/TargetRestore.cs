@@ -8,28 +8,6 @@ using RaftAkka.Targets;
 
 namespace RaftAkka.Operations;
 
-/// <summary>What a <see cref="TargetRestore"/> has written.</summary>
-/// <param name="Identity">The server whose data it is.</param>
-/// <param name="Plan">The objects that it has used.</param>
-/// <param name="Last">The last entry.</param>
-/// <param name="Damages">The later full backups that it could not use, each in a sentence.</param>
-internal sealed record RestoredGroup(
-    LogIdentity Identity, RestorePlan Plan, EntryId Last, IReadOnlyList<string> Damages)
-{
-    /// <summary>The cluster that wrote the backups.</summary>
-    public required ClusterId Source { get; init; }
-
-    /// <summary>The wrong clocks that make the time of the latest moment uncertain.</summary>
-    public IReadOnlyList<ClockDoubt> Doubts { get; init; } = [];
-
-    /// <summary>Whether the new cluster replaces the one that wrote the backups.</summary>
-    public bool KeepsName => Identity.Cluster == Source;
-
-    public override string ToString() =>
-        $"group {Identity.Group} of cluster {Identity.Cluster} as of {BackupCatalogue.Text(Plan.Moment)}, "
-        + $"up to index {Last.Index}" + (KeepsName ? "" : $", from the backups of cluster {Source}");
-}
-
 /// <summary>
 /// Restores one group from a backup target, which it only reads. It needs no state machine: a full backup
 /// becomes the snapshot, and the entries after it become a log that the new cluster commits and applies.
@@ -40,16 +18,32 @@ internal sealed class TargetRestore
 
     private readonly IBackupTarget _target;
     private readonly BackupCatalogue _catalogue;
+    private readonly RestoreGoal _goal;
+    private readonly BackupCatalogue[] _others;
     private readonly IReadOnlyList<RestorePlan> _plans;
 
+    /// <summary>Plans the restore, and writes nothing.</summary>
     /// <param name="target">The target.</param>
     /// <param name="catalogue">What it has of the group.</param>
-    /// <param name="time">The moment to restore; null for the latest.</param>
-    /// <exception cref="UnusableBackupException">The target lacks that moment.</exception>
-    public TargetRestore(IBackupTarget target, BackupCatalogue catalogue, DateTimeOffset? time)
+    /// <param name="goal">Where the restore ends.</param>
+    /// <param name="together">All groups that are restored to that goal, for the positions in advice.</param>
+    /// <param name="cancellation">Ends the planning.</param>
+    /// <exception cref="UnusableBackupException">The goal is refused.</exception>
+    /// <exception cref="BackupTargetException">The target failed.</exception>
+    public TargetRestore(
+        IBackupTarget target, BackupCatalogue catalogue, RestoreGoal goal,
+        IEnumerable<BackupCatalogue>? together = null, CancellationToken cancellation = default)
     {
-        (_target, _catalogue) = (target, catalogue);
-        _plans = time is { } moment ? catalogue.PlansFor(moment) : catalogue.PlansForLatest();
+        (_target, _catalogue, _goal) = (target, catalogue, goal);
+        _others = [.. together?.Where(other => other.Group != catalogue.Group) ?? []];
+        try
+        {
+            _plans = Plan(cancellation);
+        }
+        catch (Exception e) when (e is UnusableBackupException or BackupTargetException)
+        {
+            throw Advised(e, AdviceOn(catalogue, cancellation).InsteadOf(goal));
+        }
     }
 
     /// <summary>
@@ -61,8 +55,11 @@ internal sealed class TargetRestore
     public LogSettings Settings { get; init; } = new();
 
     /// <summary>Whether a restored cluster has restorable backups after the one with the moment.</summary>
-    public bool IsSuperseded =>
-        _catalogue.RestorableRuns.Last().History.Founding != _plans[0].Full.History.Founding;
+    public bool IsSuperseded => _catalogue.Histories.Last(history => history.Spans.Any()).Id.Founding
+        != _plans[0].Full.History.Founding;
+
+    /// <summary>Shows how far the restore is; null for no such lines.</summary>
+    public RestoreProgress? Progress { get; init; }
 
     /// <summary>Writes a server's data to empty disks. After a failure they have a part of it.</summary>
     /// <exception cref="UnusableBackupException">An object is damaged or missing.</exception>
@@ -71,71 +68,126 @@ internal sealed class TargetRestore
     /// <exception cref="DiskException">A disk failed.</exception>
     public RestoredGroup WriteTo(IDisk log, IDisk snapshots, ServerId server, CancellationToken cancellation)
     {
-        List<string> damages = [];
+        List<Exception> failures = [];
         foreach (var plan in _plans)
         {
-            if (Fetch(plan.Full, snapshots, damages, cancellation) is not { } backup) continue;
+            if (Fetch(plan.Full, snapshots, failures, cancellation) is not { } backup) continue;
 
             var identity = new LogIdentity(Cluster ?? backup.Cluster, _catalogue.Group, server);
             Restoration.WriteState(backup, snapshots, identity);
             snapshots.Delete(RestoreDirectory.DownloadName);
-            var last = WriteLog(log, identity, plan, cancellation);
+            var reader = new PlanReader(_target, plan);
+            var last = WriteLog(log, identity, plan, reader, cancellation);
+            var warnings = CheckTimes(reader.Steps, cancellation);
 
             var keepsName = identity.Cluster == backup.Cluster;
             var predecessor = keepsName ? plan.Full.History.Founding : FoundingId.None;
             var earlier = _catalogue.Histories.Select(history => history.Id.Founding).Distinct();
             Restoration.WriteNote(snapshots, new RestoreNote(last, predecessor, [.. earlier]));
-            return new RestoredGroup(identity, plan, last, damages)
+            return new RestoredGroup(identity, plan, last, failures.ConvertAll(failure => failure.Message))
             {
                 Source = backup.Cluster,
-                Doubts =
-                    plan.Cut is null ? [.. _catalogue.Clocks.Doubts.Where(one => one.Until is null)] : [],
+                LastWrite = reader.LastWrite,
+                Warnings = warnings,
             };
         }
 
-        throw new UnusableBackupException(
-            $"Group {_catalogue.Group} has no usable full backup for this moment. "
-            + string.Join(' ', damages));
+        var facts = $"Group {_catalogue.Group} has no usable full backup for this moment. "
+            + $"{string.Join(' ', failures.Select(failure => failure.Message))} "
+            + AdviceOn(_catalogue, cancellation).Without([.. EarlierEnd(), .. LaterFullBackup()], _goal);
+        throw failures.Exists(failure => failure is BackupTargetException)
+            ? new BackupTargetException(facts)
+            : new UnusableBackupException(facts);
     }
+
+    /// <summary>
+    /// Checks the times after the log was read, because its entries may show steps that no name does.
+    /// </summary>
+    /// <returns>The warnings.</returns>
+    /// <exception cref="UnusableBackupException">The log has the goal's time more than once.</exception>
+    private string[] CheckTimes(IReadOnlyList<ClockStep> found, CancellationToken cancellation)
+    {
+        var catalogue = _catalogue.With(found);
+        if (catalogue.Timeline.LargestStep is not { } step) return [];
+        if (_goal is not RestoreGoal.Time(var time))
+            return [$"{step.Facts} The restored position does not depend on them."];
+
+        var advice = AdviceOn(catalogue, cancellation);
+        try
+        {
+            catalogue.RefuseRepeated(time);
+        }
+        catch (UnusableBackupException refusal)
+        {
+            throw Advised(refusal, advice.InsteadOf(_goal));
+        }
+
+        return [$"{step.Facts} {advice.Around(time, step)}"];
+    }
+
+    // A failed read says nothing about the object, so it never becomes damage.
+    private static Exception Advised(Exception failure, string advice) => failure is BackupTargetException
+        ? new BackupTargetException($"{failure.Message} The data may be sound, so try again first. {advice}")
+        : new UnusableBackupException($"{failure.Message} {advice}");
 
     // The old members and their founding id must not come back. The entry keeps its place, because sessions
     // and some tokens are log indexes.
     private static LogEntry WithoutMembers(LogEntry entry) =>
         entry.Kind == EntryKind.Configuration ? LogEntry.Create(entry.Id, EntryKind.NoOp, []) : entry;
 
-    private EntryId WriteLog(
-        IDisk log, LogIdentity identity, RestorePlan plan, CancellationToken cancellation)
+    private IReadOnlyList<RestorePlan> Plan(CancellationToken cancellation)
     {
-        var sound = plan.Full.Last.Index;
-        var entries = BackupLog.Read(_target, plan, cancellation).Select(entry =>
+        switch (_goal)
         {
-            sound = entry.Index;
+            case RestoreGoal.Time(var moment):
+                return _catalogue.PlansFor(moment);
+            case RestoreGoal.Position position:
+                return _catalogue.PlansFor(position.Of(_catalogue.Group) ?? throw new UnusableBackupException(
+                    $"The position has no part for group {_catalogue.Group}."));
+            default:
+                var plans = _catalogue.PlansForLatest();
+                if (NewerHistories.Find(_target, _catalogue, cancellation) is not { } newer) return plans;
+
+                throw new UnusableBackupException(
+                    $"{_catalogue.Describe(_catalogue.Head!)} comes last by its number, but "
+                    + $"{_catalogue.Describe(newer)} may have the newer log. So neither is the latest.");
+        }
+    }
+
+    private RestoreAdvice AdviceOn(BackupCatalogue catalogue, CancellationToken cancellation) =>
+        new(_target, catalogue, _others, cancellation);
+
+    private EntryId WriteLog(
+        IDisk log, LogIdentity identity, RestorePlan plan, PlanReader reader, CancellationToken cancellation)
+    {
+        var entries = reader.Read(cancellation).Select(entry =>
+        {
+            Progress?.OnEntry(identity.Group, entry.Index, plan.End);
             return WithoutMembers(entry);
         });
         try
         {
             return Restoration.WriteLog(log, identity, plan.Full.Last, entries, Settings);
         }
-        catch (UnusableBackupException damage) when (damage is not MomentInDoubtException)
+        catch (Exception e) when (e is UnusableBackupException or BackupTargetException)
         {
-            throw new UnusableBackupException($"{damage.Message} {AdviceAfter(sound, plan.Full)}");
+            var reached = plan.Full.Position with { Index = reader.Reached };
+            var time = BackupCatalogue.Text(reader.LastWrite ?? plan.Full.Time);
+            var advice = AdviceOn(_catalogue, cancellation).Without([reached, .. LaterFullBackup()], _goal);
+            throw Advised(e, $"The log was read up to entry {reader.Reached}, of {time}. {advice}");
         }
     }
 
-    private string AdviceAfter(LogIndex sound, FullBackupName full)
-    {
-        var moment = _catalogue.LastMomentUpTo(full.History, sound);
-        var ofTime = moment is { } time
-            ? $"To do without it and all later writes, restore to {BackupCatalogue.Text(time)} or earlier."
-            : "No earlier time is restorable.";
-        return moment >= full.Time
-            ? ofTime
-            : $"{ofTime} The full backup {full} has later writes: to get only its state, copy it out of the "
-                + "target, and restore that file.";
-    }
+    private IEnumerable<BackupPosition> EarlierEnd() => _catalogue.RestorableRuns
+        .TakeWhile(run => !run.FullBackups.Contains(_plans[0].Full)).Select(run => run.Pieces[^1].Position)
+        .TakeLast(1);
+
+    private IEnumerable<BackupPosition> LaterFullBackup() => _catalogue.RestorableRuns
+        .SelectMany(run => run.FullBackups).SkipWhile(full => full != _plans[0].Full).Skip(1)
+        .Select(full => full.Position).Take(1);
 
     private Backup? Fetch(
-        FullBackupName full, IDisk snapshots, List<string> damages, CancellationToken cancellation)
+        FullBackupName full, IDisk snapshots, List<Exception> failures, CancellationToken cancellation)
     {
         try
         {
@@ -143,27 +195,38 @@ internal sealed class TargetRestore
             var backup = Backup.Open(snapshots, RestoreDirectory.DownloadName);
             if (backup.Group == full.Group && backup.Snapshot.Last == full.Last) return backup;
 
-            damages.Add(
-                $"The object {full} is another backup: it has group {backup.Group} up to entry "
-                + $"{backup.Snapshot.Last}.");
+            AddUnusable($"is another backup: it has group {backup.Group} up to entry {backup.Snapshot.Last}");
         }
         catch (DamagedSnapshotException damage)
         {
-            damages.Add($"The object {full} is damaged: its copy as {damage.Facts}.");
+            AddUnusable($"is damaged: its copy as {damage.Facts}");
         }
         catch (BackupTargetException missing) when (missing.IsNotFound)
         {
-            damages.Add($"The object {full} has been deleted since it was listed.");
+            AddUnusable("has been deleted since it was listed");
+        }
+        catch (BackupTargetException failure)
+        {
+            failures.Add(new BackupTargetException(
+                $"The object {full} could not be read, and may be sound. {failure.Message}"));
         }
 
         return null;
+
+        void AddUnusable(string facts) =>
+            failures.Add(new UnusableBackupException($"The object {full} {facts}."));
     }
 
     private void Download(FullBackupName full, IDisk snapshots, CancellationToken cancellation)
     {
         using var content = _target.Open(full.Path, cancellation);
         using var file = snapshots.Create(RestoreDirectory.DownloadName);
-        var (appender, chunk) = (new FileAppender(file), new byte[ChunkBytes]);
-        while (content.Read(chunk) is > 0 and var count) appender.Append(chunk.AsSpan(0, count));
+        var (appender, chunk, bytes) = (new FileAppender(file), new byte[ChunkBytes], 0L);
+        while (content.Read(chunk) is > 0 and var count)
+        {
+            appender.Append(chunk.AsSpan(0, count));
+            bytes += count;
+            Progress?.OnDownloaded(full.Group, bytes);
+        }
     }
 }

@@ -51,6 +51,13 @@ internal static class BackupTargets
         {
             return false;
         }
+        catch (BackupTargetException)
+        {
+            // An unreadable object exists, too. But only the answer "not found" proves that one does not.
+            var folder = name[..(name.LastIndexOf('/') + 1)];
+            if (target.List(folder, cancellation).Contains(new TargetObject(name))) return true;
+            throw;
+        }
     }
 
     /// <summary>Reads a small object.</summary>
