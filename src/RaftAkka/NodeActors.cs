@@ -61,7 +61,11 @@ internal sealed class NodeActors(IActorContext node, SnapshotStore snapshots)
                 backup => BackupSender.Props(settings.Server, store, backup, parts.SnapshotChunkBytes)),
             "streams");
         _backups = parts.BackupTarget is { } target
-            ? new BackupActors(node, settings, target()) { Silent = start.Backups?.Silent }
+            ? new BackupActors(node, settings, target())
+            {
+                Silent = start.Backups?.Silent,
+                Folder = parts.BackupFolder,
+            }
             : null;
         var ofServer = new ServerParts(
             log, Machine, writer, streams, node.Self, peers, parts.Random, parts.Rules)

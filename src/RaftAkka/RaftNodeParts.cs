@@ -68,6 +68,9 @@ internal sealed record RaftNodeParts
     /// <summary>Remembers whose data the directory holds; null if there is no place for that.</summary>
     public FoundingNote? FoundingNote { get; init; }
 
+    /// <inheritdoc cref="BackupFolderNote"/>
+    public BackupFolderNote? BackupFolder { get; init; }
+
     /// <inheritdoc cref="ServerStart.FoundingOfData"/>
     public Func<FoundingId>? ReadFounding { get; init; }
 
@@ -113,14 +116,17 @@ internal sealed record RaftNodeParts
     public static RaftNodeParts OfProduction(RaftNodeSettings settings, Func<IStateMachine> machine) =>
         OfProduction(
             settings, machine, new(settings.DataDirectory, StateStorage.DirectoryIn(settings.DataDirectory)),
-            settings.BackupTarget is { } location ? new(settings, () => BackupTargets.At(location)) : null);
+            settings.BackupTarget is { } location ? new(settings, () => BackupTargets.At(location)) : null,
+            new BackupFolderNote(settings.DataDirectory));
 
     private static RaftNodeParts OfProduction(
-        RaftNodeSettings settings, Func<IStateMachine> machine, DiskMeter meter, RestoreAtStart? restore) => new()
+        RaftNodeSettings settings, Func<IStateMachine> machine, DiskMeter meter, RestoreAtStart? restore,
+        BackupFolderNote seen) => new()
     {
         Meter = meter,
         Scrubs = true,
-        BackupTarget = settings.BackupTarget is { } target ? () => AbandonableTarget.At(target) : null,
+        BackupTarget = settings.BackupTarget is { } target ? () => AbandonableTarget.At(target, seen) : null,
+        BackupFolder = seen,
         Log = DurableLog.Props(
             () => restore?.OpenLog() ?? FileDisk.At(settings.DataDirectory),
             new LogSettings

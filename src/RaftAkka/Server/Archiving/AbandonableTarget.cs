@@ -1,4 +1,5 @@
 using RaftAkka.Log;
+using RaftAkka.Peers;
 using RaftAkka.Targets;
 
 namespace RaftAkka.Server.Archiving;
@@ -13,9 +14,10 @@ internal sealed class AbandonableTarget(IBackupTarget target) : IBackupTarget
     public string Location => target.Location;
 
     /// <summary>Opens the target of a setting. Calls to an address end with their token anyway.</summary>
-    public static IBackupTarget At(string location) => BackupTargets.IsAddress(location)
-        ? BackupTargets.At(location)
-        : new AbandonableTarget(BackupTargets.At(location));
+    public static IBackupTarget At(string location, BackupFolderNote seen) =>
+        BackupTargets.IsAddress(location)
+            ? BackupTargets.At(location)
+            : new AbandonableTarget(new FolderTarget(location) { HadBackups = seen.Names });
 
     public IReadOnlyList<TargetObject> List(string folder, CancellationToken cancellation) =>
         Run(() => target.List(folder, cancellation), cancellation);

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Backups;
+using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
 using RaftAkka.Targets;
@@ -24,6 +25,9 @@ internal sealed record ArchivingContext(
 
     /// <summary>A history that a restore at this start has seen stay silent; null if there is none.</summary>
     public BackupHistory? Silent { get; init; }
+
+    /// <inheritdoc cref="BackupFolderNote"/>
+    public BackupFolderNote? Folder { get; init; }
 
     /// <summary>The time between two pieces. The other half of the loss is for storing one.</summary>
     public TimeSpan PieceInterval => Settings.BackupLossMax / 2;

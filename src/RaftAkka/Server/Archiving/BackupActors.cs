@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Backups;
+using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Server.State;
@@ -24,6 +25,9 @@ internal sealed class BackupActors(IActorContext node, RaftNodeSettings settings
 
     /// <inheritdoc cref="ArchivingContext.Silent"/>
     public BackupHistory? Silent { get; init; }
+
+    /// <inheritdoc cref="BackupFolderNote"/>
+    public BackupFolderNote? Folder { get; init; }
 
     /// <summary>The actor that needs the server's views.</summary>
     public IActorRef Shipper { get; private set; } = ActorRefs.Nobody;
@@ -74,7 +78,7 @@ internal sealed class BackupActors(IActorContext node, RaftNodeSettings settings
         var stopping = _stopping;
         start(Props.Create(() => new StopSignal(stopping)), "backup-stop");
         var watch = start(Props.Create(() => new BackupWatch(shared)), "backup-watch");
-        var context = shared with { Watch = watch, Silent = Silent };
+        var context = shared with { Watch = watch, Silent = Silent, Folder = Folder };
         Stop = start(Props.Create(() => new BackupStop(context, this)), "backup-finish");
         _loan = new SnapshotLoan(WaitMax, _stopping.Token);
         var full = start(FullBackups.Props(context, store, _loan), "backup-full");

@@ -33,6 +33,8 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
 
     private static IScheduler Scheduler => Context.System.Scheduler;
 
+    private bool IsFolder => Path.IsPathRooted(context.Target.Location);
+
     protected override void PreStart() => ListAfter(context.PieceInterval);
 
     protected override void PostStop() => _timer?.Cancel();
@@ -116,6 +118,8 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         var catalogue = new BackupCatalogue(group, listing);
         if (state.Leads is not null && reached is not null && !catalogue.Reaches(reached))
             WarnOfLoss(reached, catalogue);
+        if (IsFolder && catalogue.Histories.Any(history => history.Id.Founding.IsRelatedTo(state.Founding)))
+            context.Folder?.Write(context.Target.Location);
         context.Health.OnListed(catalogue, state.Founding, listing.Count);
         context.Health.OnJudged(isShutOut: _succession.IsShutOut(catalogue, state));
         _large.OnListed(Scheduler.MonotonicClock);
@@ -202,7 +206,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
     // No problem in the status, because such backups still undo a wrong command.
     private void WarnOfOwnDisk()
     {
-        if (!Path.IsPathRooted(context.Target.Location)) return;
+        if (!IsFolder) return;
 
         using var folder = DirectoryHandle.Open(context.Target.Location);
         using var data = DirectoryHandle.Open(context.Settings.DataDirectory);

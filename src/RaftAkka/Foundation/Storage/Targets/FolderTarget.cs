@@ -12,6 +12,9 @@ internal sealed class FolderTarget(string path) : IBackupTarget
     /// <inheritdoc/>
     public string Location { get; } = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 
+    /// <summary>Whether a folder is known to have had backups. It is then never created.</summary>
+    public Func<string, bool> HadBackups { get; init; } = _ => false;
+
     /// <inheritdoc/>
     public IReadOnlyList<TargetObject> List(string folder, CancellationToken cancellation)
     {
@@ -114,6 +117,12 @@ internal sealed class FolderTarget(string path) : IBackupTarget
     {
         using var own = TryOpen(Location);
         if (own is not null || Path.GetDirectoryName(Location) is not { } place) return;
+
+        if (HadBackups(Location))
+            throw new BackupTargetException(
+                $"There is no folder {Location}, in which this server has seen its cluster's backups, so it "
+                + "stores none. If that is on a share, mount it. To begin anew without those backups, create "
+                + "the folder, or set another raft.backup.target.");
 
         using var parent = TryOpen(place);
         if (parent is not null && (parent.Names().Count > 0 || IsMountPoint(parent))) return;
