@@ -27,6 +27,9 @@ internal sealed class BackedUpCluster(int size, bool listsMembers = false) : IAs
     /// <summary>The setting for the next starts.</summary>
     public string? Restore { get; set; }
 
+    /// <summary>Whether the next starts have <c>raft.join = on</c>.</summary>
+    public bool Joins { get; set; }
+
     /// <summary>Adds to the application at the next starts.</summary>
     public Action<RaftBuilder> More { get; set; } = _ => { };
 
@@ -106,7 +109,7 @@ internal sealed class BackedUpCluster(int size, bool listsMembers = false) : IAs
         options.StateMachine = () => new KeyValueMachine();
         options.Tune = settings => (size > 1 ? Patience.ForServer(settings) : settings)
             with
-        { BackupLossMax = TimeSpan.FromSeconds(1), ReplacesEmpty = true };
+        { BackupLossMax = TimeSpan.FromSeconds(1), ReplacesEmpty = true, Joins = Joins };
         if (!listsMembers) options.Address = _addresses[server];
         foreach (var member in All)
         {

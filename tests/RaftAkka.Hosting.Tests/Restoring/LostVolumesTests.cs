@@ -48,6 +48,25 @@ public sealed class LostVolumesTests
         Assert.DoesNotContain(Restored, cluster.Log(0));
     }
 
+    [Theory, InlineData(1), InlineData(3)]
+    [Needs(Need.LongRun)]
+    public async Task A_restore_by_command_starts_with_the_setting_of_the_production_checklist(int size)
+    {
+        await using var cluster = new BackedUpCluster(size, listsMembers: true);
+        await cluster.FoundAsync();
+        await cluster.Store().PutAsync("early", "1");
+        await cluster.BackedUpAsync();
+        await cluster.LoseAsync([.. Enumerable.Range(0, size)]);
+
+        cluster.Joins = true;
+        new DirectoryRestore(new FolderTarget(cluster.Target))
+            .Run(cluster.DirectoryOf(0), new("n0"), default);
+        await cluster.StartAllAsync();
+
+        Assert.NotNull(await cluster.Store(size - 1).GetAsync("early"));
+        await cluster.BackedUpAsync();
+    }
+
     [Fact]
     [Needs(Need.LongRun)]
     public async Task One_server_that_is_restored_to_a_time_ignores_the_old_cluster_and_then_replaces_it()

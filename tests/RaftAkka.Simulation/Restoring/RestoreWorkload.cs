@@ -83,6 +83,7 @@ internal sealed class RestoreWorkload : IWorkload
         [
             ("restores the latest moment", losses.RestoreLatest),
             ("restores a time", () => losses.Undo(isByCommand: prod.Center.Dice.Chance(0.3))),
+            ("restores with the checklist's settings", losses.UndoWithChecklist),
             ("loses all volumes twice", losses.LoseTwice),
             ("fills the target late", losses.FillTargetLate),
             ("restores from a read-only target", losses.RestoreFromReadOnlyTarget),

@@ -35,6 +35,15 @@ internal sealed class TotalLosses(BackedUpSite prod)
         return moment;
     }
 
+    /// <summary>The production checklist turns raft.join on where raft.members lists the servers.</summary>
+    public void UndoWithChecklist()
+    {
+        var usual = Site.Node;
+        Site.Node = usual with { Joins = !Site.Discovers, BackupRestore = null };
+        Undo(isByCommand: true);
+        Site.Node = usual;
+    }
+
     /// <summary>Loses the volumes again, perhaps before the restored cluster has its first backup.</summary>
     public void LoseTwice()
     {

@@ -207,7 +207,11 @@ internal sealed class Members
 
     // A server that joins a cluster only knows addresses. It becomes a member through the leader's log.
     private static Configuration Bootstrap(RaftNodeSettings settings) =>
-        settings.Joins || settings.Servers.Count > 0 || settings.Server != settings.Server.WithoutGeneration()
+        settings.Joins ? Configuration.Empty : ListedIn(settings);
+
+    /// <summary>The founders that the settings name; none if the servers find each other.</summary>
+    public static Configuration ListedIn(RaftNodeSettings settings) =>
+        settings.Servers.Count > 0 || settings.Server != settings.Server.WithoutGeneration()
         ? Configuration.Empty
         : Configuration.Of(settings.Members.Select(member => new Member(member.Server, member.Address, Priority: member.Priority)));
 

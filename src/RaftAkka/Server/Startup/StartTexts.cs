@@ -17,7 +17,9 @@ internal static class StartTexts
     public static string AreNotRestored(RaftNodeSettings settings) =>
         $"Its data directory is empty, but {settings.BackupTarget} has backups, so it bootstraps no new "
         + "cluster, which would lack their data. If a volume is not mounted, mount it. If all servers have "
-        + "lost their data, set backup.restore = latest beside backup.target, or stop one server, and run "
+        + "lost their data, "
+        + (settings.Joins ? "" : "set backup.restore = latest beside backup.target, or ")
+        + "stop one server, and run "
         + $"'{RestoreCommand.For(settings)}' for it. To begin an empty cluster, give it another target.";
 
     public static string KeepsItsData(RaftNodeSettings settings) =>

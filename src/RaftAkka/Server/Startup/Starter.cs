@@ -75,6 +75,9 @@ internal sealed class Starter
     /// <summary>Call once the server has read its data.</summary>
     public void OnRecovered()
     {
+        // raft.join guards against an empty start. A restore is the operator's order to found a cluster.
+        if (Log == OwnLog.Restored && _server.Settings.Joins)
+            _members.Assume(Members.ListedIn(_server.Settings));
         if (Log == OwnLog.OfCluster && _server.Settings.RestoresToPast)
             _server.Events.Warn(LogId.RestoreIgnored, StartTexts.KeepsItsData(_server.Settings));
     }
