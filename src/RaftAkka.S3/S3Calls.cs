@@ -1,7 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
-using System.Xml;
-using Amazon.Runtime;
 using Amazon.S3;
 using RaftAkka.Targets;
 
@@ -35,6 +31,9 @@ internal sealed class S3Calls(S3Address address, Func<IAmazonS3> connect) : IDis
 
     public SilenceLimits Limits { get; init; } = new(TimeSpan.FromSeconds(3));
 
+    /// <summary>How calls wait for a busy service; null if they fail after the SDK's own retries.</summary>
+    public BusyWait? Busy { get; init; }
+
     /// <param name="what">The operation and its object, for the message.</param>
     /// <param name="call">Makes the request.</param>
     /// <param name="cancellation">Ends the call.</param>
@@ -49,18 +48,25 @@ internal sealed class S3Calls(S3Address address, Func<IAmazonS3> connect) : IDis
         CancellationToken cancellation) => Guarded(what, () =>
     {
         var timeout = AttemptTimeout + TimeSpan.FromSeconds(bytes / SlowestBytesPerSecond);
-        for (var attempt = 1; ; attempt++)
+        var attempt = 1;
+        while (true)
         {
             var watch = new SilenceWatch(Limits.For(attempt, bytes));
             try
             {
                 var answer = Attempt(call, watch, timeout, cancellation);
                 Limits.OnSuccess(watch.Longest);
+                Busy?.End();
                 return answer;
             }
             catch (Exception e) when (e.GetBaseException() is SilenceException && attempt < AttemptsMax)
             {
                 // The connection is closed, so the next attempt takes another.
+                attempt++;
+            }
+            catch (Exception e) when (Busy?.Outlasts(e) == true)
+            {
+                Busy.Pause(cancellation);
             }
         }
     }, cancellation);
@@ -95,38 +101,6 @@ internal sealed class S3Calls(S3Address address, Func<IAmazonS3> connect) : IDis
         lock (_connecting) _client?.Dispose();
     }
 
-    private static string ReasonOf(Exception failure) => failure switch
-    {
-        BackupTargetException own => own.Message,
-        _ when failure.GetBaseException() is SilenceException silence =>
-            $"{silence.Message}. Check the endpoint and the network.",
-        XmlException
-            or AmazonServiceException { StatusCode: HttpStatusCode.OK, InnerException: XmlException } =>
-            "the answer is cut, or is not that of S3. Check the endpoint and any proxy.",
-        AmazonServiceException { StatusCode: > 0 } answer =>
-            $"the server answered {(int)answer.StatusCode} {CodeOf(answer)}. Check the bucket, its region, "
-            + $"the credentials and their rights.{AdviceOnOptions(answer)}",
-        _ when failure.GetBaseException() is SocketException socket =>
-            $"{socket.Message.TrimEnd('.')}. Check the endpoint and the network.",
-        HttpRequestException request =>
-            $"the request failed with {request.HttpRequestError}. Check the endpoint and its certificate.",
-        IOException => "the connection broke. Check the network.",
-        _ => $"the AWS SDK threw {failure.GetType().Name}, whose text may contain secrets and is left out. "
-            + "Check that the SDK finds credentials and a region, such as AWS_ACCESS_KEY_ID, "
-            + "AWS_SECRET_ACCESS_KEY and AWS_REGION, and check AWS_ENDPOINT_URL if it is set.",
-    };
-
-    private static string AdviceOnOptions(AmazonServiceException answer) =>
-        answer.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.Forbidden
-            ? " If the bucket demands encryption, add ?sse=AES256 or ?sse=aws:kms to the target. If the "
-                + "server demands the bucket in the host name, add ?path-style=off."
-            : "";
-
-    private static string CodeOf(AmazonServiceException answer) =>
-        answer.ErrorCode is { Length: > 0 } code && code.All(char.IsAsciiLetterOrDigit)
-            ? code
-            : $"{answer.StatusCode}";
-
     private T Guarded<T>(string what, Func<T> operation, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
@@ -140,7 +114,7 @@ internal sealed class S3Calls(S3Address address, Func<IAmazonS3> connect) : IDis
 
             // Without the cause: a server's answer or a source of credentials may quote a secret.
             throw Failure(
-                what, ReasonOf(failure),
+                what, S3Reasons.Of(failure),
                 isNotFound: failure is AmazonS3Exception { ErrorCode: "NoSuchKey" or "NoSuchUpload" });
         }
     }

@@ -12,6 +12,15 @@ internal sealed class S3Target(S3Address address, S3Calls calls) : IBackupTarget
     {
     }
 
+    /// <summary>The same for a restore, which waits while the service is busy.</summary>
+    public S3Target(S3Address address, Action<string> onBusy)
+        : this(address, new S3Calls(address, () => S3Clients.For(address))
+        {
+            Busy = new BusyWait(onBusy, TimeProvider.System),
+        })
+    {
+    }
+
     /// <summary>S3 does not tell whether an upload's process lives, so its age decides.</summary>
     public TimeSpan AbandonedAfter { get; init; } = TimeSpan.FromDays(1);
 

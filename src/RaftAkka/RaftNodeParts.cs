@@ -116,7 +116,9 @@ internal sealed record RaftNodeParts
     public static RaftNodeParts OfProduction(RaftNodeSettings settings, Func<IStateMachine> machine) =>
         OfProduction(
             settings, machine, new(settings.DataDirectory, StateStorage.DirectoryIn(settings.DataDirectory)),
-            settings.BackupTarget is { } location ? new(settings, () => BackupTargets.At(location)) : null,
+            settings.BackupTarget is { } location
+                ? new(settings, onBusy => BackupTargets.At(location, onBusy))
+                : null,
             new BackupFolderNote(settings.DataDirectory));
 
     private static RaftNodeParts OfProduction(

@@ -20,10 +20,10 @@ namespace RaftAkka;
 /// log opens the next time. A crash at any step leaves an empty server, which begins again.
 /// </summary>
 /// <param name="settings">The node's settings.</param>
-/// <param name="openTarget">Opens its backup target.</param>
+/// <param name="openTarget">Opens its backup target, as <see cref="BackupTargets.At"/> does.</param>
 #pragma warning disable CA1001 // The token's source has no timer, and so nothing to free.
-internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarget> openTarget)
-    : IRestoreSource
+internal sealed class RestoreAtStart(
+    RaftNodeSettings settings, Func<Action<string>?, IBackupTarget> openTarget) : IRestoreSource
 #pragma warning restore CA1001
 {
     public const string StagingName = "restoring";
@@ -31,6 +31,10 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
     private readonly Lock _staging = new();
     private volatile CancellationTokenSource? _preparation;
     private volatile bool _isAdopted;
+    private volatile string? _progress;
+
+    /// <inheritdoc/>
+    public string? Progress => _progress;
 
     /// <inheritdoc/>
     public BackupHistory? Silent { get; private set; }
@@ -45,7 +49,7 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
     /// <inheritdoc/>
     public Task<TargetListing> ListAsync() => InBackground(() =>
     {
-        using var target = openTarget();
+        using var target = openTarget(settings.BackupRestore is null ? null : Show);
 
         // A share that is not mounted must not look like a first start.
         var isFolder = !BackupTargets.IsAddress(settings.BackupTarget!);
@@ -59,6 +63,7 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
     /// <inheritdoc/>
     public Task<PreparedRestore> PrepareAsync(BackupCatalogue catalogue, LogIdentity identity)
     {
+        _progress = null;
         var cancellation = (_preparation = new CancellationTokenSource()).Token;
         return InBackground(() =>
         {
@@ -84,7 +89,7 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
     public Task MarkRestoredAsync(RestoreNote restore, IReadOnlyList<string> addresses) =>
         InBackground(() =>
         {
-            using var target = openTarget();
+            using var target = openTarget(null);
             new StartBackups(settings, target, HasLog).MarkRestored(restore, addresses);
             return true;
         });
@@ -144,12 +149,14 @@ internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarg
         BackupCatalogue catalogue, LogIdentity identity, CancellationToken cancellation)
     {
         DeleteStaged();
-        using var target = openTarget();
+        using var target = openTarget(Show);
         using var log = FileDisk.At(StagedLog);
         using var snapshots = FileDisk.At(StagedSnapshots);
-        return new StartBackups(settings, target, HasLog)
+        return new StartBackups(settings, target, HasLog) { Progress = new(Show, TimeProvider.System) }
             .Restore(catalogue, identity, log, snapshots, cancellation);
     }
+
+    private void Show(string progress) => _progress = progress;
 
     private void Install(IDisk log)
     {

@@ -27,7 +27,7 @@ internal sealed class GroupRestore(ServerDirectory directory, ServerId server, T
     /// <param name="stop">Interrupts the restore.</param>
     public void FromTarget(string location, ClusterId? cluster, RestoreGoal? goal, CancellationToken stop)
     {
-        using var target = BackupsVerbs.Open(location);
+        using var target = BackupsVerbs.Open(location, console.Error.WriteLine);
         var catalogues = DirectoryRestore.CataloguesOf(target, only: null, stop);
         if (Group is null) new MissingGroups(target).RefuseForApplication(catalogues);
 

@@ -25,7 +25,7 @@ internal static class BackupsCheckVerb
         };
         verb.SetAction(async (result, stop) =>
         {
-            using var target = BackupsVerbs.Open(result.GetRequiredValue(location));
+            using var target = BackupsVerbs.Open(result.GetRequiredValue(location), console.Error.WriteLine);
             var restore = new DirectoryRestore(target)
             {
                 Goal = result.GetValue(goal),

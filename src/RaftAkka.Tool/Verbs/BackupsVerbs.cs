@@ -41,7 +41,7 @@ internal static class BackupsVerbs
         Func<IBackupTarget, DirectoryRestore> restoreFrom)
     {
         if (!BackupTargets.IsAddress(location)) EtcdSetup.RefuseData(location);
-        using var target = Open(location);
+        using var target = Open(location, console.Error.WriteLine);
         Report(restoreFrom(target).Run(directory, server, CancellationToken.None), console);
         console.Error.WriteLine(NextSteps("raftakka"));
         return ExitCode.Done;
@@ -90,7 +90,8 @@ internal static class BackupsVerbs
     }
 
     /// <summary>Opens a target. A wrong location is a mistake of usage.</summary>
-    public static IBackupTarget Open(string location)
+    /// <inheritdoc cref="BackupTargets.At" path="/param"/>
+    public static IBackupTarget Open(string location, Action<string>? onBusy = null)
     {
         if (!IsTarget(location))
             throw ToolException.Usage(File.Exists(location)
@@ -99,7 +100,7 @@ internal static class BackupsVerbs
 
         try
         {
-            return BackupTargets.At(location);
+            return BackupTargets.At(location, onBusy);
         }
         catch (BackupTargetException invalid)
         {

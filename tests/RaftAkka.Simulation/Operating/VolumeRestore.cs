@@ -23,6 +23,8 @@ internal sealed class VolumeRestore(
 
     public BackupHistory? Silent { get; private set; }
 
+    public string? Progress => null;
+
     public Task<TargetListing> ListAsync() => Later(_backups.List);
 
     public Task<PreparedRestore> PrepareAsync(BackupCatalogue catalogue, LogIdentity identity)

@@ -94,10 +94,10 @@ public sealed class RestoreAtStartTests : IDisposable
         var folder = new FolderTarget(_folder["backups"]);
         Directory.CreateDirectory(Data);
 
-        var listing = await new RestoreAtStart(Settings(restore: null), () => folder).ListAsync();
+        var listing = await new RestoreAtStart(Settings(restore: null), _ => folder).ListAsync();
         Assert.Empty(listing.Catalogue.Histories);
         await Assert.ThrowsAsync<BackupTargetException>(
-            new RestoreAtStart(Settings("latest"), () => folder).ListAsync);
+            new RestoreAtStart(Settings("latest"), _ => folder).ListAsync);
     }
 
     [Fact]
@@ -105,7 +105,7 @@ public sealed class RestoreAtStartTests : IDisposable
     {
         var leases =
             Settings(restore: null) with { Group = new("leases"), DataDirectory = _folder["leases"] };
-        var node = new RestoreAtStart(SiblingGroup.AddTo(leases, [Settings("latest")]), () => _target);
+        var node = new RestoreAtStart(SiblingGroup.AddTo(leases, [Settings("latest")]), _ => _target);
         var sibling = new SiblingFacts(Server.Group, HasBackups: true, HasLog: false);
         Assert.Equal([sibling], (await node.ListAsync()).Siblings);
 
@@ -149,7 +149,7 @@ public sealed class RestoreAtStartTests : IDisposable
         var settings = Settings("2026-03-01T12:00:15Z") with { BackupTarget = Bucket };
 
         var refusal = await Assert.ThrowsAsync<UnusableBackupException>(
-            () => PrepareAsync(new RestoreAtStart(settings, () => _target)));
+            () => PrepareAsync(new RestoreAtStart(settings, _ => _target)));
 
         Assert.Contains(
             $"'raftakka restore \"{Bucket}\" --group raft --id n1 --data {Data} --to 2026-03-01T12:00:15Z "
@@ -195,7 +195,7 @@ public sealed class RestoreAtStartTests : IDisposable
         return log.Contents.Last;
     }
 
-    private RestoreAtStart Node(string? restore = "latest") => new(Settings(restore), () => _target);
+    private RestoreAtStart Node(string? restore = "latest") => new(Settings(restore), _ => _target);
 
     private RaftNodeSettings Settings(string? restore) => new()
     {

@@ -124,6 +124,27 @@ public sealed class TargetRestoreTests : IDisposable
         Assert.True(Plan(At(15)).IsSuperseded);
     }
 
+    [Fact]
+    public void A_slow_restore_shows_its_progress_every_five_seconds()
+    {
+        List<string> shown = [];
+        var catalogue = BackupCatalogue.Read(_target, new GroupName("raft"), default);
+        var clock = new SecondsClock();
+        _target.Fails = (_, _) =>
+        {
+            clock.Seconds += 5;
+            return false;
+        };
+
+        new TargetRestore(_target, catalogue, GoalOf(time: null)) { Progress = new(shown.Add, clock) }
+            .WriteTo(_log, _snapshots, new ServerId("n1"), default);
+
+        Assert.Collection(
+            shown, line => Assert.Contains("MiB of the full backup", line),
+            line => Assert.Contains("entry 21 of at most 40", line),
+            line => Assert.Contains("entry 31 of at most 40", line));
+    }
+
     public void Dispose()
     {
         _target.Dispose();

@@ -29,6 +29,9 @@ internal sealed class RestoreAttempts(ServerContext server, IRestoreSource sourc
     /// </summary>
     public TimeSpan Watch => SilentLosses * server.Settings.BackupLossMax;
 
+    /// <inheritdoc cref="IRestoreSource.Progress"/>
+    public string? Progress => source.Progress;
+
     /// <summary>Why the last attempt has failed; null if the next one is due.</summary>
     public string? Failure => _failure is var (facts, until) && server.Now < until ? facts : null;
 

@@ -148,14 +148,15 @@ internal sealed class Starter
         StartReason.AwaitsAnswers => StartTexts.AwaitsFounders,
         StartReason.TellsTarget => StartTexts.Tells(Target, _notice?.Failure),
         StartReason.OldClusterRuns => StartTexts.OldClusterRuns(OldCluster.Sender!),
-        StartReason.TargetIsUnknown => StartTexts.AreUnknown(_listings!.Failure),
+        StartReason.TargetIsUnknown => StartTexts.AreUnknown(_listings!.Failure ?? _attempts!.Progress),
         StartReason.HasOtherData => StartTexts.HasOtherData(Target),
         StartReason.GroupIsMissing => MissingGroup(facts),
         StartReason.RestoreIsOff => StartTexts.AreNotRestored(_server.Settings),
         StartReason.SourceIsForeign =>
             StartTexts.AreForeign(Target, _attempts!.OtherSource!.Value, _server.Settings),
         StartReason.AwaitsFirstServer => StartTexts.AwaitAllServers(Target),
-        StartReason.IsFirstOfEmptyServers => StartTexts.Restores(Target, _attempts!.Watch),
+        StartReason.IsFirstOfEmptyServers =>
+            $"{StartTexts.Restores(Target, _attempts!.Watch)} {_attempts.Progress}".TrimEnd(),
         StartReason.RestoreHasFailed => StartTexts.Failed(_attempts!.Failure!),
         StartReason.BackupsAreMissing => StartTexts.AreRequired(Target, _server.Settings.Group),
         _ => null,

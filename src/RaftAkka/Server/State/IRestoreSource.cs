@@ -15,6 +15,9 @@ internal interface IRestoreSource
     /// <summary>What <see cref="Adopt"/> was told. It outlasts the restart that follows.</summary>
     BackupHistory? Silent { get; }
 
+    /// <summary>How far a long preparation is, or what it waits for; null if there is no news.</summary>
+    string? Progress { get; }
+
     Task<TargetListing> ListAsync();
 
     /// <summary>Restores the moment that the settings name, beside the server's empty log.</summary>

@@ -8,10 +8,11 @@ internal static class BackupTargets
 
     /// <summary>Opens the target that a setting names. This neither reads nor writes it.</summary>
     /// <param name="location">A folder's path, or <c>s3://bucket/prefix</c>.</param>
+    /// <param name="onBusy">If set, calls wait while the service is busy, and say so here.</param>
     /// <exception cref="BackupTargetException">
     /// The location is invalid, or its package is missing.
     /// </exception>
-    public static IBackupTarget At(string location)
+    public static IBackupTarget At(string location, Action<string>? onBusy = null)
     {
         if (!IsAddress(location)) return new FolderTarget(location);
 
@@ -24,7 +25,8 @@ internal static class BackupTargets
         var type = Type.GetType(S3Type, throwOnError: false) ?? throw new BackupTargetException(
             $"The backup target {address} needs the package RaftAkka.S3, which this program lacks. Add a "
             + "reference to it.");
-        return (IBackupTarget)Activator.CreateInstance(type, address)!;
+        object[] arguments = onBusy is null ? [address] : [address, onBusy];
+        return (IBackupTarget)Activator.CreateInstance(type, arguments)!;
     }
 
     /// <summary>Whether a location is an address, and so no path.</summary>
