@@ -49,6 +49,8 @@ internal sealed class ServerReading(RoleContext context, Func<Role> role, Backup
             PeerLags = new(TelemetryNames.Peer,
                 [.. current.Progress.GroupBy(peer => peer.Server.WithoutGeneration().Value)
                     .Select(peer => (peer.Key, long.Max(0, last - peer.Min(one => one.Match.Value))))]),
+            PeerClocks = new(TelemetryNames.Peer,
+                [.. server.PeerClocks.Of(current.Progress.Select(peer => peer.Server))]),
             Queues = new(TelemetryNames.Queue,
                 [(Unsynced, state.Ledger.PendingBytes), (Uncommitted, context.Applier.Awaited.Bytes)]),
             QueueLimits = new(TelemetryNames.Queue,

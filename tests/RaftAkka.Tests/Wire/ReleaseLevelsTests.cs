@@ -40,6 +40,16 @@ public sealed class ReleaseLevelsTests
     }
 
     [Fact]
+    public void A_clock_is_a_last_field_that_older_releases_skip_and_do_not_send()
+    {
+        var older = WireMessages.Golden.OfType<AppendAccepted>().Single();
+        var dated = older with { Clock = DateTimeOffset.UnixEpoch.AddMilliseconds(150) };
+
+        Assert.Equal([.. _serializer.ToBinary(older), 0xA0, 0x01, 0x96, 0x01], _serializer.ToBinary(dated));
+        Assert.Equal((null, dated.Clock), (Sent(older).Clock, Sent(dated).Clock));
+    }
+
+    [Fact]
     public void A_backlog_is_a_last_field_that_older_releases_skip_and_do_not_send()
     {
         var older = WireMessages.Golden.OfType<AppendAccepted>().Single();

@@ -107,6 +107,9 @@ public sealed record AppendAccepted(
 
     /// <summary>Whether clients wait for the follower's state, so that it needs each commit index at once.</summary>
     internal bool WantsCommits { get; init; }
+
+    /// <summary>The follower's calendar time; null without backups, and up to 0.5.0.</summary>
+    internal DateTimeOffset? Clock { get; init; }
 }
 
 /// <summary>

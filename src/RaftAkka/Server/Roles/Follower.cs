@@ -162,6 +162,7 @@ internal sealed class Follower : Role
             IsSpare = Server.Settings.IsSpare,
             Fitness = Context.Fitness,
             WantsCommits = Context.Reads.WantsCommits,
+            Clock = Server.Settings.BackupTarget is null ? null : Server.CalendarTime,
         };
 
     private void AcceptKnown(ServerId leader, ReadRound round, LogIndex through)

@@ -202,6 +202,8 @@ internal sealed class Leader : Role
         if (IsOfFutureRound(accepted, accepted.Round) || !TryHear(accepted, out var follower)) return;
 
         follower.Report = accepted;
+        if (accepted.Clock is { } clock)
+            Server.PeerClocks.OnHeard(follower.Peer, clock - Server.CalendarTime);
         if (follower.Doubt?.IsRefutedBy(accepted) == true) follower.EndDoubt();
 
         // The index from which on the follower no longer needs the snapshot.

@@ -50,6 +50,8 @@ internal sealed class ServerContext(
     /// <summary>The calendar time, for people and state machines. Nothing in Raft depends on it.</summary>
     public DateTimeOffset CalendarTime => clock.Now;
 
+    public PeerClocks PeerClocks { get; } = new();
+
     public RaftState State { get; } = new(parts.Log, clock);
 
     /// <summary>The health of the state machine.</summary>

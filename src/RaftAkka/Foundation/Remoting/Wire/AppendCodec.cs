@@ -36,6 +36,7 @@ internal static class AppendCodec
     private const int RoomWithSpare = 9;
     private const int WantsCommits = 15;
     private const int Backlog = 16;
+    private const int Clock = 20;
 
     public static byte[] Encode(AppendEntries message)
     {
@@ -124,6 +125,7 @@ internal static class AppendCodec
     public static byte[] Encode(AppendAccepted message)
     {
         var headerBytes = Headers.Bytes(message.Header);
+        var clock = Math.Max(0, message.Clock?.ToUnixTimeMilliseconds() ?? 0);
         var bytes = Allocate(Manifests.AppendAccepted,
             NestedFieldBytes(headerBytes) + NumberFieldBytes(message.Matched.Value)
             + NumberFieldBytes(message.Round.Value) + NumberFieldBytes(message.LeaseMilliseconds)
@@ -132,7 +134,8 @@ internal static class AppendCodec
             + NumberFieldBytes(message.Room.Bytes) + NumberFieldBytes(message.Room.WithSpare)
             + NumberFieldBytes((long)message.Need) + NumberFieldBytes(message.WantsCommits ? 1 : 0)
             + NumberFieldBytes(message.Capacity) + NumberFieldBytes((long)message.Replica)
-            + NumberFieldBytes((long)message.Fitness) + NumberFieldBytes(Backlog, message.Backlog));
+            + NumberFieldBytes((long)message.Fitness) + NumberFieldBytes(Backlog, message.Backlog)
+            + NumberFieldBytes(Clock, clock));
 
         var writer = new ProtoWriter(bytes);
         writer.StartBytes(Header, headerBytes);
@@ -152,6 +155,7 @@ internal static class AppendCodec
         writer.NumberField(Capacity, message.Capacity);
         writer.NumberField(WantsCommits, message.WantsCommits ? 1 : 0);
         writer.NumberField(Backlog, message.Backlog);
+        writer.NumberField(Clock, clock);
         writer.Finish();
         return bytes;
     }
@@ -163,7 +167,7 @@ internal static class AppendCodec
         long matched = 0, round = 0, capacity = 0, lease = 0, applied = 0, replica = 0, room = 0, spare = 0;
         ulong level = 0, release = 0, isSpare = 0, need = 0, wantsCommits = 0;
 
-        ulong fitness = 0, backlog = 0;
+        ulong fitness = 0, backlog = 0, clock = 0;
         var reader = new ProtoReader(manifest, bytes);
         while (reader.Next(out var tag))
         {
@@ -181,6 +185,7 @@ internal static class AppendCodec
                 case Need << 3 | ProtoReader.Varint: need = reader.ReadVarint(); break;
                 case WantsCommits << 3 | ProtoReader.Varint: wantsCommits = reader.ReadVarint(); break;
                 case Backlog << 3 | ProtoReader.Varint: backlog = reader.ReadVarint(); break;
+                case Clock << 3 | ProtoReader.Varint: clock = reader.ReadVarint(); break;
                 case IsSpare << 3 | ProtoReader.Varint: isSpare = reader.ReadVarint(); break;
                 case Release << 3 | ProtoReader.Varint: release = reader.ReadVarint(); break;
                 case Level << 3 | ProtoReader.Varint: level = reader.ReadVarint(); break;
@@ -202,6 +207,7 @@ internal static class AppendCodec
             IsSpare = isSpare != 0,
             Fitness = Fields.Known((Fitness)byte.CreateSaturating(fitness), Fitness.StoresNothing),
             Backlog = int.CreateSaturating(backlog),
+            Clock = Fields.Time(manifest, "the clock", (long)clock),
             WantsCommits = wantsCommits != 0,
             Room = new(Fields.Number(manifest, "the room", room), Fields.Number(manifest, "the room", spare)),
         };

@@ -98,6 +98,9 @@ internal static class Instruments
         ObserveMany("raft.disk.state", "{state}", "1 for the current state of the server's disk, 0 for the others.", sample => sample.Disk);
         ObserveMany(
             "raft.peer.lag", "{entry}", "Entries of the leader's log that the peer has not stored yet.", sample => sample.PeerLags);
+        ObserveMany(
+            "raft.peer.clock.offset", "s", "With backups, how far the peer's clock is ahead of the leader's.",
+            sample => sample.PeerClocks);
         ObserveMany("raft.queue.size", "By", "Bytes of entries that wait for the disk or for the commit.", sample => sample.Queues);
         ObserveMany(
             "raft.queue.limit", "By", "The size from which on the server refuses commands as busy.", sample => sample.QueueLimits);

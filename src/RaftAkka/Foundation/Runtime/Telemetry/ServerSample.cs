@@ -56,6 +56,8 @@ internal sealed record ServerSample
 
     public required TaggedValues PeerLags { get; init; }
 
+    public required TaggedValues PeerClocks { get; init; }
+
     public required TaggedValues Queues { get; init; }
 
     public required TaggedValues QueueLimits { get; init; }
