@@ -4,7 +4,6 @@ using Akka.Persistence;
 using Akka.Persistence.Query;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Tests.Plugins;
-using RaftAkka.Testing;
 using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Copying;
