@@ -35,6 +35,9 @@ internal static class CampaignVerbs
                                     deploys, region, singleton, daemon, projection, view (these not with
                                     stock), scale, kill, kill-all, pause, partition and events (default: 20,
                                     and all)
+          counters SEED [unconfirmed] FAULT...
+                                    that service's entities, judged for linearizability; the faults are kill,
+                                    pause, drop, reject, deploy, or a number of mixed ones
           year BUILD DIR SEED [STEP...]
                                     a year of the template's application; start it with tests/year/run.sh
         """;

@@ -270,11 +270,12 @@ public sealed partial class FolderTests
             Watch    :
             """,
         ["RaftAkka.Campaigns"] = """
-            .             : Year Deploys Healing Sharding Shopping Stress Long Servers Fleet
+            .             : Year Counting Deploys Healing Sharding Shopping Stress Long Servers Fleet
             Year          : Year.Steps Year.Running Year.Checking
             Year.Steps    : Year.Running Year.Checking
             Year.Running  : Year.Checking Deploys Servers
             Year.Checking :
+            Counting      : Deploys Shopping
             Deploys       : Servers
             Healing       : Load Servers
             Sharding      : Load Servers

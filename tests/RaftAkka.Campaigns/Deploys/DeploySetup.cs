@@ -17,6 +17,11 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
     public const int Servers = 3;
     public const int CopiesMax = 5;
 
+    private const string NoSpinning = "DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0";
+
+    private const string SleepingScheduler =
+        "akka.scheduler.implementation = \"RaftAkka.Dispatch.ApplicationScheduler, RaftAkka\"";
+
     /// <summary>The connection string for stock Akka; null for RaftAkka.</summary>
     public string? Postgres { get; init; }
 
@@ -29,6 +34,9 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
     /// <summary>Settings that differ from the defaults.</summary>
     public string? Hocon { get; init; }
 
+    /// <summary>A folder of builds, in place of the one that the variable <c>WALLETS</c> names.</summary>
+    public string? Builds { get; init; }
+
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     public static CopyHost[] OnLoopback() =>
@@ -36,6 +44,13 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
         .. FreePorts.Find(2 * CopiesMax).Chunk(2)
             .Select(ports => new CopyHost($"127.0.0.1:{ports[0]}", $"127.0.0.1:{ports[1]}", [])),
     ];
+
+    /// <summary>Adds the template's two runtime settings.</summary>
+    public DeploySetup WithTemplateRuntime() => this with
+    {
+        Hosts = [.. Hosts.Select(host => host with { Prefix = [.. host.Prefix, "env", NoSpinning] })],
+        Hocon = $"{Hocon}\n{SleepingScheduler}",
+    };
 
     public string[] CommandOf(int copy, int release, params string[] adds)
     {
@@ -50,15 +65,15 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
         string[] additions = adds.Length == 0 ? [] : ["--Adds", string.Join(',', adds)];
         return
         [
-            .. host.Prefix, "dotnet", Path.Combine(FolderOf(release), "Wallets.dll"),
+            .. host.Prefix, "dotnet", Path.Combine(FolderOf(release, Builds), "Wallets.dll"),
             "--urls", $"http://{host.Http}", "--Address", host.Cluster,
             .. servers, .. storage, .. hocon, .. additions,
         ];
     }
 
-    public static string FolderOf(int release)
+    public static string FolderOf(int release, string? builds = null)
     {
-        if (Environment.GetEnvironmentVariable("WALLETS") is { Length: > 0 } published)
+        if ((builds ?? Environment.GetEnvironmentVariable("WALLETS")) is { Length: > 0 } published)
             return Path.GetFullPath(Path.Combine(published, $"Release{release}"));
 
         var assembly = typeof(DeploySetup).Assembly;

@@ -58,6 +58,18 @@ internal sealed class CampaignNetwork : IDisposable
     public void CutAkka(int node, bool isCut) =>
         RunIn(node, $"iptables -w {(isCut ? "-A" : "-D")} {AkkasPackets}");
 
+    /// <summary>Drops or rejects a node's packets from and to the others. The campaign reaches it.</summary>
+    public void CutFromNodes(int node, bool rejects)
+    {
+        // The resets of a rejection must pass.
+        var action = rejects ? "! --tcp-flags RST RST -j REJECT --reject-with tcp-reset" : "-j DROP";
+        RunIn(node, $"iptables -w -A INPUT -i eth0 ! -s {OwnHost} -p tcp {action}; "
+            + $"iptables -w -A OUTPUT -o eth0 ! -d {OwnHost} -p tcp {action}");
+    }
+
+    /// <summary>Ends <see cref="CutFromNodes"/>.</summary>
+    public void Reconnect(int node) => RunIn(node, "iptables -w -F");
+
     /// <summary>The words before a command that runs in a node's namespace.</summary>
     public string[] Enter(int node) => ["nsenter", "-n", "-t", $"{_holders[node].Id}"];
 

@@ -23,7 +23,9 @@ IBackend backend =
     builder.Configuration["Data"] is { } data ? new RaftBackend(data, servers, address)
     : builder.Configuration["Postgres"] is { } sql ? new StockBackend(sql, servers ?? address, address)
     : new MemoryBackend(servers ?? address, address);
-var additions = new Additions(builder.Configuration["Adds"]?.Split(',') ?? []);
+var adds = builder.Configuration["Adds"]?.Split(',') ?? [];
+var additions = new Additions([.. adds.Except(["counters"])]);
+var hasCounters = adds.Contains("counters");
 
 using var reloads = builder.Configuration.GetValue("Reloads", defaultValue: false)
     ? PosixSignalRegistration.Create(PosixSignal.SIGHUP, Reload)
@@ -40,6 +42,8 @@ builder.Services.AddAkka("wallets", akka =>
     backend.AddTo(akka);
     akka.WithShardRegion<Wallet>("wallets", Wallet.Create, Wallet.Extractor, new ShardOptions());
     additions.AddTo(akka);
+    if (hasCounters)
+        akka.WithShardRegion<Counter>("counters", Counter.Create, Counter.Extractor, new ShardOptions());
     if (!builder.Configuration.GetValue("Jobs", defaultValue: true)) return;
 
     akka.WithSingleton<Job>("singleton", Job.Create("singleton"), createProxyToo: false)
@@ -64,6 +68,7 @@ app.MapGet("/wallets/{id}/events", (string id, ActorSystem system) => backend.Qu
     .CurrentEventsByPersistenceId(Wallet.PersistenceIdOf(id), 0, long.MaxValue)
     .Select(stored => (Deposited)stored.Event)
     .RunWith(Sink.Seq<Deposited>(), system.Materializer()));
+if (hasCounters) app.MapCounters(backend);
 
 // The input closes when the campaign dies.
 new Thread(() =>

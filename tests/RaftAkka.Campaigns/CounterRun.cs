@@ -1,0 +1,70 @@
+using RaftAkka.Campaigns.Counting;
+using RaftAkka.Campaigns.Deploys;
+using RaftAkka.Campaigns.Shopping;
+
+namespace RaftAkka.Campaigns;
+
+/// <summary>The counters of the service in <c>tests/wallets</c> under faults.</summary>
+internal static class CounterRun
+{
+    public const string InsideVerb = "counters-inside";
+
+    private const string Unconfirmed = "unconfirmed";
+
+    private static readonly Dictionary<string, CounterFault> Faults =
+        Enum.GetValues<CounterFault>().ToDictionary(fault => $"{fault}".ToLowerInvariant());
+
+    public static bool Accepts(string[] words) =>
+        words.Any(word => word != Unconfirmed)
+        && words.All(word => word == Unconfirmed || Faults.ContainsKey(word) || CountIn(word) > 0);
+
+    public static async Task<int> RunInsideAsync(int seed, string[] words)
+    {
+        using var network = new CampaignNetwork(DeploySetup.Servers);
+        var hosts = Enumerable.Range(0, DeploySetup.Servers).Select(copy => new CopyHost(
+            Http: $"{CampaignNetwork.HostOf(copy)}:8080",
+            Cluster: $"{CampaignNetwork.HostOf(copy)}:4051",
+            Prefix: network.Enter(copy)));
+        var folder = Directory.CreateTempSubdirectory("raftakka-counters-").FullName;
+        Console.WriteLine($"seed {seed}; the copies' logs, failures.log and the histories stay in {folder}");
+
+        var random = new Random(seed);
+        var faults = words.SelectMany(word => FaultsOf(word, random)).ToList();
+        var setup = new DeploySetup(folder, [.. hosts]).WithTemplateRuntime();
+        await using var campaign = new CounterCampaign(setup, network, !words.Contains(Unconfirmed));
+        var verdicts = new List<CounterVerdict>();
+        try
+        {
+            await campaign.StartAsync();
+            foreach (var fault in faults)
+            {
+                verdicts.Add(await campaign.RunAsync(verdicts.Count + 1, fault, new Random(random.Next())));
+                Console.WriteLine(verdicts[^1]);
+            }
+        }
+        catch (TimeoutException e)
+        {
+            Console.WriteLine(e.Message);
+        }
+
+        foreach (var same in verdicts.GroupBy(verdict => verdict.Fault))
+            Console.WriteLine($"{same.Count()} x {same.Key}: {CounterVerdict.Count([.. same])}");
+
+        var passed = verdicts.Count(verdict => verdict.HasPassed);
+        Console.WriteLine($"{passed} of {faults.Count} faults passed");
+        return passed == faults.Count ? 0 : 1;
+    }
+
+    private static int CountIn(string word) => int.TryParse(word, out var count) ? count : 0;
+
+    // A number stands for equally many faults of each kind.
+    private static CounterFault[] FaultsOf(string word, Random random)
+    {
+        if (Faults.TryGetValue(word, out var named)) return [named];
+
+        var kinds = Enum.GetValues<CounterFault>();
+        var faults = Enumerable.Range(0, CountIn(word)).Select(at => kinds[at % kinds.Length]).ToArray();
+        random.Shuffle(faults);
+        return faults;
+    }
+}

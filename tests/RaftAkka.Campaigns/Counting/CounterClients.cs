@@ -1,0 +1,123 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Http.Json;
+using RaftAkka.Campaigns.Deploys;
+using RaftAkka.Testing.Judging;
+
+namespace RaftAkka.Campaigns.Counting;
+
+/// <summary>One HTTP request. Its failure is null if it was answered.</summary>
+internal sealed record CounterRequest(int Copy, string Line, TimeSpan Began, TimeSpan Wait, string? Failure);
+
+/// <summary>
+/// Sends requests, and records their history. For the checker, a counter is the text of its marks, and an
+/// addition appends a mark that no other has.
+/// </summary>
+/// <param name="balancer">Knows the copies.</param>
+/// <param name="readsHaveIds">A read with an id is confirmed, even if its entity has opted out.</param>
+internal sealed class CounterClients(ReadinessBalancer balancer, bool readsHaveIds) : IDisposable
+{
+    private static readonly TimeSpan RepeatDelay = TimeSpan.FromSeconds(1);
+
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false })
+    {
+        Timeout = TimeSpan.FromSeconds(25),   // Longer than the service's own timeout.
+        DefaultRequestHeaders = { ConnectionClose = true },
+    };
+
+    private readonly ConcurrentQueue<KeyOperation> _history = new();
+    private readonly ConcurrentQueue<CounterRequest> _requests = new();
+    private long _clients;
+
+    public KeyOperation[] History => [.. _history];
+
+    public CounterRequest[] Requests => [.. _requests];
+
+    private static long Nanoseconds => DeployClock.Now.Ticks * TimeSpan.NanosecondsPerTick;
+
+    /// <summary>After a failure, it tries the next copy with the same key. That is one operation.</summary>
+    public async Task AddAsync(string counter, int copy, int attempts)
+    {
+        var client = Interlocked.Increment(ref _clients);
+        var mark = $"({client})";
+        var call = Nanoseconds;
+        var mayBeStored = false;
+        for (var attempt = 0; attempt < attempts; attempt++)
+        {
+            var (state, status) = await SendAsync<State>(
+                (copy + attempt) % DeploySetup.Servers, HttpMethod.Post, $"{counter}?mark={mark}", key: mark);
+            if (state is not null)
+            {
+                // A repetition is answered with a later state, so the answer is a read of its own.
+                _history.Enqueue(KeyOperation.Append(client, counter, mark, call, Nanoseconds));
+                _history.Enqueue(KeyOperation.Get(client, counter, state.Value, call, Nanoseconds));
+                return;
+            }
+
+            mayBeStored |= status != HttpStatusCode.ServiceUnavailable;
+            await Task.Delay(RepeatDelay);
+        }
+
+        var addition = KeyOperation.Append(client, counter, mark, call, Nanoseconds);
+        _history.Enqueue(mayBeStored ? addition.WithoutAnswer() : addition.Refused());
+    }
+
+    /// <returns>The entity's marks; null after a failure.</returns>
+    public Task<string?> ReadAsync(string counter, int copy) => ReadAsync(counter, copy, path: counter);
+
+    /// <returns>The marks of the stored events; null after a failure.</returns>
+    public Task<string?> ReadJournalAsync(string counter, int copy) =>
+        ReadAsync(counter, copy, $"{counter}/journal");
+
+    /// <returns>The id of the entity's process; null after a failure.</returns>
+    public async Task<int?> LocateAsync(string counter, int copy) =>
+        (await SendAsync<int?>(copy, HttpMethod.Get, $"{counter}/process", $"{Guid.NewGuid()}")).Body;
+
+    public void Dispose() => _http.Dispose();
+
+    private async Task<string?> ReadAsync(string counter, int copy, string path)
+    {
+        var client = Interlocked.Increment(ref _clients);
+        var call = Nanoseconds;
+        var key = readsHaveIds ? $"{client}" : null;
+        var (state, _) = await SendAsync<State>(copy, HttpMethod.Get, path, key);
+        if (state is null) return null;
+
+        _history.Enqueue(KeyOperation.Get(client, counter, state.Value, call, Nanoseconds));
+        return state.Marks;
+    }
+
+    private async Task<(T? Body, HttpStatusCode? Status)> SendAsync<T>(
+        int copy, HttpMethod method, string path, string? key)
+    {
+        using var request = new HttpRequestMessage(method, balancer.UrlOf(copy, $"/counters/{path}"));
+        if (key is not null) request.Headers.Add("Idempotency-Key", key);
+
+        var began = DeployClock.Now;
+        string? failure = null;
+        try
+        {
+            using var response = await _http.SendAsync(request);
+            if (response.IsSuccessStatusCode)
+                return (await response.Content.ReadFromJsonAsync<T>(), response.StatusCode);
+
+            failure = $"{(int)response.StatusCode} {await response.Content.ReadAsStringAsync()}";
+            return (default, response.StatusCode);
+        }
+        catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
+        {
+            failure = e.Message;
+            return (default, null);
+        }
+        finally
+        {
+            _requests.Enqueue(new(copy, $"{method} {path}", began, DeployClock.Now - began, failure));
+        }
+    }
+
+    private sealed record State(string Marks)
+    {
+        /// <summary>For the checker, a key begins absent.</summary>
+        public string? Value => Marks == "" ? null : Marks;
+    }
+}
