@@ -13,10 +13,6 @@ internal static class ApplicationRun
     private const int Turns = 3;
     private const double WarmCompilerPercent = 20;
     private const string TunedSql = "akka.persistence.journal.sql.batch-size = 1000";
-    private const string NoSpinning = "DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0";
-
-    private const string SleepingScheduler =
-        "akka.scheduler.implementation = \"RaftAkka.Dispatch.ApplicationScheduler, RaftAkka\"";
 
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
@@ -87,14 +83,12 @@ internal static class ApplicationRun
         Postgres? postgres, bool hasRuntimeSettings, Action<string, double> add)
     {
         using var folder = new TempFolder();
-        var hosts = DeploySetup.OnLoopback().Take(DeploySetup.Servers)
-            .Select(host => hasRuntimeSettings ? host with { Prefix = ["env", NoSpinning] } : host);
-        var setup = new DeploySetup(folder.Path, [.. hosts])
+        var setup = new DeploySetup(folder.Path, DeploySetup.OnLoopback()[..DeploySetup.Servers])
         {
             Postgres = postgres?.ConnectionString,
-            Hocon = hasRuntimeSettings ? $"{TunedSql}\n{SleepingScheduler}" : TunedSql,
+            Hocon = TunedSql,
         };
-        using var service = new WalletService(setup);
+        using var service = new WalletService(hasRuntimeSettings ? setup.WithTemplateRuntime() : setup);
         var deposits = new MeasuredDeposits(service);
         int[] processes = postgres is null ? service.Processes : [.. service.Processes, postgres.Process];
         await MeasureStartAsync(service, deposits, add);

@@ -8,6 +8,8 @@ const string Usage = """
       application [ROUNDS]      three copies of a web service, beside stock Akka on PostgreSQL (default: 3)
       start [ROUNDS]            that service's start with an embedded node, and without storage (default: 5)
                                 both need the variable WALLETS to run a precompiled build
+      entities [ROUNDS] [DIR]   the CPU time of that service's entities: commands with and without ids, reads
+                                with and without confirmation, and beside the builds in DIR (default: 7)
       serializer [ROUNDS]       the CPU time of typed values, beside Akka's JSON (default: 7 rounds)
       recovery [ACTORS] [DIR]   time and memory while actors of ten events recover (default: 1000000)
       size [MB] [DIRECTORY]     a cluster with MB of events (default: 20000) beside one with a tenth of that
@@ -35,6 +37,9 @@ switch (args)
         return 0;
     case ["start", ..] when args.Length <= 2 && Number(1, 5) is > 0 and var rounds:
         await ApplicationRun.RunStartsAsync(rounds);
+        return 0;
+    case ["entities", ..] when args.Length <= 3 && Number(1, 7) is > 0 and var rounds:
+        await EntityRun.RunAsync(rounds, args.ElementAtOrDefault(2));
         return 0;
     case ["serializer", ..] when args.Length <= 2 && Number(1, 7) is > 0 and var rounds:
         SerializerRun.Run(rounds);

@@ -16,7 +16,7 @@ internal sealed class WalletService : IDisposable
     private readonly TimeSpan _began = DeployClock.Now;
 
     /// <summary>Starts a copy on each host.</summary>
-    public WalletService(DeploySetup setup)
+    public WalletService(DeploySetup setup, int release = 1, params string[] adds)
     {
         _setup = setup;
 
@@ -26,7 +26,7 @@ internal sealed class WalletService : IDisposable
         [
             .. setup.Hosts.Select((_, copy) => new Child(
                 Path.Combine(setup.Folder, $"copy-{copy}.log"),
-                [.. setup.CommandOf(copy, release: 1), "--Jobs", "false", "--contentRoot", root])),
+                [.. setup.CommandOf(copy, release, adds), "--Jobs", "false", "--contentRoot", root])),
         ];
     }
 
@@ -56,6 +56,15 @@ internal sealed class WalletService : IDisposable
             UrlOf((int)(request % _copies.Length), "/deposits"), new { wallet, request, cents = 100 });
         var receipt = await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<Receipt>();
         return new(wallet, request, receipt!.Number);
+    }
+
+    /// <summary>The same for a request without a body, which may have an idempotency key.</summary>
+    public async Task SendAsync(int request, HttpMethod method, string path, string? key)
+    {
+        using var message = new HttpRequestMessage(method, UrlOf(request % _copies.Length, path));
+        if (key is not null) message.Headers.Add("Idempotency-Key", key);
+        using var response = await _http.SendAsync(message);
+        response.EnsureSuccessStatusCode();
     }
 
     /// <summary>The requests of a wallet's events, from the journal.</summary>
