@@ -41,7 +41,8 @@ public sealed partial class KeyValueClient
 
     /// <summary>
     /// Drops the history before a revision. The store does this by itself (<see cref="KeyValueSettings"/>); call it to remove old
-    /// values for good. Current values remain. Compacting again, or at an earlier revision, changes nothing. With TLS, the client
+    /// values from the history at once. They stay in the log, snapshots and backups until those are replaced.
+    /// Current values remain. Compacting again, or at an earlier revision, changes nothing. With TLS, the client
     /// needs the role <c>admin</c>.
     /// </summary>
     /// <param name="revision">The earliest revision that can still be read afterwards.</param>

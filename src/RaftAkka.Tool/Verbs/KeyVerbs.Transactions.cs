@@ -46,8 +46,9 @@ internal sealed partial class KeyVerbs
             CustomParser = Parse.Revision,
         };
         return Make(
-            new Verb("compact", "Drops the history before a revision. Servers do this automatically; the command removes old values "
-                + "for good. Current values remain." + Statuses,
+            new Verb("compact", "Drops the history before a revision. Servers do this automatically. "
+                + "Current values remain. Old ones stay in the log, snapshots and backups until those are "
+                + "replaced." + Statuses,
                 "raftakka compact --seed 127.0.0.1:4051")
             {
                 revision,
