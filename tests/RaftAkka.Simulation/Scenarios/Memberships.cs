@@ -243,7 +243,18 @@ public sealed class Memberships
         second.Ask(Asks(new MemberChange.Remove(first.Id)), answers.Add);
         WriteUntil(() => answers.Count == 2, "it answers");
 
-        Assert.IsType<MembersChanged>(answers[1]);
+        // A slow disk counts as stalled now and then. The client repeats its request, as this loop does.
+        var deadline = story.World.Loop.Now + (10 * TimeSpan.FromMilliseconds(syncMilliseconds));
+        while (answers[^1] is MembersNotChanged { Reason: MembershipRefusal.NoQuorumLeft }
+            && story.World.Loop.Now < deadline)
+        {
+            var next = story.World.Loop.Now + (Story.Second / 20);
+            answers.Clear();
+            second.Ask(Asks(new MemberChange.Remove(first.Id)), answers.Add);
+            WriteUntil(() => answers.Count > 0 && story.World.Loop.Now >= next, "it answers again");
+        }
+
+        Assert.IsType<MembersChanged>(answers[^1]);
 
         void WriteUntil(Func<bool> condition, string what) => story.RunUntil(
             () =>

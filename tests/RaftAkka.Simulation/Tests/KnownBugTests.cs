@@ -36,7 +36,7 @@ public sealed class KnownBugTests(ITestOutputHelper testOutput)
         ["old-majority-continues"] = 4,
         ["read-fells-leader"] = 24,
         ["read-without-quorum"] = 58,
-        ["removed-server-campaigns"] = 116,
+        ["removed-server-campaigns"] = 129,
         ["repairs-foreign-data"] = 3,
         ["restore-by-clock"] = 2,
         ["restore-untold"] = 9,
@@ -50,7 +50,7 @@ public sealed class KnownBugTests(ITestOutputHelper testOutput)
         ["stop-leaves-no-proof"] = 4,
         ["store-ignores-limit"] = 5,
         ["twin-counts"] = 13,
-        ["two-changes-at-once"] = 3,
+        ["two-changes-at-once"] = 4,
         ["watch-skips-after-install"] = 12,
         ["wiped-disk-votes"] = 88,
     };

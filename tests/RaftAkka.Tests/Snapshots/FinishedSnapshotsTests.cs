@@ -1,5 +1,4 @@
 using RaftAkka.Log;
-using RaftAkka.Protocol.Engines;
 using RaftAkka.Snapshots;
 using RaftAkka.TestKit.Disks;
 using static RaftAkka.Tests.Snapshots.SnapshotRig;
