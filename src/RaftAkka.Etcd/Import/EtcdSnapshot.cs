@@ -2,7 +2,6 @@ using System.Text;
 using Google.Protobuf;
 using RaftAkka.Etcd.Auth;
 using RaftAkka.Etcd.Proto;
-using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Storage;
 using RaftAkka.Log;

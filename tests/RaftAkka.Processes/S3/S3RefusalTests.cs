@@ -1,7 +1,5 @@
-using RaftAkka.Processes.Support;
 using RaftAkka.S3;
 using RaftAkka.Targets;
-using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Processes.S3;
 

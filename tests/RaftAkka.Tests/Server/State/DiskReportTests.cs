@@ -1,7 +1,5 @@
 using RaftAkka.Log;
-using RaftAkka.Machine;
 using RaftAkka.Snapshots;
-using RaftAkka.Testing;
 using RaftAkka.Tests.Server.Cast;
 using static RaftAkka.Testing.Logs;
 

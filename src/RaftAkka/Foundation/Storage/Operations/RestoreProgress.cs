@@ -1,3 +1,6 @@
+// A restore runs outside the actors, and this clock only paces its messages.
+#pragma warning disable RS0030
+
 using RaftAkka.Protocol;
 
 namespace RaftAkka.Operations;
