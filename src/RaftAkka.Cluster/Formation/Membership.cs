@@ -32,6 +32,9 @@ internal sealed class Membership(
         _ => null,
     });
 
+    /// <summary>Whether this node will never write again. A lapsed lease may return. Thread-safe.</summary>
+    public bool HasEnded => _ending is not null || node.IsDowned;
+
     public async Task StepAsync()
     {
         // Before the read: a node registers before it joins, so a known node without a key has lost it.

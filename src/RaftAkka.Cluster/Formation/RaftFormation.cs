@@ -40,7 +40,7 @@ public sealed class RaftFormation : IExtension
         var roster = new Roster(leases.Store.Client, prefix, node.Name, leases.Store.Succession);
         _membership = new Membership(
             node, roster, leases.Store.Keeper, leases.HeartbeatTimeout, leases.Store.Time, _log);
-        NodeRuntime.Of(system).Gate.CloseWhile(() => _membership.Obstacle);
+        NodeRuntime.Of(system).Gate.CloseWhile(() => _membership.Obstacle, () => _membership.HasEnded);
         Departure = new Departure(_cluster.SelfAddress, leases.Store, leases.HeartbeatTimeout);
         Departure.AddToShutdown(_cluster, () => IsMember);
         DroppedRequests.ReturnToRegions(system);

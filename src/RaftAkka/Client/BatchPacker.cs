@@ -43,6 +43,7 @@ internal sealed class BatchPacker(OpenCalls calls)
         {
             var callBytes = CommandBatch.CommandHeaderBytes + call.Body.Length;
             if (call.IsOpen && batch.Calls.Count > 0 && bytes + callBytes > to.BatchBytes) break;
+            if (call.AwaitsPermit) break;
 
             waiting.RemoveFirst();
             if (!call.IsOpen) continue;   // Its deadline passed while it waited.
@@ -50,13 +51,6 @@ internal sealed class BatchPacker(OpenCalls calls)
             if (CommandBatch.HeaderBytes + callBytes > to.PayloadBytesMax)
             {
                 RefuseTooLarge(call, to);
-                continue;
-            }
-
-            if (call.Queueing?.Permit?.Obstacle is { } obstacle)
-            {
-                calls.Close(call);
-                call.EndWithoutPermit(obstacle, mayBeInLog: false);
                 continue;
             }
 

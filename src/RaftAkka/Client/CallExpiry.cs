@@ -22,7 +22,7 @@ internal sealed class CallExpiry(ClientContext context, OpenCalls calls, OpenBat
         foreach (var call in _found) Expire(call);
         _found.Clear();
         foreach (var permit in calls.Permits)
-            if (permit.Obstacle is { } obstacle) EndCallsOf(permit, obstacle);
+            if (permit is { HasEnded: true, Obstacle: { } obstacle }) EndCallsOf(permit, obstacle);
     }
 
     /// <summary>Call when a caller has canceled its call. The call is not sent again, and makes room for another one.</summary>
@@ -104,7 +104,9 @@ internal sealed class CallExpiry(ClientContext context, OpenCalls calls, OpenBat
 
         var within = $"within {call.Timeout.TotalSeconds.ToString("0.###", CultureInfo.InvariantCulture)} s";
         var asked = string.Join(", ", context.Map.AllAddresses);
-        if (call.IsInBacklog)
+        if (call.Queueing?.Permit?.Obstacle is { } obstacle)
+            call.EndWithoutPermit($"It had no result {within}. {obstacle} Last error: {error}.", mayBeInLog);
+        else if (call.IsInBacklog)
             call.Refuse(
                 $"The {call.Noun} was not sent {within}: it waited behind earlier calls. Last error: {error}. "
                 + "Check that the cluster has a leader, or send fewer requests at a time.");

@@ -92,23 +92,21 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
     {
         foreach (var call in batch.Calls)
         {
-            if (!call.IsOpen) continue;
+            if (!call.IsOpen || !call.IsCanceled) continue;
 
-            if (call.IsCanceled)
-            {
-                calls.Close(call, batch);
-                call.EndCanceled();
-            }
-            else if (call.Queueing?.Permit?.Obstacle is { } obstacle)
-            {
-                calls.Close(call, batch);
-                call.EndWithoutPermit(obstacle, batch.MayBeInLog);
-            }
+            calls.Close(call, batch);
+            call.EndCanceled();
         }
 
         if (batch.OpenCalls == 0)
         {
             Remove(batch);
+            return;
+        }
+
+        if (batch.Calls.Exists(static call => call.AwaitsPermit))
+        {
+            batch.Postpone();
             return;
         }
 

@@ -65,6 +65,7 @@ public sealed class FormationTests
         _world.Pass(60);
         _world.Settle();
         Assert.Empty(_world.Writers);
+        Assert.DoesNotContain(nodes, node => node.Membership.HasEnded);
 
         _world.HasMajority = true;
         _world.Settle();
@@ -82,6 +83,7 @@ public sealed class FormationTests
 
         Assert.Equal([nodes[0]], _world.Writers);
         Assert.True(nodes[1].IsDowned);
+        Assert.True(nodes[1].Membership.HasEnded);
     }
 
     [Fact]

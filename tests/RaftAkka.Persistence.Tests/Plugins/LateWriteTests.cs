@@ -17,8 +17,9 @@ public sealed class LateWriteTests
         await SendAsync(diary, "in time");
 
         var checks = 0;
-        NodeRuntime.Of(application.System).Gate
-            .CloseWhile(() => Interlocked.Increment(ref checks) > 1 ? "The lease has ended." : null);
+        NodeRuntime.Of(application.System).Gate.CloseWhile(
+            () => Interlocked.Increment(ref checks) > 1 ? "The lease has ended." : null,
+            hasEnded: () => Volatile.Read(ref checks) > 1);
         var failure = Assert.IsType<CommandNotAppliedException>(await SendAsync(diary, "late"));
 
         Assert.EndsWith("never will be. The lease has ended.", failure.Message, StringComparison.Ordinal);

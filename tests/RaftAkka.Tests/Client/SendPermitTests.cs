@@ -9,6 +9,7 @@ namespace RaftAkka.Tests.Client;
 public sealed class SendPermitTests : ClientTest
 {
     private const string Ended = "The lease has ended.";
+    private const string Lapsed = "The lease has lapsed.";
 
     private readonly Lease _lease = new();
 
@@ -25,6 +26,7 @@ public sealed class SendPermitTests : ClientTest
 
         _lease.Obstacle = Ended;
         N1.AnswersDone(N1.ExpectCommands());
+        Pass(Seconds(0.2));
 
         AssertResult("write!", sent);
         Assert.EndsWith(Ended, AssertFails<CommandNotAppliedException>(queued).Message);
@@ -42,6 +44,7 @@ public sealed class SendPermitTests : ClientTest
 
         _lease.Obstacle = Ended;
         N2.Takes(View(term: 2, leader: N2));
+        Pass(Seconds(0.2));
 
         Assert.Equal(["other"], N2.ExpectCommands().Texts);
         if (mayBeInLog) AssertFails<OutcomeUnknownException>(write);
@@ -64,19 +67,53 @@ public sealed class SendPermitTests : ClientTest
     }
 
     [Fact]
-    public void With_a_new_lease_only_new_commands_are_sent()
+    public void A_lapse_holds_back_a_first_try_until_the_lease_returns()
     {
-        var (_, queued) = (Write(), Write());
-        N1.ExpectCommands();
-        _lease.Obstacle = Ended;
-        Pass(Seconds(0.1));
+        _lease.Obstacle = Lapsed;
+        var write = Write();
+        Pass(Seconds(0.2));
+        Assert.False(N1.Session.HasMessages);
 
         _lease.Obstacle = null;
-        var next = Write();
+        Pass(Seconds(0.1));
         N1.AnswersDone(N1.ExpectCommands());
 
-        AssertFails<CommandNotAppliedException>(queued);
-        AssertResult("write!", next);
+        AssertResult("write!", write);
+    }
+
+    [Fact]
+    public void A_lapse_holds_back_an_unanswered_command_from_the_next_leader_until_the_lease_returns()
+    {
+        var write = Write();
+        N1.ExpectCommands();
+        Call("other");
+        N1.Refuses(N1.ExpectCommands(), RefusalReason.NotLeader, View(term: 2, leader: N2));
+
+        _lease.Obstacle = Lapsed;
+        N2.Takes(View(term: 2, leader: N2));
+        N2.AnswersDone(N2.ExpectCommands());
+        Pass(Seconds(1.5));   // Longer than the timeout of the first try.
+        Assert.False(N2.Session.HasMessages);
+        AssertWaits(write);
+
+        _lease.Obstacle = null;
+        Pass(Seconds(0.1));
+        N2.AnswersDone(N2.ExpectCommands());
+
+        AssertResult("write!", write);
+    }
+
+    [Fact]
+    public void During_a_lapse_a_command_waits_until_its_deadline()
+    {
+        var write = Write();
+        _lease.Obstacle = Lapsed;
+        Pass(Seconds(9));
+        AssertWaits(write);
+
+        Pass(Seconds(1.2));
+
+        Assert.Matches(Lapsed, AssertFails<OutcomeUnknownException>(write).Message);
     }
 
     private ClientCall NewWrite() => new(ClientCallKind.Command, Bytes("write"), Seconds(10))
@@ -94,5 +131,7 @@ public sealed class SendPermitTests : ClientTest
     private sealed class Lease : ISendPermit
     {
         public string? Obstacle { get; set; }
+
+        public bool HasEnded => Obstacle == Ended;
     }
 }

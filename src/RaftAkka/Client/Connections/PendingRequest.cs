@@ -34,6 +34,9 @@ internal abstract class PendingRequest
 
     public void RetryAt(TimeSpan due) => (IsInFlight, _since, Refusals) = (false, due, Refusals + 1);
 
+    /// <summary>Call when the next try must wait. It stays due, and the latest one cannot time out.</summary>
+    public void Postpone() => IsInFlight = false;
+
     /// <summary>Whether it is time for the next try.</summary>
     public bool IsDue(TimeSpan now) => !IsInFlight && _since <= now;
 
