@@ -25,6 +25,7 @@ public sealed partial class KeyValueMachine
     private readonly WaitingWatches _watches = new();
     private readonly StoreShares _shares = new(MemoryPlan.ProcessHeap);
     private KeyValueState _state = new();
+    private volatile bool _hasSkippedCommand;
 
     /// <summary>Creates an empty store.</summary>
     public KeyValueMachine() => Replace(_state);
@@ -36,6 +37,8 @@ public sealed partial class KeyValueMachine
     public string DigestFormat => CanonicalState.Format;
 
     StateKind IBuiltInMachine.Kind => StateKind.Store;
+
+    bool IBuiltInMachine.HasSkippedCommand => _hasSkippedCommand;
 
     long IManagedState.PlannedMemoryLimit { get; set; }
 
@@ -67,12 +70,12 @@ public sealed partial class KeyValueMachine
             return Reply.Refused(refusal);
 
         // An older leader did not know this command, so the servers of its version refuse it.
-        if (Request.ClaimedLevelOf(body) > command.FeatureLevel) return Reply.Refused(ReplyStatus.Malformed);
+        if (Request.ClaimedLevelOf(body) > command.FeatureLevel) return SkipUndecodable();
         if (RecordChange.Decode(body) is { } change) return change.ApplyTo(_state);
         if (Guard.Remove(ref body)?.RefusalOf(body, _state) is { } unmet) return unmet;
         if (Request.TryDecodePut(body, out var key, out var value)) return Put(key, value);
 
-        if (!Request.TryDecode(body, out var request)) return Reply.Refused(ReplyStatus.Malformed);
+        if (!Request.TryDecode(body, out var request)) return SkipUndecodable();
         if (request.Kind == RequestKind.Hash) return Reply.Refused(ReplyStatus.Malformed);
         if (request.Dialect != Dialect.Native) _state.OpenForEtcd();
         if (request.Lease is { } lease) return new LeaseScope(_state, request.Key.ToArray()).Apply(lease, request.Dialect);
@@ -163,6 +166,12 @@ public sealed partial class KeyValueMachine
         if (command.Kind == LeaderCommandKind.LimitMemory) _state.MemoryLimit = command.Number;
         else Replace(_state.SkipTo(command.Number > Revision ? command.Number : Revision + RevisionsSkippedWithoutClock));
         return [];
+    }
+
+    private byte[] SkipUndecodable()
+    {
+        _hasSkippedCommand = true;
+        return Reply.Refused(ReplyStatus.Malformed);
     }
 
     private byte[] Quota()

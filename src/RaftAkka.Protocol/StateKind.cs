@@ -47,4 +47,7 @@ internal readonly record struct KindReport(StateKind Own, StateKind Recorded);
 internal interface IBuiltInMachine
 {
     StateKind Kind { get; }
+
+    /// <summary>Whether it has skipped a committed command that it cannot decode. Thread-safe.</summary>
+    bool HasSkippedCommand => false;
 }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using RaftAkka.Machine;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Protocol.Rules;
@@ -25,6 +26,7 @@ internal sealed class KindGuard(ServerContext server, Members members)
 
     private LogIndex _applied;
     private StateKind _ofSnapshot;
+    private bool _hasSkippedCommand;
 
     /// <summary>The differences that do not stop the server.</summary>
     public IEnumerable<string> Problems
@@ -39,6 +41,8 @@ internal sealed class KindGuard(ServerContext server, Members members)
         }
     }
 
+    private MachineFeatures? Machine => server.Parts.Features?.Value;
+
     private StateKind Own => server.Kinds.Own;
 
     private StateKind Recorded => server.Kinds.Recorded;
@@ -48,6 +52,7 @@ internal sealed class KindGuard(ServerContext server, Members members)
     private string? OwnProblem =>
         Recorded.DiffersFrom(Own) ? KindTexts.MayWrap(server.Settings, Own, Recorded)
         : !Recorded.IsKnown && _ofSnapshot.DiffersFrom(Own) ? KindTexts.SnapshotDiffers(Own, _ofSnapshot)
+        : !Recorded.IsKnown && _hasSkippedCommand ? KindTexts.SkippedCommand(Own)
         : null;
 
     /// <summary>Call when the state machine exists, and before the server does anything else.</summary>
@@ -55,7 +60,7 @@ internal sealed class KindGuard(ServerContext server, Members members)
     public void Begin(SnapshotsOpened? found)
     {
         server.Kinds = new KindReport(
-            server.Parts.Features?.Value.Kind ?? StateKind.Unknown, found?.RecordedKind ?? StateKind.Unknown);
+            Machine?.Kind ?? StateKind.Unknown, found?.RecordedKind ?? StateKind.Unknown);
         _ofSnapshot = KindOf(found?.Newest);
         if (Recorded.Refuses(Own))
             throw KindTexts.Refusal(server.Settings, Own, Recorded, source: "its data directory");
@@ -88,6 +93,12 @@ internal sealed class KindGuard(ServerContext server, Members members)
     {
         _applied = through;
         _ofSnapshot = KindOf(newest);
+        if (!Recorded.IsKnown && !_hasSkippedCommand && Machine?.HasSkippedCommand == true)
+        {
+            _hasSkippedCommand = true;
+            Warn(OwnProblem);
+        }
+
         RecordIfAgreed();
     }
 
@@ -99,8 +110,8 @@ internal sealed class KindGuard(ServerContext server, Members members)
         if (Recorded.IsKnown || !Own.IsKnown || !Leads) return;
 
         // The wrong program may be the first to open data without a record. It leaves none if another kind
-        // has written the snapshot, or if it fails on the old entries.
-        if (_ofSnapshot.DiffersFrom(Own)) return;
+        // has written the snapshot, or if it fails on the old entries or skips them.
+        if (_ofSnapshot.DiffersFrom(Own) || _hasSkippedCommand) return;
         if (!ReadRule.KnowsCommitted(server.State.Log.Terms, _applied, server.State.Term)) return;
 
         if (members.OtherVoters.All(voter => ReportOf(voter).Own == Own)) Record(Own);

@@ -31,6 +31,11 @@ internal static class KindTexts
         $"{Runs(own)}, but one of the kind '{ofSnapshot}' wrote its snapshot. Unless one machine wraps the "
         + "other, stop it, and start the program that wrote the data.";
 
+    public static string SkippedCommand(StateKind own) =>
+        $"{Runs(own)}, which has skipped a command in the log that it cannot decode. If another program "
+        + "wrote the data, stop this one now, and start that one. Take no snapshot or backup before that: "
+        + "it would lack the other program's state.";
+
     private static string Runs(StateKind own) => $"It runs a state machine of the kind '{own}'";
 
     private static string ProgramOf(StateKind kind) =>

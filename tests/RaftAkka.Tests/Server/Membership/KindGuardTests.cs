@@ -1,3 +1,4 @@
+using System.Text;
 using RaftAkka.KeyValue;
 using RaftAkka.Log;
 using RaftAkka.Machine;
@@ -111,6 +112,23 @@ public sealed class KindGuardTests : ServerStory
 
         NothingFailed();
         Assert.Empty(Recorded());
+    }
+
+    [Theory]
+    [InlineData("""{"Seat":7}"""), InlineData("\u0001"), InlineData("")]
+    public void A_command_that_the_store_cannot_decode_warns_and_prevents_the_record(string command)
+    {
+        Ann.Kinds = Bea.Kinds = OfStore;
+        Leads(term: 5, log: [4]);
+        AllAccept(term: 5, matched: 2);
+
+        var body = Encoding.UTF8.GetBytes(command);
+        Features!.Machine.Apply(new CommittedCommand(At(1), default, default, body));
+        MachineApplies();
+
+        NothingFailed();
+        Assert.Empty(Recorded());
+        Assert.Matches("'store'.*cannot decode", Assert.Single(Status().Problems));
     }
 
     private StateKind[] Recorded() => [.. Snapshots.HearsAll().OfType<RecordKind>().Select(one => one.Kind)];

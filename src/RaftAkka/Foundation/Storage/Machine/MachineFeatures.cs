@@ -45,6 +45,8 @@ internal sealed class MachineFeatures(IStateMachine machine)
 
     public StateKind Kind { get; } = Find<IBuiltInMachine>(machine)?.Kind ?? StateKind.Application;
 
+    public bool HasSkippedCommand => Find<IBuiltInMachine>(Machine)?.HasSkippedCommand == true;
+
     /// <summary>Describes the present state. Call between two batches of commands.</summary>
     public StateLabel Label => new(Kind, Journal is { IsWritten: true } ? Journal.LastOffset : null);
 
