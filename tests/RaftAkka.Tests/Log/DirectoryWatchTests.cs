@@ -11,7 +11,7 @@ namespace RaftAkka.Tests.Log;
 public sealed class DirectoryWatchTests() : TimerlessTestKit(DurableLogTests.Config)
 {
     private static readonly LogSettings Settings =
-        new() { SegmentBytes = 4096, WatchesDirectory = true, Heals = true };
+        new() { SegmentBytes = 4096, WatchesDirectory = true };
 
     [TheoryOn(Systems.Unix)]
     [InlineData("deleted"), InlineData("emptied"), InlineData("replaced")]
@@ -70,9 +70,26 @@ public sealed class DirectoryWatchTests() : TimerlessTestKit(DurableLogTests.Con
         Stop(log);
     }
 
-    private IActorRef Open(Func<IDisk> disk)
+    [FactOn(Systems.Unix)]
+    public void Without_healing_a_log_stops_a_second_after_its_current_segment_is_deleted()
     {
-        var log = Watch(Sys.ActorOf(DurableLog.Props(disk, Settings)));
+        using var folder = new TempFolder();
+        var log = Open(() => FileDisk.At(folder.Path), heals: false);
+        WriteTwoSegments(log);
+        ExpectMsg<LogWritten>();
+
+        File.Delete(folder[SegmentHeader.NameOf(2)]);
+
+        EventFilter.Exception<DiskException>(contains: "and healing is off").ExpectOne(() =>
+        {
+            ((TestScheduler)Sys.Scheduler).Advance(TimeSpan.FromSeconds(1));
+            ExpectTerminated(log);
+        });
+    }
+
+    private IActorRef Open(Func<IDisk> disk, bool heals = true)
+    {
+        var log = Watch(Sys.ActorOf(DurableLog.Props(disk, Settings with { Heals = heals })));
         log.Tell(new OpenLog(LogRig.Ann), TestActor);
         ExpectMsg<LogOpened>();
         return log;

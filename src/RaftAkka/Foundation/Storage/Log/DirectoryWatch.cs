@@ -18,12 +18,14 @@ internal sealed class DirectoryWatch(IDisk disk, SegmentedLog log, LogErrors err
 
     /// <param name="heals">Whether the server replaces such a segment by a snapshot.</param>
     /// <returns>The finding if the current segment is deleted; otherwise null.</returns>
+    /// <exception cref="DiskException">It is deleted, and the server does not heal.</exception>
     public FindSegment? FindDeletedSegment(bool heals)
     {
         if (!IsProven(() => log.IsActiveDeleted)) return null;
+        if (!heals) throw errors.SegmentIsDeleted(SegmentHeader.NameOf(log.Segments.Active));
 
         var failure = new ReadFailure(ReadFailureKind.Missing, "it was deleted while the log wrote to it");
-        return new FindSegment(log.Segments.Active, failure, Drops: heals);
+        return new FindSegment(log.Segments.Active, failure, Drops: true);
     }
 
     /// <returns>Null unless the directory has left its path, or has returned, since the last call.</returns>

@@ -123,6 +123,14 @@ internal sealed class LogErrors(LogIdentity identity, string location)
         + "Otherwise run 'raftakka recover' on a server that has its data, or restore a backup.",
         DiskFailure.Broken);
 
+    public DiskException SegmentIsDeleted(string name) => new(
+        $"{Node}: {name} in {location} was deleted while the log wrote to it, and healing is off.\n"
+        + "The node stops, because a restart would not find the writes that it acknowledges.\n"
+        + "If a majority of the voters still has its data, remove this server from the cluster, and add it "
+        + "again with an empty directory and a new id. Otherwise run 'raftakka recover' on a server that has "
+        + "its data, or restore a backup.",
+        DiskFailure.Broken);
+
     public DiskException NotWritten(DiskException cause) => Broken(cause,
         $"{Node}: the log could not be written: {cause.Message}.\n"
         + "Nothing of this write was acknowledged, and the node does not retry it: after a failed write or sync "
