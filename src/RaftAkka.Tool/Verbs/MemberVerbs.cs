@@ -58,7 +58,7 @@ internal sealed class MemberVerbs(string program, UseMembers use, ClusterId? fal
         };
         return WithAction(
             new Verb("transfer", "Transfers leadership without an outage: commands wait during the transfer. If the next leader is "
-                + "dead, or does not apply the committed entries within 5 s, the current leader gives up "
+                + "dead, or its replay of the log makes no progress for 5 s, the current leader gives up "
                 + "and continues." + Statuses,
                 $"{program} transfer --seed 127.0.0.1:4051 n2", $"{program} transfer --config hocon/client.conf")
             {

@@ -148,8 +148,8 @@ public sealed class RaftAdminClient(RaftClient raft)
 
     /// <summary>
     /// Transfers leadership without an outage: the leader brings the target up to date, and tells it to campaign
-    /// (dissertation §3.10). Commands wait meanwhile. Before that, the target has 5 s to apply the committed
-    /// entries. If it takes longer or is dead, the leader gives up, and keeps leading.
+    /// (dissertation §3.10). Commands wait meanwhile. Before that, the target has to apply the committed
+    /// entries. If it makes no progress for 5 s or is dead, the leader gives up, and keeps leading.
     /// </summary>
     /// <param name="target">The next leader; null for the most up-to-date member with the greatest priority.</param>
     /// <param name="timeout">How long to try.</param>

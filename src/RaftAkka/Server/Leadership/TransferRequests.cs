@@ -15,7 +15,8 @@ internal sealed class TransferRequests(
     ServerContext server, Members members, Followers followers, VoterReadiness readiness,
     Replicator replicator, LeadershipTransfer transfer)
 {
-    // Half of a client's default timeout, so that the client gets the reason of a refusal.
+    // A request ends after this time without the target's progress, or without the client's repetition. It
+    // is half of a client's default timeout, so that the client gets the reason of a refusal.
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
 
     private Waiting? _waiting;
@@ -24,7 +25,7 @@ internal sealed class TransferRequests(
     {
         var arrived = new Waiting(request, from, server.State.CommitIndex, server.Now);
         if (_waiting is { } earlier && from.Equals(earlier.From))
-            _waiting = earlier with { Request = request };   // A client repeats it after its server timeout.
+            earlier.Repeat(request, server.Now);   // A client does that after its server timeout.
         else if (transfer.IsPending)
             transfer.OnFurtherRequest(request, from);
         else if (_waiting is not null)
@@ -73,7 +74,7 @@ internal sealed class TransferRequests(
             Refuse(waiting, problem);
         else if (isFaulty || readiness.CanTakeOver(target, waiting.Committed))
             transfer.Begin(target, (waiting.From, waiting.Request.Id));
-        else if (ReasonToGiveUp(target, waited: server.Now - waiting.Since) is { } reason)
+        else if (ReasonToGiveUp(target, waiting) is { } reason)
             Refuse(waiting, reason);
         else
             return false;
@@ -86,17 +87,22 @@ internal sealed class TransferRequests(
             ? $"the state of {target} is lost or has diverged; repair it first"
             : TransferRule.Problem(members.Current, server.Id, target);
 
-    private string? ReasonToGiveUp(ServerId target, TimeSpan waited)
+    private string? ReasonToGiveUp(ServerId target, Waiting waiting)
     {
         if (!followers.TryFind(target, out var follower)) return $"'{target}' is not a member";
 
         var silence = server.Now - follower.LastHeard;
-        if (silence >= transfer.Timeout && waited >= transfer.Timeout)
+        if (silence >= transfer.Timeout && server.Now - waiting.Since >= transfer.Timeout)
             return $"{target} did not catch up: it has not answered for {silence.TotalMilliseconds:0} ms; "
                 + $"{server.Id} still leads";
-        if (waited < WaitMax) return null;
 
-        var facts = follower.Report is { Fitness: not Fitness.Full }
+        // A target with a fault may apply new entries forever, without getting any closer.
+        var hasFault = follower.Report is { Fitness: not Fitness.Full };
+        if (!hasFault || follower.Applied < waiting.Committed)
+            waiting.OnApplied(follower.Applied, server.Now);
+        if (server.Now - waiting.AdvancedAt < WaitMax && server.Now - waiting.AskedAt < WaitMax) return null;
+
+        var facts = hasFault
             ? "it reports that its disk, its log or its state machine is not ready"
             : $"it has stored {follower.Match} and applied {follower.Applied} of "
                 + $"{server.State.CommitIndex} committed entries";
@@ -107,6 +113,28 @@ internal sealed class TransferRequests(
     private void Refuse(Waiting waiting, string facts) =>
         waiting.From.Tell(new LeadershipNotTransferred(waiting.Request.Id, facts, server.View.Current));
 
-    private sealed record Waiting(
-        TransferLeadership Request, IActorRef From, LogIndex Committed, TimeSpan Since);
+    private sealed class Waiting(TransferLeadership first, IActorRef from, LogIndex committed, TimeSpan since)
+    {
+        private LogIndex _applied;
+
+        public TransferLeadership Request { get; private set; } = first;
+
+        public IActorRef From { get; } = from;
+
+        public LogIndex Committed { get; } = committed;
+
+        public TimeSpan Since { get; } = since;
+
+        public TimeSpan AskedAt { get; private set; } = since;
+
+        public TimeSpan AdvancedAt { get; private set; } = since;
+
+        public void Repeat(TransferLeadership request, TimeSpan now) => (Request, AskedAt) = (request, now);
+
+        public void OnApplied(LogIndex byTarget, TimeSpan now)
+        {
+            if (byTarget > _applied) AdvancedAt = now;
+            _applied = byTarget;
+        }
+    }
 }

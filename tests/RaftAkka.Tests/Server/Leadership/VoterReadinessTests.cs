@@ -47,7 +47,7 @@ public sealed class VoterReadinessTests : ServerStory
     }
 
     [Fact]
-    public void A_transfer_to_a_replaying_voter_blocks_no_command_and_is_refused_with_the_facts()
+    public void A_transfer_to_a_stalled_voter_blocks_no_command_and_is_refused_with_the_facts()
     {
         LeadsWithLongLog();
 
@@ -169,6 +169,20 @@ public sealed class VoterReadinessTests : ServerStory
 
         Assert.Null(Clem.Hears<MembersNotChanged>().Reason);
         Assert.Empty(Clem.Hears<LeadershipNotTransferred>().Facts);
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_transfer_waits_for_a_replay_that_advances_while_the_client_asks(bool asksAgain)
+    {
+        LeadsWithLongLog();
+
+        AsksForTransfer(Bea);
+        Idles(beats: 80, beaApplied: 40);
+        if (asksAgain) AsksForTransfer(Bea, id: 8);
+        Idles(beats: 80, beaApplied: 50);
+        Idles(beats: 2, beaApplied: Last);
+
+        Assert.Equal(asksAgain, IsToldToCampaign(Bea));
     }
 
     private static bool IsToldToCampaign(Peer voter) => voter.HearsAll().OfType<TimeoutNow>().Any();
