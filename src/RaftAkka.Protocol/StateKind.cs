@@ -23,10 +23,13 @@ internal readonly record struct StateKind(byte Number)
 
     /// <summary>
     /// Whether a cluster of this kind refuses a machine. An application's machine may be a wrapper around
-    /// one of the kind <see cref="Store"/>, so that difference proves no mistake.
+    /// the store, or, if its state is on disk, around the journal. Those differences prove no mistake.
     /// </summary>
-    public bool Refuses(StateKind machine) =>
-        DiffersFrom(machine) && !(this == Store && machine == Application);
+    public bool Refuses(StateKind machine, bool isOnDisk)
+    {
+        var mayWrap = machine == Application && (this == Store || (this == Journal && isOnDisk));
+        return DiffersFrom(machine) && !mayWrap;
+    }
 
     /// <summary>The name in messages, and in the names of stored files.</summary>
     public override string ToString() => Number switch

@@ -47,6 +47,8 @@ internal sealed class KindGuard(ServerContext server, Members members)
 
     private StateKind Recorded => server.Kinds.Recorded;
 
+    private bool IsOnDisk => Machine?.Disk is not null;
+
     private bool Leads => server.View.Current.Leader == server.Id;
 
     private string? OwnProblem =>
@@ -62,7 +64,7 @@ internal sealed class KindGuard(ServerContext server, Members members)
         server.Kinds = new KindReport(
             Machine?.Kind ?? StateKind.Unknown, found?.RecordedKind ?? StateKind.Unknown);
         _ofSnapshot = KindOf(found?.Newest);
-        if (Recorded.Refuses(Own))
+        if (Recorded.Refuses(Own, IsOnDisk))
             throw KindTexts.Refusal(server.Settings, Own, Recorded, source: "its data directory");
 
         Warn(OwnProblem);
@@ -71,7 +73,7 @@ internal sealed class KindGuard(ServerContext server, Members members)
     /// <summary>Call before the server acts on an answer of the cluster that it wants to join.</summary>
     public void ThrowIfRefusedBy(MessageHeader peer)
     {
-        if (!Recorded.IsKnown && peer.Kinds.Recorded.Refuses(Own))
+        if (!Recorded.IsKnown && peer.Kinds.Recorded.Refuses(Own, IsOnDisk))
             throw KindTexts.Refusal(server.Settings, Own, peer.Kinds.Recorded, source: peer.Sender.Value);
     }
 
