@@ -86,7 +86,7 @@ public sealed class RaftTestCluster<TMachine> : IAsyncDisposable
     /// <summary>
     /// A client of the cluster, for example for a <see cref="Typed.StateMachineClient{TCommand, TResult}"/>. It reaches all
     /// servers, also across partitions. Its calls last 30 s at most. If a server has failed, and too few
-    /// still run to answer a call, it ends within a second. Its inner exception is that server's failure.
+    /// still run to answer a call, it ends after 2 s. Its inner exception is that server's failure.
     /// </summary>
     public RaftClient Client { get; }
 

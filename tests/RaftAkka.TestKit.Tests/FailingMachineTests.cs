@@ -39,7 +39,11 @@ public sealed class FailingMachineTests : PatientTestKit
         await using var cluster =
             await RaftTestCluster.StartAsync(() => new Buggy(this), new() { Servers = 1 });
         var client = new StateMachineClient<int, int>(cluster.Client);
+        var start = TimeProvider.System.GetTimestamp();
         ShowsBug(await Assert.ThrowsAsync<OutcomeUnknownException>(() => client.ExecuteAsync(1)));
+
+        // A test has this long for a restart. A busy machine only lengthens it.
+        Assert.True(TimeProvider.System.GetElapsedTime(start) >= TimeSpan.FromSeconds(2));
 
         _isFixed = true;
         cluster["n1"].Start();
@@ -62,6 +66,26 @@ public sealed class FailingMachineTests : PatientTestKit
 
         ShowsBug(await Record.ExceptionAsync(() => client.ExecuteAsync(2)));
         Assert.Equal(1, await client.WithReads(ReadConsistency.Stale).QueryAsync(new Total()));
+    }
+
+    [Fact]
+    public async Task The_exception_is_printed_by_default()
+    {
+        var (original, printed) = (Console.Error, new StringWriter());
+        Console.SetError(printed);
+        try
+        {
+            await using var cluster =
+                await RaftTestCluster.StartAsync(() => new Buggy(this), new() { Servers = 1 });
+            _ = new StateMachineClient<int, int>(cluster.Client).ExecuteAsync(1);
+            await cluster.WaitUntilAsync(() => cluster["n1"].Failure is not null);
+        }
+        finally
+        {
+            Console.SetError(original);
+        }
+
+        Assert.Matches("(?s)Server n1 has failed:.*too many seats.*Buggy.Apply", $"{printed}");
     }
 
     private void ShowsBug(Exception? seen)

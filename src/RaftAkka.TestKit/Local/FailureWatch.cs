@@ -9,14 +9,15 @@ namespace RaftAkka.TestKit.Local;
 /// </summary>
 internal sealed class FailureWatch : IDisposable
 {
-    // A call ends at the second look that finds it stuck, which is well within a probe's default of 3 s.
-    // So a test that expects the failure, and starts the servers again at once, still gets its result.
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(400);
+    // A test that expects the failure has this long to start the servers again, and still gets its result.
+    // A probe waits 3 s by default.
+    private static readonly TimeSpan StuckMax = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly RaftClient _client;
     private readonly Func<ServerRun?[]> _runs;
     private readonly Timer _timer;
-    private HashSet<ClientCall> _stuck = [];
+    private Dictionary<ClientCall, long> _stuckSince = [];
 
     /// <param name="client">The cluster's client.</param>
     /// <param name="runs">The present run of each server; null for one that was killed.</param>
@@ -31,17 +32,17 @@ internal sealed class FailureWatch : IDisposable
 
     private void Look()
     {
-        HashSet<ClientCall> stuck = [];
-        var stuckBefore = Interlocked.Exchange(ref _stuck, stuck);
+        Dictionary<ClientCall, long> stuck = [];
+        var stuckBefore = Interlocked.Exchange(ref _stuckSince, stuck);
         if (!_runs().Any(run => run?.Failure is not null)) return;
 
-        // Only the client's actor runs this function, so the sets need no lock.
+        // Only the client's actor runs this function, so the dictionaries need no lock.
         _client.EndCalls(call =>
         {
             if (FailureThatBlocks(call) is not { } failure) return null;
 
-            stuck.Add(call);
-            return stuckBefore.Contains(call) ? failure : null;
+            stuck[call] = stuckBefore.GetValueOrDefault(call, TimeProvider.System.GetTimestamp());
+            return TimeProvider.System.GetElapsedTime(stuck[call]) >= StuckMax ? failure : null;
         });
     }
 
