@@ -50,10 +50,11 @@ internal sealed class QuorumGuard(ServerContext server, Members members, VoterRe
     /// <returns>The voters that fail a test; null if the others are a majority.</returns>
     private string? MissingFromMajority(Configuration next, Func<ServerId, bool> passes)
     {
-        // A member that gets another address may answer there.
+        // A silent member that gets another address may answer there.
         var missing = next.Members
             .Where(member => member.IsVoter && !passes(member.Id))
-            .Where(member => member.Address == members.Current.Find(member.Id)?.Address)
+            .Where(member => member.Address == members.Current.Find(member.Id)?.Address
+                || readiness.Answers(member.Id))
             .Select(member => member.Id).ToList();
         return next.LeaveJoint().HasMajority(id => !missing.Contains(id)) ? null : string.Join(", ", missing);
     }

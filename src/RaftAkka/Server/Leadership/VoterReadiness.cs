@@ -38,6 +38,10 @@ internal sealed class VoterReadiness(
         _sample = (applier.AppliedIndex, server.Now);
     }
 
+    /// <summary>Whether a follower answers at its present address, whatever it reports.</summary>
+    public bool Answers(ServerId id) => followers.TryFind(id, out var follower)
+        && follower.HasAnswered && server.Now - follower.LastHeard < AnswerTimeout;
+
     /// <summary>Whether a member answers, and is not known to store nothing. It may count soon.</summary>
     public bool MayCount(ServerId id) => id == server.Id
         || (followers.TryFind(id, out var follower) && follower.HasAnswered && !IsAway(follower)

@@ -185,6 +185,21 @@ public sealed class VoterReadinessTests : ServerStory
         Assert.Equal(asksAgain, IsToldToCampaign(Bea));
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_new_address_excuses_only_a_silent_voter(bool isSilent)
+    {
+        LeadsWithLongLog();
+        ForBeats(12, () => Ann.Accepts(5, Last));
+        var report = new AppendAccepted(Bea.Header(5), At(Last), ReadRound.None);
+        if (!isSilent) Bea.Says(report with { Fitness = Fitness.StoresNothing });
+
+        Clem.Says(new ChangeMembership(
+            Cluster, Group, 7,
+            [new MemberChange.Remove(Ann.Id), new MemberChange.SetAddress(Bea.Id, "127.0.0.1:7009")]));
+
+        Assert.Equal(isSilent, HasBegunChange());
+    }
+
     private static bool IsToldToCampaign(Peer voter) => voter.HearsAll().OfType<TimeoutNow>().Any();
 
     // Bea has stored all 100 entries, and applied 30.
