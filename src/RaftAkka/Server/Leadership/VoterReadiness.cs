@@ -92,11 +92,13 @@ internal sealed class VoterReadiness(
         follower.Release == ReleaseLevel.V010 ? follower.Match : follower.Applied;
 
     // The worst comes first. A follower with a fault may refuse to campaign, one that replays keeps all
-    // clients waiting, and a leader's backlog slows all writes.
-    private (bool HasFault, long ToReplay, int Backlog, bool Trails) DrawbacksOf(PeerProgress follower) => (
+    // clients waiting, and a leader's backlog slows all writes. Under load, any follower may trail a little.
+    private (bool HasFault, long ToReplay, int Backlog, long Rank, bool Trails) DrawbacksOf(
+        PeerProgress follower) => (
         HasFault: !ReportsNoFault(follower),
         ToReplay: Math.Max(0, _previousSample.Value - AppliedBy(follower).Value),
         follower.Backlog,
+        Rank: -(long)(members.Current.Find(follower.Peer)?.Priority ?? 0),
         Trails: AppliedBy(follower) < server.State.CommitIndex);
 
     // The leader gets no acknowledgements from it that count, whatever it has reported.

@@ -68,8 +68,10 @@ public sealed class VoterReadinessTests : ServerStory
         LeadsWithLongLog(preferred: Bea);
 
         AsksForTransfer(target: null);
+        Idles(beats: 25, beaApplied: 30);   // A new leader needs two samples to tell a replay from a trail.
 
         Assert.True(IsToldToCampaign(Ann));
+        Assert.False(IsToldToCampaign(Bea));
     }
 
     [Fact]
@@ -198,6 +200,17 @@ public sealed class VoterReadinessTests : ServerStory
             [new MemberChange.Remove(Ann.Id), new MemberChange.SetAddress(Bea.Id, "127.0.0.1:7009")]));
 
         Assert.Equal(isSilent, HasBegunChange());
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_trail_of_one_entry_only_decides_between_equal_priorities(bool prefersAnn)
+    {
+        LeadsWithLongLog(preferred: prefersAnn ? Ann : null);
+        Serves(beats: 1, () => Bea.Accepts(5, Last, applied: Last));
+
+        Clem.Says(PrepareToStop.Instance);
+
+        Assert.True(IsToldToCampaign(prefersAnn ? Ann : Bea));
     }
 
     private static bool IsToldToCampaign(Peer voter) => voter.HearsAll().OfType<TimeoutNow>().Any();
