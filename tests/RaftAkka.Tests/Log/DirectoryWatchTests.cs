@@ -87,6 +87,23 @@ public sealed class DirectoryWatchTests() : TimerlessTestKit(DurableLogTests.Con
         });
     }
 
+    // A loop of links makes the lookup fail even for root, which a lack of permissions does not.
+    [FactOn(Systems.Unix)]
+    public void A_path_that_cannot_be_looked_up_is_not_reported_as_moved()
+    {
+        using var folder = new TempFolder();
+        var link = folder["link"];
+        Directory.CreateSymbolicLink(link, folder.Path);
+        using var disk = FileDisk.At(Path.Combine(link, "data"));
+
+        File.Delete(link);
+        File.CreateSymbolicLink(link, link);
+        Assert.Null(disk.Problem);
+
+        File.Delete(link);
+        Assert.Matches("moved or deleted", disk.Problem);
+    }
+
     private IActorRef Open(Func<IDisk> disk, bool heals = true)
     {
         var log = Watch(Sys.ActorOf(DurableLog.Props(disk, Settings with { Heals = heals })));

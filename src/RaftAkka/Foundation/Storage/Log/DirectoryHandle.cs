@@ -119,6 +119,11 @@ internal sealed class DirectoryHandle : IDisposable
         _fileSystem.GetStatus(_handle, out var own) is null && _fileSystem.GetStatus(new FilePath(Location), out var found) is null
         && (own.Device, own.Inode) == (found.Device, found.Inode);
 
+    /// <summary>Whether the path certainly leads elsewhere or nowhere. Other errors prove nothing.</summary>
+    public bool HasLeftItsPath => _fileSystem.GetStatus(new FilePath(Location), out var found) is { } error
+        ? error.Kind is SystemErrorKind.NotFound or SystemErrorKind.NotDirectory
+        : Status is { } own && (own.Device, own.Inode) != (found.Device, found.Inode);
+
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _isLocked, false)) _ = _fileSystem.UnlockBeforeClose(_handle);

@@ -8,7 +8,7 @@ internal sealed class DirectoryWatch(IDisk disk, SegmentedLog log, LogErrors err
 {
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    private bool _isAtItsPath = true;
+    private bool _hasLeft;
 
     /// <exception cref="DiskException">The directory has no file of the log any more.</exception>
     public void ThrowIfDeleted()
@@ -31,10 +31,10 @@ internal sealed class DirectoryWatch(IDisk disk, SegmentedLog log, LogErrors err
     /// <returns>Null unless the directory has left its path, or has returned, since the last call.</returns>
     public DirectoryMoved? FindMove()
     {
-        if (disk.IsAtItsPath == _isAtItsPath) return null;
+        if (disk.HasLeftItsPath == _hasLeft) return null;
 
-        _isAtItsPath = !_isAtItsPath;
-        return new DirectoryMoved(_isAtItsPath ? null : $"{disk.Problem}.");
+        _hasLeft = !_hasLeft;
+        return new DirectoryMoved(_hasLeft ? $"{disk.Problem}." : null);
     }
 
     // A lack of file descriptors or permissions says nothing about the files.

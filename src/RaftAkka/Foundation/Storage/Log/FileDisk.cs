@@ -31,11 +31,11 @@ internal sealed class FileDisk : IDisk
     public string Location => _directory.Location;
 
     /// <inheritdoc/>
-    public bool IsAtItsPath => _directory.IsAtItsPath;
+    public bool HasLeftItsPath => _directory.HasLeftItsPath;
 
     /// <inheritdoc/>
     public string? Problem =>
-        !_directory.IsAtItsPath
+        HasLeftItsPath
             ? $"{Location} is no longer the directory that this server opened: it was moved or deleted, or another one "
                 + "is mounted at this path. The server continues in the directory that it opened. Stop the server, move its "
                 + "directory back to this path, and start it again. The files now at this path are not its data"

@@ -18,9 +18,9 @@ internal interface IDisk : IDisposable
     string? Problem => null;
 
     /// <summary>
-    /// Whether <see cref="Location"/> still leads here. If not, that is the <see cref="Problem"/>.
+    /// Whether <see cref="Location"/> is proven not to lead here. That is then the <see cref="Problem"/>.
     /// </summary>
-    bool IsAtItsPath => true;
+    bool HasLeftItsPath => false;
 
     /// <summary>The names of all files, without directories, in ordinal order.</summary>
     IReadOnlyList<string> List();
