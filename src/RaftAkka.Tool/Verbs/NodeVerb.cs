@@ -102,7 +102,9 @@ internal sealed class NodeVerb
     {
         var verb = new Verb(
             "node",
-            "Runs one server in the foreground. Writes one line to standard output when it is ready. SIGTERM, SIGHUP (a closed "
+            "Runs one server in the foreground. 'raftakka node' runs the key-value store, and "
+                + "'raftakka-journal node' the journal. A state machine of your own needs its own program. "
+                + "Writes one line to standard output when it is ready. SIGTERM, SIGHUP (a closed "
                 + "terminal) and Ctrl-C stop it cleanly, with exit status 0: a leader transfers leadership first. Under nohup, "
                 + "SIGHUP is ignored. The file is only read at the start. Exit status 1: the server failed, with the reason on "
                 + "standard error; 2: it cannot start with this configuration.",
