@@ -23,7 +23,8 @@ internal readonly record struct StateKind(byte Number)
 
     /// <summary>
     /// Whether a cluster of this kind refuses a machine. An application's machine may be a wrapper around
-    /// the store, or, if its state is on disk, around the journal. Those differences prove no mistake.
+    /// one of the kind <see cref="Store"/>, or <see cref="Journal"/> if its state is on disk. So those
+    /// differences prove no mistake.
     /// </summary>
     public bool Refuses(StateKind machine, bool isOnDisk)
     {

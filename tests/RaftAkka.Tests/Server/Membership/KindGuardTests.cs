@@ -102,6 +102,14 @@ public sealed class KindGuardTests : ServerStory
         Machine.HearsNothing();
     }
 
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public void A_journal_refuses_an_application_unless_its_state_is_on_disk(bool isOnDisk)
+    {
+        Assert.Equal(!isOnDisk, StateKind.Journal.Refuses(StateKind.Application, isOnDisk));
+        Assert.True(StateKind.Journal.Refuses(StateKind.Store, isOnDisk));
+    }
+
     [Fact]
     public void The_record_of_a_stranger_stops_nobody()
     {
