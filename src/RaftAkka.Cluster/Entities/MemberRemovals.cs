@@ -13,20 +13,23 @@ internal sealed class MemberRemovals : MinimalActorRef, IExtension
     private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(250);
 
     private TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile bool _hasStopped;
 
     private MemberRemovals(ExtendedActorSystem system)
     {
         Provider = system.Provider;
         Path = system.Provider.TempPath();
         system.EventStream.Subscribe(this, typeof(ClusterEvent.MemberRemoved));
+        _ = CancelAtEndAsync(system);
     }
 
     public override ActorPath Path { get; }
 
     public override IActorRefProvider Provider { get; }
 
-    /// <summary>Ends shortly after the next removal.</summary>
-    public Task Next => Volatile.Read(ref _next).Task;
+    /// <summary>Ends shortly after the next removal. It is canceled once this node has stopped.</summary>
+    public Task Next =>
+        _hasStopped ? Task.FromCanceled(new(canceled: true)) : Volatile.Read(ref _next).Task;
 
     public static MemberRemovals Of(ActorSystem system) =>
         system.TryGetExtension<MemberRemovals>(out var known)
@@ -41,7 +44,15 @@ internal sealed class MemberRemovals : MinimalActorRef, IExtension
         await Task.Delay(Delay).ConfigureAwait(false);
         var open = Interlocked.Exchange(ref _next, new(TaskCreationOptions.RunContinuationsAsynchronously));
         await Task.Delay(Delay).ConfigureAwait(false);
-        open.SetResult();
+        open.TrySetResult();
+    }
+
+    // The web server of a downed node waits for its open requests, which would delay its restart.
+    private async Task CancelAtEndAsync(ExtendedActorSystem system)
+    {
+        await system.SystemGuardian.WatchAsync().ConfigureAwait(false);
+        _hasStopped = true;
+        Volatile.Read(ref _next).TrySetCanceled();
     }
 
     private sealed class Registration : ExtensionIdProvider<MemberRemovals>

@@ -8,7 +8,7 @@ namespace RaftAkka.Cluster.Entities;
 /// </summary>
 /// <param name="request">The command, and its way.</param>
 /// <param name="id">Its id.</param>
-/// <param name="nextRemoval">Gives a task that ends when the cluster next removes a member.</param>
+/// <param name="nextRemoval">Gives <see cref="MemberRemovals.Next"/>.</param>
 /// <param name="pause">Waits for a time.</param>
 internal sealed class RepeatedRequest(
     EntityRequest request, EntityCommandId id, Func<Task> nextRemoval,
@@ -40,7 +40,9 @@ internal sealed class RepeatedRequest(
         catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {
             token.ThrowIfCancellationRequested();
-            throw _open is [] && _lastFailure is not null ? InViewOfOthers(_lastFailure) : Silence(timeout);
+            throw _open is [] && _lastFailure is not null
+                ? InViewOfOthers(_lastFailure)
+                : Unanswered(request.Silence(timeout).Message);
         }
         finally
         {
@@ -61,6 +63,9 @@ internal sealed class RepeatedRequest(
             ended = _open.Find(attempt => attempt.IsCompleted) ?? ended;
             if (ended == removal)
             {
+                if (removal.IsCanceled)
+                    throw Unanswered("This node has stopped without an answer. The command may take effect.");
+
                 // A region that has not heard of the removal yet loses this attempt, too.
                 removal = nextRemoval();
                 Send(limit);
@@ -154,10 +159,8 @@ internal sealed class RepeatedRequest(
             + $"\"{id}\". The last attempt was {failure.Failure}: {failure.Reason}");
     }
 
-    private EntityException Silence(TimeSpan timeout) => new(
+    private EntityException Unanswered(string fact) => new(
         EntityFailure.OutcomeUnknown,
-        $"{request.Silence(timeout).Message} Repeat it with the id \"{id}\". "
-        + (_lastFailure is not null ? $"An earlier attempt has failed: {_lastFailure.Reason}"
-            : IsRepetition ? "An earlier run of it is stored."
-            : "Only a PersistentEntity of RaftAkka 0.6.0 or later answers a command with an id."));
+        $"{fact} Repeat it with the id \"{id}\".",
+        _lastFailure is null ? null : $"An earlier attempt has failed: {_lastFailure.Reason}");
 }

@@ -97,13 +97,24 @@ public sealed class RepeatedRequestTests : PatientTestKit
     }
 
     [Fact]
-    public async Task A_timeout_names_the_id_and_who_can_answer()
+    public async Task A_timeout_names_the_id()
     {
         var failure = await Assert.ThrowsAsync<EntityException>(
             () => TestActor.AskEntityAsync<int>("add", new("key"), TimeSpan.FromMilliseconds(1)));
 
         Assert.Equal(EntityFailure.OutcomeUnknown, failure.Failure);
-        Assert.Contains("with the id \"key\". Only a PersistentEntity", failure.Message);
+        Assert.Contains("with the id \"key\".", failure.Message);
+    }
+
+    [Fact]
+    public async Task A_request_ends_with_its_node()
+    {
+        var asked = TestActor.AskEntityAsync<int>("add", new("key"), Patience.Limit);
+
+        await Sys.Terminate();
+
+        var failure = await Assert.ThrowsAsync<EntityException>(() => asked);
+        Assert.Contains("This node has stopped", failure.Message);
     }
 
     [Fact]
