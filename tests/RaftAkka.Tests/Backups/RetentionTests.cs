@@ -55,6 +55,26 @@ public sealed class RetentionTests
     }
 
     [Fact]
+    public void Old_backups_that_are_copied_back_do_not_expire_a_newer_history_with_a_lower_number()
+    {
+        var settings = Settings with { BackupInterval = TimeSpan.FromDays(1) };
+        var (full, piece) = (_sample.Full(500), _sample.Piece(500, 510));
+        var note = new ClockStep(SampleTarget.Group, First, full.Last, At(505), At(501));
+        _sample.Target[note.Path] = [];
+        _sample.History = First with { Number = 2 };
+        _sample.Full(2);
+        _sample.Piece(2, 9);
+
+        Assert.Empty(Retention.Expired(_sample.Catalogue, settings, At(520)));
+        Assert.Empty(Retention.Expired(_sample.Catalogue, settings, At(Month)));
+
+        _sample.Piece(9, 600);
+        Assert.Empty(Retention.Expired(_sample.Catalogue, settings, At(609)));
+        Assert.Equal(
+            [full.Verified, full, piece, note], Retention.Expired(_sample.Catalogue, settings, At(610)));
+    }
+
+    [Fact]
     public void The_entries_before_an_idle_time_do_not_outlive_their_full_backup()
     {
         var (old, _) = (_sample.Full(2), _sample.Full(4, second: 50));

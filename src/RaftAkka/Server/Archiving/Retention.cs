@@ -17,18 +17,24 @@ internal static class Retention
         var following = int.CreateSaturating(settings.BackupRetention.Ticks / settings.BackupInterval.Ticks);
         var first = catalogue.RestorableRuns.SelectMany(run => run.FullBackups)
             .Where(full => catalogue.Find(full.History)!.IsVerified(full))
-            .SkipLast(following).LastOrDefault(full => now - full.Time >= settings.BackupRetention);
+            .SkipLast(following).LastOrDefault(full => IsOld(full.Time));
         if (first is null) return [];
 
         var own = catalogue.Find(first.History)!;
-        var earlier = catalogue.Histories.TakeWhile(history => history != own).ToList();
+
+        // After old objects were copied back, a history with a lower number may have the newest writes.
+        var earlier = catalogue.Histories.TakeWhile(history => history != own)
+            .Where(history => IsOld(history.LastWritten) && history.LastWritten <= own.LastWritten).ToList();
+        var kept = catalogue.Histories.Except(earlier).Select(history => history.Id).ToList();
         var start = own.Runs.SelectMany(run => run.Pieces).Last(piece => piece.After <= first.Last.Index);
         var notes = catalogue.Notes.Where(note => note.History == own.Id
             ? note.Last.Index < first.Last.Index
-            : note.History.Number < own.Id.Number);
+            : note.History.Number < own.Id.Number && !kept.Contains(note.History));
         return earlier.SelectMany(history => InOrder(history.Objects))
             .Concat(InOrder(own.Objects.Where(name => name != start && Precedes(name, first))))
             .OrderBy(name => name is PieceName).Concat(notes);
+
+        bool IsOld(DateTimeOffset time) => now - time >= settings.BackupRetention;
     }
 
     /// <summary>The pieces whose entries another piece has, too.</summary>
