@@ -9,6 +9,8 @@ using RaftAkka.Operations;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Targets;
 using RaftAkka.Testing.Disks;
+using RaftAkka.Tool.Cli;
+using RaftAkka.Tool.Verbs;
 using static RaftAkka.Testing.Disks.SampleBackups;
 
 namespace RaftAkka.Tool.Tests;
@@ -95,6 +97,22 @@ public sealed class BackupsVerbTests : IDisposable
         Assert.Equal((1, false), (refused.Status, Directory.Exists(Data)));
         var advised = Regex.Match(refused.Error, @"--to \S+@[0-9]+").Value.Split(' ');
         Assert.Contains($"position: {Position(leases: 20, journal)}\n", Restore(advised).Error);
+    }
+
+    [Theory, InlineData(0, new[] { 20 }), InlineData(1, new[] { 10, 20 })]
+    public void The_list_warns_of_each_unreadable_full_backup_and_fails_if_all_are(int status, int[] fulls)
+    {
+        using var target = new MemoryTarget();
+        using var error = new MemoryStream();
+        var unreadable = fulls.Select(new SampleBackups(target).WriteAll().Full).ToList();
+        target.Fails = (step, path) => step == TargetStep.Open && unreadable.Contains(path);
+
+        var failure = Record.Exception(
+            () => BackupsListVerb.List(target, isJson: false, new(Stream.Null, Stream.Null, error)));
+
+        Assert.Equal(status, failure is null ? 0 : Assert.IsType<ToolException>(failure).ExitCode);
+        var warnings = Encoding.UTF8.GetString(error.ToArray());
+        Assert.All(unreadable, full => Assert.Contains($"{full} could not be read", warnings));
     }
 
     [Fact]

@@ -29,25 +29,39 @@ internal static class BackupsListVerb
         verb.SetAction(result =>
         {
             using var target = BackupsVerbs.Open(result.GetRequiredValue(location));
-            var groups = DirectoryRestore.CataloguesOf(target, only: null, CancellationToken.None);
-            var sources = groups.SelectMany(group => group.Histories.Select(history => (
-                    Key: (group.Group, history.Id),
-                    Value: BackupSources.Of(target, history, CancellationToken.None))))
-                .ToDictionary();
-            var problems =
-                groups.Select(group => RefusalOfLatest(target, group, groups)).OfType<string>().ToList();
-            var latest = problems.Count == 0
-                ? BackupPosition.Join(groups.Select(group => group.Head!.LastPiece!.Position))
-                : null;
-            if (result.GetValue(json)) WriteJson(groups, sources, latest, console);
-            else WriteTable(groups, sources, latest, console);
-
-            console.Warn([.. groups.SelectMany(group => group.Timeline.Steps).Select(step => step.Facts)]);
-            new MissingGroups(target).Refuse(groups);
-            if (problems.Count > 0) throw ToolException.Failed(string.Join('\n', problems));
+            List(target, result.GetValue(json), console);
             return ExitCode.Done;
         });
         return verb;
+    }
+
+    /// <exception cref="ToolException">The latest moment cannot be restored.</exception>
+    public static void List(IBackupTarget target, bool isJson, ToolConsole console)
+    {
+        var groups = DirectoryRestore.CataloguesOf(target, only: null, CancellationToken.None);
+        var headers = new BackupSources(target);
+        var sources = groups.SelectMany(group => group.Histories.Select(history => (
+                Key: (group.Group, history.Id),
+                Value: headers.Of(history))))
+            .ToDictionary();
+        var problems =
+            groups.Select(group => RefusalOfLatest(target, group, groups)).OfType<string>().ToList();
+        problems.AddRange(
+            from one in groups
+            where one.Head is { } head && headers.HasFailedIn(head)
+                && sources[(one.Group, head.Id)] is null
+            select $"No full backup of {one.Describe(one.Head!)} could be read. The data may be sound, "
+                + "so see the warnings, and try again.");
+        var latest = problems.Count == 0
+            ? BackupPosition.Join(groups.Select(group => group.Head!.LastPiece!.Position))
+            : null;
+        if (isJson) WriteJson(groups, sources, latest, console);
+        else WriteTable(groups, sources, latest, console);
+
+        console.Warn(headers.Failures);
+        console.Warn([.. groups.SelectMany(group => group.Timeline.Steps).Select(step => step.Facts)]);
+        new MissingGroups(target).Refuse(groups);
+        if (problems.Count > 0) throw ToolException.Failed(string.Join('\n', problems));
     }
 
     private static string? RefusalOfLatest(

@@ -6,27 +6,35 @@ using RaftAkka.Targets;
 namespace RaftAkka.Operations;
 
 /// <summary>Tells which cluster wrote a history. Only the header of a full backup has its name.</summary>
-internal static class BackupSources
+internal sealed class BackupSources(IBackupTarget target)
 {
-    /// <returns>Null if no full backup of the history has a readable header.</returns>
-    public static ClusterId? Of(
-        IBackupTarget target, BackupHistory history, CancellationToken cancellation) =>
-        history.FullBackups.Reverse().Select(full => ClusterIn(target, full, cancellation))
-            .FirstOrDefault(cluster => cluster is not null);
+    private readonly List<(FullBackupName Full, string Facts)> _failures = [];
 
-    private static ClusterId? ClusterIn(
-        IBackupTarget target, FullBackupName full, CancellationToken cancellation)
+    /// <summary>Each failed read so far, in sentences.</summary>
+    public IEnumerable<string> Failures =>
+        _failures.Select(failure => $"The object {failure.Full} could not be read. {failure.Facts}");
+
+    /// <returns>Null if no full backup of the history has a readable header.</returns>
+    public ClusterId? Of(BackupHistory history) =>
+        history.FullBackups.Reverse().Select(ClusterIn).FirstOrDefault(cluster => cluster is not null);
+
+    public bool HasFailedIn(BackupHistory history) =>
+        _failures.Exists(failure => history.FullBackups.Contains(failure.Full));
+
+    private ClusterId? ClusterIn(FullBackupName full)
     {
         try
         {
-            using var content = target.Open(full.Path, cancellation);
+            using var content = target.Open(full.Path, CancellationToken.None);
             var start = new byte[SnapshotFileHeader.FixedBytes];
             content.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
             return SnapshotFileHeader.ClusterIn(start);
         }
-        catch (BackupTargetException)
+        catch (BackupTargetException failure)
         {
-            return null;   // Any other full backup of the history has the same name.
+            // A backup may expire after the listing.
+            if (!failure.IsNotFound) _failures.Add((full, failure.Message));
+            return null;
         }
     }
 }
