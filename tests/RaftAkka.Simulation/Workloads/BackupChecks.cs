@@ -206,8 +206,12 @@ internal sealed class BackupChecks
             restored = restore.WriteTo(logDisk, snapshotDisk, server.Id, CancellationToken.None);
         }
         catch (UnusableBackupException refusal)
-            when (HadWrongClock && refusal.Message.Contains("more than once", StringComparison.Ordinal))
+            when (goal is RestoreGoal.Time(var moment)
+                && refusal.Message.Contains("more than once", StringComparison.Ordinal))
         {
+            _world.Violations.Require(
+                HadWrongClock && LogTimes.HasTwice(moment, _committed.Select(one => one.Entry), catalogue),
+                MomentChecks.Restorable, $"{refusal.Message}");
             host.Kill();
             return null;
         }

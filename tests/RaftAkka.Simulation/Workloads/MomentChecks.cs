@@ -35,7 +35,7 @@ internal sealed partial class MomentChecks(
     public const string Retained = "a full backup stays for the retention";
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(400);
-    private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Tolerance = LogTimes.Tolerance;
 
     private readonly List<(LogEntry Entry, TimeSpan At)> _committed = [];
     private readonly Dictionary<BackupName, TimeSpan> _stored = [];
@@ -172,6 +172,8 @@ internal sealed partial class MomentChecks(
         catch (UnusableBackupException refusal) when (Says(refusal, "more than once"))
         {
             Count("times that the log has twice");
+            var log = _committed.Select(one => one.Entry);
+            Require(LogTimes.HasTwice(time, log, catalogue), Restorable, refusal.Message);
             CheckAdvice(catalogue, refusal.Message);
         }
         catch (Exception e) when (e is UnusableBackupException or UnusableLogException)
