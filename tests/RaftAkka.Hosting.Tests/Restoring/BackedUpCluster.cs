@@ -24,6 +24,9 @@ internal sealed class BackedUpCluster(int size, bool listsMembers = false) : IAs
 
     public string Target => _folder["backups"];
 
+    /// <summary>The cluster's name at the next starts.</summary>
+    public string Name { get; set; } = "shop";
+
     /// <summary>The setting for the next starts.</summary>
     public string? Restore { get; set; }
 
@@ -104,7 +107,7 @@ internal sealed class BackedUpCluster(int size, bool listsMembers = false) : IAs
     private void Configure(RaftOptions options, int server, string target)
     {
         (options.Cluster, options.Server, options.DataDirectory) =
-            ("shop", $"n{server}", DirectoryOf(server));
+            (Name, $"n{server}", DirectoryOf(server));
         (options.BackupTarget, options.BackupRestore) = (target, Restore);
         options.StateMachine = () => new KeyValueMachine();
         options.Tune = settings => (size > 1 ? Patience.ForServer(settings) : settings)

@@ -69,6 +69,30 @@ public sealed class LostVolumesTests
 
     [Fact]
     [Needs(Need.LongRun)]
+    public async Task Joining_servers_with_a_file_under_a_new_name_say_how_they_start()
+    {
+        await using var cluster = new BackedUpCluster(3, listsMembers: true);
+        int[] all = [0, 1, 2];
+        await cluster.FoundAsync();
+        await cluster.BackedUpAsync();
+        await cluster.LoseAsync(all);
+        var file = Path.Combine(cluster.Target, cluster.Backups.RestorableRuns.First().FullBackups[0].Path);
+        (cluster.Name, cluster.Joins) = ("renamed", true);
+        foreach (var server in all)
+            Restoration.Run(file, cluster.DirectoryOf(server), new(cluster.Name), new($"n{server}"));
+
+        await Task.WhenAll(all.Select(server => cluster.StartAsync(server, target: "off")));
+        await cluster.LogsAsync(0, "start them once with raft.join = off");
+
+        await cluster.StopAllAsync();
+        cluster.Joins = false;
+        await Task.WhenAll(all.Select(server => cluster.StartAsync(server, target: "off")));
+        await cluster.Store().PutAsync("new", "1");
+        Assert.NotNull(await cluster.Store(2).GetAsync("new"));
+    }
+
+    [Fact]
+    [Needs(Need.LongRun)]
     public async Task One_server_that_is_restored_to_a_time_ignores_the_old_cluster_and_then_replaces_it()
     {
         await using var cluster = new BackedUpCluster(3, listsMembers: true);

@@ -159,6 +159,11 @@ internal sealed class Starter
             $"{StartTexts.Restores(Target, _attempts!.Watch)} {_attempts.Progress}".TrimEnd(),
         StartReason.RestoreHasFailed => StartTexts.Failed(_attempts!.Failure!),
         StartReason.BackupsAreMissing => StartTexts.AreRequired(Target, _server.Settings.Group),
+
+        // A file that was restored under a new name looks like the first snapshot that a joining server gets.
+        StartReason.KnowsCluster when facts is { Log: OwnLog.Other, News: ClusterNews.Exists }
+            && _server.Settings.Joins && _members.AwaitsBootstrap && _survey.LatestMembers is null =>
+            StartTexts.JoinsWithData,
         _ => null,
     };
 
