@@ -104,7 +104,12 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
     {
         try
         {
-            Plan(sibling, backups, all, cancellation);
+            var restore = Plan(sibling, backups, all, cancellation);
+            if (settings.RestoresToPast) restore.CheckLog(cancellation);
+        }
+        catch (BackupTargetException)
+        {
+            if (!hasLog(sibling.DataDirectory)) throw;
         }
         catch (UnusableBackupException refusal)
         {

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using RaftAkka.Backups;
 using RaftAkka.Log;
 using RaftAkka.Settings;
+using RaftAkka.Targets;
 using RaftAkka.TestKit.Disks;
 using RaftAkka.Testing.Disks;
 
@@ -11,6 +12,7 @@ namespace RaftAkka.Tests.Operations;
 public sealed class SiblingRestoreTests : IDisposable
 {
     private const string Early = "2026-03-01T12:00:15Z";
+    private const string Late = "2026-03-01T12:00:35Z";
 
     private readonly MemoryTarget _target = new();
     private readonly MemoryDisk _snapshots = new();
@@ -28,9 +30,48 @@ public sealed class SiblingRestoreTests : IDisposable
 
         Assert.Contains("group leases is refused", refusal);
         Assert.Empty(_snapshots.List());
-        var advised = Regex.Match(refusal, @"(?<=--to )\S+@[0-9]+").Value;
+        var advised = AdvisedIn(refusal);
         Assert.Contains("up to index 15", Restore("raft", advised));
         Assert.Contains("up to index 20", Restore("leases", advised));
+    }
+
+    [Theory, InlineData(Late)]
+    [InlineData("leases/000001-0000123400000001-1@35,raft/000001-0000123400000001-1@35")]
+    public void A_damaged_piece_of_a_sibling_restores_nothing(string goal)
+    {
+        var leases = new SampleBackups(_target, "leases");
+        leases.Damage(leases.Piece(after: 30));
+
+        var refusal = Assert.Throws<UnusableBackupException>(() => Restore("raft", goal)).Message;
+
+        Assert.Empty(_snapshots.List());
+        Assert.Contains("up to index 35", Restore("raft", AdvisedIn(refusal)));
+        Assert.Contains("up to index 30", Restore("leases", AdvisedIn(refusal)));
+    }
+
+    [Fact]
+    public void A_time_that_only_the_entries_of_a_sibling_show_twice_restores_nothing()
+    {
+        var name = (PieceName)BackupName.Parse(new SampleBackups(_target, "leases").Piece(after: 30))!;
+        var piece = BackupLog.ReadPiece(_target, name, default);
+        var datedBack = LogEntry.Create(name.Last, EntryKind.Commands, [0], SampleBackups.At(30));
+        var entries = LogSlice.Of([.. piece.Entries.SkipLast(1), datedBack]);
+        _target[name.Path] = (piece with { Entries = entries }).Encode();
+
+        var refusal = Assert.Throws<UnusableBackupException>(() => Restore("raft", Late)).Message;
+
+        Assert.Contains("more than once", refusal);
+        Assert.Empty(_snapshots.List());
+    }
+
+    [Fact]
+    public void An_unreadable_piece_counts_only_while_the_sibling_is_empty()
+    {
+        var piece = new SampleBackups(_target, "leases").Piece(after: 30);
+        _target.Fails = (step, path) => step == TargetStep.Open && path == piece;
+
+        Assert.Throws<BackupTargetException>(() => Restore("raft", Late));
+        Assert.Contains("up to index 35", Restore("raft", Late, hasSiblingLog: true));
     }
 
     [Fact]
@@ -42,6 +83,8 @@ public sealed class SiblingRestoreTests : IDisposable
         _target.Dispose();
         _snapshots.Dispose();
     }
+
+    private static string AdvisedIn(string refusal) => Regex.Match(refusal, @"(?<=--to )\S+@[0-9]+").Value;
 
     private static RaftNodeSettings Settings(string group, string goal) => new()
     {

@@ -77,7 +77,10 @@ internal sealed class TargetRestore
             Restoration.WriteState(backup, snapshots, identity);
             snapshots.Delete(RestoreDirectory.DownloadName);
             var reader = new PlanReader(_target, plan);
-            var last = WriteLog(log, identity, plan, reader, cancellation);
+            var last = ReadLog(
+                plan, reader,
+                entries => Restoration.WriteLog(log, identity, plan.Full.Last, entries, Settings),
+                cancellation);
             var warnings = CheckTimes(reader.Steps, cancellation);
 
             var keepsName = identity.Cluster == backup.Cluster;
@@ -98,6 +101,16 @@ internal sealed class TargetRestore
         throw failures.Exists(failure => failure is BackupTargetException)
             ? new BackupTargetException(facts)
             : new UnusableBackupException(facts);
+    }
+
+    /// <summary>Reads the log as a restore does, but no full backup, and writes nothing.</summary>
+    /// <exception cref="UnusableBackupException">A piece is unusable, or the time repeats.</exception>
+    /// <exception cref="BackupTargetException">The target failed.</exception>
+    public void CheckLog(CancellationToken cancellation)
+    {
+        var reader = new PlanReader(_target, _plans[0]);
+        ReadLog(_plans[0], reader, entries => entries.LongCount(), cancellation);
+        CheckTimes(reader.Steps, cancellation);
     }
 
     /// <summary>
@@ -157,17 +170,18 @@ internal sealed class TargetRestore
     private RestoreAdvice AdviceOn(BackupCatalogue catalogue, CancellationToken cancellation) =>
         new(_target, catalogue, _others, cancellation);
 
-    private EntryId WriteLog(
-        IDisk log, LogIdentity identity, RestorePlan plan, PlanReader reader, CancellationToken cancellation)
+    private T ReadLog<T>(
+        RestorePlan plan, PlanReader reader, Func<IEnumerable<LogEntry>, T> consume,
+        CancellationToken cancellation)
     {
         var entries = reader.Read(cancellation).Select(entry =>
         {
-            Progress?.OnEntry(identity.Group, entry.Index, plan.End);
+            Progress?.OnEntry(_catalogue.Group, entry.Index, plan.End);
             return WithoutMembers(entry);
         });
         try
         {
-            return Restoration.WriteLog(log, identity, plan.Full.Last, entries, Settings);
+            return consume(entries);
         }
         catch (Exception e) when (e is UnusableBackupException or BackupTargetException)
         {
