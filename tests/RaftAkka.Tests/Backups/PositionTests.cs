@@ -120,6 +120,16 @@ public sealed class PositionTests
     }
 
     [Fact]
+    public void The_mark_of_a_restore_does_not_make_old_objects_the_latest()
+    {
+        _sample.Target[_pieces[^1].RestoredMark] = [];
+        _sample.History = Restored;
+        WriteHistory(after: 1, last: 2);
+
+        Assert.Equal([2, 12], WaysOutOf("latest"));
+    }
+
+    [Fact]
     public void A_forced_recovery_is_the_latest_although_its_log_is_shorter()
     {
         (_sample.History, _sample.Tokens) = (First with { Number = 2 }, new TokenOffset(1000));

@@ -106,7 +106,7 @@ public sealed class WrongClockTests
     [Fact]
     public void A_time_that_a_restored_cluster_has_again_is_refused_and_that_cluster_is_the_latest()
     {
-        _sample.Target[_sample.Catalogue.Head!.LastPiece!.RestoredMark] = [];
+        _sample.Target[_sample.Catalogue.SucceededNote(First.Founding)] = [];
         _sample.History = Restored;
         _sample.Leads(45, 60, offset: -30);
         _sample.Full(46);

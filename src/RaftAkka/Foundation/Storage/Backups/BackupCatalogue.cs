@@ -46,7 +46,7 @@ internal sealed class BackupCatalogue
                orderby id.Number, id.Term, id.Founding.Value
                select new BackupHistory(id, [.. objects], [.. Notes.Where(note => note.History == id)]),
         ];
-        HasSuccessor = Head is { } head && IsMarked(head);
+        HasSuccessor = Head?.LastPiece is { } last && _paths.Contains(last.RestoredMark);
     }
 
     public GroupName Group { get; }
@@ -144,8 +144,7 @@ internal sealed class BackupCatalogue
     public string SucceededNote(FoundingId founding) => $"{Group}/succeeded-{founding}";
 
     /// <summary>Whether a restored cluster has noted that it follows the cluster of a history.</summary>
-    public bool IsSucceeded(BackupHistory history) => _paths.Contains(SucceededNote(history.Id.Founding))
-        || Histories.Any(one => one.Id.Founding == history.Id.Founding && IsMarked(one));
+    public bool IsSucceeded(BackupHistory history) => _paths.Contains(SucceededNote(history.Id.Founding));
 
     /// <summary>The same listing with further notes.</summary>
     public BackupCatalogue With(IEnumerable<ClockStep> steps) =>
@@ -237,7 +236,4 @@ internal sealed class BackupCatalogue
         [{ FullBackups: [] }] => "it has no full backup",
         _ => "the log after its last full backup is missing",
     };
-
-    private bool IsMarked(BackupHistory history) =>
-        history.LastPiece is { } last && _paths.Contains(last.RestoredMark);
 }
