@@ -33,6 +33,7 @@ public sealed class WrongClockTests
         _sample.Leads(40, 90, offset);
 
         Assert.Equal([time, again], _sample.FollowAdvice(Refusal(time)));
+        Assert.Contains("the earliest comes first", Refusal(time));
     }
 
     [Theory, InlineData(20, 20, 4, 51), InlineData(28, 28, 12, 59), InlineData(60, 75, 59, 90)]
@@ -113,6 +114,18 @@ public sealed class WrongClockTests
 
         Assert.Equal([25, 55], _sample.FollowAdvice(Refusal(25)));
         Assert.Equal(Restored, _sample.Restore(new RestoreGoal.Latest()).Position.History);
+    }
+
+    [Fact]
+    public void Times_that_fall_between_histories_blame_no_clock_and_claim_no_order()
+    {
+        _sample.History = Restored;
+        _sample.Piece(10, 20);
+        _sample.Full(10);
+
+        Assert.Contains($"history {First} ends at 2030-01-01T00:00:40.000Z, and {Restored}", Refusal(15));
+        Assert.DoesNotMatch("clock|earliest", Refusal(15));
+        Assert.DoesNotContain("clock", Assert.Single(_sample.Restore(At(30)).Warnings));
     }
 
     [Fact]

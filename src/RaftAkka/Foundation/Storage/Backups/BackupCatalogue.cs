@@ -222,8 +222,9 @@ internal sealed class BackupCatalogue
         if (Timeline.PlacesOf(moment).Count <= 1) return;
 
         var step = Timeline.Steps.Where(step => step.Time <= moment).MaxBy(step => step.From);
+        var has = step is { IsBetweenHistories: true } ? "may have" : "has";
         throw new UnusableBackupException(
-            $"The log of group {Group} has the time {Text(moment)} more than once, so you must choose a "
+            $"The log of group {Group} {has} the time {Text(moment)} more than once, so you must choose a "
             + $"position. {step?.Facts}");
     }
 

@@ -16,7 +16,7 @@ internal sealed class RestoreAdvice(
 {
     /// <summary>The way out of a goal that is refused, in a sentence.</summary>
     public string InsteadOf(RestoreGoal goal) => Searching(() => Near(own, goal) is [_, ..] near
-        ? $"Run restore with {Options(near, goal)}{(near.Count > 1 ? " (the earliest comes first)" : "")}."
+        ? $"Run restore with {Options(near, goal)}{OrderOf(near)}."
         : WithoutGroup());
 
     /// <summary>The way round an object that is damaged or unreadable, in a sentence.</summary>
@@ -35,6 +35,16 @@ internal sealed class RestoreAdvice(
         return $"As far as the backups reach, --to {earlier} ends {distance.TotalSeconds:F0} s earlier, and "
             + $"--to {later} that much later.";
     });
+
+    // Only the positions of one history have a known order.
+    private static string OrderOf(IReadOnlyList<BackupPosition> choices)
+    {
+        if (choices.Count == 1) return "";
+
+        var isInOrder = choices.Zip(choices.Skip(1))
+            .All(pair => pair.First.History == pair.Second.History && pair.First.Index < pair.Second.Index);
+        return isInOrder ? " (the earliest comes first)" : " ('backups list' shows the times)";
+    }
 
     private string WithoutGroup() => others.Count == 0
         ? "No other position is restorable."

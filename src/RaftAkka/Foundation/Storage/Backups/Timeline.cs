@@ -50,6 +50,9 @@ internal sealed class Timeline
             && next.Last.Term <= before.Run.Last.Term && next.Last.Index <= before.Last;
         return !repeats && ClockStep.GoesBack(before.Until, next.Time)
             ? new ClockStep(next.Group, next.History, next.Last, before.Until, next.Time)
+            {
+                FromHistory = before.Run.History,
+            }
             : null;
     }
 
