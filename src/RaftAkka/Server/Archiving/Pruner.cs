@@ -16,7 +16,7 @@ internal sealed class Pruner(ArchivingContext context)
         var before = _covered;
         _covered = [.. Retention.Covered(catalogue)];
         var expired = Retention.Expired(catalogue, context.Settings, clock.Now);
-        var obsolete = expired.Union(Retention.Covered(catalogue).Where(before.Contains)).ToList();
+        var obsolete = expired.Union(_covered.Where(before.Contains)).ToList();
 
         // Pieces that show a step go only after its note, for which a full target must first get space.
         Delete(obsolete.Where(name => name is FullBackupName or VerifiedName));

@@ -16,12 +16,10 @@ internal sealed class PositionSearch(
     {
         RestoreGoal.Time(var time) when catalogue.Ranges.Any() => [.. Near(time).Distinct()],
         RestoreGoal.Position all when all.Of(catalogue.Group) is { } own && Near(own) is [_, ..] near => near,
-        RestoreGoal.Latest when catalogue.LatestRun is { } run && NewerHistory() is null =>
-            [run.Pieces[^1].Position],
+        RestoreGoal.Latest when catalogue.LatestRun is { } run
+            && NewerHistories.Find(target, catalogue, cancellation) is null => [run.Pieces[^1].Position],
         _ => Ends(),
     };
-
-    private BackupHistory? NewerHistory() => NewerHistories.Find(target, catalogue, cancellation);
 
     /// <summary>The ends that were written last, the newest last.</summary>
     private IReadOnlyList<BackupPosition> Ends() =>
