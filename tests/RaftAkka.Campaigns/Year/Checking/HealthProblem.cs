@@ -14,6 +14,7 @@ internal sealed partial record HealthProblem(string Check, string Status, string
         "This node is a member of the Akka cluster.",
         "The cluster is not at full strength. It can take * more failure*.",
         "* has not answered the leader for * s. Check that it runs, and what it reports itself.",
+        "In group *, history * ends at *, so the times of its backups are not in order.",
         "A clock went back by *. A restore to a position, or of latest, needs no clock.");
 
     /// <summary>Whether the description has all sentences of the text.</summary>
