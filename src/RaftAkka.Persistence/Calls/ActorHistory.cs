@@ -287,6 +287,10 @@ internal sealed class ActorHistory(string id)
                 ? WriterConflictException.AfterErase(_id, _highest)
                 : WriterConflictException.AfterLoss(_id, _highest, changed.Survived);
 
+        // A snapshot can be ahead of the events. If it is lost, another writer can use its number.
+        if (changed is HistoryLost && _recoveredSnapshot > changed.Survived)
+            throw WriterConflictException.AfterSnapshotAhead(_id, _recoveredSnapshot, changed.Survived);
+
         _offset = changed.LastOffset;
         _doubtsSnapshot = _snapshot > 0;
     }

@@ -36,6 +36,9 @@ internal sealed class EventReplays(
         var page = ahead
             ?? await journal.ReadAsync(Source.Id, name, after, long.MaxValue, token, known)
                 .ConfigureAwait(false);
+        if (ahead is null && known is { } atLoad && atLoad != page.LastOffset)
+            await RequireNoLossSinceLoadAsync(id, name, after, atLoad, token).ConfigureAwait(false);
+
         actor?.OnRead(journal, page);
         skipped?.CheckReplay(id, after, page.DeletedTo);
         if (ahead is null && page.DeletedTo > after)
@@ -93,6 +96,18 @@ internal sealed class EventReplays(
         }
 
         Task<Page> ReadAsync() => client().ReadAsync(Source.Id, name, after, to, CancellationToken.None);
+    }
+
+    // A restore can lose a snapshot and no event. If a rejected event has used up that snapshot's number,
+    // another writer may since have stored an event with it, which this recovery would skip.
+    private async Task RequireNoLossSinceLoadAsync(
+        string id, byte[] name, long number, long offsetAtLoad, CancellationToken token)
+    {
+        var gaps = await client().GapsAsync(token, name).ConfigureAwait(false);
+        if (gaps.HasLossSince(offsetAtLoad))
+            throw new EventsLostException(
+                gaps.All[^1],
+                $"Snapshot {number} of \"{id}\" was loaded before a loss. Start the actor again. ");
     }
 
     // Since the load, an earlier incarnation may have saved a snapshot, and deleted the events before that.

@@ -38,6 +38,12 @@ public sealed class WriterConflictException : Exception
         + "show that it has the events that the actor knows. It has stored and deleted nothing for it. "
         + "Restart the actor: it then recovers the journal's events.");
 
+    internal static WriterConflictException AfterSnapshotAhead(string id, long snapshot, long last) => new(
+        id, last,
+        $"The journal was restored or recovered with the events of \"{id}\" up to {last}, and this actor has "
+        + $"started from snapshot {snapshot}. It has stored and deleted nothing for it. Restart the actor: "
+        + "it then recovers the journal's events.");
+
     internal static WriterConflictException AfterErase(string id, long known) => new(
         id, 0,
         $"The id \"{id}\" was erased. This actor knows its events up to {known}, so the journal has stored "

@@ -13,11 +13,13 @@ internal sealed class Writer : MinimalActorRef
     private readonly string _guid = $"{Guid.NewGuid()}";
     private readonly string _id;
     private readonly EventWriter _events;
+    private readonly SnapshotCalls _snapshots;
     private long _sequenceNr;
 
     private Writer(JournalClient journal, string id)
     {
         _id = id;
+        _snapshots = new SnapshotCalls(() => journal, Payloads);
         _events = new EventWriter(() => journal, new EventEncoder(Payloads, () => DateTimeOffset.UnixEpoch));
     }
 
@@ -28,13 +30,24 @@ internal sealed class Writer : MinimalActorRef
     public static async Task<Writer> RecoverAsync(JournalClient journal, string id = "a")
     {
         var writer = new Writer(journal, id);
-        var replays = new EventReplays(() => journal, Payloads, writer._events);
-        Task<long>? highest = null;
-        ActorHistory.Receive(
-            new ReplayMessages(1, long.MaxValue, long.MaxValue, id, writer), writer,
-            () => (highest = replays.ReadHighestAsync(id, 0, default)) is not null);
-        writer._sequenceNr = await highest!;
+        await writer.ReplayAsync(journal, after: 0);
         return writer;
+    }
+
+    public static async Task<Writer> RecoverFromSnapshotAsync(JournalClient journal, Func<Task> afterLoad)
+    {
+        var writer = new Writer(journal, "a");
+        var load = new LoadSnapshot("a", SnapshotSelectionCriteria.Latest, long.MaxValue);
+        var loaded = await writer.Call(load, () => writer._snapshots.LoadAsync("a", load.Criteria, default));
+        await afterLoad();
+        await writer.ReplayAsync(journal, loaded!.Metadata.SequenceNr);
+        return writer;
+    }
+
+    public Task SaveSnapshotAsync()
+    {
+        var save = new SaveSnapshot(new SnapshotMetadata(_id, _sequenceNr, DateTime.UnixEpoch), "state");
+        return Call(save, () => _snapshots.SaveAsync(save.Metadata, save.Snapshot, default));
     }
 
     /// <returns>The cause of the rejection; null if the events are stored.</returns>
@@ -60,6 +73,22 @@ internal sealed class Writer : MinimalActorRef
         Confirmations.ConfirmAsync(ActorHistory.OfActor(this)!, commandIds, default);
 
     public async Task<bool> IsCurrentAsync() => (await ConfirmAsync()).IsCurrent;
+
+    private async Task ReplayAsync(JournalClient journal, long after)
+    {
+        var replays = new EventReplays(() => journal, Payloads, _events);
+        var replay = new ReplayMessages(after + 1, long.MaxValue, long.MaxValue, _id, this);
+        var highest = await Call(replay, () => replays.ReadHighestAsync(_id, after, default));
+        _sequenceNr = Math.Max(after, highest);
+    }
+
+    private TTask Call<TTask>(object message, Func<TTask> call)
+        where TTask : Task
+    {
+        TTask? begun = null;
+        ActorHistory.Receive(message, this, () => (begun = call()) is not null);
+        return begun!;
+    }
 
     private IPersistentRepresentation Next(object payload) =>
         new Persistent(payload, ++_sequenceNr, _id, writerGuid: _guid);
