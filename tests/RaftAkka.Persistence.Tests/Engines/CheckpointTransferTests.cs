@@ -120,7 +120,11 @@ public sealed class CheckpointTransferTests : IDisposable
     {
         var own = TakeCheckpoint(_bea);
 
-        Assert.True(IsDeclined());
+        using (var incoming = Begin(AnnsDisk))
+        {
+            Send(incoming, until: _sent.TotalBytes);
+            Assert.Equal(own.Checksum, incoming.Finish(known: null).Checksum);
+        }
 
         Assert.Equal(own.Checksum, Restart()?.Checksum);
         HasAllKeys();
