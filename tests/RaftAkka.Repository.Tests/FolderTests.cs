@@ -58,7 +58,7 @@ public sealed partial class FolderTests
             Server.StateMachine : Server.Reads Server.Membership Server.State Machine Digests Snapshots Log Settings
                                   Telemetry
             Server.Reads        : Server.Membership Server.State Machine Settings Dispatch
-            Server.Membership   : Server.State Snapshots Peers Log Settings Telemetry
+            Server.Membership   : Server.State Machine Snapshots Peers Log Settings Telemetry
             Server.State        : Server.Messages Machine Memory Snapshots Peers Log Settings Telemetry
                                   Backups
             Server.Messages     : Machine

@@ -30,7 +30,8 @@ internal sealed class EntityWriter<TState>(
         {
             if (MayRepeatAtEachStart(handling)) state.KeepCopy();
             var next = state.Try(events, entity.LastSequenceNr + 1);
-            var write = new PreparedWrite(entity, events, changes) { CommandId = handling.Request.UnstoredId };
+            var id = handling.Request.UnstoredId;
+            var write = new PreparedWrite(entity, events, changes) { CommandId = id };
             handling.Write = new EntityWrite(write, () => state.Commit(next), then);
             if (!handling.HoldsWrite) Persist(handling);
         }

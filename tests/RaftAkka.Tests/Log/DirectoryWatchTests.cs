@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.TestKit;
 using RaftAkka.Log;
-using RaftAkka.TestKit.Disks;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 

@@ -25,7 +25,8 @@ public sealed class Customer : PersistentEntity<CustomerState>
     public const string Region = "customers";
     public const string IdPrefix = "customer-";
 
-    public Customer(string id, IMailer mailer) : base(IdPrefix + id, new CustomerState(PaidOrders: 0, Spent: 0))
+    public Customer(string id, IMailer mailer)
+        : base(IdPrefix + id, new CustomerState(PaidOrders: 0, Spent: 0))
     {
         Command<GetCustomer>(_ => Answer(State));
 

@@ -3,7 +3,6 @@ using RaftAkka.KeyValue;
 using RaftAkka.Log;
 using RaftAkka.Machine;
 using RaftAkka.Snapshots;
-using RaftAkka.Testing;
 using RaftAkka.Tests.Server.Cast;
 using static RaftAkka.Testing.Logs;
 
