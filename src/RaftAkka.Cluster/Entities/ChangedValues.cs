@@ -17,6 +17,8 @@ namespace RaftAkka.Cluster.Entities;
 /// <param name="shapeOf">Says which members count.</param>
 internal sealed class ChangedValues(ExtendedActorSystem system, Func<Type, Shape> shapeOf)
 {
+    public const string Cure = "Use typed values for its assembly, or a record of your own.";
+
     /// <summary>The application's value within Akka's envelopes.</summary>
     public static object ContentOf(object value) => value switch
     {
@@ -55,7 +57,7 @@ internal sealed class ChangedValues(ExtendedActorSystem system, Func<Type, Shape
         }
 
         return Compare(type, whole => whole, value, copy)?.PathFrom(type) is { } member
-            ? $"Akka's JSON changes {member}. Use typed values for its assembly, or a record of your own."
+            ? $"Akka's JSON changes {member}. {Cure}"
             : null;
     }
 

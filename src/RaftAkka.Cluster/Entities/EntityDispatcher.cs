@@ -41,7 +41,7 @@ internal sealed class EntityDispatcher<TState>(
     public void OnArrived(object message)
     {
         _isStarting = entity.IsRecovering;
-        if (message is RecoverySuccess && _isStarting) replies.OnRecovered();
+        if (message is RecoverySuccess && _isStarting) OnRecovered();
         if (message is not WriteMessageRejected rejected
             || Current.Write?.Events.Has(rejected.Persistent.Payload) != true)
             return;
@@ -101,6 +101,19 @@ internal sealed class EntityDispatcher<TState>(
         return _tasks.IncludeCaller ? throw new InvalidOperationException(Mistake) : false;
     }
 
+    /// <summary>
+    /// An erase and a write of one handler race each other. Often the write wins, so this only warns. But a
+    /// command with an id fails, because its repetition would store the event behind the erase.
+    /// </summary>
+    public void CheckWriteBesideErase()
+    {
+        if (Current is not { HasErasedEntity: true, Write: not null }) return;
+
+        var failure = _failures.OfWriteBesideErase();
+        context.GetLogger().Warning("{0}", failure.Message);
+        if (Current.Request.UnstoredId is not null) replies.Fail(Current, failure);
+    }
+
     public void OnThrown(Exception cause) =>
         replies.Fail(Current, _failures.OfHandler(cause, Current.HasWritten));
 
@@ -109,6 +122,16 @@ internal sealed class EntityDispatcher<TState>(
     {
         if ((_tasks.AreRunning || Current.Postponed is not []) && Current.Caller is { IsWaiting: true })
             replies.Fail(Current, _failures.OfInterruption());
+    }
+
+    private void OnRecovered()
+    {
+        replies.OnRecovered();
+        ActorHistory.OfActor(context.Self)?.OnOwnErase = () =>
+        {
+            Current.HasErasedEntity = true;
+            CheckWriteBesideErase();
+        };
     }
 
     private Handling Begin(object message)

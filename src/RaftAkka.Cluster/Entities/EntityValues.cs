@@ -155,7 +155,8 @@ internal sealed class EntityValues : IExtension
         }
         catch (Exception e)
         {
-            throw Failure($"cannot be serialized for another node: {MessageText.Line(e.Message)}");
+            var cure = e is Newtonsoft.Json.JsonException ? $" {ChangedValues.Cure}" : "";
+            throw Failure($"cannot be serialized for another node: {MessageText.Line(e.Message)}{cure}");
         }
 
         if (bytes.Length > _bytesMax)

@@ -66,6 +66,12 @@ internal sealed class FailureAnswers(string persistenceId)
             : new(EntityFailure.Unavailable, facts, Repeat);
     }
 
+    public EntityException OfWriteBesideErase() => new(
+        EntityFailure.Faulted,
+        $"{Entity} stores events and erases itself in one handler, so it is unknown whether they remain. To "
+        + "store first, await the erase in the callback of StoreAll. To store afterwards, use a later "
+        + "command.");
+
     public EntityException OfOtherJournal(string plugin) => new(
         EntityFailure.Rejected,
         $"{Entity} uses the journal {plugin}, which cannot store a command's id. Use RaftAkka's journal, or "

@@ -27,6 +27,8 @@ internal sealed class Handling(CommandSender? caller, RequestProgress request)
 
     public bool IsStashed { get; private set; }
 
+    public bool HasErasedEntity { get; set; }
+
     public bool IsRefused { get; set; }
 
     /// <summary>Whether the request has an open or a stored write. Another thread can ask.</summary>

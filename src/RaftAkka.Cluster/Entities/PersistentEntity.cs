@@ -328,6 +328,9 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
         if (events is [])
             throw new ArgumentException("There is no event to store. Call Answer instead.", nameof(events));
 
-        if (_dispatcher.IsInHandler(Log)) _writer.Begin(Current, events, reminders, onStored);
+        if (!_dispatcher.IsInHandler(Log)) return;
+
+        _writer.Begin(Current, events, reminders, onStored);
+        _dispatcher.CheckWriteBesideErase();
     }
 }

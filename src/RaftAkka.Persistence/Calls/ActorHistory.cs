@@ -80,6 +80,9 @@ internal sealed class ActorHistory(string id)
 
     public LocalErase LocalErase { get; set; }
 
+    /// <summary>Runs on the actor's thread when one of its handlers calls the erase of its own id.</summary>
+    public Action? OnOwnErase { get; set; }
+
     /// <summary>Whether its id is erased, and its restart has begun.</summary>
     public bool AwaitsRestart { get; set; }
 

@@ -69,6 +69,8 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
         ArgumentNullException.ThrowIfNull(id, "persistenceId");
         if (ActorHistory.OfActor(EntityCalls.Caller) is { LocalErase: LocalErase.None } own && own.Id == id)
             own.LocalErase = LocalErase.CalledByActor;
+        if (ActorHistory.OfActor(ActorCell.GetCurrentSelfOrNoSender()) is { } current && current.Id == id)
+            current.OnOwnErase?.Invoke();
 
         var running = Take(through: 0, [EraseNews.FingerprintOf(Encoding.UTF8.GetBytes(id))])
             .FindAll(entity => entity.Id == id);

@@ -117,6 +117,19 @@ public sealed class CommandIdTests(TwoNodes nodes)
         Assert.Equal(new CommandWithId("a", 1), fresh.System.Serialization.Deserialize(bytes, 4714, "I"));
     }
 
+    [Theory]
+    [InlineData("store, erase"), InlineData("erase, store")]
+    public async Task A_command_that_stores_beside_its_own_erase_is_not_repeated_behind_it(string command)
+    {
+        var entity = nodes.Start<Purse>(Way.Plain);
+        await entity.AskAsync(5);
+
+        var failure = await Assert.ThrowsAsync<EntityException>(() => entity.AskAsync(command, "a"));
+
+        Assert.Contains("in the callback of StoreAll", failure.Message);
+        Assert.Single(nodes.Home.LinesWith($"\"{entity.Id}\" stores events and erases"));
+    }
+
     [Fact]
     public void An_id_has_1_to_128_bytes()
     {

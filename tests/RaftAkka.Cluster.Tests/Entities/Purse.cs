@@ -22,10 +22,12 @@ public sealed class Purse : PersistentEntity<List<int>>
         });
         Command<int>(amount => way != Way.HasNoHandler || Balance + amount >= 0, Add);
         Command<long>(amount => Add((int)amount));
-        CommandAsync<string>(text => text == "erase", async _ =>
+        CommandAsync<string>(text => text.Contains("erase", StringComparison.Ordinal), async text =>
         {
+            if (text == "store, erase") Store(1);
             await RaftPersistence.Get(Context.System).EraseAsync(id);
-            Answer("erased");
+            if (text == "erase, store") Store(1);
+            else Answer("erased");
         });
         Command<string>(text =>
         {
