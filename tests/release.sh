@@ -93,7 +93,7 @@ run() {
   record "$step" unfinished 0
 
   # The step is a process group of its own. A background job ignores SIGINT, which the tests of Ctrl+C need.
-  setsid env --default-signal=INT,QUIT bash -eu -o pipefail -c ". tests/release-functions.sh; ${commands[$step]}" \
+  setsid env --default-signal=HUP,INT,QUIT bash -eu -o pipefail -c ". tests/release-functions.sh; ${commands[$step]}" \
     </dev/null >"$log" 2>&1 &
   wait $! || result=failed
   if ! is_at_commit; then
