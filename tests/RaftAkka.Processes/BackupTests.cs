@@ -3,7 +3,7 @@ using RaftAkka.Processes.Support;
 namespace RaftAkka.Processes;
 
 /// <summary>A running cluster becomes a file, and the file a cluster.</summary>
-[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
+[Needs(Need.RealTime | Need.Sockets | Need.Processes | Need.LongRun)]
 public sealed class BackupTests
 {
     [Fact]

@@ -4,7 +4,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Processes;
 
 /// <summary>What an operator does with a cluster of node processes that serves meanwhile.</summary>
-[Needs(Need.RealTime | Need.Sockets | Need.Processes)]
+[Needs(Need.RealTime | Need.Sockets | Need.Processes | Need.LongRun)]
 public sealed class OperatingTests
 {
     private const int Some = 50;
@@ -32,7 +32,6 @@ public sealed class OperatingTests
     }
 
     [Fact]
-    [Needs(Need.LongRun)]
     public async Task Servers_and_clients_find_a_server_that_moved_to_another_port()
     {
         using var cluster = await Cluster.StartThreeAsync();

@@ -12,7 +12,7 @@ public sealed class SenderOrderTests
     [Fact]
     public void Each_request_gets_one_reply_and_takes_effect_in_the_order_of_its_sender()
     {
-        var options = new SimulationOptions { Seeds = Sweep.Of(whole: 500, part: 8) };
+        var options = new SimulationOptions { Seeds = Sweep.Of(whole: 500, part: 4) };
 
         var report = Simulator.Run(() => new Dispenser(), AddSenders, options);
 

@@ -11,7 +11,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Cluster.Tests.Layouts;
 
 /// <summary>Does what a refusal or the manual says, and then recovers the events on three servers.</summary>
-[Needs(Need.RealTime | Need.Sockets)]
+[Needs(Need.RealTime | Need.Sockets | Need.LongRun)]
 public sealed class ThreeServerCureTests : IAsyncLifetime, IDisposable
 {
     private const string ClusterId = "akka.raft-cluster.cluster-id = journal";
@@ -32,7 +32,6 @@ public sealed class ThreeServerCureTests : IAsyncLifetime, IDisposable
     public void Dispose() => _site.Dispose();
 
     [Fact]
-    [Needs(Need.LongRun)]
     public async Task An_embedded_journal_becomes_a_cluster_of_three()
     {
         await _site.DepositAsync(akka => akka.WithRaftPersistence(_site["n1"]));

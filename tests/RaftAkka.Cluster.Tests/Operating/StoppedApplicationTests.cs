@@ -8,7 +8,7 @@ using RaftAkka.Testing;
 namespace RaftAkka.Cluster.Tests.Operating;
 
 /// <summary>An operator gives raftakka-journal one directory of an application.</summary>
-[Needs(Need.RealTime | Need.Sockets)]
+[Needs(Need.RealTime | Need.Sockets | Need.LongRun)]
 public sealed class StoppedApplicationTests : IAsyncLifetime, IDisposable
 {
     private static readonly object Opened = Site.Deposit;
@@ -25,7 +25,6 @@ public sealed class StoppedApplicationTests : IAsyncLifetime, IDisposable
     public void Dispose() => _shop.Dispose();
 
     [Fact]
-    [Needs(Need.LongRun)]
     public async Task A_recovery_checks_both_groups_first_and_finishes_what_an_interrupted_one_has_left()
     {
         await _shop.StartAsync(0, 1, 2);

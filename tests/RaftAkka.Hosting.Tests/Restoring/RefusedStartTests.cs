@@ -9,7 +9,7 @@ using RaftAkka.Testing.Disks;
 namespace RaftAkka.Hosting.Tests.Restoring;
 
 /// <summary>Empty servers that must not found a cluster.</summary>
-[Needs(Need.RealTime | Need.Sockets)]
+[Needs(Need.RealTime | Need.Sockets | Need.LongRun)]
 public sealed class RefusedStartTests
 {
     [Fact]

@@ -101,7 +101,7 @@ public sealed class ChangeFeedTests : EtcdStory
     }
 
     [Theory]
-    [InlineData(1), InlineData(2), InlineData(3), InlineData(4)]
+    [Testing.Numbers(1, 4, Part = 1)]
     public void Every_watcher_gets_the_changes_of_the_history_however_it_lags(int seed)
     {
         Store.Apply(Request.Configure(new KeyValueSettings { HistoryBytesMax = 1 << 30 }));

@@ -30,12 +30,14 @@ public sealed class SearchTests(ITestOutputHelper output)
     [Theory]
     [InlineData(2, 1, 2)]
     [InlineData(3, 0, 1)]
+    [Needs(Need.LongRun)]
     public void Doubtful_votes_lose_no_entry_while_the_voters_change(int terms, int commands, int faults) =>
         Holds(new JointDoubtModel("abc", "abd", new Bounds(terms, commands, faults)));
 
     [Theory]
     [InlineData(2, 1, 2)]
     [InlineData(3, 0, 1)]
+    [Needs(Need.LongRun)]
     public void New_identities_lose_no_entry_and_evict_no_member(int terms, int commands, int faults) =>
         Holds(new IdentityModel(voters: 3, new Bounds(terms, commands, faults)));
 

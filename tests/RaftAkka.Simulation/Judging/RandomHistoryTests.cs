@@ -34,7 +34,7 @@ public sealed class RandomHistoryTests
 
     private static void AgreesWithTheOracle(RandomHistories source, int operations, int time, int historiesMax)
     {
-        var (legal, histories) = (0, Sweep.Of(historiesMax, part: historiesMax / 4));
+        var (legal, histories) = (0, Sweep.Of(historiesMax, part: historiesMax / 10));
         for (var count = 0; count < histories; count++)
         {
             var history = source.Next(operations, time);

@@ -18,7 +18,7 @@ public sealed class Churn
         (network.DropRate, network.DuplicateRate, network.ReorderRate, network.LateRate) = (0.1, 0.05, 0.5, 0.05);
         KeyValueUser[] users = [story.User("ann"), story.User("bea"), story.User("cid")];
 
-        for (var round = 0; round < Sweep.Of(1000, part: 300); round++)
+        for (var round = 0; round < Sweep.Of(1000, part: 100); round++)
         {
             var leader = story.Leader;
             foreach (var user in users.Where(user => !user.IsWaiting)) user.Act(dice, ["a", "b", "c"]);

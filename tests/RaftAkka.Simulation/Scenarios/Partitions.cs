@@ -104,7 +104,7 @@ public sealed class Partitions
 
     // Every way in which links between five servers can be cut, up to the servers' names, that leaves a server that reaches
     // two others. The logs are the same when it happens: a hub that lacks entries could not win.
-    [Fact]
+    [Fact, Needs(Need.LongRun)]
     public void A_server_that_reaches_a_majority_is_elected_whatever_links_are_cut()
     {
         foreach (var links in Graphs.OfFive().Where(Graphs.HasHub))

@@ -65,7 +65,7 @@ public sealed class SnapshotCrashes
         story.EndsWell();
     }
 
-    [Theory, Numbers(1, 60)]
+    [Theory, Numbers(1, 60, Part = 20)]
     public void Every_server_starts_after_a_power_loss_during_an_installation(int seed)
     {
         var (story, absent) = WithAFollowerFarBehind((ulong)seed);

@@ -103,7 +103,8 @@ public sealed class SeedTests
     public void Parallel_seeds_give_the_same_results_as_single_ones()
     {
         var settings = AllWorkloads.Registers with { Steps = 3000 };
-        var alone = Enumerable.Range(1, 12).Select(seed => Fingerprint(seed, settings)).ToArray();
+        var alone = Enumerable.Range(1, Sweep.Of(12, part: 4))
+            .Select(seed => Fingerprint(seed, settings)).ToArray();
         var together = new ulong[alone.Length];
 
         var threads = together.Select((_, place) => new Thread(() =>

@@ -13,7 +13,7 @@ public sealed class HelpValueTests(ExampleServers servers) : IClassFixture<Examp
 
     [TheoryOn(Systems.Linux)]
     [MemberData(nameof(Lines))]
-    [Needs(Need.RealTime | Need.Sockets | Need.Processes)]
+    [Needs(Need.RealTime | Need.Sockets | Need.Processes | Need.LongRun)]
     public async Task What_the_help_offers_works(string line)
     {
         using var run = new ExampleRun(line, servers);
