@@ -47,9 +47,7 @@ public sealed class DataVerbTests : IDisposable
         var restored = _call.With("restore", backup, "--data", data, "--cluster", "demo-2", "--id", "n1");
         Assert.Equal((0, ""), (restored.Status, restored.Out));
         Assert.Equal(
-            $"ok, {data} contains the data of server n1 of cluster demo-2, up to index 41\n"
-            + "If raft.join is on, turn it off for the first start of all servers.\n",
-            restored.Error);
+            $"ok, {data} contains the data of server n1 of cluster demo-2, up to index 41\n", restored.Error);
 
         var sound = _call.With("inspect", data);
         Assert.Equal((0, ""), (sound.Status, sound.Error));

@@ -144,8 +144,6 @@ internal static class DataVerbs
         console.Error.WriteLine(
             $"ok, {directory} contains the data of server {server} of cluster {cluster ?? StoredIdentity.In(directory)!.Cluster}, "
             + $"up to index {restored.Last.Index}" + (end is null ? "" : $"; last offset {end.Offset}"));
-        if (cluster is not null)
-            console.Error.WriteLine("If raft.join is on, turn it off for the first start of all servers.");
     }
 
     // No refusal, because the journals of one application may be inside each other.
