@@ -167,6 +167,10 @@ internal sealed class EntityDispatcher<TState>(
             case SaveSnapshotSuccess saved:
                 PassIfNamed(behaviour, snapshots.OnSaved(saved));
                 break;
+            case SaveSnapshotFailure failed:
+                snapshots.OnSaveFailed(failed);
+                PassCommand(behaviour, failed);
+                break;
             case DeleteSnapshotsSuccess:
                 PassIfNamed(behaviour, message);
                 break;

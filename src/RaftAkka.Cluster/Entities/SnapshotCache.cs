@@ -16,8 +16,8 @@ internal sealed class SnapshotCache<TState>(
 {
     private static readonly ConcurrentDictionary<int, SnapshotLabel> LabelByVersion = new();
 
-    // Why the last snapshot cannot stand for its events.
-    private string? _doubt = "The entity has restarted since, so it does not know whether it is exact.";
+    // For each open save, why its snapshot cannot stand for its events; null if it can.
+    private readonly List<(long SequenceNr, string? Doubt)> _saves = [];
 
     public SnapshotStoreLink Link { get; } = new();
 
@@ -51,13 +51,27 @@ internal sealed class SnapshotCache<TState>(
     /// <returns>What the application hears of it. After a success, it may delete the events.</returns>
     public object OnSaved(SaveSnapshotSuccess saved)
     {
+        var doubt = TakeDoubt(saved.Metadata);
+
         // If events are deleted, an older snapshot may be all that has their effect.
-        if (_doubt is null || Link.Recovery?.DeletedTo == 0)
+        if (doubt is null || Link.Recovery?.DeletedTo == 0)
             entity.DeleteSnapshots(new SnapshotSelectionCriteria(saved.Metadata.SequenceNr - 1));
-        return _doubt is null
+        return doubt is null
             ? saved
             : new SaveSnapshotFailure(
-                saved.Metadata, new InvalidOperationException($"The snapshot replaces no events. {_doubt}"));
+                saved.Metadata, new InvalidOperationException($"The snapshot replaces no events. {doubt}"));
+    }
+
+    public void OnSaveFailed(SaveSnapshotFailure failed) => TakeDoubt(failed.Metadata);
+
+    private string? TakeDoubt(SnapshotMetadata snapshot)
+    {
+        var index = _saves.FindIndex(save => save.SequenceNr == snapshot.SequenceNr);
+        if (index < 0) return "The entity has not checked since its start whether it is exact.";
+
+        var doubt = _saves[index].Doubt;
+        _saves.RemoveAt(index);
+        return doubt;
     }
 
     private static SnapshotLabel LabelOf(int version) => SnapshotLabel.Of(
@@ -68,14 +82,15 @@ internal sealed class SnapshotCache<TState>(
         var snapshot = store.Serialize(entity.PersistenceId, state);
         var change = values.FindChange(state, snapshot);
         if (change is not null) values.Warnings.OfChangedSnapshot(typeof(TState), change);
-        _doubt = change ?? (AwaitsReplay ? "Its state comes from an outdated snapshot." : null);
-        return _doubt is null ? snapshot with { Label = Label } : snapshot;
+        var doubt = change ?? (AwaitsReplay ? "Its state comes from an outdated snapshot." : null);
+        _saves.Add((SequenceNr, doubt));
+        return doubt is null ? snapshot with { Label = Label } : snapshot;
     }
 
     // Such a store serializes later, on its own thread.
     private object ForOtherStore(object state)
     {
-        _doubt = null;
+        _saves.Add((SequenceNr, null));
         values.Warnings.OfOtherSnapshotStore(typeof(TState), entity.SnapshotStore.Path.Name);
         return EntityState<TState>.Detach(state);
     }

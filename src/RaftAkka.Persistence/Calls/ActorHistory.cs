@@ -72,7 +72,7 @@ internal sealed class ActorHistory(string id)
     /// <summary>Whether the actor wants an <see cref="UnreadSnapshot"/> in place of its state.</summary>
     public bool DeserializesSnapshot { get; set; }
 
-    /// <summary>The number up to which its events are deleted; null before the first page.</summary>
+    /// <summary>The number up to which its events may be deleted; null before the first page.</summary>
     public long? DeletedTo { get; private set; }
 
     /// <summary>What writes its events; null until it asks the journal for them.</summary>
@@ -212,6 +212,8 @@ internal sealed class ActorHistory(string id)
     /// <exception cref="WriterConflictException">The actor knows of events that are lost.</exception>
     public async Task<JournalReply> ExecuteAsync(ActorCommand command, CancellationToken token)
     {
+        if (command is DeleteEvents delete) DeletedTo = Math.Max(DeletedTo ?? 0, delete.To);
+
         var stamped = command with { KnownOffset = Offset!.Value };
         if (_doubtsSnapshot && command is DeleteEvents or RemoveSnapshots)
             await CheckSnapshotAsync().ConfigureAwait(false);

@@ -143,6 +143,18 @@ public sealed class EntitySnapshotTests(TwoNodes nodes)
     }
 
     [Fact]
+    public async Task Only_an_exact_snapshot_lets_the_application_delete_its_events()
+    {
+        var outcomes = new Recorder(nodes.Home.System);
+        var entity = nodes.Start<Judge>(outcomes);
+
+        await Task.WhenAll(entity.AskAsync("error"), entity.AskAsync("success"));
+
+        await Testing.Within.Eventually("both are saved", () => outcomes.Messages.Count == 2);
+        Assert.Equal(1, Assert.Single(outcomes.Messages.OfType<SaveSnapshotFailure>()).Metadata.SequenceNr);
+    }
+
+    [Fact]
     public async Task Another_snapshot_store_keeps_its_snapshots_in_use_and_gets_one_warning()
     {
         var entity = nodes.Start<AdderInMemory>();
@@ -239,6 +251,22 @@ public sealed class EntitySnapshotTests(TwoNodes nodes)
 
         protected override Brittle Apply(Brittle state, object stored) =>
             state with { Count = state.Count + 1 };
+    }
+
+    private sealed record Verdict(Outcome Last);
+
+    private sealed class Judge : PersistentEntity<Verdict>
+    {
+        public Judge(string id, IActorRef outcomes) : base(id, new Verdict(default(Outcome)))
+        {
+            Command<string>(text => Store(text, _ => text));
+            Command<ISnapshotResponse>(one => one is not DeleteSnapshotsSuccess, outcomes.Forward);
+        }
+
+        protected override int SnapshotInterval => 1;
+
+        protected override Verdict Apply(Verdict state, object stored) =>
+            new(stored is "error" ? Outcome.Fail("no") : default);
     }
 
     private sealed class Account
