@@ -73,7 +73,8 @@ internal sealed class RepeatedRequest(
             }
             else if (ended == resend)
             {
-                resend = _open is [] ? never : pause(_silence *= SilenceGrowth, limit);
+                var isSilent = _open.Contains(_attempts[^1]);
+                resend = isSilent ? pause(_silence *= SilenceGrowth, limit) : never;
                 Send(limit);
             }
             else if (await TakeReplyAsync((Task<object>)ended, limit).ConfigureAwait(false) is not { } reply)

@@ -62,6 +62,21 @@ public sealed class RepeatedRequestTests : PatientTestKit
     }
 
     [Fact]
+    public async Task An_attempt_that_was_lost_does_not_lengthen_the_pauses_after_failures()
+    {
+        var asked = AskAsync();
+        await ExpectMsgAsync(Command);
+        Interlocked.Exchange(ref _removal, new()).SetResult();
+        var silence = await _pauses.Reader.ReadAsync();
+
+        Assert.True(await FailAndPauseAsync(Failures.OfStop()) < silence.Length);
+        Assert.True(await FailAndPauseAsync(Failures.OfStop()) < silence.Length);
+        await ReplyAsync(Command, 1);
+
+        Assert.Equal(1, await asked);
+    }
+
+    [Fact]
     public async Task After_an_attempt_that_stored_nothing_a_rejection_is_certain()
     {
         var asked = AskAsync();
