@@ -32,7 +32,8 @@ internal static class EntityRun
         if (other is not null)
         {
             await other.WaitUntilReadyAsync();
-            pairs.Insert(1, (withId, new("command of the other build", other, HttpMethod.Post)));
+            var otherCommand = new Requests("command of the other build", other, HttpMethod.Post);
+            pairs.InsertRange(1, [(command, otherCommand), (withId, otherCommand)]);
             pairs.Add((read, new("read of the other build", other, HttpMethod.Get)));
         }
 

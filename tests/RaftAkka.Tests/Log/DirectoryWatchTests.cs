@@ -6,7 +6,7 @@ using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Tests.Log;
 
-/// <summary>Somebody deletes or moves the files of a running log.</summary>
+/// <summary>Another program deletes or moves the files of a running log.</summary>
 public sealed class DirectoryWatchTests() : TimerlessTestKit(DurableLogTests.Config)
 {
     private static readonly LogSettings Settings =
