@@ -155,7 +155,9 @@ public sealed class DivergingReplicas
             _story.RunFor(Story.Second);
         }
 
-        // The leader would refuse such voters, unless they get new addresses, where all may be well.
+        // The leader would refuse such voters, unless they are silent and get new addresses.
+        foreach (var joiner in joiners) World.Network.CutBothWays(wrong.Name, joiner.Name);
+        _story.RunFor(3 * Story.Second);
         foreach (var joiner in joiners)
             joiner.Addresses = [joiner.Addresses[0], World.AddressAt($"{joiner.Name}-1")];
         MemberChange[] replace =
@@ -169,6 +171,8 @@ public sealed class DivergingReplicas
         _story.RunUntil(() => wrong.IsOutvoted, "it is outvoted", within: 31 * Story.Second);
 
         wrong.Ask(new ChangeMembership(World.Cluster, World.Group, 1, replace), _ => { });
+        _story.RunFor(Story.Second / 1000);
+        World.Network.MendAll();
         _story.RunFor(Story.Second / 10);
         foreach (var joiner in joiners) joiner.SnapshotDisk.Faults.Heal();
 
