@@ -12,7 +12,8 @@ internal sealed class PutBatch(Database database) : IDisposable
     // A put or a batch of this size is worth a write of its own.
     private const int LargeBytes = 64 * 1024;
 
-    private const int FilterBits = 64 * 1024;
+    // A false match ends a batch. With two bits for a key, one comes after about 1,500 commands.
+    private const int FilterBits = 256 * 1024;
 
     // A put uses the handle of its column family, so the batch keeps the database open.
     private readonly RocksHandle _batch =
@@ -22,9 +23,9 @@ internal sealed class PutBatch(Database database) : IDisposable
     private readonly Lock _lock = new();
     private readonly PutSorter _sorter = new();
 
-    // One bit for the hash of each unwritten key of the default family.
+    // A Bloom filter of the unwritten keys of the default family. The list makes it cheap to clear a few.
     private readonly BitArray _filter = new(FilterBits);
-    private bool _hasBits;
+    private readonly List<(int First, int Second)> _setBits = [];
     private int _bytes;
 
     public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
@@ -41,8 +42,9 @@ internal sealed class PutBatch(Database database) : IDisposable
             {
                 if (_sorter.IsFull) Write();
                 _sorter.Add(key, value);
-                _filter[BitOf(key)] = true;
-                _hasBits = true;
+                var bits = BitsOf(key);
+                _filter[bits.First] = _filter[bits.Second] = true;
+                _setBits.Add(bits);
             }
             else
             {
@@ -61,8 +63,8 @@ internal sealed class PutBatch(Database database) : IDisposable
             if (!_sorter.IsEmpty)
                 _sorter.MoveTo((key, value) => AddToBatch(database.Families.Default, key, value));
             WriteBatch();
-            if (_hasBits) _filter.SetAll(false);
-            _hasBits = false;
+            foreach (var (first, second) in _setBits) _filter[first] = _filter[second] = false;
+            _setBits.Clear();
         }
     }
 
@@ -72,17 +74,22 @@ internal sealed class PutBatch(Database database) : IDisposable
     /// </summary>
     public void WriteBeforeFind(ReadOnlySpan<byte> key)
     {
+        var (first, second) = BitsOf(key);
         lock (_lock)
-            if (database.Families.Of(key) != database.Families.Default || _filter[BitOf(key)]) Write();
+        {
+            var isInFilter = _filter[first] && _filter[second];
+            if (isInFilter || database.Families.Of(key) != database.Families.Default) Write();
+        }
     }
 
     public void Dispose() => _batch.Dispose();
 
-    private static int BitOf(ReadOnlySpan<byte> key)
+    private static (int First, int Second) BitsOf(ReadOnlySpan<byte> key)
     {
         var hash = default(HashCode);
         hash.AddBytes(key);
-        return hash.ToHashCode() & (FilterBits - 1);
+        var code = hash.ToHashCode();
+        return (code & (FilterBits - 1), HashCode.Combine(code) & (FilterBits - 1));
     }
 
     private void AddToBatch(nint family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
