@@ -34,6 +34,7 @@ internal sealed class AkkaNode(Akka.Cluster.Cluster cluster) : IAkkaNode
 {
     private readonly CoordinatedShutdown _shutdown = CoordinatedShutdown.Get(cluster.System);
     private bool _hasJoined;
+    private volatile ClusterEvent.CurrentClusterState? _lastStateWithoutDown;
 
     public string Name { get; } = NameOf(cluster.SelfUniqueAddress);
 
@@ -51,8 +52,8 @@ internal sealed class AkkaNode(Akka.Cluster.Cluster cluster) : IAkkaNode
         }
     }
 
-    public bool IsDowned => _shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason
-        || cluster.SelfMember.Status == MemberStatus.Down;
+    public bool IsDowned =>
+        _shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason || IsDownIn(cluster.State);
 
     public void JoinSelf() => cluster.Join(cluster.SelfAddress);
 
@@ -72,6 +73,17 @@ internal sealed class AkkaNode(Akka.Cluster.Cluster cluster) : IAkkaNode
     // Akka.Cluster takes a quarantined member for unreachable, and exchanges no more gossip with it.
     public void MarkDead(string node) =>
         cluster.System.EventStream.Publish(new QuarantinedEvent(AddressOf(node), UidOf(node)));
+
+    // Each write asks several times. A state is immutable, so its members need only one search.
+    private bool IsDownIn(ClusterEvent.CurrentClusterState state)
+    {
+        if (ReferenceEquals(state, _lastStateWithoutDown)) return false;
+
+        var isDown = state.Members.Any(member =>
+            member.Status == MemberStatus.Down && member.UniqueAddress == cluster.SelfUniqueAddress);
+        if (!isDown) _lastStateWithoutDown = state;
+        return isDown;
+    }
 
     private static string NameOf(UniqueAddress node) => $"{node.Address}#{node.Uid}";
 
