@@ -9,8 +9,10 @@ internal sealed class EntityRequest(EntityValues values, IActorRef region, objec
 {
     public CommandRoute Route { get; } = new(region, command);
 
+    private readonly (SerializedCommand Serialized, string? Change) _check = values.CheckCommand(command);
+
     // Only the entity knows whether the command has travelled, so the reply's address tells it of this.
-    private readonly string? _change = values.CheckCommand(command);
+    private string? Change => _check.Change;
 
     /// <summary>As for <c>Ask</c>, a timeout that is not positive means no limit.</summary>
     public static CancellationTokenSource LimitOf(TimeSpan timeout, CancellationToken token)
@@ -18,6 +20,13 @@ internal sealed class EntityRequest(EntityValues values, IActorRef region, objec
         var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
         if (timeout > TimeSpan.Zero) limit.CancelAfter(timeout);
         return limit;
+    }
+
+    public CommandWithId With(EntityCommandId id)
+    {
+        var delivered = Route.Delivered;
+        var isAsChecked = ReferenceEquals(delivered, command);
+        return new(id.Value, delivered) { Serialized = isAsChecked ? _check.Serialized : null };
     }
 
     /// <summary>Sends the command once, as it is.</summary>
@@ -40,7 +49,7 @@ internal sealed class EntityRequest(EntityValues values, IActorRef region, objec
     public Task<object> Attempt(object message, CancellationToken token)
     {
         var reply = new TaskCompletionSource<object>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var path = ReplyAddress.Create(values.Provider, _change is null ? null : Route.Delivered.GetType());
+        var path = ReplyAddress.Create(values.Provider, Change is null ? null : Route.Delivered.GetType());
         var sender = new ReplyRef(reply, path, values);
         values.Provider.RegisterTempActor(sender, path);
         token.UnsafeRegister(_ => sender.Abandon(token), null);
@@ -70,7 +79,7 @@ internal sealed class EntityRequest(EntityValues values, IActorRef region, objec
         Status.Failure failure => throw failure.Cause ?? UnknownFailure(),
         CommandArrivedChanged => throw new EntityException(
             EntityFailure.Rejected,
-            $"The entity is on another node, and has not run the command. {_change} {EntityValues.WayOut}"),
+            $"The entity is on another node, and has not run the command. {Change} {EntityValues.WayOut}"),
         _ => reply,
     };
 
@@ -83,7 +92,7 @@ internal sealed class EntityRequest(EntityValues values, IActorRef region, objec
         EntityFailure.OutcomeUnknown,
         $"The entity has not answered a {command.GetType().Name} within {timeout.TotalSeconds} s. "
         + "The command may still take effect."
-        + (_change is null ? "" : $" It does not reach another node as it was sent: {_change}"));
+        + (Change is null ? "" : $" It does not reach another node as it was sent: {Change}"));
 
     /// <summary>Checks an answer on the thread that sends it, before a later command can change it.</summary>
     private sealed class ReplyRef(TaskCompletionSource<object> reply, ActorPath path, EntityValues values)

@@ -83,14 +83,14 @@ internal sealed class EntityValues : IExtension
     public string? FindChange(object state, SerializedSnapshot snapshot) =>
         ReadsBack ? _stateChanges.Find(state, snapshot.Serializer, snapshot.Payload) : null;
 
-    /// <returns>What the way between nodes would change; null if that is nothing.</returns>
+    /// <returns>Its bytes, and what the way between nodes would change, or else null.</returns>
     /// <exception cref="EntityException">The command cannot travel at all.</exception>
-    public string? CheckCommand(object command)
+    public (SerializedCommand Serialized, string? Change) CheckCommand(object command)
     {
         var (serializer, bytes) = Serialize(command, EntityFailure.Rejected, "The command was not sent.");
         var change = FindChange(command, serializer, bytes);
         if (change is not null) Warnings.OfChangedMessage(ChangedValues.ContentOf(command).GetType(), change);
-        return change;
+        return (new SerializedCommand(serializer, bytes), change);
     }
 
     /// <exception cref="EntityException">The answer could not travel at all.</exception>

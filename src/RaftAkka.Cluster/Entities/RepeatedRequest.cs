@@ -111,9 +111,8 @@ internal sealed class RepeatedRequest(
     private void Send(CancellationToken limit)
     {
         limit.ThrowIfCancellationRequested();
-        var command = request.Route.Delivered;
         var message = request.Route.Address(
-            IsRepetition ? new RepeatedCommand(command) : new CommandWithId(id.Value, command));
+            IsRepetition ? new RepeatedCommand(request.Route.Delivered) : request.With(id));
         _attempts.Add(request.Attempt(message, limit));
         _open.Add(_attempts[^1]);
     }

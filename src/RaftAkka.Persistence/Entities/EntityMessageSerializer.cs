@@ -28,8 +28,8 @@ internal sealed class EntityMessageSerializer(ExtendedActorSystem owner) : Seria
         using var fields = new Packer();
         return obj switch
         {
-            CommandWithId one => WriteValue(fields.Text(one.Id), one.Command),
-            RepeatedCommand one => WriteValue(fields, one.Command),
+            CommandWithId one => WriteValue(fields.Text(one.Id), one.Command, one.Serialized),
+            RepeatedCommand one => WriteValue(fields, one.Command, serialized: null),
             SerializedAnswer one => WriteValue(fields, one.SerializerId, one.Manifest, one.Bytes),
             _ => [],
         };
@@ -52,11 +52,12 @@ internal sealed class EntityMessageSerializer(ExtendedActorSystem owner) : Seria
     private static byte[] WriteValue(Packer fields, int serializerId, string manifest, byte[] bytes) =>
         fields.Number(serializerId).Text(manifest).Raw(bytes).ToArray();
 
-    private byte[] WriteValue(Packer fields, object value)
+    private byte[] WriteValue(Packer fields, object value, SerializedCommand? serialized)
     {
-        var serializer = system.Serialization.FindSerializerFor(value);
+        var serializer = serialized?.Serializer ?? system.Serialization.FindSerializerFor(value);
         var manifest = Serialization.ManifestFor(serializer, value) ?? "";
-        return WriteValue(fields, serializer.Identifier, manifest, serializer.ToBinary(value));
+        var bytes = serialized?.Bytes ?? serializer.ToBinary(value);
+        return WriteValue(fields, serializer.Identifier, manifest, bytes);
     }
 
     private object ReadValue(Unpacker fields)

@@ -1,3 +1,5 @@
+using Akka.Serialization;
+
 namespace RaftAkka.Persistence.Entities;
 
 /// <summary>
@@ -10,7 +12,18 @@ internal abstract record EntityMessage;
 /// A command with its id. A plain actor has no handler for this, and release 0.5.0 cannot deserialize it. So
 /// neither runs the command without its id.
 /// </summary>
-internal sealed record CommandWithId(string Id, object Command) : EntityMessage;
+internal sealed record CommandWithId(string Id, object Command) : EntityMessage
+{
+    /// <summary>The command's bytes, if its caller has made them already. They are only a cache.</summary>
+    public SerializedCommand? Serialized { get; init; }
+
+    public bool Equals(CommandWithId? other) => Id == other?.Id && Command.Equals(other.Command);
+
+    public override int GetHashCode() => HashCode.Combine(Id, Command);
+}
+
+/// <summary>What the check of a command has made of it.</summary>
+internal sealed record SerializedCommand(Serializer Serializer, byte[] Bytes);
 
 /// <summary>Asks for the answer to a command of which the caller has heard that it is stored.</summary>
 internal sealed record RepeatedCommand(object Command) : EntityMessage;

@@ -117,6 +117,20 @@ public sealed class CommandIdTests(TwoNodes nodes)
         Assert.Equal(new CommandWithId("a", 1), fresh.System.Serialization.Deserialize(bytes, 4714, "I"));
     }
 
+    [Fact]
+    public async Task A_command_with_an_id_travels_as_the_bytes_that_were_checked()
+    {
+        await using var node = new EntityNode();
+        List<string> command = ["checked"];
+        var request = new EntityRequest(EntityValues.Of(node.System), node.System.DeadLetters, command);
+        command.Add("added later");
+
+        var bytes = node.System.Serialization.Serialize(request.With(new EntityCommandId("a")));
+
+        var arrived = Assert.IsType<CommandWithId>(node.System.Serialization.Deserialize(bytes, 4714, "I"));
+        Assert.Equal(["checked"], Assert.IsType<List<string>>(arrived.Command));
+    }
+
     [Theory]
     [InlineData("store, erase"), InlineData("erase, store")]
     public async Task A_command_that_stores_beside_its_own_erase_is_not_repeated_behind_it(string command)
