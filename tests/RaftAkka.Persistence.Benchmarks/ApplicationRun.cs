@@ -11,6 +11,7 @@ internal static class ApplicationRun
     private const int Callers = 100;
     private const int LightRate = 36;
     private const int Turns = 3;
+    private const int TypedRelease = 3;
     private const double WarmCompilerPercent = 20;
     private const string TunedSql = "akka.persistence.journal.sql.batch-size = 1000";
 
@@ -18,29 +19,41 @@ internal static class ApplicationRun
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Three copies with RaftAkka and the template's runtime settings, and three with PostgreSQL: with the
-    /// defaults, and with the same settings. One system runs at a time.
+    /// Three copies with RaftAkka as the template uses it: entities, typed values, ids and its runtime
+    /// settings. The others have plain actors and Akka's JSON. One system runs at a time.
     /// </summary>
-    public static async Task RunAsync(int rounds)
+    /// <param name="rounds">In each round, all systems take a turn.</param>
+    /// <param name="otherBuilds">A folder like that of <c>WALLETS</c>, for one more system.</param>
+    public static async Task RunAsync(int rounds, string? otherBuilds)
     {
-        var defaults = new PairedFigures("RaftAkka", "Akka.Cluster and PostgreSQL");
-        var alike = new PairedFigures("RaftAkka", "the same with the template's runtime settings");
-        Func<Task>[] systems =
+        const string Ours = "RaftAkka with ids";
+        var defaults = new PairedFigures(Ours, "Akka.Cluster and PostgreSQL");
+        var alike = new PairedFigures(Ours, "the same with the template's runtime settings");
+        var other = new PairedFigures(Ours, "plain actors of the other build");
+        List<PairedFigures> tables = [defaults, alike];
+        List<Func<Task>> systems =
         [
-            () => MeasureAsync(postgres: null, hasRuntimeSettings: true, (row, value) =>
-            {
-                defaults.Add(row, isLeft: true, value);
-                alike.Add(row, isLeft: true, value);
-            }),
             () => MeasureStockAsync(defaults, hasRuntimeSettings: false),
             () => MeasureStockAsync(alike, hasRuntimeSettings: true),
+            () => MeasureAsync(
+                postgres: null, setup => new(setup.WithTemplateRuntime(), TypedRelease, "entities"),
+                (row, value) => tables.ForEach(table => table.Add(row, isLeft: true, value))),
         ];
-        for (var round = 0; round < rounds; round++)
-            foreach (var measure in round % 2 == 0 ? systems : systems.Reverse())
-                await measure();
+        if (otherBuilds is not null)
+        {
+            systems.Add(() => MeasureAsync(
+                postgres: null, setup => new(setup.WithTemplateRuntime() with { Builds = otherBuilds }),
+                (row, value) => other.Add(row, isLeft: false, value)));
+            tables.Add(other);
+        }
 
-        Print(defaults);
-        alike.Print();
+        for (var round = 0; round < rounds; round++)
+        {
+            foreach (var measure in systems) await measure();
+            systems.Reverse();
+        }
+
+        Print(tables);
     }
 
     /// <summary>The start of one copy with an embedded node, and of one without any storage.</summary>
@@ -65,10 +78,10 @@ internal static class ApplicationRun
         Print(table);
     }
 
-    private static void Print(PairedFigures table)
+    private static void Print(params List<PairedFigures> tables)
     {
         Console.WriteLine($"The service is the build in {DeploySetup.FolderOf(release: 1)}.");
-        table.Print();
+        tables.ForEach(table => table.Print());
     }
 
     private static async Task MeasureStockAsync(PairedFigures table, bool hasRuntimeSettings)
@@ -76,11 +89,12 @@ internal static class ApplicationRun
         using var postgres = new Postgres();
         Console.Error.WriteLine(await postgres.StartAsync());
         await MeasureAsync(
-            postgres, hasRuntimeSettings, (row, value) => table.Add(row, isLeft: false, value));
+            postgres, setup => new(hasRuntimeSettings ? setup.WithTemplateRuntime() : setup),
+            (row, value) => table.Add(row, isLeft: false, value));
     }
 
     private static async Task MeasureAsync(
-        Postgres? postgres, bool hasRuntimeSettings, Action<string, double> add)
+        Postgres? postgres, Func<DeploySetup, WalletService> start, Action<string, double> add)
     {
         using var folder = new TempFolder();
         var setup = new DeploySetup(folder.Path, DeploySetup.OnLoopback()[..DeploySetup.Servers])
@@ -88,7 +102,7 @@ internal static class ApplicationRun
             Postgres = postgres?.ConnectionString,
             Hocon = TunedSql,
         };
-        using var service = new WalletService(hasRuntimeSettings ? setup.WithTemplateRuntime() : setup);
+        using var service = start(setup);
         var deposits = new MeasuredDeposits(service);
         int[] processes = postgres is null ? service.Processes : [.. service.Processes, postgres.Process];
         await MeasureStartAsync(service, deposits, add);

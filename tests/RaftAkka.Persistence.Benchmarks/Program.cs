@@ -5,7 +5,9 @@ const string Usage = """
     Usage: one of
       journal [ROUNDS]          three servers beside Akka.Persistence.Sql on PostgreSQL (default: 3 rounds)
       read-back [ROUNDS]        writes of Akka's JSON, with and without read-back (default: 9 rounds)
-      application [ROUNDS]      three copies of a web service, beside stock Akka on PostgreSQL (default: 3)
+      application [ROUNDS] [DIR]
+                                three copies of a web service, beside stock Akka on PostgreSQL, and beside
+                                the builds in DIR (default: 3)
       start [ROUNDS]            that service's start with an embedded node, and without storage (default: 5)
                                 both need the variable WALLETS to run a precompiled build
       entities [ROUNDS] [DIR]   the CPU time of that service's entities: commands with and without ids, reads
@@ -32,8 +34,8 @@ switch (args)
     case ["read-back", ..] when args.Length <= 2 && Number(1, 9) is > 0 and var rounds:
         await ReadBackRun.RunAsync(rounds);
         return 0;
-    case ["application", ..] when args.Length <= 2 && Number(1, 3) is > 0 and var rounds:
-        await ApplicationRun.RunAsync(rounds);
+    case ["application", ..] when args.Length <= 3 && Number(1, 3) is > 0 and var rounds:
+        await ApplicationRun.RunAsync(rounds, args.ElementAtOrDefault(2));
         return 0;
     case ["start", ..] when args.Length <= 2 && Number(1, 5) is > 0 and var rounds:
         await ApplicationRun.RunStartsAsync(rounds);

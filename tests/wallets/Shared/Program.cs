@@ -24,8 +24,9 @@ IBackend backend =
     : builder.Configuration["Postgres"] is { } sql ? new StockBackend(sql, servers ?? address, address)
     : new MemoryBackend(servers ?? address, address);
 var adds = builder.Configuration["Adds"]?.Split(',') ?? [];
-var additions = new Additions([.. adds.Except(["counters"])]);
+var additions = new Additions([.. adds.Except(["counters", "entities"])]);
 var hasCounters = adds.Contains("counters");
+var hasEntities = adds.Contains("entities");
 
 using var reloads = builder.Configuration.GetValue("Reloads", defaultValue: false)
     ? PosixSignalRegistration.Create(PosixSignal.SIGHUP, Reload)
@@ -40,7 +41,8 @@ builder.Services.AddAkka("wallets", akka =>
     if (builder.Configuration["Hocon"] is { } hocon) akka.AddHocon(hocon, HoconAddMode.Prepend);
     Release.AddSerializer(akka);
     backend.AddTo(akka);
-    akka.WithShardRegion<Wallet>("wallets", Wallet.Create, Wallet.Extractor, new ShardOptions());
+    Func<string, Props> wallet = hasEntities ? WalletEntity.Create : Wallet.Create;
+    akka.WithShardRegion<Wallet>("wallets", wallet, Wallet.Extractor, new ShardOptions());
     additions.AddTo(akka);
     if (hasCounters)
         akka.WithShardRegion<Counter>("counters", Counter.Create, Counter.Extractor, new ShardOptions());
@@ -61,7 +63,7 @@ app.MapHealthChecks("/health", new()
 });
 app.MapGet("/additions", (HttpRequest request) => additions.UseAsync(request.HttpContext.RequestServices));
 app.MapPost("/deposits", (Deposit deposit, IRequiredActor<Wallet> wallets) =>
-    AskAsync<Receipt>(wallets, deposit));
+    hasEntities ? WalletEntity.DepositAsync(wallets.ActorRef, deposit) : AskAsync<Receipt>(wallets, deposit));
 app.MapGet("/wallets/{id}/process", (string id, IRequiredActor<Wallet> wallets) =>
     AskAsync<int>(wallets, new Locate(id)));
 app.MapGet("/wallets/{id}/events", (string id, ActorSystem system) => backend.QueriesOf(system)
