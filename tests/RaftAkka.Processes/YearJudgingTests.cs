@@ -43,7 +43,7 @@ public sealed class YearJudgingTests
     }
 
     [Theory]
-    [InlineData("kill-one", 6)]
+    [InlineData("kill-one", 7)]
     [InlineData("kill-one typed-events change-event", 3)]
     [InlineData("upgrade change-view", null)]
     [InlineData("erase-customer add-entity", null)]
@@ -109,6 +109,13 @@ public sealed class YearJudgingTests
             Customers = new Dictionary<string, SeenCustomer> { ["ann"] = new(PaidOrders: 2, Spent: 60) },
         });
     }
+
+    [Fact]
+    public void A_new_member_of_a_state_that_misses_old_events_is_a_fault() =>
+        AssertFault("The customer", Shop(Paid, Open) with
+        {
+            Customers = new Dictionary<string, SeenCustomer> { ["ann"] = new(1, Spent: 30, Points: 0) },
+        });
 
     [Fact]
     public void A_view_has_exactly_the_rows_of_the_entities()

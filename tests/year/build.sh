@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds what a year needs: both tools, and six releases of the template's application, from packed feeds.
+# Builds what a year needs: both tools, and seven releases of the template's application, from packed feeds.
 # It prints the folder that has them. If that folder has a build of the same sources, it builds nothing.
 #
 #   tests/year/build.sh WORK
@@ -87,6 +87,11 @@ build_new() {
   edit "$app/OrderList.cs" 'public int Amount { get; init; }' 'public int Amount { get; init; } public int Points { get; init; }'
   edit "$app/OrderList.cs" 'Amount = placed.Amount,' 'Amount = placed.Amount, Points = placed.Amount / 10,'
   publish "$new" 6
+
+  # 7: a customer's state gets a member that its old events add to. Its snapshots lack it.
+  edit "$app/Customer.cs" 'int PaidOrders, long Spent)' 'int PaidOrders, long Spent, long Points = 0)'
+  edit "$app/Customer.cs" 'state.Spent + bought.Amount)' 'state.Spent + bought.Amount, state.Points + (bought.Amount / 10))'
+  publish "$new" 7
   rm -r "$app"/{bin,obj}
 }
 

@@ -23,16 +23,17 @@ internal sealed class ReadinessBalancer : IAsyncDisposable
 
     /// <param name="addresses">The address of each copy's web server.</param>
     /// <param name="pollInterval">The time between two polls of a copy.</param>
-    public ReadinessBalancer(IReadOnlyList<string> addresses, TimeSpan pollInterval)
+    /// <param name="timeout">How long a request waits for its answer, if not 15 s.</param>
+    public ReadinessBalancer(IReadOnlyList<string> addresses, TimeSpan pollInterval, TimeSpan? timeout = null)
     {
         _addresses = addresses;
         _pollInterval = pollInterval;
+        Http.Timeout = timeout ?? RequestTimeout;
         Http.DefaultRequestHeaders.ConnectionClose = true;
         _polls = Task.WhenAll(Enumerable.Range(0, addresses.Count).Select(PollAsync));
     }
 
-    public HttpClient Http { get; } =
-        new(new SocketsHttpHandler { UseProxy = false }) { Timeout = RequestTimeout };
+    public HttpClient Http { get; } = new(new SocketsHttpHandler { UseProxy = false });
 
     public bool IsReady(int copy, TimeSpan since) => _ready.TryGetValue(copy, out var at) && at >= since;
 

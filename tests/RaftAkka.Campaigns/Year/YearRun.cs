@@ -91,6 +91,7 @@ internal sealed class YearRun(ShopSite site, int seed)
             Report([$"This step is planned, but {failed} requests have failed."]);
         if (answers.FirstOrDefault(one => one.Status == HttpStatusCode.InternalServerError) is { } faulted)
             Report([$"No step breaks the application's code, but a request got {faulted.Failure}"]);
+        CheckSurvivors(answers);
         await CheckAsync();
         Report(site.Health.TakeFaults());
 
@@ -98,6 +99,19 @@ internal sealed class YearRun(ShopSite site, int seed)
             $"{step.Name,-20} {clock.Elapsed.TotalSeconds,7:0} {answers.Length,8} {failed,6} "
             + $"{answers.Max(answer => answer.Took).TotalSeconds,10:0.0} s {_faults - faultsBefore,6}");
         Say(_summary[^1]);
+    }
+
+    private void CheckSurvivors(ShopAnswer[] answers)
+    {
+        var lost = site.LostInstance;
+        site.LostInstance = null;
+        if (lost is null || site.Release < ReleaseSteps.WithCommandIds) return;
+
+        var toOthers = answers.Where(answer => answer.Instance != lost.Index).ToList();
+        var failed = toOthers.Count(answer => answer.Failure is not null);
+        var outcome = $"{failed} of {toOthers.Count} requests to the surviving instances have failed.";
+        if (failed > 0) Report([outcome]);
+        else Say(outcome);
     }
 
     private async Task CheckAsync()

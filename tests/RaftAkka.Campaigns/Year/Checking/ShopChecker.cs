@@ -92,9 +92,10 @@ internal sealed class ShopChecker(OrderBook book, ShopState seen)
         foreach (var name in book.Customers)
         {
             var paid = _orders.Where(order => order.Customer == name && WasPaid(order)).ToList();
-            var expected = book.IsErased(name)
-                ? new SeenCustomer(PaidOrders: 0, Spent: 0)
-                : new SeenCustomer(paid.Count, paid.Sum(order => order.Amount));
+            if (book.IsErased(name)) paid.Clear();
+
+            long? points = seen.Customers[name].Points is null ? null : paid.Sum(order => order.Amount / 10);
+            var expected = new SeenCustomer(paid.Count, paid.Sum(order => order.Amount), points);
             if (seen.Customers[name] != expected)
                 yield return $"The customer {name} shows {seen.Customers[name]}, and not {expected}.";
         }

@@ -5,10 +5,11 @@ internal enum SeenStatus { Open, Paid, Expired }
 /// <summary>An order, as its entity or its row shows it.</summary>
 internal sealed record SeenOrder(SeenStatus Status, int Amount, string? Customer);
 
-/// <summary>A row of the view. Only the last release has points.</summary>
+/// <summary>A row of the view. It has points from release 6 on.</summary>
 internal sealed record SeenRow(string Id, SeenStatus Status, int Amount, string? Customer, int? Points);
 
-internal sealed record SeenCustomer(int PaidOrders, long Spent);
+/// <summary>A customer's state. It has points from release 7 on.</summary>
+internal sealed record SeenCustomer(int PaidOrders, long Spent, long? Points = null);
 
 internal sealed record SeenSales(decimal Placed, decimal Paid);
 

@@ -8,11 +8,12 @@ namespace RaftAkka.Campaigns.Year.Running;
 
 /// <param name="Sent">When it was sent.</param>
 /// <param name="Request">Its method and path.</param>
+/// <param name="Instance">The index of the machine that it went to; null if none was ready.</param>
 /// <param name="Took">The time until its answer.</param>
 /// <param name="Status">Null if there was no answer.</param>
 /// <param name="Failure">Its instance and answer; null if it has succeeded.</param>
 internal sealed record ShopAnswer(
-    DateTime Sent, string Request, TimeSpan Took, HttpStatusCode? Status, string? Failure);
+    DateTime Sent, string Request, int? Instance, TimeSpan Took, HttpStatusCode? Status, string? Failure);
 
 /// <summary>
 /// The users. Three times a second, one of them places an order, mostly pays it, and lists the newest orders.
@@ -61,7 +62,8 @@ internal sealed class ShopLoad(ReadinessBalancer balancer, OrderBook book, Rando
     public async Task<HttpStatusCode?> SendAsync(HttpMethod method, string path, object? body = null)
     {
         var sent = DateTime.UtcNow;
-        if (balancer.Choose() is not { } instance) return Note(null, "no instance is ready");
+        var chosen = balancer.Choose();
+        if (chosen is not { } instance) return Note(null, "no instance is ready");
 
         using var request = new HttpRequestMessage(method, balancer.UrlOf(instance, path));
         if (body is not null) request.Content = JsonContent.Create(body);
@@ -79,7 +81,7 @@ internal sealed class ShopLoad(ReadinessBalancer balancer, OrderBook book, Rando
 
         HttpStatusCode? Note(HttpStatusCode? status, string? failure)
         {
-            _answers.Enqueue(new(sent, $"{method} {path}", DateTime.UtcNow - sent, status, failure));
+            _answers.Enqueue(new(sent, $"{method} {path}", chosen, DateTime.UtcNow - sent, status, failure));
             return status;
         }
     }

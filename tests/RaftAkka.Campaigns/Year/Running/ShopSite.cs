@@ -11,6 +11,9 @@ internal sealed class ShopSite : IAsyncDisposable
     /// <summary>In the bucket that tests/year/run.sh has made.</summary>
     public const string Target = "s3://backups/shop";
 
+    // Longer than the template's, so that users see its answer.
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
+
     private readonly string _build;
     private readonly ReadinessBalancer _balancer;
 
@@ -22,7 +25,8 @@ internal sealed class ShopSite : IAsyncDisposable
         _build = build;
         Release = release;
         Servers = [.. Machines.Take(3)];
-        _balancer = new([.. Machines.Select(machine => machine.HttpAddress)], TimeSpan.FromSeconds(1));
+        _balancer = new(
+            [.. Machines.Select(machine => machine.HttpAddress)], TimeSpan.FromSeconds(1), RequestTimeout);
         Load = new ShopLoad(_balancer, Book, new Random(seed));
         Health = new HealthWatch(Machines);
     }
@@ -50,6 +54,9 @@ internal sealed class ShopSite : IAsyncDisposable
 
     /// <summary>Whether a restore has followed the last removal of a server.</summary>
     public bool HasForgottenRemovals { get; set; }
+
+    /// <summary>The one instance that the present step has killed, while the others must serve.</summary>
+    public ShopMachine? LostInstance { get; set; }
 
     public OrderBook Book { get; } = new();
 
@@ -84,6 +91,12 @@ internal sealed class ShopSite : IAsyncDisposable
         foreach (var machine in machines) Start(machine);
         foreach (var machine in machines)
             await UntilAsync($"{machine.Name} is ready", () => _balancer.IsReady(machine.Index, began));
+    }
+
+    public Task LoseAsync(ShopMachine machine)
+    {
+        LostInstance = machine;
+        return machine.KillAsync();
     }
 
     /// <summary>Restarts one instance at a time, while the others are ready.</summary>

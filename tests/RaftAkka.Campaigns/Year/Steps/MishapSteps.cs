@@ -31,7 +31,7 @@ internal static class MishapSteps
     {
         site.Health.Excuse(ProblemTexts.ProjectionWaits);
         var machine = AnyServer(site, random);
-        await machine.KillAsync();
+        await site.LoseAsync(machine);
         await site.StartAsync(machine);
     }
 
@@ -39,7 +39,7 @@ internal static class MishapSteps
     private static async Task KillLeaderAsync(ShopSite site, Random random)
     {
         var machine = await site.LeaderAsync();
-        await machine.KillAsync();
+        await site.LoseAsync(machine);
         await Task.Delay(TimeSpan.FromSeconds(10));
         await site.Load.AwaitSuccessesAsync(40);
         await site.StartAsync(machine);
@@ -56,7 +56,7 @@ internal static class MishapSteps
     {
         site.Health.Excuse(ProblemTexts.ProjectionWaits);
         var machine = AnyServer(site, random);
-        await machine.KillAsync();
+        await site.LoseAsync(machine);
         await TypeAsync("rm", "-r", machine.Data);
         await site.StartAsync(machine);
         await site.AwaitVotersAsync();

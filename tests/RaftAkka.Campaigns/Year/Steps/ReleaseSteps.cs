@@ -1,3 +1,4 @@
+using RaftAkka.Campaigns.Year.Checking;
 using RaftAkka.Campaigns.Year.Running;
 using static RaftAkka.Campaigns.Year.Running.Transcript;
 
@@ -9,7 +10,12 @@ internal static class ReleaseSteps
     /// <summary>The first release that has customers and the routes that erase.</summary>
     public const int WithCustomers = 3;
 
-    public const int Last = 6;
+    /// <summary>The first release whose commands have ids, and so outlast a crash.</summary>
+    public const int WithCommandIds = 4;
+
+    public const int Last = 7;
+
+    private const int CustomersSnapshotInterval = 20;
 
     public static YearStep[] All { get; } =
     [
@@ -18,6 +24,7 @@ internal static class ReleaseSteps
         new("typed-events", DeployAsync) { IsPlanned = true, IsRelease = true, Needs = 3 },
         new("change-event", DeployAsync) { IsPlanned = true, IsRelease = true, Needs = 4 },
         new("change-view", DeployAsync) { IsPlanned = true, IsRelease = true, Needs = 5 },
+        new("change-state", ChangeStateAsync) { IsPlanned = true, IsRelease = true, Needs = 6 },
     ];
 
     private static async Task UpgradeAsync(ShopSite site, Random random)
@@ -33,6 +40,16 @@ internal static class ReleaseSteps
         site.Health.Excuse(ProblemTexts.RegionWaits, ProblemTexts.NoCoordinator);
         await DeployAsync(
             site, random, first => site.Health.AwaitProblemAsync(first, ProblemTexts.RegionWaits));
+    }
+
+    // The new member is only put to the test by a snapshot that lacks it.
+    private static async Task ChangeStateAsync(ShopSite site, Random random)
+    {
+        await UntilAsync("a customer has a snapshot", () => site.Book.Orders
+            .Where(order => order is { Customer: not null, IsErased: false })
+            .Where(order => order.Payment?.Effect == RequestEffect.Present)
+            .CountBy(order => order.Customer!).Any(paid => paid.Value > CustomersSnapshotInterval));
+        await DeployAsync(site, random);
     }
 
     private static Task DeployAsync(ShopSite site, Random random) =>

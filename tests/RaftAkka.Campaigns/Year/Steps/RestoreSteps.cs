@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using RaftAkka.Campaigns.Year.Checking;
 using RaftAkka.Campaigns.Year.Running;
 using static RaftAkka.Campaigns.Year.Running.Transcript;
@@ -17,16 +18,32 @@ internal static class RestoreSteps
 
     public static YearStep[] All { get; } =
     [
-        new("bad-release", UndoBadReleaseAsync) { IsPlanned = false },
+        new("bad-release", RestoreToTimeAsync) { IsPlanned = false },
+        new("noted-position", RestoreToPositionAsync) { IsPlanned = false },
         new("lost-volumes", LoseVolumesAsync) { IsPlanned = false },
     ];
 
-    // The release has a wrong setting, with which orders expire before anyone can pay them.
-    private static async Task UndoBadReleaseAsync(ShopSite site, Random random)
+    private static async Task RestoreToTimeAsync(ShopSite site, Random random)
     {
         await UntilAsync("no wrong clock has dated this moment", () => DateTime.UtcNow > site.AmbiguousUntil);
         await site.Load.AwaitSuccessesAsync(30);
         var moment = DateTime.UtcNow;
+        await UndoBadReleaseAsync(
+            site, $"{moment:yyyy-MM-ddTHH:mm:ss.fff}Z", moment - Precision, moment + Precision);
+    }
+
+    // The deploy script notes a position, which needs neither a right clock nor a margin.
+    private static async Task RestoreToPositionAsync(ShopSite site, Random random)
+    {
+        var before = DateTime.UtcNow;
+        var taken = JsonNode.Parse(await TypeAsync(site.Tool("backups", "take", "--json")))!;
+        await UndoBadReleaseAsync(site, $"{taken["position"]}", keptUntil: before, lostFrom: DateTime.UtcNow);
+    }
+
+    // The release has a wrong setting, with which orders expire before anyone can pay them.
+    private static async Task UndoBadReleaseAsync(
+        ShopSite site, string goal, DateTime keptUntil, DateTime lostFrom)
+    {
         site.Set("PayWithin", "00:00:00.001");
         await site.RollAsync(site.Servers);
         await UntilAsync("orders expire at once", () => site.Load.Answers.Any(
@@ -34,11 +51,11 @@ internal static class RestoreSteps
 
         await Task.WhenAll(site.Servers.Select(server => server.StopAsync()));
         foreach (var server in site.Servers) await TypeAsync("rm", "-r", server.Data);
-        site.Book.Rewind(keptUntil: moment - Precision, lostFrom: moment + Precision);
+        site.Book.Rewind(keptUntil, lostFrom);
 
         await TypeAsync("raftakka-journal", "backups", "list", ShopSite.Target);
         site.Set("PayWithin", $"{OrderBook.PayWithin}");
-        site.Set(Restore, $"{moment:yyyy-MM-ddTHH:mm:ss.fff}Z");
+        site.Set(Restore, goal);
         site.Health.Excuse(ProblemTexts.NoBackupYet, ProblemTexts.ProjectionStarts);
         site.HasForgottenRemovals = true;
         await site.StartAsync(site.Servers);
