@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 namespace RaftAkka.Simulation.Exhaustive;
 
 /// <summary>
-/// The promises hold in every state of each model. <c>docs/internals/rules.md</c> lists these bounds.
+/// The promises hold in every state of each model. Each test states its bounds.
 /// The long runs have the larger ones.
 /// </summary>
 /// <remarks>
