@@ -110,6 +110,7 @@ public sealed class RaftNode : UntypedActor
     protected override void PostStop()
     {
         _actors.Close();
+        _parts.EarlierBackups?.AwaitCleanUp();
         Context.System.EventStream.Unsubscribe(Self);
         ObservedCertificates.Remove(this);
         Publish(Group.View with { Leader = null });
@@ -268,6 +269,7 @@ public sealed class RaftNode : UntypedActor
 
     private void OnPaused()
     {
+        _parts.EarlierBackups?.AwaitCleanUp();
         Group.IsPaused = true;
         _actors.DropMachine();
         LogStopped();

@@ -28,7 +28,11 @@ internal sealed class RestoreAtStart(
 {
     public const string StagingName = "restoring";
 
-    private readonly Lock _staging = new();
+    // Nothing interrupts a call on a hung mount. The next start deletes what such a download leaves.
+    private static readonly TimeSpan CleanUpMax = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _queueing = new();
+    private volatile Task _lastQueued = Task.CompletedTask;
     private volatile CancellationTokenSource? _preparation;
     private volatile bool _isAdopted;
     private volatile string? _progress;
@@ -65,21 +69,7 @@ internal sealed class RestoreAtStart(
     {
         _progress = null;
         var cancellation = (_preparation = new CancellationTokenSource()).Token;
-        return InBackground(() =>
-        {
-            lock (_staging)
-            {
-                try
-                {
-                    return Prepare(catalogue, identity, cancellation);
-                }
-                catch
-                {
-                    DeleteStaged();
-                    throw;
-                }
-            }
-        });
+        return Enqueue(() => Prepare(catalogue, identity, cancellation));
     }
 
     /// <inheritdoc/>
@@ -101,23 +91,24 @@ internal sealed class RestoreAtStart(
 
         _preparation = null;
         _ = preparation.CancelAsync();
-        _ = InBackground(() =>
+        _ = Enqueue(() =>
         {
-            lock (_staging)
-                if (_preparation is null && !_isAdopted)
-                    DeleteStaged();
+            DeleteStaged();
             return true;
         });
     }
 
+    /// <inheritdoc/>
+    public void AwaitCleanUp() => Task.WaitAny([_lastQueued], CleanUpMax);
+
     /// <summary>Locks the directory for the log, with the adopted data in it if there is some.</summary>
     /// <exception cref="DiskException">The disk failed.</exception>
-    public IDisk OpenLog()
+    public IDisk OpenLog() => Enqueue<IDisk>(() =>
     {
         var log = FileDisk.At(settings.DataDirectory);
         try
         {
-            lock (_staging) Install(log);
+            Install(log);
             return log;
         }
         catch
@@ -125,7 +116,7 @@ internal sealed class RestoreAtStart(
             log.Dispose();
             throw;
         }
-    }
+    }).GetAwaiter().GetResult();
 
     private static Task<T> InBackground<T>(Func<T> work) => Task.Factory.StartNew(
         work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
@@ -143,6 +134,19 @@ internal sealed class RestoreAtStart(
 
         using var log = ReadOnlyDisk.Unlocked(directory);
         return DataDirectory.Inspect(log, snapshots: null).LogLast.Index > LogIndex.Zero;
+    }
+
+    // All work on the staged files runs in the order of its calls, so a deletion never overtakes a download.
+    private Task<T> Enqueue<T>(Func<T> work)
+    {
+        lock (_queueing)
+        {
+            var next = _lastQueued.ContinueWith(
+                _ => work(), CancellationToken.None, TaskContinuationOptions.LongRunning,
+                TaskScheduler.Default);
+            _lastQueued = next;
+            return next;
+        }
     }
 
     private PreparedRestore Prepare(

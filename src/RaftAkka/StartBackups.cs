@@ -42,7 +42,7 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
         CancellationToken cancellation)
     {
         var siblings = settings.Siblings.Where(sibling => sibling.Restore is not null)
-            .Select(sibling => (Server: sibling, Backups: Read(sibling.Group)))
+            .Select(sibling => (Server: sibling, Backups: Read(sibling.Group, cancellation)))
             .Where(sibling => sibling.Backups.Head is not null).ToList();
         BackupCatalogue[] all = [catalogue, .. siblings.Select(sibling => sibling.Backups)];
         var restore = Plan(SiblingGroup.Of(settings), catalogue, all, cancellation);
@@ -126,6 +126,6 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
         HistoryEnd.Read(target, head, CancellationToken.None) is { Piece: var piece }
         && piece.Name == head.LastPiece && piece.AdmitsSuccessorAt(addresses);
 
-    private BackupCatalogue Read(GroupName group) =>
-        BackupCatalogue.Read(target, group, CancellationToken.None);
+    private BackupCatalogue Read(GroupName group, CancellationToken cancellation = default) =>
+        BackupCatalogue.Read(target, group, cancellation);
 }

@@ -95,10 +95,7 @@ internal sealed class BackedUpCluster(int size, bool listsMembers = false) : IAs
     public async Task LoseAsync(params int[] servers)
     {
         await Task.WhenAll(servers.Select(StopAsync));
-
-        // A server that has refused a restore may still be deleting its staged files. A move is atomic.
-        foreach (var server in servers)
-            Directory.Move(DirectoryOf(server), _folder[$"lost-{Guid.NewGuid():N}"]);
+        foreach (var server in servers) Directory.Delete(DirectoryOf(server), recursive: true);
     }
 
     public async ValueTask DisposeAsync()

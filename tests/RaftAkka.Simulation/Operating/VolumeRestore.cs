@@ -38,6 +38,10 @@ internal sealed class VolumeRestore(
 
     public void Discard() => _prepared = null;
 
+    public void AwaitCleanUp()
+    {
+    }
+
     public Task MarkRestoredAsync(RestoreNote restore, IReadOnlyList<string> addresses) => Later(() =>
     {
         _backups.MarkRestored(restore, addresses);

@@ -61,6 +61,23 @@ public sealed class RestoreAtStartTests : IDisposable
         Assert.Empty(Directory.GetDirectories(Data, RestoreAtStart.StagingName, SearchOption.AllDirectories));
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    [Needs(Need.RealTime)]
+    public async Task A_stop_leaves_neither_a_download_nor_its_files(bool hasFailed)
+    {
+        var node = Node();
+        Start(node);
+        _target.Fails = (step, _) => hasFailed && step == TargetStep.Open;
+        var download = node.PrepareAsync(Catalogue, Server);
+        if (hasFailed) await Assert.ThrowsAsync<BackupTargetException>(() => download);
+
+        node.Discard();
+        node.AwaitCleanUp();
+
+        Assert.True(download.IsCompleted);
+        Assert.Empty(Directory.GetDirectories(Data, RestoreAtStart.StagingName, SearchOption.AllDirectories));
+    }
+
     [Fact]
     public void An_interrupted_restore_stops_a_node_unless_that_restores_by_itself()
     {

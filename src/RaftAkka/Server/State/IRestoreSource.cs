@@ -7,8 +7,8 @@ using RaftAkka.Snapshots;
 namespace RaftAkka.Server.State;
 
 /// <summary>
-/// The backup target as an empty server sees it. No method waits for the target or the disk. A task that
-/// fails has the facts in its exception's message.
+/// The backup target as an empty server sees it. Only <see cref="AwaitCleanUp"/> waits for the target or the
+/// disk. A task that fails has the facts in its exception's message.
 /// </summary>
 internal interface IRestoreSource
 {
@@ -30,8 +30,11 @@ internal interface IRestoreSource
     /// </param>
     void Adopt(BackupHistory? silent);
 
-    /// <summary>Ends a preparation, and deletes its data, unless that was adopted.</summary>
+    /// <summary>Ends a preparation, also a failed one, and deletes its data, unless it was adopted.</summary>
     void Discard();
+
+    /// <summary>Blocks until discarded data is deleted, for a few seconds at most.</summary>
+    void AwaitCleanUp();
 
     /// <inheritdoc cref="PieceName.RestoredMark"/>
     /// <param name="restore">What was restored.</param>
