@@ -46,12 +46,12 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
             .Where(sibling => sibling.Backups.Head is not null).ToList();
         BackupCatalogue[] all = [catalogue, .. siblings.Select(sibling => sibling.Backups)];
         var restore = Plan(SiblingGroup.Of(settings), catalogue, all, cancellation);
-        foreach (var (sibling, backups) in siblings) RequirePlan(sibling, backups, all, cancellation);
+        var ends = siblings.ConvertAll(one => RequirePlan(one.Server, one.Backups, all, cancellation));
 
         var restored = restore.WriteTo(log, snapshots, identity.Server, cancellation);
         string[] summary =
         [
-            $"It has restored {restored}, from {target.Location}.", $"Its position is {restored.Position}.",
+            $"It has restored {restored}, from {target.Location}.", PositionText(restored, ends),
             restored.Dating, .. restored.Skipped, .. restored.Warnings,
         ];
         return new PreparedRestore(string.Join(' ', summary), restored.Source);
@@ -77,6 +77,12 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
         }
     }
 
+    private static string PositionText(RestoredGroup own, List<BackupPosition?> ofSiblings) =>
+        ofSiblings.Count == 0 || ofSiblings.Contains(null)
+            ? $"Its position is {own.Position}."
+            : "For all groups, backup.restore means the position "
+                + $"{BackupPosition.Join([own.Position, .. ofSiblings.OfType<BackupPosition>()])}.";
+
     private TargetRestore Plan(
         SiblingGroup server, BackupCatalogue catalogue, BackupCatalogue[] all, CancellationToken cancellation)
     {
@@ -97,24 +103,30 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
             + "and start it again.");
     }
 
-    // A group that is restored begins a new history. If its sibling were then refused, and the operator gave
-    // up, "latest" would lack the writes that this restore has undone.
-    private void RequirePlan(
+    /// <summary>
+    /// A group that is restored begins a new history. If its sibling were then refused, and the operator gave
+    /// up, "latest" would lack the writes that this restore has undone.
+    /// </summary>
+    /// <returns>Where the sibling's restore ends; null if that is unknown.</returns>
+    private BackupPosition? RequirePlan(
         SiblingGroup sibling, BackupCatalogue backups, BackupCatalogue[] all, CancellationToken cancellation)
     {
         try
         {
             var restore = Plan(sibling, backups, all, cancellation);
-            if (settings.RestoresToPast) restore.CheckLog(cancellation);
+            if (settings.RestoresToPast) return restore.CheckLog(cancellation);
+
+            return sibling.Restore == settings.BackupRestore ? backups.Head!.LastPiece!.Position : null;
         }
         catch (BackupTargetException)
         {
             if (!hasLog(sibling.DataDirectory)) throw;
+            return null;
         }
         catch (UnusableBackupException refusal)
         {
             // A sibling that was faster has changed the target, and needs no plan any more.
-            if (hasLog(sibling.DataDirectory)) return;
+            if (hasLog(sibling.DataDirectory)) return null;
 
             throw new UnusableBackupException(
                 $"The restore of group {sibling.Group} is refused, so none begins. {refusal.Message}");

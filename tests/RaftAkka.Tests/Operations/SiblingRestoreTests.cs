@@ -78,6 +78,36 @@ public sealed class SiblingRestoreTests : IDisposable
     public void A_sibling_that_has_its_data_needs_no_plan() =>
         Assert.Contains("up to index 15", Restore("raft", Early, hasSiblingLog: true));
 
+    [Theory, InlineData(Late, 35), InlineData("latest", 40)]
+    public void Each_group_logs_one_position_for_all(string goal, int index)
+    {
+        var history = new SampleBackups(_target).History;
+        var position = $"position leases/{history}@{index},raft/{history}@{index}.";
+
+        Assert.Contains(position, Restore("raft", goal));
+        Assert.Contains(position, Restore("leases", goal));
+    }
+
+    // No listing shows the damage, and a group has no room for the full backups of its siblings.
+    [Fact]
+    public void A_sibling_without_a_sound_full_backup_follows_to_the_advised_position()
+    {
+        var leases = new SampleBackups(_target, "leases");
+        leases.Damage(leases.Full(20));
+        leases.WriteFull(40);
+        Assert.Contains("up to index 35", Restore("raft", Late));
+        _target[BackupCatalogue.Read(_target, new("raft"), default).Head!.LastPiece!.RestoredMark] = [];
+
+        var refusal = Assert.Throws<UnusableBackupException>(
+            () => Restore("leases", Late, hasSiblingLog: true)).Message;
+
+        Assert.Contains("up to index 40", Restore("leases", AdvisedIn(refusal), hasSiblingLog: true));
+
+        // The operator can also take back the restore of the first group.
+        var ofLatest = Assert.Throws<UnusableBackupException>(() => Restore("raft", "latest")).Message;
+        Assert.Contains("up to index 40", Restore("raft", AdvisedIn(ofLatest)));
+    }
+
     public void Dispose()
     {
         _target.Dispose();

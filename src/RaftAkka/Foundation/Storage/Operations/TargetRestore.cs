@@ -104,13 +104,15 @@ internal sealed class TargetRestore
     }
 
     /// <summary>Reads the log as a restore does, but no full backup, and writes nothing.</summary>
+    /// <returns>Where the restore would end.</returns>
     /// <exception cref="UnusableBackupException">A piece is unusable, or the time repeats.</exception>
     /// <exception cref="BackupTargetException">The target failed.</exception>
-    public void CheckLog(CancellationToken cancellation)
+    public BackupPosition CheckLog(CancellationToken cancellation)
     {
         var reader = new PlanReader(_target, _plans[0]);
         ReadLog(_plans[0], reader, entries => entries.LongCount(), cancellation);
         CheckTimes(reader.Steps, cancellation);
+        return _plans[0].Full.Position with { Index = reader.Reached };
     }
 
     /// <summary>
