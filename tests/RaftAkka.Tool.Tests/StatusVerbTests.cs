@@ -46,6 +46,17 @@ public sealed class StatusVerbTests
         Assert.Equal(Time, (string?)StatusJson.Of(report)["lastFullBackup"]);
     }
 
+    [Theory]
+    [InlineData(true, null, true), InlineData(false, null, false)]
+    [InlineData(true, "2030-01-01T12:00:05.000Z", false)]
+    public void A_leader_with_a_target_says_why_it_has_no_position(bool hasTarget, string? until, bool says)
+    {
+        var state = Leader.State! with { HasBackupTarget = hasTarget, LastRestorable = until };
+        var report = new ClusterReport("n1", 3, true, [Follower, Leader with { State = state }]);
+
+        Assert.Equal(says, Status(report).Out.Contains("backups: no position", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void The_last_restorable_moment_is_the_leaders()
     {

@@ -74,14 +74,18 @@ internal sealed record ClusterReport(
         step == HealingStep.None ? null : JsonNamingPolicy.KebabCaseLower.ConvertName(step.ToString());
 
     /// <summary>The last restorable moment according to the leader; null if it knows none.</summary>
-    public string? LastRestorable => Servers.FirstOrDefault(server => server.Id == Leader)?.State?.LastRestorable;
+    public string? LastRestorable => LeadersState?.LastRestorable;
 
     /// <summary>The last restorable position according to the leader; null for none.</summary>
-    public BackupPosition? Position => Servers.FirstOrDefault(server => server.Id == Leader)?.State?.Position;
+    public BackupPosition? Position => LeadersState?.Position;
 
     /// <summary>The time of the last verified full backup according to the leader; null for none.</summary>
-    public string? LastFullBackup =>
-        Servers.FirstOrDefault(server => server.Id == Leader)?.State?.LastFullBackup;
+    public string? LastFullBackup => LeadersState?.LastFullBackup;
+
+    /// <summary>Whether the leader has a target, but knows nothing restorable of its cluster.</summary>
+    public bool LacksBackup => LeadersState is { HasBackupTarget: true, LastRestorable: null };
+
+    private ServerState? LeadersState => Servers.FirstOrDefault(server => server.Id == Leader)?.State;
 
     /// <summary>
     /// How many entries of the leader's log a server does not have, or how many committed ones it has not
@@ -105,6 +109,7 @@ internal sealed record ClusterReport(
         Healing = NameOf(status.Healing),
         IsSpare = status.IsSpare,
         IsContradicted = status.IsContradicted,
+        HasBackupTarget = status.Clock is not null,
         LastRestorable = status.LastRestorable is { } moment ? BackupCatalogue.Text(moment) : null,
         Position = BackupPosition.Parse(status.BackupPosition),
         LastFullBackup = status.LastFullBackup is { } full ? BackupCatalogue.Text(full) : null,
@@ -174,6 +179,9 @@ internal sealed record ServerState(
 
     /// <inheritdoc cref="ServerStatus.IsContradicted"/>
     public bool IsContradicted { get; init; }
+
+    /// <summary>False also for a release before 0.5.0, which does not say.</summary>
+    public bool HasBackupTarget { get; init; }
 
     /// <inheritdoc cref="ServerStatus.LastRestorable"/>
     public string? LastRestorable { get; init; }

@@ -17,6 +17,8 @@ internal static class StatusTable
 
         if (Strength(report) is { } strength) output.WriteLine(strength);
         else if (report.Quorum) output.WriteLine("failures tolerated: unknown");
+        if (report.LacksBackup)
+            output.WriteLine("backups: no position until the leader sees a verified backup of this cluster");
         if (report.LastRestorable is { } moment) output.WriteLine($"backups: restorable until {moment}");
         if (report.Position is { } position) output.WriteLine($"restorable position: {position}");
         if (report.LastFullBackup is { } full) output.WriteLine($"last verified full backup: {full}");
