@@ -1,3 +1,4 @@
+using RaftAkka.Backups;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Tests.Backups;
@@ -15,7 +16,7 @@ public sealed class RestoreTimesTests
     [InlineData("2026-03-01 12:00:00,123 +0000", 1_230_000), InlineData("20260301T120000123Z", 1_230_000)]
     public void A_spelling_of_one_moment_is_read(string text, int ticks = 0)
     {
-        Assert.True(RestoreTimes.TryParse(text, out var time));
+        var time = Assert.IsType<RestoreGoal.Time>(RestoreTimes.GoalOf(text)).Moment;
         Assert.Equal(new DateTimeOffset(2026, 3, 1, 12, 0, 0, TimeSpan.Zero).AddTicks(ticks), time);
     }
 
@@ -28,7 +29,7 @@ public sealed class RestoreTimesTests
     [InlineData("01/03/2026 12:00Z", ""), InlineData("10m ago", ""), InlineData("", "")]
     public void Any_other_is_refused_with_its_fault(string text, string fault)
     {
-        Assert.False(RestoreTimes.TryParse(text, out _));
+        Assert.Null(RestoreTimes.GoalOf(text));
         Assert.Contains(fault, RestoreTimes.FaultOf(text), StringComparison.Ordinal);
     }
 }

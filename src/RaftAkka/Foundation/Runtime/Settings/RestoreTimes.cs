@@ -19,22 +19,14 @@ internal static partial class RestoreTimes
         "ddd, d MMM yyyy HH:mm:ss zzz", "ddd MMM d HH:mm:ss zzz yyyy", "ddd MMM d HH:mm:ss yyyy zzz",
     ];
 
-    /// <returns>Null if the text is invalid.</returns>
+    /// <returns>Null if invalid. A time needs its zone, because servers and operators differ.</returns>
     public static RestoreGoal? GoalOf(string text)
     {
-        if (!TryParse(text, out var time)) return RestoreGoal.Position.Parse(text);
-        return time is { } moment ? new RestoreGoal.Time(moment) : new RestoreGoal.Latest();
-    }
-
-    /// <param name="text">
-    /// The text. A time without a zone is invalid: servers and operators differ in it.
-    /// </param>
-    /// <param name="time">The time; null for the latest moment.</param>
-    public static bool TryParse(string text, out DateTimeOffset? time)
-    {
         var tidy = Tidy(text);
-        time = YearFirst(tidy) ?? WithMonthName(tidy);
-        return time is not null || tidy == "LATEST";
+        if (tidy == "LATEST") return new RestoreGoal.Latest();
+
+        var time = YearFirst(tidy) ?? WithMonthName(tidy);
+        return time is { } moment ? new RestoreGoal.Time(moment) : RestoreGoal.Position.Parse(text);
     }
 
     /// <summary>What is wrong with an invalid text, as a sentence after a space; empty if unknown.</summary>
