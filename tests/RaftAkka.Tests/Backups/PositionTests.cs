@@ -85,6 +85,25 @@ public sealed class PositionTests
         Assert.Equal([6], WaysOutOf($"{History}@5"));
     }
 
+    [Theory, InlineData("/full-"), InlineData("/log-")]
+    public void A_time_that_expires_during_its_restore_names_a_position_that_is_left(string reading)
+    {
+        var sample = new SampleTarget();
+        BackupName[] expiring = [sample.Full(1), sample.Full(10), sample.Piece(0, 10), sample.Piece(10, 20)];
+        sample.Full(20);
+        sample.Piece(20, 30);
+        sample.Target.Fails = (step, path) =>
+        {
+            if (step == TargetStep.Open && path.Contains(reading, StringComparison.Ordinal))
+                foreach (var name in expiring) sample.Target.Delete(name.Path, default);
+            return false;
+        };
+
+        var refusal = Assert.Throws<UnusableBackupException>(() => sample.Restore(At(5)));
+
+        Assert.Equal([20], sample.FollowAdvice(refusal.Message));
+    }
+
     [Fact]
     public void An_earlier_full_backup_stands_in_for_an_unreadable_one()
     {

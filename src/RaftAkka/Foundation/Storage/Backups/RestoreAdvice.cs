@@ -21,7 +21,15 @@ internal sealed class RestoreAdvice(
 
     /// <summary>The way round an object that is damaged or unreadable, in a sentence.</summary>
     public string Without(IReadOnlyList<BackupPosition> sound, RestoreGoal goal) => Searching(() =>
-        sound.Count > 0 ? $"To do without it, run restore with {Options(sound, goal)}." : WithoutGroup());
+    {
+        // A living cluster may have let backups expire while the restore was reading.
+        var current = new RestoreAdvice(target, ListAgain(own), [.. others.Select(ListAgain)], cancellation);
+        if (!sound.All(current.IsRestorable)) return current.InsteadOf(goal);
+
+        return sound.Count > 0
+            ? $"To do without it, run restore with {current.Options(sound, goal)}."
+            : WithoutGroup();
+    });
 
     /// <summary>The positions that lie a step before and after a time, in a sentence.</summary>
     public string Around(DateTimeOffset time, ClockStep step) => Searching(() =>
@@ -45,6 +53,12 @@ internal sealed class RestoreAdvice(
             .All(pair => pair.First.History == pair.Second.History && pair.First.Index < pair.Second.Index);
         return isInOrder ? " (the earliest comes first)" : " ('backups list' shows the times)";
     }
+
+    private BackupCatalogue ListAgain(BackupCatalogue group) =>
+        BackupCatalogue.Read(target, group.Group, cancellation);
+
+    private bool IsRestorable(BackupPosition position) =>
+        Near(own, new RestoreGoal.Position([position])).Contains(position);
 
     private string WithoutGroup() => others.Count == 0
         ? "No other position is restorable."
