@@ -62,6 +62,18 @@ public sealed class FolderTargetTests : TargetContract, IDisposable
     }
 
     [Fact]
+    public void An_upload_that_has_yet_to_lock_its_file_is_not_abandoned()
+    {
+        Target.Put("raft/history/a", [1], Never);
+        var created = Path.Combine(Root, "raft", "history", FolderUpload.Prefix + "1");
+        File.WriteAllBytes(created, []);
+
+        Target.DeleteAbandoned("raft/", Never);
+
+        Assert.True(File.Exists(created));
+    }
+
+    [Fact]
     public void A_file_in_place_of_the_folder_is_an_error_and_no_empty_target()
     {
         File.WriteAllBytes(Root, []);

@@ -75,7 +75,11 @@ internal sealed class FolderTarget(string path) : IBackupTarget
         {
             if (!name.StartsWith(FolderUpload.Prefix, StringComparison.Ordinal)) return;
 
-            using var disk = FileDisk.Beside(Path.Combine(directory.Location, name));
+            // An upload locks its file just after creating it, so an empty one without a lock may be alive.
+            var file = new FileInfo(Path.Combine(directory.Location, name));
+            if (!file.Exists || file.Length == 0) return;
+
+            using var disk = FileDisk.Beside(file.FullName);
             disk.DeleteAbandoned(name);
         }, cancellation);
 
