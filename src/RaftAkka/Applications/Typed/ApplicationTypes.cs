@@ -17,13 +17,25 @@ internal static class ApplicationTypes
         typeof(Google.Protobuf.IMessage),
     ];
 
+    // What makes a class a page, controller or component. This package does not depend on ASP.NET Core.
+    private static readonly HashSet<string?> OfAspNet =
+    [
+        "Microsoft.AspNetCore.Components.IComponent",
+        "Microsoft.AspNetCore.Mvc.ControllerAttribute",
+        "Microsoft.AspNetCore.Mvc.Razor.IRazorPage",
+        "Microsoft.AspNetCore.Mvc.RazorPages.PageModel",
+        "Microsoft.AspNetCore.Mvc.ViewComponentAttribute",
+    ];
+
     /// <summary>The types by their names. That of a generic type ends with its number of arguments.</summary>
     /// <exception cref="InvalidOperationException">A name is invalid, or two types have the same.</exception>
     public static Dictionary<string, Type> ByName(TypedValueOptions options)
     {
         var named = options.Assemblies.SelectMany(DerivedTypes.TypesOf)
             .Where(type => MayBeValue(type) && options.Includes?.Invoke(type) != false)
-            .ToLookup(type => WithArity(NameOf(type), type));
+            .GroupBy(type => WithArity(NameOf(type), type))
+            .SelectMany(WithoutWebTwins, (same, type) => (Name: same.Key, Type: type))
+            .ToLookup(one => one.Name, one => one.Type);
         var twins = named.Where(same => same.Count() > 1)
             .Select(same => $"'{same.Key}' is {string.Join(" and ", same.Select(type => type.FullName))}")
             .ToList();
@@ -36,6 +48,18 @@ internal static class ApplicationTypes
         }
 
         return named.ToDictionary(same => same.Key, same => same.Single());
+    }
+
+    // A page with a name of its own keeps it, because an application may have stored it.
+    private static IEnumerable<Type> WithoutWebTwins(IEnumerable<Type> same) =>
+        same.Count() == 1 ? same : same.Where(type => !IsOfWeb(type));
+
+    private static bool IsOfWeb(Type type)
+    {
+        var attributes = type.WithBases().SelectMany(one => one.CustomAttributes)
+            .SelectMany(one => one.AttributeType.WithBases());
+        return type.WithBases().Concat(type.GetInterfaces()).Concat(attributes)
+            .Any(one => OfAspNet.Contains(one.FullName));
     }
 
     private static string WithArity(string name, Type type) =>
