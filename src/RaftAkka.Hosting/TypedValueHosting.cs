@@ -33,6 +33,7 @@ public static class TypedValueHosting
         var ownJson = builder.Setups.OfType<NewtonSoftJsonSerializerSetup>().LastOrDefault();
         builder.Setups.RemoveWhere(setup => setup is NewtonSoftJsonSerializerSetup);
         builder.AddSetup(RenamedClassBinder.Setup(names, ownJson)).AddSetup(new HasTypedValues());
+        builder.StartActors((system, _) => SubtypeTwins.Warn(names, system));
 
         var binding = new TypedValueBinding(names);
         Type[] bound = options.ReadOnly ? [] : [binding];

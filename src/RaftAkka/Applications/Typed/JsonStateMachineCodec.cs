@@ -41,7 +41,12 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
     /// names, and public fields are included.
     /// </param>
     public JsonStateMachineCodec(JsonSerializerOptions? options = null) => _plain = new PlainJson(
-        options ?? new() { IncludeFields = true, Converters = { new JsonStringEnumConverter() } });
+        options ?? new() { IncludeFields = true, Converters = { new JsonStringEnumConverter() } },
+        ListedConverters.None);
+
+    /// <summary>Creates a codec for messages.</summary>
+    internal JsonStateMachineCodec(JsonSerializerOptions options, ListedConverters listed) =>
+        _plain = new PlainJson(options, listed);
 
     /// <summary>The codec with the default options.</summary>
     public static JsonStateMachineCodec Default { get; } = new();

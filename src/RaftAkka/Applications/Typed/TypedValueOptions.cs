@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Text.Json.Serialization;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Serialization;
@@ -42,6 +43,23 @@ public sealed class TypedValueOptions
     public bool ReadOnly { get; init; }
 
     /// <summary>
+    /// The converters that write and read members of other libraries' types; none by default. The first
+    /// that fits a type takes it, unless an attribute gives the member a converter from outside .NET. Values
+    /// that were stored before a converter was added still read without it. A converter that passes its
+    /// options on gets the converters of both lists, so they are part of its form.
+    /// </summary>
+    /// <exception cref="ArgumentException">The list or a converter is null.</exception>
+    public IReadOnlyList<JsonConverter> Converters { get; init => field = CopyOf(value); } = [];
+
+    /// <summary>
+    /// Converters that read what they have written as <see cref="Converters"/>, but write nothing. An
+    /// instance without a converter refuses its values. So a running application deploys a new converter
+    /// here first, and keeps a retired one here.
+    /// </summary>
+    /// <exception cref="ArgumentException">The list or a converter is null.</exception>
+    public IReadOnlyList<JsonConverter> ReadOnlyConverters { get; init => field = CopyOf(value); } = [];
+
+    /// <summary>
     /// The setup for an actor system without Akka.Hosting. It has a <see cref="SerializationSetup"/> and a
     /// <see cref="NewtonSoftJsonSerializerSetup"/>, and a system can only have one of each.
     /// </summary>
@@ -54,9 +72,24 @@ public sealed class TypedValueOptions
             RenamedClassBinder.Setup(names, own: null),
             SerializationSetup.Create(system =>
             {
-                var binding = bindings.GetValue(system, _ => new TypedValueBinding(names));
+                var binding = bindings.GetValue(system, Bind);
                 var (serializer, alias) = (binding.SerializerOf(system), TypedValueBinding.Alias);
                 return [SerializerDetails.Create(alias, serializer, ReadOnly ? [] : [binding])];
             }));
+
+        // A setup has no later moment in the start. Akka's loggers do not run yet, so it prints the warnings.
+        TypedValueBinding Bind(ExtendedActorSystem system)
+        {
+            SubtypeTwins.Warn(names, system);
+            return new TypedValueBinding(names);
+        }
+    }
+
+    private static JsonConverter[] CopyOf(IReadOnlyList<JsonConverter> value)
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        return value.Any(one => one is null)
+            ? throw new ArgumentException("A converter of the typed values is null.", nameof(value))
+            : [.. value];
     }
 }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.Serialization;
 using System.Text.Encodings.Web;
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
@@ -24,7 +25,8 @@ internal sealed class TypedValueSerializer : SerializerWithStringManifest
         : base(system)
     {
         Names = names;
-        _codec = new(new()
+        LibraryFields = new LibraryFields(names.Options.Assemblies);
+        var json = new JsonSerializerOptions
         {
             IncludeFields = true,
             Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,   // The default takes six bytes for "ä".
@@ -36,12 +38,15 @@ internal sealed class TypedValueSerializer : SerializerWithStringManifest
                 new TextConverter<ActorPath>(path => path.ToSerializationFormat(), ActorPath.Parse),
                 new TextConverter<Address>(address => address.ToString(), Address.Parse),
             },
-        });
+        };
+        _codec = new(json, new([.. names.Options.Converters], [.. names.Options.ReadOnlyConverters]));
     }
 
     public override int Identifier => Id;
 
     public ValueNames Names { get; }
+
+    public LibraryFields LibraryFields { get; }
 
     // The system has no log yet when Akka creates its serializers.
     private TypeWarnings Warnings => field ??= new TypeWarnings().LogTo(system.Log, system.Name);
@@ -65,7 +70,11 @@ internal sealed class TypedValueSerializer : SerializerWithStringManifest
         var type = NameOf(obj).Type;
         try
         {
-            return _codec.EncodeMessage(obj, type).ToArray();
+            using var sequences = new LazySequences();
+            var bytes = _codec.EncodeMessage(obj, type).ToArray();
+            foreach (var text in LibraryFields.FindNew(obj, _codec.ShapeOf(type), bytes))
+                system.Log.Warning(LogId.LibraryFieldsWritten, "raft {0}: {1}", system.Name, text);
+            return bytes;
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {

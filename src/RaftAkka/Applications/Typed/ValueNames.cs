@@ -37,9 +37,15 @@ internal sealed class ValueNames
     /// <exception cref="InvalidOperationException">A name is invalid, or two types have the same.</exception>
     public ValueNames(TypedValueOptions options)
     {
+        Options = options;
         _byName = ApplicationTypes.ByName(options);
         _byType = _byName.ToDictionary(one => one.Value, one => one.Key);
     }
+
+    public TypedValueOptions Options { get; }
+
+    /// <summary>The application's types that have a name.</summary>
+    public IEnumerable<Type> OwnTypes => _byType.Keys;
 
     /// <summary>Whether a type is the application's, or a collection or tuple of .NET with one.</summary>
     public bool IsOfApplication(Type type)
@@ -47,8 +53,8 @@ internal sealed class ValueNames
         type = StoredAs(type);
         if (type.IsArray) return IsOfApplication(type.GetElementType()!);
 
-        return _byType.ContainsKey(DefinitionOf(type)) || (type.GenericTypeArguments.Any(IsOfApplication)
-            && Common.Value.ContainsValue(DefinitionOf(type)));
+        return _byType.ContainsKey(type.Definition()) || (type.GenericTypeArguments.Any(IsOfApplication)
+            && Common.Value.ContainsValue(type.Definition()));
     }
 
     /// <summary>Whether a type is a scalar, collection or tuple of .NET that has a name.</summary>
@@ -111,9 +117,6 @@ internal sealed class ValueNames
             : type;
     }
 
-    private static Type DefinitionOf(Type type) =>
-        type.IsGenericType ? type.GetGenericTypeDefinition() : type;
-
     private static Dictionary<string, Type> FindCommon()
     {
         Type[] ofEachAssembly =
@@ -138,7 +141,7 @@ internal sealed class ValueNames
         if (type.IsArray)
             return type.IsSZArray && NameOf(type.GetElementType()!) is { } item ? item + "[]" : null;
 
-        var definition = DefinitionOf(type);
+        var definition = type.Definition();
         var name = _byType.GetValueOrDefault(definition)
             ?? (Common.Value.GetValueOrDefault(type.Name) == definition ? type.Name : null);
         if (name is null || !type.IsGenericType) return name;
@@ -165,10 +168,16 @@ internal sealed class ValueNames
             if (!Take(ref rest, ">")) return null;
         }
 
-        var type = Close(name, [.. arguments]);
+        var type = Close(name, [.. arguments]) ?? FindCase(name, [.. arguments]);
         while (Take(ref rest, "[]")) type = type?.MakeArrayType();
         return type;
     }
+
+    // Whether a case of an F# union has a class of its own depends on the other cases.
+    private Type? FindCase(string name, Type[] arguments) =>
+        name.LastIndexOf('.') is > 0 and var dot && Close(name[..dot], arguments) is { } outer
+            ? FSharpUnion.Of(outer)?.FindByClass(name[(dot + 1)..])?.Class
+            : null;
 
     private Type? Close(string name, Type[] arguments)
     {

@@ -39,6 +39,7 @@ internal sealed class ExactnessProof
     private ExactFormats Walk(object? value, Shape declared, int depth)
     {
         if (value is null) return OfNull(declared);
+        if (declared.HasListedWriter) return OfJson(value, declared) & ExactFormats.Fields;
         if (declared is { Scalar: not null, HasIdentity: false }) return OfScalar(value, declared);
         if (declared.ExactConverter is not null) return ExactFormats.Both;
         if (declared.Normalize(value) is null) return ExactFormats.Fields;
@@ -46,6 +47,7 @@ internal sealed class ExactnessProof
 
         var shape = declared.Of(value);
         var formats = OfSubtype(declared, shape);
+        if (shape.HasListedWriter) return formats & Walk(value, shape, depth);
         if (shape.Statics.ConstantName(value) is not null) return formats & ExactFormats.Fields;
         if (!shape.IsTracked(value)) return formats & OfContent(value, declared, shape, depth);
 
@@ -62,6 +64,7 @@ internal sealed class ExactnessProof
     private static ExactFormats OfNull(Shape declared) => declared switch
     {
         { ExactConverter: not null } => ExactFormats.Both,
+        { Kind: ShapeKind.Converted, HasListedWriter: true } => ExactFormats.Fields,
         { Kind: ShapeKind.Converted } => OfJson(null, declared) | ExactFormats.Fields,
         _ => declared.Type == typeof(JsonDocument) ? ExactFormats.Fields : ExactFormats.Both,
     };
@@ -159,7 +162,7 @@ internal sealed class ExactnessProof
     // No rule knows what a converter does, so this part alone is decoded and compared.
     private static ExactFormats OfJson(object? value, Shape shape)
     {
-        var contract = shape.Converter ?? shape.Contract!;
+        var contract = shape.WritingContract;
         var copy = JsonSerializer.Deserialize(JsonSerializer.SerializeToUtf8Bytes(value, contract), contract);
         return new ValueDiff(ValueRole.Message).Find(value, copy, shape) is null
             ? ExactFormats.Both

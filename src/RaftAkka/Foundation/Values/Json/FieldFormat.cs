@@ -9,10 +9,13 @@ namespace RaftAkka.Typed.Json;
 /// <code>
 /// value   null | text | {"$ref":id} | {header, content}
 /// text    the scalar as a string, or its UTF-16 code units as numbers if they are no valid Unicode
-/// header  "$type":name, "$id":id, "$static?":name, "$comparer":name, "$lengths":[n]; each optional, in order
+/// header  "$type":name, "$id":id, "$static?":name, "$case?":name, "$comparer":name, "$lengths":[n];
+///         each optional, in order
 /// content "$static":name | "$value":text | "$json":a converter's JSON | members, "$items":[value]
+///         | "$converted":a listed converter's JSON
 /// member  "Name":value, or "Name?":value if that is its default: a reader without the member skips it
 /// </code>
+/// Only messages have "$converted", and "$case?", which release 0.5.0 skips as an unused member.
 /// </summary>
 internal static class FieldFormat
 {
@@ -23,6 +26,8 @@ internal static class FieldFormat
     public const string Lengths = "$lengths";
     public const string Constant = "$static";
     public const string Instance = "$static?";
+    public const string Case = "$case?";
+    public const string Converted = "$converted";
     public const string Value = "$value";
     public const string Json = "$json";
     public const string Items = "$items";

@@ -18,6 +18,7 @@ internal sealed class FieldWriter(
     private readonly Dictionary<object, int> _ids = new(ReferenceEqualityComparer.Instance);
     private int _chainMax = int.MaxValue;
     private bool _isHidden;
+    private bool _namesCases = role == ValueRole.Message;
 
     /// <exception cref="NotSupportedException">The format cannot hold a part of the value.</exception>
     /// <exception cref="JsonException">A request has a null that its type forbids.</exception>
@@ -49,7 +50,7 @@ internal sealed class FieldWriter(
             return null;
         }
 
-        if (declared is { Scalar: { } scalar, HasIdentity: false })
+        if (declared is { Scalar: { } scalar, HasIdentity: false, HasListedWriter: false })
         {
             WriteText(FieldFormat.HasJsonNames(declared, role)
                 ? scalar.EnumText!.ForJson(value, one => JsonNameOf(one, declared))
@@ -57,7 +58,7 @@ internal sealed class FieldWriter(
             return null;
         }
 
-        if (declared.HoldsLive(value)) return LiveTypes.LossOf(value.GetType());
+        if (!declared.HasListedWriter && declared.HoldsLive(value)) return LiveTypes.LossOf(value.GetType());
 
         RuntimeHelpers.EnsureSufficientExecutionStack();
         if (json.CurrentDepth + 2 >= Math.Min(FieldFormat.DepthMax(role), _chainMax))
@@ -80,7 +81,11 @@ internal sealed class FieldWriter(
 
     private Loss? WriteObject(object value, Shape declared)
     {
-        var shape = declared.Kind == ShapeKind.Opaque ? declared : declared.Of(value);
+        var shape = declared.Kind == ShapeKind.Opaque || declared.HasListedWriter
+            ? declared
+            : declared.Of(value);
+        if (shape.HasListedWriter) return WriteSubtype(declared, shape) ?? WriteJson(value, shape);
+
         var constant = shape.Statics.ConstantName(value);
         var isTracked = constant is null && shape.IsTracked(value);
         if (isTracked && _ids.TryGetValue(value, out var id))
@@ -91,14 +96,12 @@ internal sealed class FieldWriter(
 
         if (shape.Kind == ShapeKind.Opaque) return Loss.OfType(shape);
         if (shape.ExactConverter?.LossOf(value) is { } refused) return refused;
-        if (shape != declared)
-        {
-            if (declared.NameOf(shape) is not { } name) return Loss.OfSubtype(declared.Type, shape.Type);
-            json.WriteString(FieldFormat.Type, name);
-        }
+        if (WriteSubtype(declared, shape) is { } unknown) return unknown;
 
         if (isTracked) json.WriteNumber(FieldFormat.Id, _ids[value] = _ids.Count);
         if (shape.Statics.NameOf(value) is { } known) json.WriteString(FieldFormat.Instance, known);
+        if (_namesCases && constant is null && shape.Union is { } union)
+            json.WriteString(FieldFormat.Case, union.CaseOf(value).StoredName);
 
         // Release 0.2.0 reads only fields. If they fail, with a comparer or a long chain, the items follow.
         if (byFields && !shape.HasBuckets && shape.ByFields is { } old) (shape, _chainMax) = (old, ChainMax);
@@ -107,6 +110,15 @@ internal sealed class FieldWriter(
         else if (shape.Scalar is { } scalar) WriteText(scalar.Format(value), FieldFormat.Value);
         else return WriteLayout(value, shape) ?? WriteMembers(value, shape) ?? WriteItems(value, shape);
 
+        return null;
+    }
+
+    private Loss? WriteSubtype(Shape declared, Shape shape)
+    {
+        if (shape == declared) return null;
+        if (declared.NameOf(shape) is not { } name) return Loss.OfSubtype(declared.Type, shape.Type);
+
+        json.WriteString(FieldFormat.Type, name);
         return null;
     }
 
@@ -146,8 +158,13 @@ internal sealed class FieldWriter(
             var wasHidden = _isHidden;
             if (role == ValueRole.Reply && !shape.Type.IsOfDotNet())
                 _isHidden = member.Json is null && (owner is IEnumerable || !IsPublic(member, shape.Type));
+
+            // A reader need not know the case that the zeros of a filler stand for.
+            var namedCases = _namesCases;
+            _namesCases = namedCases && !FSharpUnion.IsFiller(member, owner);
             if (WriteValue(value, member.Shape) is { } loss) return loss.Under($".{member.Name}");
             _isHidden = wasHidden;
+            _namesCases = namedCases;
         }
 
         return null;
@@ -189,8 +206,8 @@ internal sealed class FieldWriter(
     {
         try
         {
-            var bytes = JsonSerializer.SerializeToUtf8Bytes(value, shape.Converter ?? shape.Contract!);
-            json.WritePropertyName(FieldFormat.Json);
+            var bytes = JsonSerializer.SerializeToUtf8Bytes(value, shape.WritingContract);
+            json.WritePropertyName(shape.HasListedWriter ? FieldFormat.Converted : FieldFormat.Json);
             json.WriteRawValue(bytes);
             return null;
         }

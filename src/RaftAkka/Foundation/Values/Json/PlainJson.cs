@@ -15,7 +15,7 @@ internal sealed class PlainJson
 {
     private readonly JsonSerializerOptions _releasedStates;
 
-    public PlainJson(JsonSerializerOptions options)
+    public PlainJson(JsonSerializerOptions options, ListedConverters listed)
     {
         var own = options.TypeInfoResolver ?? new DefaultJsonTypeInfoResolver();
         var unchanged = ShapeCatalog.Frozen(new(options) { TypeInfoResolver = own });
@@ -26,7 +26,7 @@ internal sealed class PlainJson
             TypeInfoResolver = resolver,
             UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
         });
-        Shapes = new ShapeCatalog(strict);
+        Shapes = new ShapeCatalog(strict) { Listed = listed };
 
         // Fills the collections of read-only properties, which would otherwise stay empty.
         _releasedStates = new JsonSerializerOptions(strict)

@@ -41,6 +41,8 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
 
     private readonly bool HasPresentRules => reading.Rules == ReadRules.Present;
 
+    private readonly bool IsMessage => reading.Role == ValueRole.Message;
+
     private readonly bool HasIds => !_isPlain || root.Catalog.PreservesReferences;
 
     private readonly bool HasSpace => _json.HasValueSequence
@@ -61,6 +63,8 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
 
     private object? ReadValue(Shape declared, Type type, object? kept = null)
     {
+        if (declared.Scalar is not null && IsAtConverted()) return ReadConvertedScalar(declared);
+
         var isNull = _json.TokenType == JsonTokenType.Null;
         var isJson = _isPlain ? declared.IsLeftToJson : FieldFormat.HasJsonNames(declared, reading.Role);
         if (isJson && (!isNull || type == declared.Type)) return ReadJson(declared);
@@ -103,7 +107,7 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
     {
         var id = HasIds && Take(FieldFormat.Id) ? ReadText() : null;
         var tag = declared.Contract?.PolymorphismOptions?.TypeDiscriminatorPropertyName;
-        var shape = tag is not null && Take(tag) ? ReadSubtype(declared) : declared;
+        var shape = tag is not null && Take(tag) ? SubtypeOf(declared, ReadText()) : declared;
         var made = kept ?? (shape.Container?.Build is null ? shape.Contract?.CreateObject?.Invoke() : null);
         if (shape.Contract is not { ElementType: { } item, KeyType: var key } contract)
             return shape.Statics.Resolve(ReadComposite(made is null ? shape : shape.Of(made), id, made));
@@ -118,33 +122,99 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
 
     private object? ReadObject(Shape declared)
     {
-        var shape = Take(FieldFormat.Type) ? ReadSubtype(declared) : declared;
-        var id = Take(FieldFormat.Id) ? ReadText() : null;
-        if (Take(FieldFormat.Constant)) return ReadConstant(shape);
+        var isRoot = _json.CurrentDepth <= 1;
+        var header = ReadHeader();
+        if (IsMessage && Take(FieldFormat.Converted))
+            return ReadConverted(SubtypeOf(declared, header.Subtype));
 
-        var (isRoot, name) = (_json.CurrentDepth <= 1, Take(FieldFormat.Instance) ? ReadText() : null);
-        return Remember(id, shape switch
+        var hasFields = IsMessage && !IsAt(FieldFormat.Json);
+        if (hasFields) declared = declared.WithoutConverter;
+        if (hasFields && FindCase(declared, header) is { } named)
+            return Remember(header.Id, ReadCase(named, header, isRoot));
+
+        var shape = SubtypeOf(declared, header.Subtype);
+        if (hasFields) shape = shape.WithoutConverter;
+        if (header.Constant is { } constant) return ConstantOf(shape, constant);
+
+        return Remember(header.Id, shape switch
         {
             _ when Take(FieldFormat.Json) => ReadJson(shape),
             { ByFields: { } fields } when !IsAt(FieldFormat.Items) && !IsAt(FieldFormat.Comparer) =>
-                shape.Rebuilt(ReadComposite(fields, id)),
-            { Kind: ShapeKind.Composite } => shape.Statics.Resolve(ReadComposite(shape, id), name, isRoot),
+                shape.Rebuilt(ReadComposite(fields, header.Id)),
+            { Kind: ShapeKind.Composite } =>
+                shape.Statics.Resolve(ReadComposite(shape, header.Id), header.Instance, isRoot),
             { Scalar: { } scalar } when Take(FieldFormat.Value) => ReadScalar(scalar),
             _ => throw new JsonException($"The bytes contain no {shape.Type.Display()}."),
         });
     }
 
-    // One collection of .NET may stand for another, and for its read-only view.
-    private Shape ReadSubtype(Shape declared)
+    private ObjectHeader ReadHeader()
     {
-        var name = ReadText();
+        var subtype = TakeText(FieldFormat.Type);
+        var id = TakeText(FieldFormat.Id);
+        if (TakeText(FieldFormat.Constant) is { } constant)
+            return new(subtype, id, constant, Instance: null, Case: null);
+
+        var instance = TakeText(FieldFormat.Instance);
+        return new(subtype, id, Constant: null, instance, IsMessage ? TakeText(FieldFormat.Case) : null);
+    }
+
+    // The stored subclass of a union may be gone, although its case is not.
+    private readonly UnionCase? FindCase(Shape declared, ObjectHeader header)
+    {
+        if (declared.Union is { } union) return header.CaseIn(union, declared.Type);
+
+        var subtype = SubtypeOf(declared, header.Subtype).WithoutConverter;
+        return subtype.Union is { } own ? (header with { Subtype = null }).CaseIn(own, subtype.Type) : null;
+    }
+
+    private object ReadCase(UnionCase named, ObjectHeader header, bool isRoot)
+    {
+        var shape = root.Catalog.Of(named.Class).WithoutConverter;
+        var read = ReadComposite(shape, header.Id, made: null, named);
+        return named.Only ?? shape.Statics.Resolve(read, header.Instance, isRoot);
+    }
+
+    private object? ReadConverted(Shape shape)
+    {
+        var contract = shape.ListedConverter ?? throw new JsonException(
+            $"A converter has written this {shape.Type.Display()}, and this instance lists none for it. Add "
+            + "that converter to TypedValueOptions.Converters or ReadOnlyConverters.");
+        var value = JsonSerializer.Deserialize(ref _json, contract);
+        _json.Read();
+        return value;
+    }
+
+    private object? ReadConvertedScalar(Shape shape)
+    {
+        Expect(JsonTokenType.StartObject);
+        var value = ReadObject(shape);
+        Expect(JsonTokenType.EndObject);
+        return value;
+    }
+
+    // The reader does not move.
+    private readonly bool IsAtConverted()
+    {
+        if (_isPlain || !IsMessage || _json.TokenType != JsonTokenType.StartObject) return false;
+
+        var ahead = _json;
+        return ahead.Read() && ahead.TokenType == JsonTokenType.PropertyName
+            && ahead.ValueTextEquals(FieldFormat.Converted);
+    }
+
+    // One collection of .NET may stand for another, and for its read-only view.
+    private readonly Shape SubtypeOf(Shape declared, string? name)
+    {
+        if (name is null) return declared;
+
         var isAny = _isPlain ? declared.Contract!.PolymorphismOptions!.IgnoreUnrecognizedTypeDiscriminators
             : declared.Container is not null && (name == "Array" || name.Contains('`'));
         return Array.Find(declared.Subtypes, one => one.Name == name).Shape
             ?? (isAny ? declared : throw Unknown(declared, "subtype", name));
     }
 
-    private object ReadComposite(Shape shape, string? id, object? made = null)
+    private object ReadComposite(Shape shape, string? id, object? made = null, UnionCase? named = null)
     {
         if (shape is { Type.IsAbstract: true, Container: null })
             throw new JsonException($"The subtype of {shape.Type.Display()} is missing.");
@@ -160,7 +230,9 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
         if (_isPlain) shape.Contract?.OnDeserializing?.Invoke(target!);
         var isResult = _isAtResult;
         _isAtResult = isResult && shape.Type.IsOfDotNet();
-        var (values, dropped, knowsAny) = ReadMembers(Remember(id, target), shape, isMade: made is not null);
+        var (values, dropped, knowsAny) =
+            ReadMembers(Remember(id, target), shape, isMade: made is not null, named?.NumberName);
+        if (named is not null && NumberOf(shape, named) is { } number) values.Add((number, named.Number));
         _isAtResult = isResult;
         if (shape.Container is { } container)
             target = shape.Collect(ReadItems(FieldFormat.Items, container.Item), comparer, target);
@@ -174,6 +246,9 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
         if (dropped is not null && isResult && !knowsAny) RefuseOtherResult(shape, target!, dropped);
         return target!;
     }
+
+    private static Slot? NumberOf(Shape shape, UnionCase named) =>
+        Array.Find(shape.Members, member => member.StoredName == named.NumberName);
 
     // A client skips the unknown members of a newer server. If it knows none, it would get only defaults.
     private readonly void RefuseOtherResult(Shape shape, object target, List<DroppedMember> dropped)
@@ -200,7 +275,7 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
     }
 
     private (List<(Slot Member, object? Value)> Values, List<DroppedMember>? Dropped, bool KnowsAny)
-        ReadMembers(object? target, Shape shape, bool isMade)
+        ReadMembers(object? target, Shape shape, bool isMade, string? skipped)
     {
         var (values, outer) = (new List<(Slot Member, object? Value)>(shape.Members.Length), _at);
         var names = _isPlain ? shape.Construction.PlainNames : shape.Construction.Names;
@@ -211,6 +286,13 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
         {
             var colon = _json.Position;
             var (name, isUnused) = ReadName();
+            if (name == skipped)
+            {
+                _json.Skip();
+                _json.Read();
+                continue;
+            }
+
             var isKnown = names.TryGetValue(name, out var member);
 
             // A writer with both spellings had two members, and this version has only one of them.
@@ -335,13 +417,10 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
         return usual;
     }
 
-    private object? ReadConstant(Shape shape)
-    {
-        var name = ReadText();
-        return Array.Find(shape.Statics.Constants, one => one.Name == name) is (not null, var value)
+    private static object? ConstantOf(Shape shape, string name) =>
+        Array.Find(shape.Statics.Constants, one => one.Name == name) is (not null, var value)
             ? value
             : throw Unknown(shape, "static instance", name);
-    }
 
     private object ReadComparer(Shape shape)
     {
@@ -390,6 +469,8 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
         _json.TokenType == JsonTokenType.PropertyName && _json.ValueTextEquals(name);
 
     private bool Take(string name) => IsAt(name) && _json.Read();
+
+    private string? TakeText(string name) => Take(name) ? ReadText() : null;
 
     private bool Take(JsonTokenType token)
     {

@@ -49,6 +49,15 @@ internal static class DerivedTypes
         ? null
         : Found(type).GroupBy(one => NameOf(one)).FirstOrDefault(same => same.Count() > 1)?.Key;
 
+    /// <summary>The subtypes that share a name, be it declared or their own.</summary>
+    public static IEnumerable<IGrouping<string, Type>> Twins(Type type)
+    {
+        var declared = Declared(type);
+        var others = Found(type).Except(declared.Select(one => one.Type));
+        return declared.Union(others.Select(one => (Type: one, Name: NameOf(one))))
+            .GroupBy(one => one.Name, one => one.Type).Where(same => same.Count() > 1);
+    }
+
     private static IEnumerable<Type> Found(Type type) => TypesOf(type.Assembly)
         .Where(one => !one.IsAbstract)
         .Select(one => one.IsGenericTypeDefinition ? Close(one, type) : one)

@@ -98,8 +98,27 @@ internal sealed class Shape
     /// <summary>The converter, if its values need no comparison; otherwise null.</summary>
     public IExactConverter? ExactConverter => Converter?.Converter as IExactConverter;
 
+    /// <summary>Whether the <see cref="ListedConverter"/> writes the values, whatever their kind.</summary>
+    public bool HasListedWriter { get; init; }
+
+    /// <summary>The contract with one of the <see cref="ListedConverters"/>; null if none fits.</summary>
+    public JsonTypeInfo? ListedConverter => field ??=
+        Catalog.Listed.ContractOf(Nullable.GetUnderlyingType(Type) ?? Type, Catalog.Options!);
+
+    /// <summary>The shape that the values had before an attribute gave them a converter.</summary>
+    public Shape WithoutConverter => field ??= Converter is null || ExactConverter is not null
+        ? this
+        : new Shape(Catalog, Nullable.GetUnderlyingType(Type) ?? Type, converter: null);
+
+    /// <summary>The F# union that the type is, or is a case of; otherwise null.</summary>
+    public FSharpUnion? Union =>
+        Kind == ShapeKind.Composite && Container is null ? FSharpUnion.Of(Type) : null;
+
     /// <summary>What System.Text.Json knows of the type; null if it rejects the type.</summary>
     public JsonTypeInfo? Contract => field ??= Catalog.ContractOf(Type);
+
+    /// <summary>The contract that writes a value that is left to System.Text.Json.</summary>
+    public JsonTypeInfo WritingContract => HasListedWriter ? ListedConverter! : Converter ?? Contract!;
 
     /// <summary>The contract that reads a value, and an enum by its number or its name.</summary>
     public JsonTypeInfo LenientContract => field ??= Converter ?? Catalog.LenientFor(Type).GetTypeInfo(Type);
@@ -267,7 +286,7 @@ internal sealed class Shape
             .Concat(DerivedTypes.Of(Type));
     }
 
-    private IEnumerable<Shape> DirectParts() => Members.Select(member => member.Shape)
+    public IEnumerable<Shape> DirectParts() => Members.Select(member => member.Shape)
         .Concat(Container is null ? [] : [Item])
         .Concat(IsCollectionInterface ? [] : Subtypes.Select(one => one.Shape));
 }

@@ -20,6 +20,8 @@ internal sealed class ShapeCatalog(JsonSerializerOptions? options)
 
     public JsonSerializerOptions? Options => options;
 
+    public ListedConverters Listed { get; init; } = ListedConverters.None;
+
     /// <summary>The options, but for every type, and with every enum by its number or its name.</summary>
     private JsonSerializerOptions Lenient => field ??= Frozen(new(options!)
     {
@@ -88,12 +90,16 @@ internal sealed class ShapeCatalog(JsonSerializerOptions? options)
     private Shape Create(Type type)
     {
         if (ContractOf(type) is { } contract && !contract.Converter.GetType().IsOfDotNet())
-            return new Shape(this, type, contract);
+        {
+            var isListed = contract.Converter is not IExactConverter && Listed.Write(type);
+            return new Shape(this, type, contract) { HasListedWriter = isListed };
+        }
+
         if (Nullable.GetUnderlyingType(type) is { } underlying) return Of(underlying);
 
         // A frozen collection is one of many internal subclasses.
         return type is { Namespace: "System.Collections.Frozen", IsPublic: false, IsArray: false }
             ? Of(type.BaseType!)
-            : new Shape(this, type, converter: null);
+            : new Shape(this, type, converter: null) { HasListedWriter = Listed.Write(type) };
     }
 }

@@ -19,6 +19,13 @@ internal static class Types
 
     public static bool IsOfFSharp(this Type type) => type.Namespace == "Microsoft.FSharp.Collections";
 
+    public static bool IsOfFSharpCore(this Type type) =>
+        type.Assembly.FullName?.StartsWith("FSharp.Core,", StringComparison.Ordinal) == true;
+
+    /// <summary>The type without its type arguments.</summary>
+    public static Type Definition(this Type type) =>
+        type.IsGenericType ? type.GetGenericTypeDefinition() : type;
+
     public static IEnumerable<Type> WithBases(this Type type)
     {
         for (var at = type; at is not null; at = at.BaseType) yield return at;

@@ -47,6 +47,9 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
     // A trial only asks whether two values are alike, not whether they can be stored.
     private bool IsTrial { get; init; }
 
+    // Whether the copy has been stored, so that listed converters have made parts of it.
+    private bool IsConverted { get; init; } = role == ValueRole.Message;
+
     // Set if a serializer of Akka has made the copy. It finds the members that this leaves out on purpose.
     private Func<Slot, bool>? IsOmittedByAkka { get; init; }
 
@@ -59,6 +62,10 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
     public static Loss? Between(object? a, object? b, Shape shape) =>
         new ValueDiff(ValueRole.Request) { IsTrial = true }.Find(a, b, shape);
 
+    /// <summary>The same for a copy that has been stored and read.</summary>
+    public static Loss? AfterStoring(object? value, object? copy, Shape shape) =>
+        new ValueDiff(ValueRole.Request) { IsTrial = true, IsConverted = true }.Find(value, copy, shape);
+
     /// <summary>The same for a copy that a serializer of Akka has made.</summary>
     public static Loss? AfterAkka(object? value, object? copy, Shape shape, Func<Slot, bool> isOmitted) =>
         new ValueDiff(ValueRole.Request) { IsTrial = true, IsOmittedByAkka = isOmitted }
@@ -70,6 +77,7 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
         if (_rootShape is null) (_root, _rootShape) = (original, declared);
         (original, copy) = (declared.Normalize(original), declared.Normalize(copy));
         if (original is null || copy is null) return original == copy ? null : Changed();
+        if (IsConverted && declared.HasListedWriter) return InListed(original, copy, declared);
         if (declared is { Scalar: not null, HasIdentity: false })
             return IsSameScalar(original, copy, declared) ? null : Changed();
         if (role == ValueRole.Reply && declared.Type == typeof(object) && copy is JsonElement) return null;
@@ -79,6 +87,7 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
         if (IsOmittedByAkka is not null && original is Akka.Util.ISurrogated) return null;
 
         var (shape, other) = (declared.Of(original), declared.Of(copy));
+        if (IsConverted && shape.HasListedWriter && shape == other) return InListed(original, copy, shape);
 
         // The application's converter or codec has stored it. A stopped actor comes back as another class.
         if (shape.IsLive && shape.Catalog.IsForeign && other.IsLive) return null;
@@ -122,6 +131,11 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
     private static bool IsSameScalar(object original, object copy, Shape shape) =>
         shape.Scalar!.AreSame(original, copy) || (shape.Catalog.IsForeign && (original.Equals(copy)
             || (original is DateTime time && time.ToUniversalTime() == ((DateTime)copy).ToUniversalTime())));
+
+    // Plain JSON cannot mark a value as that of a listed converter, so it must not hold one.
+    private Loss? InListed(object original, object copy, Shape shape) => isPlain
+        ? Changed()
+        : new ValueDiff(ValueRole.Request).Find(original, copy, ShapeCatalog.Foreign.Of(shape.Type));
 
     // A view comes back as a list. That is exact only if no command can change the objects that it uses.
     private Loss? InView(object original, Shape shape)
@@ -299,6 +313,7 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
         // Pairing within pairing could follow a cycle for ever.
         bool MayBeCopy(object item, object? copy) => _taken?.Contains(copy!) != true
             && ((IsTrial && role == ValueRole.Reply)
-                || new ValueDiff(ValueRole.Reply) { IsTrial = true }.Find(item, copy, shape) is null);
+                || new ValueDiff(ValueRole.Reply) { IsTrial = true, IsConverted = IsConverted }
+                    .Find(item, copy, shape) is null);
     }
 }
