@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.Serialization;
 using Akka.Actor;
 using RaftAkka.Typed;
 using RaftAkka.Typed.Shapes;
@@ -13,6 +14,7 @@ public sealed class StoredSamples
 {
     private readonly string _directory;
     private readonly OrderedDictionary<string, object> _values = new(StringComparer.OrdinalIgnoreCase);
+    private readonly List<string> _warnings = [];
 
     /// <param name="directory">
     /// The folder of the files, which holds nothing else. A relative path begins at the caller's source file.
@@ -24,6 +26,12 @@ public sealed class StoredSamples
         ArgumentException.ThrowIfNullOrEmpty(directory);
         _directory = SampleFile.FindDirectory(directory, callerPath);
     }
+
+    /// <summary>
+    /// What the last <see cref="Check"/> has found besides failures, such as the private fields of another
+    /// library. Each text begins with its sample's name.
+    /// </summary>
+    public IReadOnlyList<string> Warnings => [.. _warnings];
 
     /// <summary>Adds a sample.</summary>
     /// <param name="name">Its file's name without <c>.json</c>: letters, digits, '.', '-' and '_'.</param>
@@ -46,6 +54,7 @@ public sealed class StoredSamples
     /// <summary>
     /// Reads each file, and compares all fields with those of its value. For a new sample it writes the file,
     /// and fails this once, so that a build does not pass with a file that was never committed.
+    /// A second file keeps the fields of a sample's static instances, and a change of them fails, too.
     /// </summary>
     /// <param name="system">
     /// An actor system with the application's serializers and its event mender. The mender gets an unreadable
@@ -66,6 +75,7 @@ public sealed class StoredSamples
                 nameof(storedTypes));
 
         var extended = (ExtendedActorSystem)system;
+        _warnings.Clear();
         List<string> problems =
         [
             .. _values.Select(sample => ProblemOf(sample.Key, sample.Value, extended)).OfType<string>(),
@@ -77,7 +87,7 @@ public sealed class StoredSamples
             .. ClassesOf(storedTypes).Where(type => !HasSample(type)).Select(type =>
                 $"{type.Display()} has no sample. Add one, and run the test."),
         ];
-        if (problems.Count > 0) throw new StoredSamplesException(_directory, problems);
+        if (problems.Count > 0) throw new StoredSamplesException(_directory, problems, _warnings);
     }
 
     private IEnumerable<Type> ClassesOf(Type[] storedTypes) => storedTypes
@@ -111,9 +121,15 @@ public sealed class StoredSamples
                     + $"{read}. {(isNew ? "No file was written" : "Undo the change, or correct the test")}.";
             }
 
-            if (!isNew) return null;
+            var typed = TypedValueSerializer.Of(system);
+            if (typed == system.Serialization.FindSerializerFor(value)) NoteLibraryFields(name, value, typed);
+
+            var isTyped = file.Serializer == TypedValueSerializer.Id && typed is not null;
+            var statics = new SampleStatics(path, isTyped ? PartsOf(read!, typed!) : []);
+            if (!isNew) return ProblemOf(name, statics);
 
             file.Save(path);
+            if (!statics.IsEmpty) statics.Save();
             return $"{name}: the file is new, and was written now. Commit it, and run the test again.";
         }
         catch (Exception e) when (e is not OutOfMemoryException)
@@ -122,6 +138,53 @@ public sealed class StoredSamples
             return $"{name}: {failure}: {e.Message}";
         }
     }
+
+    private string? ProblemOf(string name, SampleStatics statics)
+    {
+        if (statics.IsEmpty) return null;
+        if (statics.IsSaved) return statics.FindChange() is { } change ? $"{name}: {change}" : null;
+
+        // Release 0.5.0 wrote no such file, and its samples must still pass.
+        try
+        {
+            statics.Save();
+            _warnings.Add($"{name}: its static instances were written to {statics.FileName} now. Commit it.");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            _warnings.Add($"{name}: its static instances are not checked, for lack of a file: {e.Message}");
+        }
+
+        return null;
+    }
+
+    private void NoteLibraryFields(string name, object value, TypedValueSerializer typed)
+    {
+        try
+        {
+            _warnings.AddRange(TypedValuesIn(value, typed)
+                .SelectMany(one => typed.LibraryFields.Find(one, typed.ShapeOf(one), typed.ToBinary(one)))
+                .Distinct().Select(text => $"{name}: {text}"));
+        }
+        catch (SerializationException)
+        {
+            // An old sample only has to be readable. A value that is refused stores no fields.
+        }
+    }
+
+    private static IEnumerable<ValuePart> PartsOf(object value, TypedValueSerializer typed) =>
+        TypedValuesIn(value, typed).SelectMany(one => OwnPartsOf(one, typed));
+
+    // A member of type object holds a typed value with bytes of its own.
+    private static IEnumerable<object> TypedValuesIn(object value, TypedValueSerializer typed) => Types.Walk(
+        [value],
+        one => OwnPartsOf(one, typed).Where(at => at.Shape.Type == typeof(object)).Select(at => at.Value),
+        Types.ByReference);
+
+    private static IEnumerable<ValuePart> OwnPartsOf(object value, TypedValueSerializer typed) =>
+        typed.Names.Of(value.GetType()) is not null && ValuePart.Of(value, typed.ShapeOf(value)) is { } whole
+            ? whole.Walk(enters: _ => true)
+            : [];
 
     private bool IsDropped(string name, ExtendedActorSystem system)
     {
@@ -142,7 +205,7 @@ public sealed class StoredSamples
             ? typed.ShapeOf(value)
             : ShapeCatalog.Foreign.Of(value.GetType());
         return shape.Type.IsInstanceOfType(read)
-            ? ValueDiff.Between(value, read, shape)?.PathFrom(shape.Type)
+            ? ValueDiff.AfterStoring(value, read, shape)?.PathFrom(shape.Type)
             : shape.Type.Display();
     }
 }
@@ -150,8 +213,10 @@ public sealed class StoredSamples
 /// <summary>Samples that the present classes do not read as they were written, or that are missing.</summary>
 public sealed class StoredSamplesException : Exception
 {
-    internal StoredSamplesException(string directory, IReadOnlyList<string> problems)
-        : base($"The samples in {directory} do not pass:\n- {string.Join("\n- ", problems)}") =>
+    internal StoredSamplesException(
+        string directory, IReadOnlyList<string> problems, IReadOnlyList<string> warnings)
+        : base($"The samples in {directory} do not pass:\n- {string.Join("\n- ", problems)}"
+            + string.Concat(warnings.Select(text => $"\nWarning for {text}"))) =>
         Problems = problems;
 
     /// <summary>One text for each sample or class, which begins with its name.</summary>
