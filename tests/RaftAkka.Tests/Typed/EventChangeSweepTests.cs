@@ -7,7 +7,8 @@ namespace RaftAkka.Tests.Typed;
 
 /// <summary>
 /// Random pairs of versions of an event class, each in its own assembly and namespace. Each version reads the
-/// events of the other, as in a deploy and its rollback.
+/// events of the other, as in a deploy and its rollback. The declarations around the class change, too: the
+/// cases of a union, static instances, subtypes and converters.
 /// </summary>
 public sealed class EventChangeSweepTests(TypedSystem typed) : IClassFixture<TypedSystem>
 {
@@ -72,6 +73,11 @@ public sealed class EventChangeSweepTests(TypedSystem typed) : IClassFixture<Typ
             var same = Array.Find(reader.Members, one => one.Name.Stored == member.Name.Stored);
             if (same is null && (IsUsed(member, written) || hasOwnMember)) yield return member.Name.Stored;
             if (same is not null && !Holds(same.Kind, written[member.Name.Id])) yield return same.Name.Name;
+
+            var isConverted = writer.HasConverter && member.Kind == MemberKind.Int64;
+            if (same is not null && isConverted && !(reader.HasConverter && same.Kind == MemberKind.Int64))
+                yield return same.Name.Name;
+            if (same is { Kind: MemberKind.Choice } && reader.Twin is not null) yield return same.Name.Name;
         }
 
         bool Holds(MemberKind kind, string? text) => kind switch
@@ -80,7 +86,7 @@ public sealed class EventChangeSweepTests(TypedSystem typed) : IClassFixture<Typ
                 int.TryParse(text, CultureInfo.InvariantCulture, out var small) && $"{small}" == text,
             MemberKind.Int64 =>
                 long.TryParse(text, CultureInfo.InvariantCulture, out var large) && $"{large}" == text,
-            MemberKind.Color => reader.Colors.Any(
+            MemberKind.Color or MemberKind.Choice when text is not null => reader.Colors.Any(
                 one => one.Stored == writer.Colors.Single(color => $"{color.Id}" == text).Stored),
             _ => true,
         };
@@ -92,7 +98,11 @@ public sealed class EventChangeSweepTests(TypedSystem typed) : IClassFixture<Typ
     private Release Deploy(EventVersion version, string assembly)
     {
         var compiled = new CompiledEvent(version, assembly);
-        return new(version, compiled, new(typed.System, new ValueNames(new(compiled.Type.Assembly))));
+        var names = new ValueNames(new(compiled.Type.Assembly)
+        {
+            Converters = version.HasConverter ? [new NegatingConverter()] : [],
+        });
+        return new(version, compiled, new(typed.System, names));
     }
 
     private sealed record Release(
@@ -109,12 +119,21 @@ public sealed class EventChangeSweepTests(TypedSystem typed) : IClassFixture<Typ
             Colors: [NewName("Color"), NewName("Color"), NewName("Color")],
             Class: NewName("Event"),
             Style: Pick(Enum.GetValues<ClassStyle>()),
-            Members: [NewMember(MemberKind.Color), .. new int[random.Next(1, 4)].Select(_ => NewMember())]);
+            Members:
+            [
+                NewMember(MemberKind.Color), NewMember(MemberKind.Choice),
+                .. new int[random.Next(1, 4)].Select(_ => NewMember()),
+            ])
+        {
+            Choices = Pick(Enum.GetValues<ChoiceStyle>()),
+        };
 
         public EventVersion Change(EventVersion version)
         {
             for (var left = random.Next(1, 4); left > 0; left--) version = ChangeOnce(version);
-            return version;
+            return version.Choices == ChoiceStyle.Subtypes && random.Next(3) == 0
+                ? version with { Twin = Pick(version.Colors).Stored }
+                : version;
         }
 
         public Values ValuesOf(EventVersion version) => version.Members.ToDictionary(
@@ -125,6 +144,8 @@ public sealed class EventChangeSweepTests(TypedSystem typed) : IClassFixture<Typ
                 MemberKind.Int64 => Pick(["0", "1", "30", "2147483648"]),
                 MemberKind.Text => Pick([null, "", "0", "30", "007", "Äpfel \"rot\"", "a😀"[..2]]),
                 MemberKind.Color => $"{Pick(version.Colors).Id}",
+                MemberKind.Choice =>
+                    Pick(version.Colors) is var color && color.Stored != version.Twin ? $"{color.Id}" : null,
                 _ => Pick([null, "", "gift", "gift,gift,rush"]),
             });
 
@@ -132,7 +153,7 @@ public sealed class EventChangeSweepTests(TypedSystem typed) : IClassFixture<Typ
         {
             var (members, colors) = (version.Members, version.Colors);
             var (member, color) = (Pick(members), Pick(colors));
-            return random.Next(11) switch
+            return random.Next(14) switch
             {
                 0 => version with { Class = Renamed(version.Class) },
                 1 => version with { Style = Pick(Enum.GetValues<ClassStyle>()) },
@@ -143,6 +164,7 @@ public sealed class EventChangeSweepTests(TypedSystem typed) : IClassFixture<Typ
                 7 => With(member with { Kind = OtherKind(member.Kind) }),
                 8 when color.Id != LastingColor => version with { Colors = [.. colors.Except([color])] },
                 9 => version with { Colors = [.. colors.Select(one => one == color ? Renamed(one) : one)] },
+                10 => version with { HasConverter = true },
                 _ => version with { Colors = Inserted(colors, NewName("Color")) },
             };
 
@@ -152,7 +174,7 @@ public sealed class EventChangeSweepTests(TypedSystem typed) : IClassFixture<Typ
 
         private MemberKind OtherKind(MemberKind kind) => kind switch
         {
-            MemberKind.Color => kind,
+            MemberKind.Color or MemberKind.Choice => kind,
             MemberKind.List => MemberKind.Array,
             MemberKind.Array => MemberKind.List,
             _ => Pick([MemberKind.Int32, MemberKind.Int64, MemberKind.Text]),
@@ -161,7 +183,7 @@ public sealed class EventChangeSweepTests(TypedSystem typed) : IClassFixture<Typ
         private string? DefaultOf(MemberKind kind) => kind switch
         {
             MemberKind.Color => $"{LastingColor}",
-            MemberKind.List or MemberKind.Array => null,
+            MemberKind.List or MemberKind.Array or MemberKind.Choice => null,
             _ => Pick(["0", "1"]),
         };
 

@@ -7,7 +7,7 @@ using RaftAkka.Typed;
 
 namespace RaftAkka.Tests.Typed;
 
-internal enum MemberKind { Int32, Int64, Text, Color, List, Array }
+internal enum MemberKind { Int32, Int64, Text, Color, List, Array, Choice }
 
 internal enum ClassStyle { Positional, Settable, PrivateFields }
 
@@ -24,8 +24,17 @@ internal sealed record VersionedMember(VersionedName Name, MemberKind Kind, stri
 internal sealed record EventVersion(
     VersionedName Class, ClassStyle Style, VersionedMember[] Members, VersionedName[] Colors)
 {
+    public ChoiceStyle Choices { get; init; }
+
+    /// <summary>The stored name of a subtype that a second subtype has, too.</summary>
+    public string? Twin { get; init; }
+
+    /// <summary>Whether the application lists a converter for <see cref="long"/>.</summary>
+    public bool HasConverter { get; init; }
+
     public override string ToString() =>
-        $"{Class} {Style} [{string.Join<object>(", ", Members)}] [{string.Join<object>(", ", Colors)}]";
+        $"{Class} {Style} {Choices} twin={Twin} converter={HasConverter} "
+        + $"[{string.Join<object>(", ", Members)}] [{string.Join<object>(", ", Colors)}]";
 }
 
 /// <summary>Compiles a version as C# would, and gets at its fields without the serializer.</summary>
@@ -36,6 +45,7 @@ internal sealed class CompiledEvent
 
     private readonly EventVersion _version;
     private readonly Type _color;
+    private readonly CompiledChoice _choice;
 
     public CompiledEvent(EventVersion version, string assembly)
     {
@@ -47,6 +57,7 @@ internal sealed class CompiledEvent
             Keep<JsonStringEnumMemberNameAttribute>(
                 name, color.DefineLiteral(name.Name, number).SetCustomAttribute);
         _color = color.CreateType();
+        _choice = new CompiledChoice(version, module);
 
         var type = module.DefineType(
             $"{assembly}.{version.Class.Name}", TypeAttributes.Public | TypeAttributes.Sealed);
@@ -70,6 +81,7 @@ internal sealed class CompiledEvent
         member => FieldOf(member).GetValue(read) switch
         {
             null => null,
+            var choice when member.Kind == MemberKind.Choice => _choice.IdOf(choice),
             Enum color => $"{_version.Colors[(int)(object)color].Id}",
             IEnumerable<string> items => string.Join(',', items),
             var other => Convert.ToString(other, CultureInfo.InvariantCulture),
@@ -94,6 +106,7 @@ internal sealed class CompiledEvent
         MemberKind.Int64 => typeof(long),
         MemberKind.Text => typeof(string),
         MemberKind.Color => _color,
+        MemberKind.Choice => _choice.Type,
         MemberKind.List => typeof(IReadOnlyList<string>),
         _ => typeof(string[]),
     };
@@ -102,6 +115,7 @@ internal sealed class CompiledEvent
     {
         MemberKind.Color =>
             Enum.ToObject(_color, Array.FindIndex(_version.Colors, one => $"{one.Id}" == text)),
+        MemberKind.Choice => _choice.ValueOf(text),
         MemberKind.List => (IReadOnlyList<string>)[.. text.Split(',', StringSplitOptions.RemoveEmptyEntries)],
         MemberKind.Array => text.Split(',', StringSplitOptions.RemoveEmptyEntries),
         _ => Convert.ChangeType(text, TypeOf(kind), CultureInfo.InvariantCulture),

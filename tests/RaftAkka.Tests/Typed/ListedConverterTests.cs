@@ -1,0 +1,118 @@
+using System.Runtime.Serialization;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Microsoft.FSharp.Collections;
+using NodaTime;
+using NodaTime.Serialization.SystemTextJson;
+using RaftAkka.Typed;
+
+namespace RaftAkka.Tests.Typed;
+
+public sealed class ListedConverterTests
+{
+    private static readonly Claims.Filed Filed = new(new(2026, 3, 1), Instant.FromUtc(2026, 3, 1, 12, 0));
+
+    private static readonly JsonConverter[] Noda =
+        [.. new JsonSerializerOptions().ConfigureForNodaTime(DateTimeZoneProviders.Tzdb).Converters];
+
+    [Fact]
+    public void A_converter_chooses_the_form_wherever_its_type_occurs()
+    {
+        using var release = new TypedRelease(typeof(Claims), Noda);
+        var at = Filed.At!.Value;
+        var diary = new Claims.Diary(
+            new() { [Filed.On] = new Interval(at, null) }, [Filed.On, null],
+            at.InZone(DateTimeZoneProviders.Tzdb["Europe/Berlin"]), Period.FromDays(3), Filed);
+
+        var read = (Claims.Diary)release.Read(release.Write(diary));
+
+        Assert.Equal(diary.Open, read.Open);
+        Assert.Equal(diary.Days, read.Days);
+        Assert.Equal(diary, read with { Open = diary.Open, Days = diary.Days });
+        Assert.Contains("""{"$converted":"2026-03-01"}""", release.Write(Filed).Text);
+        Assert.Empty(release.Warnings);
+    }
+
+    [Fact]
+    public void What_release_050_wrote_reads_after_a_converter_is_added()
+    {
+        using var listed = new TypedRelease(typeof(Claims), [.. Noda, new NegatingConverter()]);
+        using var attributed = new TypedRelease(typeof(LaterClaims));
+        var old = StoredEvent.OfRelease050;
+
+        Assert.Equal(Filed, listed.Read(old["Filed"]));
+        Assert.Equal(new Claims.Box<long>(7), listed.Read(old["Box`1"]));
+        Assert.Equal(new LaterClaims.Filed(Filed.On, Filed.At), attributed.Read(old["Filed"]));
+    }
+
+    [Fact]
+    public void A_converter_is_added_or_retired_through_the_read_only_list()
+    {
+        using var without = new TypedRelease(typeof(Claims));
+        using var reading = new TypedRelease(typeof(Claims), readOnly: Noda);
+        using var writing = new TypedRelease(typeof(Claims), Noda);
+
+        Assert.Equal(StoredEvent.OfRelease050["Filed"], without.Write(Filed));
+        Assert.Equal(StoredEvent.OfRelease050["Filed"], reading.Write(Filed));
+        Assert.Equal(Filed, reading.Read(writing.Write(Filed)));
+        Assert.Matches(
+            "LocalDate.*ReadOnlyConverters.*Filed.On",
+            Assert.Throws<SerializationException>(() => without.Read(writing.Write(Filed))).Message);
+    }
+
+    [Fact]
+    public void A_successor_does_not_read_in_place_of_a_retired_converter()
+    {
+        using var release = new TypedRelease(
+            typeof(Claims), [JsonMetadataServices.Int64Converter], readOnly: [new NegatingConverter()]);
+        var stored = new StoredEvent("Claims.Box<Int64>", """#2{"Value":{"$converted":-7}}""");
+
+        Assert.Contains(
+            "reads both forms", Assert.Throws<SerializationException>(() => release.Read(stored)).Message);
+    }
+
+    [Fact]
+    public void A_converter_that_changes_a_value_is_refused()
+    {
+        var toMinutes = NodaTime.Text.InstantPattern.CreateWithInvariantCulture("uuuu-MM-dd HH:mm");
+        using var release = new TypedRelease(typeof(Claims), [new NodaPatternConverter<Instant>(toMinutes)]);
+        release.Write(Filed);
+
+        var refusal = Assert.Throws<SerializationException>(
+            () => release.Write(Filed with { At = Filed.At + Duration.FromSeconds(1) }));
+
+        Assert.Contains("Filed.At", refusal.Message);
+    }
+
+    [Fact]
+    public void The_first_write_of_the_private_fields_of_each_type_warns()
+    {
+        using var release = new TypedRelease(typeof(Claims));
+
+        release.Write(Filed with { At = null });
+        release.Write(Filed with { At = null });
+        Assert.Matches(
+            "LocalDate: yearMonthDayCalendar.*NodaTime.*TypedValueOptions.Converters",
+            Assert.Single(release.Warnings));
+
+        release.Write(new Claims.Box<object>(Filed));
+        Assert.Contains("of Instant: duration", Assert.Single(release.Warnings.Skip(1)));
+    }
+
+    [Fact]
+    public void Public_members_and_the_types_of_dotnet_and_fsharp_do_not_warn()
+    {
+        using var release = new TypedRelease(typeof(Claims));
+
+        var stored = release.Write(new Claims.Mixed(
+            Claims.Money.LateFee, new("a", 1), ListModule.OfArray([1]), new Akka.Actor.Identify("a")));
+
+        Assert.StartsWith("#2", stored.Text);
+        Assert.Empty(release.Warnings);
+    }
+
+    [Fact]
+    public void A_null_converter_is_refused() => Assert.Throws<ArgumentException>(
+        () => new TypedValueOptions(typeof(Claims).Assembly) { Converters = [null!] });
+}

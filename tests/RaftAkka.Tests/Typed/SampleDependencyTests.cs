@@ -1,0 +1,69 @@
+using RaftAkka.TestKit;
+using RaftAkka.Typed;
+
+namespace RaftAkka.Tests.Typed;
+
+/// <summary>Samples whose meaning depends on a static instance, or on a library.</summary>
+public sealed class SampleDependencyTests : IDisposable
+{
+    private static readonly Claims.Charged Charged = new(Claims.Money.LateFee);
+    private static readonly LaterClaims.Charged ChargedLater = new(LaterClaims.Money.LateFee);
+
+    private readonly string _directory = Directory.CreateTempSubdirectory("raftakka-samples-").FullName;
+    private readonly TypedRelease _first = new(typeof(Claims));
+    private readonly TypedRelease _later = new(typeof(LaterClaims));
+
+    public void Dispose()
+    {
+        _first.Dispose();
+        _later.Dispose();
+        Directory.Delete(_directory, recursive: true);
+    }
+
+    [Fact]
+    public void A_static_instance_whose_fields_have_changed_is_reported()
+    {
+        Assert.Contains("the file is new", FailureOf(new Claims.Box<object>(Charged), _first));
+        Assert.Empty(Check(new Claims.Box<object>(Charged), _first));
+
+        Assert.Contains(
+            """Money.LateFee is { Amount: "8" }, but was { Amount: "5" }""",
+            FailureOf(new LaterClaims.Box<object>(ChargedLater), _later));
+    }
+
+    [Fact]
+    public void A_sample_of_release_050_passes_and_is_checked_from_then_on()
+    {
+        var old = StoredEvent.OfRelease050["Charged"];
+        new SampleFile(TypedValueSerializer.Id, old.Manifest, old.Text)
+            .Save(SampleFile.PathOf(_directory, "sample"));
+        Assert.Equal(old, _first.Write(Charged));
+
+        Assert.Contains("sample.statics", Assert.Single(Check(Charged, _first)));
+
+        Assert.Contains("Money.LateFee", FailureOf(ChargedLater, _later));
+    }
+
+    [Fact]
+    public void The_private_fields_of_a_library_are_named_and_fail_no_sample()
+    {
+        var filed = new Claims.Box<object>(new Claims.Filed(new(2026, 3, 1)));
+
+        Assert.Contains("LocalDate: yearMonthDayCalendar", FailureOf(filed, _first));
+        Assert.Matches("^sample: .*LocalDate: yearMonthDayCalendar", Assert.Single(Check(filed, _first)));
+
+        using var cured = new TypedRelease(
+            typeof(Claims), [NodaTime.Serialization.SystemTextJson.NodaConverters.LocalDateConverter]);
+        Assert.Empty(Check(filed, cured));
+    }
+
+    private IReadOnlyList<string> Check(object value, TypedRelease release)
+    {
+        var samples = new StoredSamples(_directory).Add("sample", value);
+        samples.Check(release.System, value.GetType());
+        return samples.Warnings;
+    }
+
+    private string FailureOf(object value, TypedRelease release) =>
+        Assert.Throws<StoredSamplesException>(() => Check(value, release)).Message;
+}
