@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Hosting;
+using NodaTime.Serialization.SystemTextJson;
 using RaftAkka.Hosting;
 using RaftAkka.TestKit;
 using RaftAkka.Typed;
@@ -21,9 +22,12 @@ public static class TypedEvents
         akka.WithTypedValues(typeof(OrderEvent).Assembly);
     }
 
-    public static void OnlyRead(AkkaConfigurationBuilder akka)
+    public static void Convert(AkkaConfigurationBuilder akka)
     {
-        akka.WithTypedValues(new TypedValueOptions(typeof(OrderEvent).Assembly) { ReadOnly = true });
+        akka.WithTypedValues(new TypedValueOptions(typeof(OrderEvent).Assembly)
+        {
+            Converters = [NodaConverters.LocalDateConverter, NodaConverters.InstantConverter],
+        });
     }
 
     public static void CheckSamples()
