@@ -65,6 +65,14 @@ public sealed class ScalarReaderTests
     public void A_list_of_doubles_refuses_an_item_that_it_cannot_hold(string json) =>
         Assert.Throws<JsonException>(() => Read<List<double>>(json));
 
+    [Theory]
+    [InlineData("1.50", 1.5), InlineData("100.00", 100), InlineData("-0.0", -0.0), InlineData("15E-1", 1.5)]
+    [InlineData("0.0000001", 1E-07), InlineData("12345678901234568", 12345678901234568d)]
+    public void A_double_reads_its_digits_in_the_spelling_of_another_type(string text, double expected) =>
+        Assert.Equal(
+            BitConverter.DoubleToInt64Bits(expected),
+            BitConverter.DoubleToInt64Bits(Assert.Single(Read<double[]>($"[{text}]"))));
+
     [Fact]
     public void A_list_goes_on_after_an_item_that_needs_the_whole_check()
     {

@@ -17,8 +17,7 @@ internal abstract class ScalarReader(Type type)
     private static readonly FrozenDictionary<Type, ScalarReader> All = new ScalarReader[]
     {
         Integers<byte>(), Integers<sbyte>(), Integers<short>(), Integers<ushort>(), Integers<int>(),
-        Integers<uint>(), Integers<long>(), Integers<ulong>(),
-        new Of<double>((in json, out value) => DoubleText.TryParse(TextOf(in json), out value)),
+        Integers<uint>(), Integers<long>(), Integers<ulong>(), new Of<double>(TryDouble),
         new Of<bool>(TryBoolean), new Of<string>(TryString), new Of<char>(TryChar), new Of<Guid>(TryGuid),
         new Of<DateTime>(TryTime), new Of<DateTimeOffset>(TryOffsetTime), new Of<TimeSpan>(TryDuration),
     }.ToFrozenDictionary(reader => reader._type);
@@ -52,6 +51,16 @@ internal abstract class ScalarReader(Type type)
                 && (text.TrimStart((byte)'-') is [>= (byte)'1' and <= (byte)'9', ..] || text is [(byte)'0'])
                 && char.IsAsciiDigit((char)text[^1]);
         });
+
+    // A long or a decimal may have stored digits that the double would not give back.
+    private static bool TryDouble(in Utf8JsonReader json, out double value)
+    {
+        var text = TextOf(in json);
+        Span<byte> exact = stackalloc byte["-1.2345678901234567E-300".Length];
+        return double.TryParse(text, NumberStyles.Float, NumberFormatInfo.InvariantInfo, out value)
+            && value.TryFormat(exact, out var length, default, NumberFormatInfo.InvariantInfo)
+            && text.SequenceEqual(exact[..length]);
+    }
 
     private static bool TryBoolean(in Utf8JsonReader json, out bool value)
     {
