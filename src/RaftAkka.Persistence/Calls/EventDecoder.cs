@@ -70,8 +70,9 @@ internal sealed class EventDecoder(Payloads payloads)
         catch (Exception e) when (e.GetBaseException() is not OutOfMemoryException)
         {
             var type = StoredType.Of((int)fields.SignedNumber(), fields.Text(), fields.Rest);
-            return Mend(header, new UnreadableEvent(
-                header.Id, header.SequenceNr, type.Serializer, type.Name, fields.Rest.ToArray(), e));
+            var unreadable = new UnreadableEvent(
+                header.Id, header.SequenceNr, type.Serializer, type.Name, fields.Rest.ToArray(), e);
+            return Mend(header, unreadable with { Reader = payloads.OldClasses });
         }
     }
 

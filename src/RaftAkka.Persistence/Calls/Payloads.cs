@@ -29,6 +29,8 @@ internal sealed class Payloads(
     public Func<UnreadableEvent, object?>? Mender { get; } =
         system.Settings.Setup.Get<EventMenderSetup>().GetOrElse(null!)?.Mend;
 
+    public OldClassReader OldClasses { get; } = new(system);
+
     /// <summary>
     /// Every plugin inherits <c>serializer = json</c> from Akka, which would beat the application's binding
     /// of <c>System.Object</c>. So that name only counts in the plugin's own section.

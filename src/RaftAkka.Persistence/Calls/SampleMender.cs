@@ -12,6 +12,9 @@ internal sealed class SampleMender : ISampleMender
     {
         var mend = system.Settings.Setup.Get<EventMenderSetup>().GetOrElse(null!)?.Mend ?? throw error;
         var type = StoredType.Of(serializer, manifest, bytes);
-        return mend(new UnreadableEvent(name, SequenceNr: 1, serializer, type.Name, bytes, error));
+        return mend(new UnreadableEvent(name, SequenceNr: 1, serializer, type.Name, bytes, error)
+        {
+            Reader = new OldClassReader((ExtendedActorSystem)system),
+        });
     }
 }

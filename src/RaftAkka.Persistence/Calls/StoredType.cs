@@ -2,6 +2,7 @@ using System.Reflection.Metadata;
 using System.Text.Json;
 using Newtonsoft.Json.Serialization;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Mending;
 
 namespace RaftAkka.Persistence.Calls;
 
@@ -11,7 +12,7 @@ namespace RaftAkka.Persistence.Calls;
 internal readonly record struct StoredType(int Serializer, string Name)
 {
     /// <summary>The id of Akka's default serializer, which writes no manifest.</summary>
-    public const int Json = 1;
+    public const int Json = KnownSerializers.AkkaJson;
 
     /// <summary>Damaged bytes have no name, so their deserialization reports them.</summary>
     public static StoredType Of(ReadOnlySpan<byte> record)

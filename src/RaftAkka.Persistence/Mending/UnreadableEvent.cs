@@ -1,3 +1,7 @@
+using System.Runtime.Serialization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
 namespace RaftAkka.Persistence.Mending;
 
 /// <summary>A stored event that its serializer cannot read, as an event mender gets it.</summary>
@@ -8,8 +12,42 @@ namespace RaftAkka.Persistence.Mending;
 /// That serializer's manifest. Akka's JSON has none, so it is the class that the JSON names, such as
 /// <c>Shop.Placed, Shop</c>.
 /// </param>
-/// <param name="Bytes">What the serializer wrote.</param>
+/// <param name="Bytes">What the serializer wrote. A typed value is not always JSON.</param>
 /// <param name="Error">What it throws. Throw this for an event that the mender does not know.</param>
 public sealed record UnreadableEvent(
     string PersistenceId, long SequenceNr, int SerializerId, string Manifest, ReadOnlyMemory<byte> Bytes,
-    Exception Error);
+    Exception Error)
+{
+    /// <summary>Null if the application has made this instance itself.</summary>
+    internal OldClassReader? Reader { get; init; }
+
+    /// <summary>Reads the event as its old class, with the settings of the system's serializer.</summary>
+    /// <typeparam name="T">
+    /// A class of any name with the members that the event had when it was written. Akka's JSON still finds
+    /// the classes of those members by their stored names.
+    /// </typeparam>
+    /// <exception cref="SerializationException">The class cannot hold the event.</exception>
+    /// <exception cref="NotSupportedException">It is neither a typed value nor Akka's JSON.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The actor system lacks the serializer, or this instance does not come from an actor system.
+    /// </exception>
+    public T As<T>()
+    {
+        var reader = Reader ?? throw new InvalidOperationException(
+            "This UnreadableEvent was made with its constructor, so it has no serializers. Test the mender "
+            + "with StoredSamples, or use AsJson.");
+        return (T)reader.Read(typeof(T), SerializerId, Manifest, Bytes.ToArray());
+    }
+
+    /// <summary>Reads the event as plain JSON, without any class. Each call returns a new tree.</summary>
+    /// <remarks>
+    /// Akka's JSON comes as it is stored. In a typed value that was stored by its fields, numbers and
+    /// booleans are strings, a dictionary is an array of pairs, and shared objects are repeated. Events of
+    /// one class can have either form, so prefer <see cref="As{T}"/>.
+    /// </remarks>
+    /// <exception cref="JsonException">
+    /// The bytes are invalid, or repeating the shared objects takes more than 4 MiB or 256 levels.
+    /// </exception>
+    /// <exception cref="NotSupportedException">It is neither a typed value nor Akka's JSON.</exception>
+    public JsonNode AsJson() => EventJson.Read(SerializerId, Bytes);
+}

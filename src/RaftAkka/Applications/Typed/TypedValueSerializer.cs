@@ -90,12 +90,21 @@ internal sealed class TypedValueSerializer : SerializerWithStringManifest
     public object ReadAnswer(byte[] bytes, string manifest) =>
         Read(bytes, manifest, new ReadGoal(ValueRole.Message) { SkipsUnknownMembers = true });
 
+    /// <summary>Reads a value as a type that an event mender names, which needs no stored name.</summary>
+    public object ReadAs(Type type, byte[] bytes, string manifest) =>
+        Read(type, bytes, manifest, new ReadGoal(ValueRole.Message));
+
     private object Read(byte[] bytes, string? manifest, ReadGoal goal)
     {
         var type = Names.Find(manifest ?? "") ?? throw new SerializationException(
             $"This application has no type with the stored name '{manifest}'. If you have renamed a class, "
             + "give it [StoredName] with its earlier name. If the class is new, deploy it on this "
             + "instance.");
+        return Read(type, bytes, manifest, goal);
+    }
+
+    private object Read(Type type, byte[] bytes, string? manifest, ReadGoal goal)
+    {
         try
         {
             return _codec.Decode(new(bytes), type, goal, Warnings.Warn)
