@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
@@ -49,6 +50,10 @@ internal sealed class ReadVerbs(ToolConsole console)
             Description = "Begin after this offset; with ID, after this sequence number.",
             HelpName = "NUMBER",
         };
+        var plain = new Option<bool>("--plain-json")
+        {
+            Description = "Write one JSON document a line, with the event as plain JSON.",
+        };
         var verb = new Verb(
             "events",
             "Shows the events of an id, of a tag, or all. A line has offset, id, sequence number, time, "
@@ -56,7 +61,7 @@ internal sealed class ReadVerbs(ToolConsole console)
             "raftakka-journal events --seed 127.0.0.1:4051 account-7",
             "raftakka-journal events --seed 127.0.0.1:4051 --tag order --after 1200 --follow")
         {
-            id, tag, after, _limit, _follow,
+            id, tag, after, _limit, _follow, plain,
         };
         verb.Validators.Add(line =>
         {
@@ -64,6 +69,8 @@ internal sealed class ReadVerbs(ToolConsole console)
                 line.AddError("ID and --tag exclude each other.");
             if (line.GetResult(after)?.Tokens is [{ Value: ['-', ..] }])
                 line.AddError("invalid --after: expected a number from 0.");
+            if (line.Children.Count(IsFormat) > 1)
+                line.AddError("--json and --plain-json exclude each other.");
         });
         return verb.WithJournal(console, async run =>
         {
@@ -75,9 +82,14 @@ internal sealed class ReadVerbs(ToolConsole console)
             };
             if (source == Source.Id && !run.Line.GetValue(_follow))
                 await RequireIdAsync(run, run.Line.GetValue(id)!);
+            var plainLines = run.Line.GetValue(plain) ? new PlainEventLines(console) : null;
             return await WriteAsync(run, Read(run, source, name, run.Line.GetValue(after))
-                .Select(item => Line(run, RawEvent.Decode(item.Position, item.Bytes.Span))));
+                .Select(item => RawEvent.Decode(item.Position, item.Bytes.Span))
+                .Select(stored => plainLines?.Format(stored) ?? Line(run, stored)));
         });
+
+        static bool IsFormat(SymbolResult given) =>
+            given is OptionResult { Implicit: false, Option.Name: "--json" or "--plain-json" };
     }
 
     public Verb Snapshots()
