@@ -1,5 +1,3 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using Akka.Hosting;
 using RaftAkka.Persistence;
 
@@ -12,13 +10,15 @@ public static class Mending
     {
         akka.WithEventMender(unreadable =>
         {
-            if (unreadable.Manifest == "Shop.Viewed, Shop") return null;
-            if (unreadable.Manifest != "Shop.Labeled, Shop") throw unreadable.Error;
+            if (unreadable.Manifest == "Viewed") return null;   // With Akka's JSON: "Shop.Viewed, Shop"
+            if (unreadable.Manifest != "Labeled") throw unreadable.Error;
 
-            var labels = JsonNode.Parse(unreadable.Bytes.Span)!["Labels"]!["$values"];
-            return new Labeled(labels.Deserialize<string[]>()!);
+            var old = unreadable.As<OldLabeled>();
+            return new Labeled(old.Labels.Split(','));
         });
     }
+
+    private sealed record OldLabeled(string Labels);
 
     private sealed record Labeled(IReadOnlyList<string> Labels);
 }
