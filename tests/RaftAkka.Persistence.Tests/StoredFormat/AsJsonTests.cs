@@ -53,6 +53,22 @@ public sealed class AsJsonTests(TypedSystem system) : IClassFixture<TypedSystem>
         Assert.Equal(Guid.AllBitsSet, (Guid)ByFields(Guid.AllBitsSet)!);
     }
 
+    // Release 0.5.0 named a case without fields only by its static instance.
+    [Theory]
+    [InlineData("""#2{"$case?":"Opened","_tag?":"0"}""", """{"$case":"Opened","_tag":"0"}""")]
+    [InlineData("""#2{"$static?":"_unique_Paid","_tag":"3"}""", """{"$static":"_unique_Paid","_tag":"3"}""")]
+    public void An_FSharp_case_keeps_its_name(string stored, string plain) =>
+        AssertJson(plain, Of(stored).AsJson());
+
+    [Theory]
+    [InlineData("$json"), InlineData("$converted")]
+    public void The_JSON_of_a_converter_stays_as_it_is(string key)
+    {
+        const string Own = """{"a?":[65],"b":{"$ref":0}}""";
+
+        AssertJson(Own, Of($$"""#2{"{{key}}":{{Own}}}""").AsJson());
+    }
+
     [Fact]
     public void The_string_in_a_member_of_type_object_reads_as_an_event_of_its_own()
     {

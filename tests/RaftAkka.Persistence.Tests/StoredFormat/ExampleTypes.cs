@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 
 namespace RaftAkka.Persistence.Tests.StoredFormat;
@@ -55,6 +56,18 @@ internal sealed class Fee(int amount)
     public static readonly Fee Late = new(5);
 
     public int Amount { get; } = amount;
+}
+
+internal readonly record struct Celsius(int Degrees);
+
+internal sealed class CelsiusConverter : JsonConverter<Celsius>
+{
+    public override Celsius Read(
+        ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        new(reader.GetInt32());
+
+    public override void Write(Utf8JsonWriter writer, Celsius value, JsonSerializerOptions options) =>
+        writer.WriteNumberValue(value.Degrees);
 }
 
 [Flags]

@@ -31,6 +31,7 @@ public sealed class FormatPageTests(TypedSystem system) : IClassFixture<TypedSys
         ["a dictionary with a comparer"] =
             new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase) { ["tea"] = 2 },
         ["a grid"] = new Grid(new[,] { { 3, 4 } }),
+        ["a type with a listed converter"] = new Box<Celsius>(new(21)),
         ["a static instance"] = new Box<Fee>(Fee.Late),
     };
 

@@ -55,6 +55,10 @@ public sealed class OldClassTests(TypedSystem system) : IClassFixture<TypedSyste
     }
 
     [Fact]
+    public void A_listed_converter_reads_its_value() =>
+        Assert.Equal(new Celsius(21), system.Store(new Box<Celsius>(new(21))).As<OldBox>().Value);
+
+    [Fact]
     public void An_event_without_a_known_serializer_is_refused_with_a_way_out()
     {
         var stored = system.Store(new Line("tea", 2));
@@ -71,6 +75,8 @@ public sealed class OldClassTests(TypedSystem system) : IClassFixture<TypedSyste
     private sealed record OldSite(string Town, List<string> Lines);
 
     private sealed record OldInsured<TSite>(int Premium, TSite Home, TSite Billing);
+
+    private sealed record OldBox(Celsius Value);
 
     private sealed record OldPair(IActorRef A, object B);
 }

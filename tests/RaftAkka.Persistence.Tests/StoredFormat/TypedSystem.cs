@@ -10,9 +10,12 @@ namespace RaftAkka.Persistence.Tests.StoredFormat;
 /// <summary>Writes values with the real serializers, and returns them as a mender gets them.</summary>
 public sealed class TypedSystem : IDisposable
 {
+    private static readonly TypedValueOptions Options =
+        new(typeof(Line).Assembly) { Includes = IsExample, Converters = [new CelsiusConverter()] };
+
     public ExtendedActorSystem System { get; } = TimerlessSystem.Create(
         "shop",
-        new TypedValueOptions(typeof(Line).Assembly) { Includes = IsExample }.ToSetup()
+        Options.ToSetup()
             .And(BootstrapSetup.Create().WithConfig("akka { loglevel = OFF, stdout-loglevel = OFF }"))
             .And(new EventMenderSetup(unreadable => unreadable)));
 

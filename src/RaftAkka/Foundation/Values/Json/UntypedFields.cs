@@ -64,7 +64,8 @@ internal sealed class UntypedFields
         var parts = value.EnumerateObject().Where(IsData).ToList();
         switch (parts)
         {
-            case [{ Name: FieldFormat.Value or FieldFormat.Json or FieldFormat.Items }]:
+            case [{ Name: FieldFormat.Value or FieldFormat.Json or FieldFormat.Converted }]:
+            case [{ Name: FieldFormat.Items }]:
             case [{ Name: FieldFormat.Type }, { Name: FieldFormat.Items }]:
                 return ReadPart(parts[^1]);
         }
@@ -91,8 +92,9 @@ internal sealed class UntypedFields
     private JsonNode? ReadPart(JsonProperty part) => part.Name switch
     {
         FieldFormat.Items => ReadItems(part.Value),
-        FieldFormat.Json or FieldFormat.Lengths => UntypedReader.Copy(part.Value),
-        FieldFormat.Type or FieldFormat.Constant or FieldFormat.Instance => part.Value.GetString(),
+        FieldFormat.Json or FieldFormat.Converted or FieldFormat.Lengths => UntypedReader.Copy(part.Value),
+        FieldFormat.Type or FieldFormat.Constant or FieldFormat.Instance or FieldFormat.Case =>
+            part.Value.GetString(),
         FieldFormat.Value when part.Value.ValueKind != JsonValueKind.Object => Read(part.Value),
         ['$', ..] => throw Invalid($"an unexpected \"{part.Name}\""),
         _ => Read(part.Value),
