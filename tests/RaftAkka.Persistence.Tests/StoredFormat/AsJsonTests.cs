@@ -47,6 +47,9 @@ public sealed class AsJsonTests(TypedSystem system) : IClassFixture<TypedSystem>
     {
         AssertJson("""{"$type":"Card","Number":"42"}""", ByFields<Payment>(new Card("42")));
         AssertJson("""["a",null]""", ByFields<IReadOnlyList<string?>>(new List<string?> { "a", null }));
+        AssertJson("""{"$type":"Revoked","$items":["admin"]}""", ByFields<Change>(new Revoked { "admin" }));
+        AssertJson("[]", ByFields<IReadOnlyDictionary<int, int>>(new SortedDictionary<int, int>()));
+        AssertJson("{}", Of("""#2{"$static?":""}""").AsJson());
         AssertJson("[]", ByFields<int[]>([]));
         AssertJson("\"AQI=\"", ByFields<byte[]>([1, 2]));
         AssertJson("""{"$type":"Int32","$text":"2"}""", ByFields<object>(2));
@@ -166,6 +169,7 @@ public sealed class AsJsonTests(TypedSystem system) : IClassFixture<TypedSystem>
         var stored = system.StoreAsAkkaJson(new Line("007", 2));
 
         AssertJson(Encoding.UTF8.GetString(stored.Bytes.Span), stored.AsJson());
+        AssertJson("""{"$":"I2"}""", stored.AsJson()["Count"]);
     }
 
     [Fact]

@@ -15,6 +15,10 @@ internal abstract record Payment;
 
 internal sealed record Card(string Number) : Payment;
 
+internal abstract class Change : List<string>;
+
+internal sealed class Revoked : Change;
+
 internal sealed record Site(string Town, List<string> Lines);
 
 internal sealed record Insured(int Premium, Site Home, Site Billing);

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Typed.Json;
 
@@ -13,6 +14,13 @@ internal sealed class UntypedFields
 {
     // A shared object is repeated at each use. Forty objects that each use the next twice would never end.
     private const int RepeatedMebibytesMax = 4;
+
+    // The names that the writer gives the collection behind an interface. Any other subtype is data.
+    private static readonly HashSet<string> CollectionsOfDotNet =
+    [
+        .. new[] { typeof(IEnumerable<string>), typeof(IDictionary<string, string>) }
+            .SelectMany(contract => ShapeCatalog.Foreign.Of(contract).Subtypes).Select(one => one.Name),
+    ];
 
     private readonly Dictionary<int, JsonElement> _shared = [];
 
@@ -66,7 +74,8 @@ internal sealed class UntypedFields
         {
             case [{ Name: FieldFormat.Value or FieldFormat.Json or FieldFormat.Converted }]:
             case [{ Name: FieldFormat.Items }]:
-            case [{ Name: FieldFormat.Type }, { Name: FieldFormat.Items }]:
+            case [{ Name: FieldFormat.Type } type, { Name: FieldFormat.Items }]
+                when CollectionsOfDotNet.Contains(type.Value.ToString()):
                 return ReadPart(parts[^1]);
         }
 
@@ -85,6 +94,7 @@ internal sealed class UntypedFields
     private static bool IsData(JsonProperty part) => part.Name switch
     {
         FieldFormat.Id or FieldFormat.Comparer => false,
+        FieldFormat.Instance => !part.Value.ValueEquals(""),
         FieldFormat.Lengths => part.Value.GetArrayLength() > 1,
         _ => true,
     };
