@@ -47,7 +47,9 @@ internal sealed class OldClassReader(ExtendedActorSystem system)
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             throw new SerializationException(
-                $"A {type.Name} cannot hold the stored '{storedClass}': {e.Message}", e);
+                $"A {type.Name} cannot hold the stored '{storedClass}': {e.Message} Correct the class, or "
+                    + "use AsJson.",
+                e);
         }
     }
 

@@ -21,12 +21,12 @@ public sealed record UnreadableEvent(
     /// <summary>Null if the application has made this instance itself.</summary>
     internal OldClassReader? Reader { get; init; }
 
-    /// <summary>Reads the event as its old class, with the settings of the system's serializer.</summary>
+    /// <summary>Reads the event as its old class, with the converters of the system's serializer.</summary>
     /// <typeparam name="T">
-    /// A class of any name with the members that the event had when it was written. Akka's JSON still finds
-    /// the classes of those members by their stored names.
+    /// A class of any name with the members that the event had when it was written. Subtypes, members of
+    /// type object, and all nested classes of Akka's JSON are still found by their stored names.
     /// </typeparam>
-    /// <exception cref="SerializationException">The class cannot hold the event.</exception>
+    /// <exception cref="SerializationException">A class cannot hold a stored member.</exception>
     /// <exception cref="NotSupportedException">It is neither a typed value nor Akka's JSON.</exception>
     /// <exception cref="InvalidOperationException">
     /// The actor system lacks the serializer, or this instance does not come from an actor system.
@@ -43,11 +43,21 @@ public sealed record UnreadableEvent(
     /// <remarks>
     /// Akka's JSON comes as it is stored. In a typed value that was stored by its fields, numbers and
     /// booleans are strings, a dictionary is an array of pairs, and shared objects are repeated. Events of
-    /// one class can have either form, so prefer <see cref="As{T}"/>.
+    /// one class can have either form, so prefer <see cref="As{T}"/>. A member of type object keeps its
+    /// stored value in a string.
     /// </remarks>
     /// <exception cref="JsonException">
     /// The bytes are invalid, or repeating the shared objects takes more than 4 MiB or 256 levels.
     /// </exception>
     /// <exception cref="NotSupportedException">It is neither a typed value nor Akka's JSON.</exception>
     public JsonNode AsJson() => EventJson.Read(SerializerId, Bytes);
+
+    /// <summary>Compares the public members, wherever the two instances come from.</summary>
+    public bool Equals(UnreadableEvent? other) => other is not null && Members().Equals(other.Members());
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => Members().GetHashCode();
+
+    private (string, long, int, string, ReadOnlyMemory<byte>, Exception) Members() =>
+        (PersistenceId, SequenceNr, SerializerId, Manifest, Bytes, Error);
 }

@@ -1,4 +1,5 @@
 using System.Runtime.Serialization;
+using System.Text.Json.Serialization;
 using Akka.Actor;
 using RaftAkka.Persistence.Mending;
 
@@ -55,6 +56,20 @@ public sealed class OldClassTests(TypedSystem system) : IClassFixture<TypedSyste
     }
 
     [Fact]
+    public void The_copy_of_a_subtype_is_found_by_its_declared_name() => Assert.Equal(
+        new OldCard("42"), system.Store(new Box<Payment>(new Card("42"))).As<Box<OldPayment>>().Value);
+
+    [Fact]
+    public void An_event_equals_one_that_is_made_of_its_members()
+    {
+        var stored = system.Store(new Line("tea", 2));
+        var madeUp = new UnreadableEvent("a", 1, stored.SerializerId, "Line", stored.Bytes, stored.Error);
+
+        Assert.Single(new HashSet<UnreadableEvent> { stored, madeUp });
+        Assert.NotEqual(stored, madeUp with { SequenceNr = 2 });
+    }
+
+    [Fact]
     public void A_listed_converter_reads_its_value() =>
         Assert.Equal(new Celsius(21), system.Store(new Box<Celsius>(new(21))).As<OldBox>().Value);
 
@@ -75,6 +90,11 @@ public sealed class OldClassTests(TypedSystem system) : IClassFixture<TypedSyste
     private sealed record OldSite(string Town, List<string> Lines);
 
     private sealed record OldInsured<TSite>(int Premium, TSite Home, TSite Billing);
+
+    [JsonDerivedType(typeof(OldCard), "Card")]
+    private abstract record OldPayment;
+
+    private sealed record OldCard(string Number) : OldPayment;
 
     private sealed record OldBox(Celsius Value);
 
