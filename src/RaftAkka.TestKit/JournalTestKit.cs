@@ -110,7 +110,44 @@ public sealed class JournalTestKit : IExtension
     /// <summary>Ends when a view has the rows of all events that were stored before the call.</summary>
     /// <exception cref="InvalidOperationException">The system has started no view.</exception>
     public Task RunViewAsync(string name, CancellationToken cancellationToken = default) =>
-        _node.Find<IViewWork>()?.WaitForEndAsync(name, cancellationToken)
+        FindViews(name).WaitForEndAsync(name, cancellationToken);
+
+    /// <summary>
+    /// Checks that a view's rows do not depend on where its batches end. It builds the view in temporary
+    /// files, one event at a time and in batches of several sizes, and compares the rows after the last
+    /// event. The journal and the running view stay as they are.
+    /// </summary>
+    /// <param name="name">The name of a view that this actor system has started.</param>
+    /// <param name="events">
+    /// The events in the journal's order, as actors persist them. They pass the journal's adapters and
+    /// serializers, and get the offsets from 1 on.
+    /// </param>
+    /// <param name="cancellationToken">Ends the check.</param>
+    /// <exception cref="ViewCheckException">
+    /// The rows differ, an event fails, or the handler gets fewer than two events.
+    /// </exception>
+    /// <exception cref="ArgumentException">An event or its id is missing.</exception>
+    /// <exception cref="InvalidOperationException">The system has started no view.</exception>
+    /// <exception cref="KeyNotFoundException">The system has started no view of this name.</exception>
+    public async Task CheckViewAsync(
+        string name, IEnumerable<(string PersistenceId, object Event)> events,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        ArgumentNullException.ThrowIfNull(events);
+        var given = events.ToList();
+        var invalid = given.FindIndex(one => string.IsNullOrEmpty(one.PersistenceId) || one.Event is null);
+        if (invalid >= 0)
+            throw new ArgumentException(
+                $"The item at index {invalid} lacks its persistence id or its event. Give both.",
+                nameof(events));
+
+        var problem = await FindViews(name).FindProblemAsync(name, given, Now, cancellationToken)
+            .ConfigureAwait(false);
+        if (problem is not null) throw new ViewCheckException(problem);
+    }
+
+    private IViewWork FindViews(string name) => _node.Find<IViewWork>()
         ?? throw new InvalidOperationException(
             $"This actor system has no views. Start \"{name}\" first, with RaftViews or AddView.");
 

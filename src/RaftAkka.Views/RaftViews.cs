@@ -12,6 +12,7 @@ using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Settings;
+using RaftAkka.Views.Checking;
 using RaftAkka.Views.Files;
 using RaftAkka.Views.Following;
 using RaftAkka.Views.Reading;
@@ -170,6 +171,14 @@ public sealed class RaftViews : IExtension
     {
         public Task WaitForEndAsync(string name, CancellationToken token) =>
             views.WaitForEndAsync(name, timeout: null, token);
+
+        public Task<string?> FindProblemAsync(
+            string name, IReadOnlyList<(string PersistenceId, object Event)> events, DateTimeOffset start,
+            CancellationToken token)
+        {
+            var plan = views.Find(name).Plan;
+            return new DivisionCheck(plan, new GivenEvents(plan, events, start)).FindProblemAsync(token);
+        }
     }
 
     private sealed class Provider : ExtensionIdProvider<RaftViews>

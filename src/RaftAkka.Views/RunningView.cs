@@ -26,6 +26,8 @@ internal sealed class RunningView(ViewPlan plan)
     private readonly ViewProgress _progress = new(plan);
     private readonly OtherCopies _others = new(plan.Name, plan.Limits.MaxLag, plan.Clock);
 
+    public ViewPlan Plan => plan;
+
     public ViewGate Gate { get; } = new();
 
     public ViewStatus Status => new(

@@ -145,7 +145,8 @@ public sealed partial class FolderTests
             Groups :
             """,
         ["RaftAkka.Views"] = """
-            .         : Following Reading Models Files
+            .         : Checking Following Reading Models Files
+            Checking  : Following Files
             Models    : Files
             Following : Reading Files
             Reading   : Files

@@ -15,7 +15,8 @@ namespace RaftAkka.Views.Following;
 /// Takes events into one file, a batch in each transaction. A failure rolls its batch back, and the next
 /// handler takes the events before the failed one again.
 /// </summary>
-internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress progress) : IWatchedWorker
+internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress progress, IEventSource source)
+    : IWatchedWorker
 {
     private readonly EventAttempts _attempts = new(plan);
     private readonly BatchSize _size = new(plan.Limits, plan.BatchTimeMax);
@@ -71,8 +72,7 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
 
         try
         {
-            var page = await plan.ReadAsync(file.Position, offset - 1, stop).ConfigureAwait(false);
-            return Page.ReadItems(page.Items).FirstOrDefault().Position == offset;
+            return await source.HasEventAsync(offset, stop).ConfigureAwait(false);
         }
         catch (Exception) when (!stop.IsCancellationRequested)
         {
@@ -150,9 +150,8 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
     // A built file does not take orphans itself, so that its rows stay those of a new build.
     private async Task<bool> PassesAsync(EventFailure failure, CancellationToken stop)
     {
-        if (file.Orphans.AreAllowed || !file.Orphans.IsViolation(failure.Error)
-            || !await MissingParents.AreExpectedAsync(plan, stop).ConfigureAwait(false))
-            return false;
+        if (file.Orphans.AreAllowed || !file.Orphans.IsViolation(failure.Error)) return false;
+        if (!plan.AcceptsGaps && !await source.HasErasedAsync(stop).ConfigureAwait(false)) return false;
 
         if (file.IsBuilt) Fault = $"{failure.Event} violates a foreign key, whose parent may be erased";
         else file.Orphans.Allow();

@@ -21,7 +21,7 @@ internal sealed class ViewFollower(
     // The time for the waiting queries to open a file that an erase has outdated already.
     private static readonly TimeSpan LastQueriesTime = TimeSpan.FromSeconds(1);
 
-    private readonly ViewBatches _batches = new(plan, file, progress);
+    private readonly ViewBatches _batches = new(plan, file, progress, new JournalSource(plan, file));
     private readonly FileBounds _bounds = new(file, plan.Disk);
     private long _reached = file.Position.Offset;
     private Task _poll = Task.CompletedTask;

@@ -41,4 +41,10 @@ internal interface IViewWork : INodePart
 {
     /// <summary>Waits until a view has the rows of all events so far.</summary>
     Task WaitForEndAsync(string name, CancellationToken token);
+
+    /// <summary>Builds a view from some events in several divisions, and compares the rows.</summary>
+    /// <returns>The message for the test; null if all builds have the same rows.</returns>
+    Task<string?> FindProblemAsync(
+        string name, IReadOnlyList<(string PersistenceId, object Event)> events, DateTimeOffset start,
+        CancellationToken token);
 }

@@ -1,18 +1,19 @@
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Views.Files;
 
 namespace RaftAkka.Views.Following;
 
-/// <summary>
-/// Tells a foreign key that may have lost its parent to an erase from a mistake of the handler. The journal
-/// does not keep the names of erased ids, so it only shows whether there has been any.
-/// </summary>
-internal static class MissingParents
+/// <summary>Asks the journal about the events of a file.</summary>
+internal sealed class JournalSource(ViewPlan plan, ViewFile file) : IEventSource
 {
-    /// <summary>Whether the view may lack events that the journal once had.</summary>
-    public static async Task<bool> AreExpectedAsync(ViewPlan plan, CancellationToken stop)
+    public async Task<bool> HasEventAsync(long offset, CancellationToken stop)
     {
-        if (plan.AcceptsGaps) return true;
+        var page = await plan.ReadAsync(file.Position, offset - 1, stop).ConfigureAwait(false);
+        return Page.ReadItems(page.Items).FirstOrDefault().Position == offset;
+    }
 
+    public async Task<bool> HasErasedAsync(CancellationToken stop)
+    {
         // Ids are numbered without gaps, and only an erase removes one.
         for (var after = 0L; ;)
         {

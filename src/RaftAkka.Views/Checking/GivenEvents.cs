@@ -1,0 +1,48 @@
+using System.Text;
+using Akka.Persistence;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Handling;
+using RaftAkka.Views.Following;
+
+namespace RaftAkka.Views.Checking;
+
+/// <summary>A test's events, after the journal's adapters and serializers. No journal stores them.</summary>
+internal sealed class GivenEvents : IEventSource
+{
+    /// <param name="plan">The view that reads them.</param>
+    /// <param name="events">They get the offsets from 1 on.</param>
+    /// <param name="start">The time of the first event. The others follow a millisecond apart.</param>
+    public GivenEvents(
+        ViewPlan plan, IEnumerable<(string PersistenceId, object Event)> events, DateTimeOffset start)
+    {
+        var sequenceNrs = new Dictionary<string, long>(StringComparer.Ordinal);
+        var selected = new List<PendingEvent>();
+        foreach (var (index, (id, value)) in events.Index())
+        {
+            sequenceNrs[id] = sequenceNrs.GetValueOrDefault(id) + 1;
+            var record = Encode(plan.Types, id, sequenceNrs[id], value, start.AddMilliseconds(index));
+            if (plan.Selection.Reads(record)) selected.Add(new PendingEvent(index + 1, record));
+        }
+
+        Selected = [.. selected];
+    }
+
+    /// <summary>The events that match the view's prefixes and its tag.</summary>
+    public PendingEvent[] Selected { get; }
+
+    public Task<bool> HasEventAsync(long offset, CancellationToken stop) => Task.FromResult(true);
+
+    public Task<bool> HasErasedAsync(CancellationToken stop) => Task.FromResult(false);
+
+    private static byte[] Encode(
+        EventTypeFilter types, string id, long sequenceNr, object value, DateTimeOffset time)
+    {
+        var adapter = types.Adapters.Get(value.GetType());
+        var stored = new Persistent(adapter.ToJournal(value), sequenceNr, id, adapter.Manifest(value));
+        using var record = new Packer();
+        record.Bytes(Encoding.UTF8.GetBytes(id));
+        new EventEncoder(types.Payloads, () => time).Write(record, [stored]);
+        return record.ToArray();
+    }
+}

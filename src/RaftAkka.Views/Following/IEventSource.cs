@@ -1,0 +1,11 @@
+namespace RaftAkka.Views.Following;
+
+/// <summary>Where a file's events come from: the journal, or a test.</summary>
+internal interface IEventSource
+{
+    /// <summary>Whether the event at an offset still exists. An erase or a restore can remove it.</summary>
+    Task<bool> HasEventAsync(long offset, CancellationToken stop);
+
+    /// <summary>Whether any id was erased, so that a foreign key may have lost its parent.</summary>
+    Task<bool> HasErasedAsync(CancellationToken stop);
+}
