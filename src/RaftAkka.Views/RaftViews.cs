@@ -77,6 +77,7 @@ public sealed class RaftViews : IExtension
         };
         var ofTest = NodeRuntime.Of(_system).Find<ITestEnvironment>()?.Directory;
         var folder = Path.Combine(ofTest ?? directory, $"view-{name}");
+        var hasBatchHandler = typeof(THandler).IsAssignableTo(typeof(IBatchViewHandler<TContext>));
         var view = new RunningView(new ViewPlan(name, options.Limits, types, log)
         {
             Key = Encoding.UTF8.GetBytes(name),
@@ -93,7 +94,7 @@ public sealed class RaftViews : IExtension
             Interceptors = new InterceptorFailures(contexts.Interceptors),
             NewHandler = () => NewHandler<TContext>(services, typeof(THandler)),
             CanErase = typeof(THandler).IsAssignableTo(typeof(IErasingViewHandler<TContext>)),
-            TakesBatches = typeof(THandler).IsAssignableTo(typeof(IBatchViewHandler<TContext>)),
+            TakesBatches = hasBatchHandler && contexts.BatchObstacle is null,
             BatchTimeMax = options.BatchTimeMax,
             DelayAsync = ViewThreads.DelayAsync,
         });
@@ -101,6 +102,8 @@ public sealed class RaftViews : IExtension
             throw new ArgumentException($"This actor system has started the view '{name}' already.");
 
         foreach (var warning in contexts.Warnings) log.Warning("The view {0}: {1}", name, warning);
+        if (hasBatchHandler && contexts.BatchObstacle is { } obstacle)
+            log.Info("The view {0} handles one event at a time, because its model has {1}.", name, obstacle);
         view.Start(_system);
         var timeout = options.QueryTimeout;
         return contexts.ForQueries(

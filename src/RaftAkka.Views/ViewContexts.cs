@@ -25,6 +25,9 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
     /// <summary>What is doubtful in the model, once <see cref="Mistakes"/> has found none.</summary>
     public IReadOnlyList<string> Warnings => _model!.Warnings;
 
+    /// <summary>The model's <see cref="ViewModel.BatchObstacle"/>, from then on too.</summary>
+    public string? BatchObstacle => _model!.BatchObstacle;
+
     /// <summary>The classes of the application's interceptors, from then on too.</summary>
     public IReadOnlyList<Type> Interceptors { get; private set; } = [];
 

@@ -24,18 +24,6 @@ internal sealed record ViewIndex
             : null;
 }
 
-internal readonly record struct TableColumn(string Table, string Column);
-
-/// <summary>How much the view knows of the constraints on a column.</summary>
-internal enum ColumnConstraint
-{
-    /// <summary>Only unique indexes, for which two of its values are equal if their strings are.</summary>
-    UniqueText,
-
-    /// <summary>Only SQLite can tell which of its values violate them.</summary>
-    Opaque,
-}
-
 /// <summary>One thing that decides the rows of a view.</summary>
 /// <param name="name">What the log calls it.</param>
 /// <param name="lines">Its present state.</param>
@@ -54,10 +42,7 @@ internal sealed class LayoutPart(string name, IEnumerable<string> lines)
 /// <summary>What one release needs of a view's file.</summary>
 /// <param name="Parts">All that decides the rows, apart from the events.</param>
 /// <param name="Indexes">The indexes of its model.</param>
-/// <param name="ConstrainedColumns">The columns on which a unique index or a check may depend.</param>
-internal sealed record FileLayout(
-    IReadOnlyList<LayoutPart> Parts, IReadOnlyList<ViewIndex> Indexes,
-    IReadOnlyDictionary<TableColumn, ColumnConstraint> ConstrainedColumns)
+internal sealed record FileLayout(IReadOnlyList<LayoutPart> Parts, IReadOnlyList<ViewIndex> Indexes)
 {
     /// <summary>Stands for all parts.</summary>
     public string Fingerprint { get; } = LayoutPart.HashOf(Parts.Select(part => part.Hash));

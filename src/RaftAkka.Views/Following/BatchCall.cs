@@ -1,22 +1,17 @@
 using Akka.Persistence.Query;
 using Microsoft.EntityFrameworkCore;
-using RaftAkka.Views.Files;
+using SQLitePCL;
 
 namespace RaftAkka.Views.Following;
 
-/// <summary>The result of a batch could differ from that of its events one at a time.</summary>
-internal sealed class BatchOrderException(string message) : InvalidOperationException(message);
-
 /// <summary>
-/// One call of a handler with several events, and its save. Each instance divides the events differently, so
-/// the call fails wherever its events could end otherwise one at a time. The caller then rolls it back.
+/// One call of a handler with several events, and its save. The call fails if its SQL breaks the rule of
+/// <see cref="SqlOrder"/>, and the caller then rolls it back.
 /// </summary>
 /// <param name="rows">The handler's context, within a transaction.</param>
-/// <param name="layout">The layout of its file.</param>
-internal sealed class BatchCall(DbContext rows, FileLayout layout)
+/// <param name="connection">Its connection.</param>
+internal sealed class BatchCall(DbContext rows, sqlite3 connection)
 {
-    private BatchOrderException? _ownSave;
-
     /// <exception cref="BatchOrderException">The events have to come one at a time.</exception>
     public async Task RunAsync(
         IReadOnlyList<EventEnvelope> envelopes, Func<IReadOnlyList<EventEnvelope>, Task> handle,
@@ -40,43 +35,24 @@ internal sealed class BatchCall(DbContext rows, FileLayout layout)
     private async Task HandleAsync(
         IReadOnlyList<EventEnvelope> envelopes, Func<IReadOnlyList<EventEnvelope>, Task> handle)
     {
-        using var order = new ParentOrder(rows);
+        using var order = new SqlOrder(rows, connection);
         using var kinds = new TimeKinds(rows);
-        using var values = new ConstrainedValues(rows, layout.ConstrainedColumns);
-        var events = new BatchEvents(
-            envelopes,
-            afterOne: () =>
-            {
-                kinds.Drop();
-                values.AfterOneEvent();
-            },
-            afterAny: () =>
-            {
-                kinds.Drop();
-                values.AfterAnyEvents();
-            });
-        rows.SavingChanges += OnOwnSave;
+        var events = new BatchEvents(envelopes, betweenEvents: () =>
+        {
+            order.Require();
+            kinds.Drop();
+        });
         try
         {
             await handle(events).ConfigureAwait(false);
         }
-        finally
+        catch
         {
-            rows.SavingChanges -= OnOwnSave;
+            // After a violation, the handler has seen wrong rows, so its own failure says nothing.
+            order.Require();
+            throw;
         }
 
-        if (_ownSave is not null) throw _ownSave;
-
         order.Require();
-        values.Require();
-    }
-
-    // A handler may catch the failure of its save, and drop that event. If a later event mends the violation
-    // before the save, only the instances with both in one batch would keep the first one's rows.
-    private void OnOwnSave(object? sender, SavingChangesEventArgs saving)
-    {
-        if (_ownSave is null && !rows.ChangeTracker.HasChanges()) return;
-
-        throw _ownSave ??= new BatchOrderException("its handler calls SaveChanges itself");
     }
 }

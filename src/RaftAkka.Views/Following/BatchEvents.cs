@@ -5,9 +5,8 @@ namespace RaftAkka.Views.Following;
 
 /// <summary>The events of one call, which notice when the handler goes from one to another.</summary>
 /// <param name="envelopes">The events.</param>
-/// <param name="afterOne">Runs after each pass of a loop over them, which has handled just one event.</param>
-/// <param name="afterAny">Runs before any other access, when the handler may have handled several.</param>
-internal sealed class BatchEvents(IReadOnlyList<EventEnvelope> envelopes, Action afterOne, Action afterAny)
+/// <param name="betweenEvents">Runs at each such step.</param>
+internal sealed class BatchEvents(IReadOnlyList<EventEnvelope> envelopes, Action betweenEvents)
     : IReadOnlyList<EventEnvelope>
 {
     private int _current;
@@ -19,7 +18,7 @@ internal sealed class BatchEvents(IReadOnlyList<EventEnvelope> envelopes, Action
     {
         get
         {
-            if (index != _current) afterAny();
+            if (index != _current) betweenEvents();
             _current = index;
             return envelopes[index];
         }
@@ -31,12 +30,12 @@ internal sealed class BatchEvents(IReadOnlyList<EventEnvelope> envelopes, Action
         var isOutermost = _loops++ == 0;
         try
         {
-            if (isOutermost) afterAny();
+            if (isOutermost) betweenEvents();
             for (var index = 0; index < Count; index++)
             {
                 if (isOutermost) _current = index;
                 yield return envelopes[index];
-                if (isOutermost) afterOne();
+                if (isOutermost) betweenEvents();
             }
         }
         finally

@@ -12,7 +12,6 @@ internal sealed class ViewModel
     private readonly ModelSchema _schema;
     private readonly GivenValues _given;
     private readonly List<string> _facts;
-    private readonly Dictionary<TableColumn, ColumnConstraint> _constrained;
 
     public ViewModel(DbContext context)
     {
@@ -20,7 +19,7 @@ internal sealed class ViewModel
         var model = context.GetService<IDesignTimeModel>().Model;
         var again = TryCreateAgain(context) ?? model;
         _schema = new ModelSchema(context, model);
-        _constrained = ConstrainedColumns.Of(model);
+        BatchObstacle = BatchObstacles.Of(model).FirstOrDefault();
         _facts = [.. StableFacts(model, again).Order(StringComparer.Ordinal)];
         _given = new GivenValues(model, again);
         var invented = new InventedValues(model, _schema, _given);
@@ -32,6 +31,9 @@ internal sealed class ViewModel
 
     /// <summary>Names the columns that differ between copies, although they start.</summary>
     public IReadOnlyList<string> Warnings { get; }
+
+    /// <summary>Names a part that makes events come one at a time; null if the model has none.</summary>
+    public string? BatchObstacle { get; }
 
     /// <param name="settings">All else that decides the rows, apart from the events.</param>
     public FileLayout LayoutWith(IEnumerable<LayoutPart> settings)
@@ -52,7 +54,7 @@ internal sealed class ViewModel
             new("the seed data", seeds.Order(StringComparer.Ordinal)),
             new("the model's mapping (with its converters, filters and their captured values)", _facts),
         ];
-        return new FileLayout(parts, _schema.Indexes, _constrained);
+        return new FileLayout(parts, _schema.Indexes);
     }
 
     private static IModel? TryCreateAgain(DbContext context)

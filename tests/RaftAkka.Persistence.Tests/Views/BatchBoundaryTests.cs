@@ -44,7 +44,7 @@ public sealed class BatchBoundaryTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Parents_in_order_keep_their_batch_and_a_later_event_sees_a_time_as_it_is_loaded()
+    public async Task Parents_in_order_come_singly_and_a_later_event_sees_a_time_as_it_is_loaded()
     {
         await _copy.Application.WriteAsync(
             "a", "found red", "hire ann red", "note ann", "promote ann", "note ann", "lead bob blue");
@@ -53,7 +53,7 @@ public sealed class BatchBoundaryTests : IAsyncLifetime, IDisposable
 
         var ann = await rows.Set<Member>().SingleAsync(member => member.Id == "ann");
         Assert.Equal("Unspecified/ Unspecified/Unspecified ", ann.Notes);
-        Assert.Equal([6], _copy.Handler.Seen);
+        Assert.Equal([1, 1, 1, 1, 1, 1], _copy.Handler.Seen);
     }
 
     public Task InitializeAsync() => Task.CompletedTask;

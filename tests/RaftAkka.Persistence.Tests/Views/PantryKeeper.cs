@@ -1,7 +1,9 @@
 using Akka.Actor;
 using Akka.Persistence.Query;
 using Dapper;
+using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Storage;
 using RaftAkka.Views;
 
 namespace RaftAkka.Persistence.Tests.Views;
@@ -31,12 +33,20 @@ internal sealed class PantryKeeper(ActorSystem system) : IBatchViewHandler<Pantr
         var (verb, id, value) = (words[0], words[1], words[^1]);
         if (verb == "try") _ = Record.Exception(() => Handle(words[1..], jars, rows));
         else if (verb == "save") rows.SaveChanges();
+        else if (verb == "clear") ClearWithOwnCommand(rows);
         else if (verb == "delete") rows.Jars.Where(jar => jar.Id == id).ExecuteDelete();
         else if (Statements.TryGetValue(verb, out var sql))
             rows.Database.GetDbConnection().Execute(sql, new { id });
         else if (jars.TryGetValue(id, out var jar)) Change(verb, jar, value, jars, rows);
         else if (verb == "add")
             jars[id] = rows.Add(new Jar { Id = id, Code = value, Price = JarPrice.Usual }).Entity;
+    }
+
+    private static void ClearWithOwnCommand(Pantry rows)
+    {
+        var transaction = (SqliteTransaction)rows.Database.CurrentTransaction!.GetDbTransaction();
+        using var command = new SqliteCommand("DELETE FROM Jars", transaction.Connection, transaction);
+        command.ExecuteNonQuery();
     }
 
     private static void Change(string verb, Jar jar, string value, Dictionary<string, Jar> jars, Pantry rows)
