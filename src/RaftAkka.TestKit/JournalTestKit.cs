@@ -114,8 +114,9 @@ public sealed class JournalTestKit : IExtension
 
     /// <summary>
     /// Checks that a view's rows do not depend on where its batches end. It builds the view in temporary
-    /// files, one event at a time and in batches of several sizes, and compares the rows after the last
-    /// event. The journal and the running view stay as they are.
+    /// files: one event at a time, in batches of several sizes, and last with all events in one batch. It
+    /// compares the rows after each batch of the first 100 events, and at the end. The journal and the
+    /// running view stay as they are.
     /// </summary>
     /// <param name="name">The name of a view that this actor system has started.</param>
     /// <param name="events">

@@ -35,7 +35,10 @@ internal sealed class DivisionCheck(ViewPlan view, GivenEvents events)
         {
             var build = await TrialBuild.RunAsync(plan, events, division, stop).ConfigureAwait(false);
             if (build.Failure is not null) return Stopped(division, build.Failure);
-            if (Compare(expected.Rows, build.Rows, division) is { } difference) return difference;
+
+            foreach (var (offset, rows) in build.RowsAt)
+                if (Compare(expected.RowsAt[offset], rows, division, offset) is { } difference)
+                    return difference;
         }
 
         return null;
@@ -50,13 +53,13 @@ internal sealed class DivisionCheck(ViewPlan view, GivenEvents events)
         if (rows.Count > ShownRowsMax) yield return $"  and {rows.Count - ShownRowsMax} more";
     }
 
-    private string? Compare(FileRows expected, FileRows actual, Division division)
+    private string? Compare(FileRows expected, FileRows actual, Division division, long offset)
     {
         string[] lines =
             [.. List(expected.Except(actual), Division.Singly), .. List(actual.Except(expected), division)];
         if (lines.Length == 0) return null;
 
-        return $"The view '{view.Name}' gets different rows from the same events.\n"
+        return $"The view '{view.Name}' gets different rows from the first {offset} events.\n"
             + $"{string.Join('\n', lines)}\n"
             + "Let the handler depend only on the events and the rows, and not on where a batch ends.";
     }

@@ -7,10 +7,13 @@ using RaftAkka.Views.Following;
 namespace RaftAkka.Views.Checking;
 
 /// <summary>A build of a view from a test's events, in a temporary file.</summary>
-/// <param name="Rows">The rows at its end.</param>
+/// <param name="RowsAt">The rows after each early batch and after the last one, by their offset.</param>
 /// <param name="Failure">Names the event that has failed; null if none has.</param>
-internal sealed record TrialBuild(FileRows Rows, string? Failure)
+internal sealed record TrialBuild(SortedDictionary<long, FileRows> RowsAt, string? Failure)
 {
+    // A later event can overwrite a difference, but reading all rows after each batch takes quadratic time.
+    private const int EarlyEvents = 100;
+
     public static async Task<TrialBuild> RunAsync(
         ViewPlan plan, GivenEvents events, Division division, CancellationToken stop)
     {
@@ -20,9 +23,7 @@ internal sealed record TrialBuild(FileRows Rows, string? Failure)
             var path = Path.Combine(folder.FullName, "view.db");
             var start = new ViewPosition(Token: 0, BegunAt: 0);
             using var file = ViewFile.Create(path, plan.Layout.Fingerprint, start, plan.Contexts);
-            var failure = await FillAsync(plan, file, events, division, stop).ConfigureAwait(false);
-            using var connection = FileConnection.Open(plan.Contexts, path, SqliteOpenMode.ReadWrite);
-            return new TrialBuild(new FileRows(connection.Sqlite), failure);
+            return await FillAsync(plan, file, events, division, stop).ConfigureAwait(false);
         }
         finally
         {
@@ -30,9 +31,11 @@ internal sealed record TrialBuild(FileRows Rows, string? Failure)
         }
     }
 
-    private static async Task<string?> FillAsync(
+    private static async Task<TrialBuild> FillAsync(
         ViewPlan plan, ViewFile file, GivenEvents events, Division division, CancellationToken stop)
     {
+        using var reader = FileConnection.Open(plan.Contexts, file.Path, SqliteOpenMode.ReadWrite);
+        var rowsAt = new SortedDictionary<long, FileRows>();
         var progress = new ViewProgress(plan);
         var batches = new ViewBatches(plan, file, progress, events);
         try
@@ -44,13 +47,17 @@ internal sealed record TrialBuild(FileRows Rows, string? Failure)
                 {
                     var count = await batches.TakeAsync(rest, stop).ConfigureAwait(false);
                     batches.OnReached(file.Position.Offset);
-                    if (batches.IsStuck) return progress.Failure;
+                    if (batches.IsStuck) return new TrialBuild(rowsAt, progress.Failure);
 
                     rest = rest[count..];
                 }
+
+                var offset = file.Position.Offset;
+                if (offset <= EarlyEvents || offset == events.Selected[^1].Offset)
+                    rowsAt[offset] = new FileRows(reader.Sqlite);
             }
 
-            return null;
+            return new TrialBuild(rowsAt, Failure: null);
         }
         finally
         {

@@ -20,7 +20,7 @@ public sealed class ViewCheckTests(PantryViews pantry) : IClassFixture<PantryVie
 
         Assert.Equal(
             $"""
-            The view '{name}' gets different rows from the same events.
+            The view '{name}' gets different rows from the first 2 events.
             Only when it is built one event at a time:
               Jars: Id = 'a', Code = 'a', Count = 8, ParentId = NULL, Filled = '0001-01-01 00:00:00'
             Only when it is built in batches of 2 events:
@@ -33,6 +33,7 @@ public sealed class ViewCheckTests(PantryViews pantry) : IClassFixture<PantryVie
     [Theory]
     [InlineData("one event at a time:\n  Jars: Id = 'a'", "add a", "discard a", "add a")]
     [InlineData("one event at a time:\n  Audit: Id = 'a'", "audit all", "add a", "count a", "count a")]
+    [InlineData("the first 3 events", "add a", "discard a", "add a", "delete a")]
     [InlineData("at offset 2: SqliteException", "add a", "wipe a", "code a x")]
     [InlineData("got 1 of the events", "add a"), InlineData("got 0 of the events")]
     public async Task The_check_fails_and_says_why(string reason, params string[] events)
@@ -42,6 +43,17 @@ public sealed class ViewCheckTests(PantryViews pantry) : IClassFixture<PantryVie
         var error = await Assert.ThrowsAsync<ViewCheckException>(() => pantry.CheckAsync(name, events));
 
         Assert.Contains(reason, error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_difference_after_many_events_is_found_at_the_end()
+    {
+        var name = await pantry.StartAsync(typeof(Pantry.Defaulted));
+        string[] events = [.. Enumerable.Repeat("count nothing", 100), "add a", "count a"];
+
+        var error = await Assert.ThrowsAsync<ViewCheckException>(() => pantry.CheckAsync(name, events));
+
+        Assert.Contains("the first 102 events", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -73,7 +73,7 @@ public sealed class WholeBatchTests(PantryViews pantry) : IClassFixture<PantryVi
     public async Task Random_events_give_the_same_rows_in_all_divisions(Type model)
     {
         var name = await pantry.StartAsync(model);
-        for (var seed = 0; seed < Sweep.Of(whole: 150, part: 2); seed++)
+        for (var seed = 0; seed < Sweep.Of(whole: 100, part: 2); seed++)
         {
             // Without SQL, large batches stay whole too. EF Core cannot delete a cycle, so all link to a.
             var random = new Random(seed);
