@@ -114,10 +114,14 @@ public sealed class JournalTestKit : IExtension
 
     /// <summary>
     /// Checks that a view's rows do not depend on where its batches end. It builds the view in temporary
-    /// files: one event at a time, in batches of several sizes, and last with all events in one batch. It
+    /// files, and offers it the events one at a time, in batches of several sizes, and last all at once. It
     /// compares the rows after each batch of the first 100 events, and at the end. The journal and the
     /// running view stay as they are.
     /// </summary>
+    /// <remarks>
+    /// As in a running view, a batch that fails or cannot stay whole comes one event at a time. The log says
+    /// so, and the check passes.
+    /// </remarks>
     /// <param name="name">The name of a view that this actor system has started.</param>
     /// <param name="events">
     /// The events in the journal's order, as actors persist them. They pass the journal's adapters and

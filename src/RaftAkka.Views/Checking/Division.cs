@@ -16,9 +16,8 @@ internal sealed record Division(int First, int Size)
     public static IEnumerable<Division> Of(int events)
     {
         var half = (events + 1) / 2;
-        Division[] all =
-            [new(2, 2), new(1, 2), new(3, 3), new(1, 3), new(2, 3), new(half, half), new(events, events)];
-        return all.Where(one => one != Singly && one.Size <= events).Distinct();
+        Division[] parts = [new(2, 2), new(1, 2), new(3, 3), new(1, 3), new(2, 3), new(half, half)];
+        return parts.Where(one => one != Singly && one.Size < events).Distinct().Append(new(events, events));
     }
 
     public IEnumerable<PendingEvent[]> Split(PendingEvent[] events) =>

@@ -33,7 +33,8 @@ internal sealed class SqlOrder : IDisposable
     public void Require()
     {
         if (_statements > 1 && raw.sqlite3_total_changes(_connection) != _changesAtStart)
-            _violation ??= "its handler changes rows with SQL, and runs more than one statement";
+            _violation ??= "its handler changes rows with SQL, and runs more than one statement (those of "
+                + "triggers and full-text indexes count)";
         if (_violation is not null) throw new BatchOrderException(_violation);
     }
 

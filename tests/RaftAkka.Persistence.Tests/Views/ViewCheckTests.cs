@@ -57,6 +57,14 @@ public sealed class ViewCheckTests(PantryViews pantry) : IClassFixture<PantryVie
     }
 
     [Fact]
+    public async Task Three_events_come_in_each_division_and_last_all_at_once()
+    {
+        await pantry.CheckAsync(await pantry.StartAsync(typeof(Pantry.Plain)), "add a", "add b", "add c");
+
+        Assert.Equal([1, 1, 1, 2, 1, 1, 2, 3], pantry.Seen);
+    }
+
+    [Fact]
     public async Task The_events_pass_the_adapters_and_the_options_and_no_journal_stores_them()
     {
         var name = await pantry.StartAsync(

@@ -68,12 +68,13 @@ public sealed class WholeBatchTests(PantryViews pantry) : IClassFixture<PantryVi
     }
 
     [Theory]
-    [InlineData(typeof(Pantry.Plain)), InlineData(typeof(Pantry.Complex))]
-    [InlineData(typeof(Pantry.Linked)), InlineData(typeof(Pantry.Owning))]
-    public async Task Random_events_give_the_same_rows_in_all_divisions(Type model)
+    [InlineData(typeof(Pantry.Plain), true), InlineData(typeof(Pantry.Complex), true)]
+    [InlineData(typeof(Pantry.Linked), false), InlineData(typeof(Pantry.Owning), false)]
+    public async Task Random_events_give_the_same_rows_in_all_divisions(Type model, bool isPlain)
     {
         var name = await pantry.StartAsync(model);
-        for (var seed = 0; seed < Sweep.Of(whole: 100, part: 2); seed++)
+        var hadWholeBuild = false;
+        for (var seed = 0; seed < Sweep.Of(whole: 100, part: 3); seed++)
         {
             // Without SQL, large batches stay whole too. EF Core cannot delete a cycle, so all link to a.
             var random = new Random(seed);
@@ -84,7 +85,10 @@ public sealed class WholeBatchTests(PantryViews pantry) : IClassFixture<PantryVi
             var problem = await ProblemOfAsync(name, events);
 
             Assert.True(problem is null, $"Seed {seed}: {string.Join(", ", events)}\n{problem}");
+            hadWholeBuild |= pantry.Seen[^1].Equals(events.Length);
         }
+
+        Assert.Equal(isPlain, hadWholeBuild);
     }
 
     private async Task<string?> ProblemOfAsync(string name, string[] events) =>
