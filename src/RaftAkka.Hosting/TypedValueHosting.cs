@@ -2,6 +2,7 @@ using System.Reflection;
 using Akka.Actor.Setup;
 using Akka.Hosting;
 using Akka.Serialization;
+using RaftAkka.Hosting.AkkaInternals;
 using RaftAkka.Typed;
 
 namespace RaftAkka.Hosting;
@@ -25,20 +26,20 @@ public static class TypedValueHosting
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(options);
-        if (builder.Setups.OfType<HasTypedValues>().Any())
+        if (BuilderSetups.Find<HasTypedValues>(builder).Any())
             throw new InvalidOperationException(
                 "WithTypedValues was called twice. Call it once, with all assemblies.");
 
         var names = new ValueNames(options);
-        var ownJson = builder.Setups.OfType<NewtonSoftJsonSerializerSetup>().LastOrDefault();
-        builder.Setups.RemoveWhere(setup => setup is NewtonSoftJsonSerializerSetup);
+        var ownJson = BuilderSetups.Find<NewtonSoftJsonSerializerSetup>(builder).LastOrDefault();
+        BuilderSetups.Remove<NewtonSoftJsonSerializerSetup>(builder);
         builder.AddSetup(RenamedClassBinder.Setup(names, ownJson)).AddSetup(new HasTypedValues());
         builder.StartActors((system, _) => SubtypeTwins.Warn(names, system));
 
         var binding = new TypedValueBinding(names);
         Type[] bound = options.ReadOnly ? [] : [binding];
         return builder.WithCustomSerializer(TypedValueBinding.Alias, bound, system =>
-            builder.Setups.OfType<SerializationSetup>().Any()
+            BuilderSetups.Find<SerializationSetup>(builder).Any()
                 ? throw new InvalidOperationException(
                     "Akka.Hosting would drop your SerializationSetup, because WithTypedValues adds a "
                     + "serializer. Add your serializers with WithCustomSerializer.")

@@ -6,6 +6,7 @@ using Akka.Hosting;
 using Akka.Persistence.Hosting;
 using Microsoft.Extensions.Configuration;
 using RaftAkka.Hocon;
+using RaftAkka.Hosting.AkkaInternals;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence.Connections;
@@ -133,7 +134,7 @@ public static partial class RaftPersistenceHosting
         this AkkaConfigurationBuilder builder, Func<UnreadableEvent, object?> mend)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        if (builder.Setups.Any(setup => setup is EventMenderSetup))
+        if (BuilderSetups.Find<EventMenderSetup>(builder).Any())
             throw new InvalidOperationException(
                 "WithEventMender was called twice, but an actor system has one event mender. Let one "
                 + "function handle all events.");

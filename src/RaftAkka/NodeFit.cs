@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Remote;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Hosts;
 using RaftAkka.Peers;
 using RaftAkka.Settings;
@@ -55,14 +55,14 @@ internal sealed class NodeFit(ExtendedActorSystem system, ActorPath node, RaftNo
     {
         var listen = "hostname and port in akka.remote.dot-netty.tcp to "
             + (settings.OwnAddress ?? "the server's address");
-        if (system.Provider is not IRemoteActorRefProvider remote)
+        if (!RemoteProvider.IsIn(system))
             return "akka.actor.provider is not remote, so no other process can reach this server. "
                 + $"Set it to remote, and set {listen}.";
 
         return settings.OwnAddress is { } address
-            && !remote.Transport.Addresses.Any(own => MemberAddresses.IsAt(own, address, system.Name))
-                ? $"The actor system has the address {remote.DefaultAddress}, so it gets no message that "
-                    + $"is sent to {address}. Set {listen}."
+            && !RemoteProvider.AddressesOf(system).Any(own => MemberAddresses.IsAt(own, address, system.Name))
+                ? $"The actor system has the address {system.Provider.DefaultAddress}, so it gets no "
+                    + $"message that is sent to {address}. Set {listen}."
                 : null;
     }
 }

@@ -36,5 +36,5 @@ internal static class NodeShutdown
     private static bool OutlivesShutdown(ActorSystem system) =>
         !system.Settings.CoordinatedShutdownTerminateActorSystem
         && CoordinatedShutdown.Get(system).ShutdownReason?.GetType().Assembly
-            == typeof(RemoteActorRefProvider).Assembly;
+            == typeof(RemoteSettings).Assembly;
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Server;
 
 namespace RaftAkka;
@@ -30,8 +31,7 @@ internal sealed class ServerProducer : IIndirectActorProducer
             return;
         }
 
-        ((IInternalActorRef)Actor).Suspend();
-        ((IInternalActorRef)Actor).Restart(new OperationCanceledException("the node restarts its server"));
+        ActorAccess.Restart(Actor, new OperationCanceledException("the node restarts its server"));
     }
 
     /// <summary>

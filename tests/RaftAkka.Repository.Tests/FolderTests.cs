@@ -26,16 +26,16 @@ public sealed partial class FolderTests
         ["RaftAkka"] = """
             .                   : Server Sessions Server.Healing Server.State Server.Messages Machine Snapshots Peers
                                   Log Settings Dispatch Memory Telemetry Hosts Operations Backups Targets
-                                  Server.Archiving Wire
+                                  Server.Archiving Wire AkkaInternals
             Sessions            : Client Server.Messages Machine Snapshots Peers Log UserCode Settings Dispatch Telemetry
-                                  Hosts Wire
+                                  Hosts Wire AkkaInternals
             Actors              : Typed Client Telemetry
             Typed               : Client Typed.Json Typed.Shapes UserCode Telemetry
             Typed.Json          : Typed.Shapes
             Typed.Shapes        :
             Client              : Client.Connections Inbound Hosts Tls Operations Snapshots Log Settings Dispatch Telemetry Wire
-                                  Platform
-            Tcp                 : Hosts Tls Inbound Access Dispatch Telemetry Wire Settings Platform
+                                  Platform AkkaInternals
+            Tcp                 : Hosts Tls Inbound Access Dispatch Telemetry Wire Settings Platform AkkaInternals
             Server              : Server.Admission Server.Handlers Server.Roles Server.Archiving Server.State
                                   Settings Dispatch Telemetry
             Server.Admission    : Server.Roles Server.Membership Server.State Telemetry
@@ -46,7 +46,7 @@ public sealed partial class FolderTests
                                   Telemetry Server.State
             Operations          : Snapshots Log Backups Targets
             Client.Connections  : UserCode Settings Dispatch Telemetry Wire
-            Inbound             : Hosts Access Settings Wire Telemetry
+            Inbound             : Hosts Access Settings Wire Telemetry AkkaInternals
             Server.Roles        : Server.Healing Server.Leadership Server.StateMachine Server.Reads Server.Membership
                                   Server.State Server.Messages Machine Snapshots Peers Log Dispatch Wire Telemetry
                                   Server.Startup
@@ -65,8 +65,8 @@ public sealed partial class FolderTests
             Machine             : Memory Digests Snapshots Log UserCode Dispatch Wire Telemetry
             Digests             : Snapshots UserCode
             Snapshots           : Peers Log UserCode Settings Dispatch Telemetry Wire
-            Peers               : Hosts Settings Dispatch Telemetry Wire Platform
-            Hosts               : Tls Access Memory Settings Telemetry Wire
+            Peers               : Hosts Settings Dispatch Telemetry Wire Platform AkkaInternals
+            Hosts               : Tls Access Memory Settings Telemetry Wire AkkaInternals
             Tls                 : Access Settings Dispatch Telemetry Hocon Platform
             Access              : Hocon
             Settings            : Log Wire Hocon Targets Backups
@@ -75,11 +75,12 @@ public sealed partial class FolderTests
             Log                 : Dispatch Telemetry Platform
             UserCode            :
             Hocon               :
-            Dispatch            : Telemetry
-            Telemetry           : Platform
+            Dispatch            : Telemetry AkkaInternals
+            Telemetry           : Platform AkkaInternals
             Platform            :
             Memory              :
-            Wire                :
+            Wire                : AkkaInternals
+            AkkaInternals       :
             """,
         ["RaftAkka.KeyValue"] = """
             Actors           : . Data
@@ -93,15 +94,16 @@ public sealed partial class FolderTests
         ["RaftAkka.Cluster"] = """
             .           : Lifetime Formation Groups Reminders Erasing
             Lifetime    : Formation Rollout
-            Formation   : HandOver
+            Formation   : HandOver AkkaInternals
             HandOver    :
             Groups      :
-            Entities    : Reminders
+            Entities    : Reminders AkkaInternals
             Projections : Reminders Capturing Rollout
-            Reminders   : Capturing Erasing
+            Reminders   : Capturing Erasing AkkaInternals
             Erasing     :
             Capturing   :
-            Rollout     :
+            Rollout     : AkkaInternals
+            AkkaInternals :
             """,
         ["RaftAkka.Coordination"] = """
             .     : Store
@@ -121,10 +123,11 @@ public sealed partial class FolderTests
             Handling    : Calls Views Projections Formats
             Connections : Entities Calls Storage Wire Views Formats
             Inspecting  : Entities
-            Entities    : Calls Erasing Formats
+            Entities    : Calls Erasing Formats AkkaInternals
             Moving      : Calls Copying Views Projections Reminders Events Formats
             Queries     : Calls Wire Projections Events Formats
             Calls       : Wire Copying Erasing Views Projections Reminders Snapshots Events Formats Json Mending
+                          AkkaInternals
             Storage     : Wire Copying Erasing Views Projections Reminders Snapshots Events State Formats Rocks
             Wire        : Copying Erasing Views Projections Reminders Snapshots Events Formats
             Copying     : Views Projections Reminders Events State Formats
@@ -139,6 +142,7 @@ public sealed partial class FolderTests
             Json        :
             Mending     :
             Rocks       :
+            AkkaInternals :
             """,
         ["RaftAkka.Persistence.Server"] = """
             .      : Groups
@@ -153,12 +157,13 @@ public sealed partial class FolderTests
             Files     :
             """,
         ["RaftAkka.Hosting"] = """
-            .             : Runtime Systems Plans Leadership Health
+            .             : Runtime Systems Plans Leadership Health AkkaInternals
             Runtime       : Systems Plans Health Leadership
             Systems       : Leadership Health
             Plans         :
             Health        :
             Leadership    :
+            AkkaInternals :
             """,
         ["RaftAkka.TestKit"] = """
             .       : Local Users Runs Faults Worlds Engine
@@ -170,8 +175,9 @@ public sealed partial class FolderTests
             Checks  : Disks Engine
             Disks   : Engine Chance
             Network : Engine Chance
-            Engine  : Chance
+            Engine  : Chance AkkaInternals
             Chance  :
+            AkkaInternals :
             """,
         ["RaftAkka.Tool"] = """
             .                : Verbs Up Node Bench Guarding Cluster Output Cli

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
+using RaftAkka.Cluster.AkkaInternals;
 
 namespace RaftAkka.Cluster.Entities;
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Dispatch;
 using Akka.Event;
 using Akka.Persistence;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Entities;
@@ -92,7 +93,7 @@ internal sealed class EntityDispatcher<TState>(
     /// </summary>
     public bool IsInHandler(ILoggingAdapter log)
     {
-        if (context.Self.Equals(ActorCell.GetCurrentSelfOrNoSender()) && !_tasks.HaveLeftCaller) return true;
+        if (context.Self.Equals(CurrentActor.Self) && !_tasks.HaveLeftCaller) return true;
 
         const string Mistake =
             "Store, Answer or RefuseCommand was called outside the entity's handler, and has had no effect. "

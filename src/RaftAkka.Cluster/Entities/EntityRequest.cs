@@ -1,4 +1,5 @@
 using Akka.Actor;
+using RaftAkka.Cluster.AkkaInternals;
 using RaftAkka.Persistence.Entities;
 
 namespace RaftAkka.Cluster.Entities;
@@ -51,7 +52,7 @@ internal sealed class EntityRequest(EntityValues values, IActorRef region, objec
         var reply = new TaskCompletionSource<object>(TaskCreationOptions.RunContinuationsAsynchronously);
         var path = ReplyAddress.Create(values.Provider, Change is null ? null : Route.Delivered.GetType());
         var sender = new ReplyRef(reply, path, values);
-        values.Provider.RegisterTempActor(sender, path);
+        sender.Register();
         token.UnsafeRegister(_ => sender.Abandon(token), null);
         region.Tell(message, sender);
         return reply.Task;
@@ -96,18 +97,18 @@ internal sealed class EntityRequest(EntityValues values, IActorRef region, objec
 
     /// <summary>Checks an answer on the thread that sends it, before a later command can change it.</summary>
     private sealed class ReplyRef(TaskCompletionSource<object> reply, ActorPath path, EntityValues values)
-        : FutureActorRef<object>(reply, path, values.Provider)
+        : AskRef(reply, path, values.Provider)
     {
         private readonly TaskCompletionSource<object> _reply = reply;
 
         public void Abandon(CancellationToken token)
         {
-            if (_reply.TrySetCanceled(token)) Provider.UnregisterTempActor(Path);
+            if (_reply.TrySetCanceled(token)) Unregister();
         }
 
-        protected override void TellInternal(object? message, IActorRef sender)
+        protected override object? OnReply(object? message)
         {
-            Provider.UnregisterTempActor(Path);
+            Unregister();
             try
             {
                 if (message is not (EntityMessage or Status.Failure { Cause: EntityException }))
@@ -119,7 +120,7 @@ internal sealed class EntityRequest(EntityValues values, IActorRef region, objec
                 if (message is not Status.Failure) message = new Status.Failure(e);
             }
 
-            base.TellInternal(message, sender);
+            return message;
         }
     }
 }

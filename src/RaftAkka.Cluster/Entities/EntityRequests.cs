@@ -1,4 +1,5 @@
 using Akka.Actor;
+using RaftAkka.AkkaInternals;
 
 namespace RaftAkka.Cluster.Entities;
 
@@ -22,7 +23,7 @@ public static class EntityRequests
     {
         ArgumentNullException.ThrowIfNull(region);
         ArgumentNullException.ThrowIfNull(command);
-        var request = new EntityRequest(EntityValues.Of(SystemOf(region)), region, command);
+        var request = new EntityRequest(EntityValues.Of(ActorAccess.SystemOf(region)), region, command);
         var answer = await request.SendAsync(timeout, cancellationToken).ConfigureAwait(false);
         return answer is TAnswer expected ? expected : throw WrongAnswer<TAnswer>(command, answer, null);
     }
@@ -46,7 +47,7 @@ public static class EntityRequests
         ArgumentNullException.ThrowIfNull(region);
         ArgumentNullException.ThrowIfNull(command);
         ArgumentNullException.ThrowIfNull(id);
-        var system = SystemOf(region);
+        var system = ActorAccess.SystemOf(region);
         var removals = MemberRemovals.Of(system);
         var request = new RepeatedRequest(
             new EntityRequest(EntityValues.Of(system), region, command), id, () => removals.Next, Task.Delay);
@@ -56,9 +57,6 @@ public static class EntityRequests
         const string Cure = "The command was stored earlier. Override AnswerForRepetition in the entity.";
         throw WrongAnswer<TAnswer>(command, answer, request.IsRepetition ? Cure : null);
     }
-
-    private static ActorSystem SystemOf(IActorRef actor) =>
-        ((IInternalActorRef)actor).Provider.Guardian.Underlying.System;
 
     private static EntityException WrongAnswer<TAnswer>(object command, object answer, string? cure) => new(
         EntityFailure.Faulted,

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
+using RaftAkka.AkkaInternals;
 
 namespace RaftAkka.Cluster.Entities;
 
@@ -7,7 +8,7 @@ namespace RaftAkka.Cluster.Entities;
 /// Tells open requests that the cluster has removed a member. Until then, regions forward to a dead member,
 /// and those requests are lost without a word. It is thread-safe.
 /// </summary>
-internal sealed class MemberRemovals : MinimalActorRef, IExtension
+internal sealed class MemberRemovals : ActorlessRef, IExtension
 {
     // Regions learn of a removal a moment after this does. Most requests are also answered by then.
     private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(250);
@@ -50,7 +51,7 @@ internal sealed class MemberRemovals : MinimalActorRef, IExtension
     // The web server of a downed node waits for its open requests, which would delay its restart.
     private async Task CancelAtEndAsync(ExtendedActorSystem system)
     {
-        await system.SystemGuardian.WatchAsync().ConfigureAwait(false);
+        await ActorTree.SystemGuardianOf(system).WatchAsync().ConfigureAwait(false);
         _hasStopped = true;
         Volatile.Read(ref _next).TrySetCanceled();
     }

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Calls;
 
@@ -247,8 +248,7 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
         catch (StateDiscardedException e)
         {
             // This is no fault, so the supervisor neither logs nor counts it, and cannot resume the entity.
-            ((IInternalActorRef)Self).Suspend();
-            ((IInternalActorRef)Self).Restart(e);
+            ActorAccess.Restart(Self, e);
         }
         catch (Exception e) when (wasRecovering)
         {

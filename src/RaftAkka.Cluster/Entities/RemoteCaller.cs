@@ -1,4 +1,6 @@
 using Akka.Actor;
+using RaftAkka.AkkaInternals;
+using RaftAkka.Cluster.AkkaInternals;
 
 namespace RaftAkka.Cluster.Entities;
 
@@ -10,7 +12,7 @@ internal sealed class RemoteCaller(IActorRef caller, EntityValues values) : Send
 {
     /// <returns>The sender itself if it is on this node.</returns>
     public static IActorRef For(IActorRef sender, EntityValues values) =>
-        sender is IInternalActorRef { IsLocal: false } ? new RemoteCaller(sender, values) : sender;
+        ActorAccess.IsRemote(sender) ? new RemoteCaller(sender, values) : sender;
 
     protected override void TellInternal(object message, IActorRef sender) =>
         Target.Tell(Checked(message), sender);

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using RaftAkka.AkkaInternals;
 
 namespace RaftAkka.Cluster.Entities;
 
@@ -24,7 +25,7 @@ internal static class ReplyAddress
     public static bool IsOfAnyAsk(IActorRef sender) => sender.Path is { Depth: 2, Parent.Name: "temp" };
 
     public static bool IsOfRemoteRequest(IActorRef sender) =>
-        sender is IActorRefScope { IsLocal: false } && IsOfAnyAsk(sender)
+        ActorAccess.IsRemote(sender) && IsOfAnyAsk(sender)
         && sender.Path.Name.Contains(Mark, StringComparison.Ordinal);
 
     /// <summary>A handler may send other messages in the caller's name, so the type must match.</summary>

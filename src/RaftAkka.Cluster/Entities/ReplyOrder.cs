@@ -1,5 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using RaftAkka.AkkaInternals;
+using RaftAkka.Cluster.AkkaInternals;
 
 namespace RaftAkka.Cluster.Entities;
 
@@ -28,7 +30,7 @@ internal sealed class ReplyOrder(IActorRef entity)
 
     /// <summary>A handler may answer an actor, and then tell it more, which must not arrive first.</summary>
     public IActorRef KeepOrderFor(IActorRef caller) =>
-        Sent.IsCompleted || caller is not IInternalActorRef ? caller : new OrderedCaller(caller, this);
+        Sent.IsCompleted || !ActorAccess.IsOfAkka(caller) ? caller : new OrderedCaller(caller, this);
 
     private static async Task SendAsync(Task earlier, IActorRef caller, Task<object> reply, IActorRef from)
     {

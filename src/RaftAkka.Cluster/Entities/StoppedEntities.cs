@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Event;
+using RaftAkka.AkkaInternals;
 
 namespace RaftAkka.Cluster.Entities;
 
@@ -8,7 +9,7 @@ namespace RaftAkka.Cluster.Entities;
 /// Answers the commands that a stopped entity never got. Akka makes dead letters of them: of those in its
 /// stash, of those in its mailbox, and of those that its shard sends until it learns of the stop.
 /// </summary>
-internal sealed class StoppedEntities : MinimalActorRef, IExtension
+internal sealed class StoppedEntities : ActorlessRef, IExtension
 {
     private readonly ConditionalWeakTable<IActorRef, Func<EntityException>> _reasons = [];
 

@@ -5,6 +5,7 @@ using Akka.Cluster;
 using Akka.Cluster.SBR;
 using Akka.Configuration;
 using Akka.Serialization;
+using RaftAkka.Cluster.AkkaInternals;
 using RaftAkka.Hocon;
 
 namespace RaftAkka.Cluster.Formation;
@@ -59,7 +60,7 @@ internal sealed class DowningProviderHook : Serializer
     {
         if (config.GetString(ProviderKey) is not { Length: > 0 } name)
             return config.GetString($"{Section}.auto-down-unreachable-after", "off").ToUpperInvariant()
-                is "OFF" or "FALSE" or "NO" ? typeof(NoDowning) : typeof(AutoDowning);
+                is "OFF" or "FALSE" or "NO" ? typeof(NoDowning) : ClusterTypes.AutoDowning;
 
         // Akka looks for a name without an assembly in its own.
         var type = name.Contains(',', StringComparison.Ordinal)

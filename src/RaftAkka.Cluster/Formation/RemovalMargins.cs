@@ -1,9 +1,9 @@
 using Akka.Actor;
-using Akka.Actor.Internal;
 using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
 using Akka.Event;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Hocon;
 
 namespace RaftAkka.Cluster.Formation;
@@ -60,7 +60,7 @@ internal sealed class RemovalMargins(ActorSystem system)
     {
         // ClusterSingletonManagerSettings.Create asks before the lease is decided. A manager whose settings
         // have zero asks again.
-        if (InternalCurrentActorCellKeeper.Current?.Props is not { } asker || !IsOfAkka(asker))
+        if (CurrentActor.Context?.Props is not { } asker || !IsOfAkka(asker))
             return TimeSpan.Zero;
 
         if (!_hasDefaultMargin) return configured;

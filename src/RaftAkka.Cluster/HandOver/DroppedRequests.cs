@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Persistence.Entities;
 
 namespace RaftAkka.Cluster.HandOver;
@@ -13,7 +14,7 @@ namespace RaftAkka.Cluster.HandOver;
 /// <remarks>
 /// This is no actor, because the region must have the request again before it finishes its own stop.
 /// </remarks>
-internal sealed class DroppedRequests : MinimalActorRef
+internal sealed class DroppedRequests : ActorlessRef
 {
     private readonly ShardingPaths _paths;
 

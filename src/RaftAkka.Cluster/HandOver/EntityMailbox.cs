@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Dispatch.MessageQueues;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Persistence.Entities;
 using AkkaSettings = Akka.Actor.Settings;
 
@@ -17,7 +18,7 @@ internal sealed class EntityMailbox(AkkaSettings settings, Config config)
     private readonly ShardingPaths _paths = new(settings);
 
     public override IMessageQueue Create(IActorRef owner, ActorSystem system) =>
-        owner is ActorRefWithCell entity && _paths.IsEntity(entity.Path)
-            ? new EntityQueue(entity)
+        ActorTree.IsLocalActor(owner) && _paths.IsEntity(owner.Path)
+            ? new EntityQueue(owner)
             : new UnboundedDequeMessageQueue();
 }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Dispatch.MessageQueues;
 using Akka.Event;
+using RaftAkka.Persistence.AkkaInternals;
 using RaftAkka.Persistence.Entities;
 
 namespace RaftAkka.Cluster.HandOver;
@@ -17,7 +18,7 @@ namespace RaftAkka.Cluster.HandOver;
 /// stash that the entity fills itself, and does not reach the child of a <c>BackoffSupervisor</c>. Such
 /// entities need a <c>HandOffStopMessage</c> of their own.
 /// </remarks>
-internal sealed class EntityQueue(ActorRefWithCell entity) : UnboundedDequeMessageQueue, IMessageQueue
+internal sealed class EntityQueue(IActorRef entity) : UnboundedDequeMessageQueue, IMessageQueue
 {
     // Akka calls this only on the entity's thread, between two messages.
     bool IMessageQueue.TryDequeue(out Envelope envelope)
@@ -27,7 +28,7 @@ internal sealed class EntityQueue(ActorRefWithCell entity) : UnboundedDequeMessa
 
         // The mailbox then ends this run, and begins another one if there are further messages.
         var stop = new Envelope(StopInTurn.Instance, envelope.Sender);
-        if (entity.Underlying is ActorCell cell && StashProbe.IsStashed(cell, stop)) return false;
+        if (LocalCell.Of(entity) is { } cell && StashProbe.IsStashed(cell, stop)) return false;
 
         envelope = new Envelope(PoisonPill.Instance, envelope.Sender);
         return true;

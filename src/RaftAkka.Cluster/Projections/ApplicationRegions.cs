@@ -3,6 +3,7 @@ using Akka.Actor.Setup;
 using Akka.Cluster.Sharding;
 using Akka.Event;
 using Akka.Hosting;
+using RaftAkka.AkkaInternals;
 
 namespace RaftAkka.Cluster.Projections;
 
@@ -57,8 +58,8 @@ internal sealed class ApplicationRegions
         [.. _sharding.ShardTypeNames.Where(_seen.Add).Where(RemembersInReplicator)];
 
     private bool RemembersInReplicator(string name) =>
-        _sharding.ShardRegion(name) is ActorRefWithCell region
-        && region.Underlying.Props.Arguments.OfType<ClusterShardingSettings>().Any(settings =>
+        ActorTree.PropsOf(_sharding.ShardRegion(name)) is { } region
+        && region.Arguments.OfType<ClusterShardingSettings>().Any(settings =>
             settings is { RememberEntities: true, RememberEntitiesStore: RememberEntitiesStore.DData }
             && settings.StateStoreMode == StateStoreMode.DData && (settings.Role ?? "") == _role);
 

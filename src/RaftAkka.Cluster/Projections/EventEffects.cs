@@ -1,7 +1,6 @@
-using Akka.Actor;
-using Akka.Persistence;
 using RaftAkka.Cluster.Capturing;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.AkkaInternals;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
@@ -98,8 +97,8 @@ internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
         try
         {
             // The servers give the event its number.
-            new EventEncoder(plan.Payloads, () => time).Write(value, [new Persistent(
-                payload, 1, id, adapter.Manifest(emitted), false, ActorRefs.NoSender, plan.Writer)]);
+            new EventEncoder(plan.Payloads, () => time).Write(value, [PersistentEvents.Create(
+                payload, 1, id, adapter.Manifest(emitted), plan.Writer)]);
             return value.ToArray();
         }
         catch (ArgumentException e)

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Event;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Reminders;
@@ -33,7 +34,7 @@ internal sealed class EntityRoute(IActorRef region, ILoggingAdapter log)
 
     /// <summary>Akka has no query for the extractor, but gives it to the region's constructor.</summary>
     public static IMessageExtractor? ExtractorOf(IActorRef region) =>
-        (region as ActorRefWithCell)?.Underlying.Props.Arguments.OfType<IMessageExtractor>().FirstOrDefault();
+        ActorTree.PropsOf(region)?.Arguments.OfType<IMessageExtractor>().FirstOrDefault();
 
     /// <summary>Wraps a reminder for the region.</summary>
     /// <param name="reminder">The reminder.</param>

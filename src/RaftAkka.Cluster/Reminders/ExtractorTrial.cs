@@ -1,4 +1,5 @@
 using Akka.Cluster.Sharding;
+using RaftAkka.Cluster.AkkaInternals;
 
 namespace RaftAkka.Cluster.Reminders;
 
@@ -33,8 +34,8 @@ internal sealed class ExtractorTrial(IMessageExtractor extractor, Reminder remin
 
         // A rule for StartEntity may be unused and outdated. But not one that spreads the ids, while all
         // envelopes get the one shard of unknown messages.
-        if (shard == ofUnknown && ShardOf(Id, StartOf(Id)) is { } started && started != shard
-            && DependsOnId(StartOf) && !DependsOnId(EnvelopeOf))
+        if (shard == ofUnknown && ShardOf(Id, ClusterTypes.StartOf(Id)) is { } started && started != shard
+            && DependsOnId(ClusterTypes.StartOf) && !DependsOnId(EnvelopeOf))
             return $"gives each ShardingEnvelope the shard \"{shard}\", but StartEntity \"{started}\"";
 
         return null;
@@ -49,12 +50,10 @@ internal sealed class ExtractorTrial(IMessageExtractor extractor, Reminder remin
         if (ShardOf(Id, new Unknown()) is not null)
             return "has a shard for any message, so no trial shows whether it knows a ShardingEnvelope";
 
-        return ShardOf(Id, StartOf(Id)) is { } started && started != shard
+        return ShardOf(Id, ClusterTypes.StartOf(Id)) is { } started && started != shard
             ? $"gives a ShardingEnvelope the shard \"{shard}\", but StartEntity \"{started}\""
             : null;
     }
-
-    private static ShardRegion.StartEntity StartOf(string id) => new(id);
 
     private ShardingEnvelope EnvelopeOf(string id) => new(id, reminder);
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Persistence;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Entities;
 
@@ -40,7 +41,7 @@ internal sealed class LocalEntities(
             // An entity that awaits the erase takes no message, not even Identify.
             var found = _paths.FindEntity(system, recipient.Name, recipient.EntityId!)
                 ?? await StartAsync(recipient, token).ConfigureAwait(false);
-            return found is ActorRefWithCell entity
+            return found is { } entity && ActorTree.IsLocalActor(entity)
                 && await FindPersistentActorsAsync(entity, token).ConfigureAwait(false) is [var only]
                 ? await AwaitIdAsync(only, token).ConfigureAwait(false)
                 : null;
@@ -52,18 +53,18 @@ internal sealed class LocalEntities(
     }
 
     // An entity that is not persistent stands for the actors below it, as a BackoffSupervisor does.
-    private static async Task<List<ActorRefWithCell>> FindPersistentActorsAsync(
-        ActorRefWithCell actor, CancellationToken token)
+    private static async Task<List<IActorRef>> FindPersistentActorsAsync(
+        IActorRef actor, CancellationToken token)
     {
-        if (typeof(Eventsourced).IsAssignableFrom(actor.Underlying.Props.Type)) return [actor];
+        if (typeof(Eventsourced).IsAssignableFrom(ActorTree.PropsOf(actor)?.Type)) return [actor];
 
         // An actor answers after its start has created its children. One that has children is not asked,
         // because it may be awaiting this very erase.
-        if (!actor.Children.Any())
+        if (!ActorTree.ChildrenOf(actor).Any())
             await actor.Ask<ActorIdentity>(new Identify(null), token).ConfigureAwait(false);
 
-        var below = new List<ActorRefWithCell>();
-        foreach (var child in actor.Children.OfType<ActorRefWithCell>())
+        var below = new List<IActorRef>();
+        foreach (var child in ActorTree.ChildrenOf(actor).Where(ActorTree.IsLocalActor))
             below.AddRange(await FindPersistentActorsAsync(child, token).ConfigureAwait(false));
         return below;
     }
@@ -80,9 +81,9 @@ internal sealed class LocalEntities(
             : null;
     }
 
-    private async Task<string?> AwaitIdAsync(ActorRefWithCell actor, CancellationToken token)
+    private async Task<string?> AwaitIdAsync(IActorRef actor, CancellationToken token)
     {
-        while (ActorHistory.OfActor(actor)?.Offset is null && !actor.Underlying.IsTerminated)
+        while (ActorHistory.OfActor(actor)?.Offset is null && !ActorTree.HasStopped(actor))
             await Task.Delay(RecoveryCheckInterval, token).ConfigureAwait(false);
         return ActorHistory.OfActor(actor)?.IdIn(journal);
     }

@@ -1,5 +1,5 @@
-using Akka.Actor;
 using Akka.Persistence;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Settings;
 
@@ -68,7 +68,7 @@ internal sealed class PreparedWrite
     // Akka names a journal's actor after its section.
     private RaftReminders RemindersOfJournal()
     {
-        var extension = RaftReminders.Get(((ActorRefWithCell)_actor.Journal).Underlying.System);
+        var extension = RaftReminders.Get(ActorAccess.SystemOf(_actor.Journal));
         if (_actor.Journal.Path.Name == extension.Settings.Journal) return extension;
 
         throw new InvalidOperationException(

@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.Singleton;
+using RaftAkka.AkkaInternals;
+using RaftAkka.Cluster.AkkaInternals;
 
 namespace RaftAkka.Cluster.Rollout;
 
@@ -32,20 +34,19 @@ internal sealed record ClusterPart(string Name, string Manager, string Role)
     /// </summary>
     public static IEnumerable<ClusterPart> FindAll(ExtendedActorSystem system)
     {
-        var sharding = system.SystemGuardian.GetChild(
-            [system.Settings.Config.GetString("akka.cluster.sharding.guardian-name", "sharding")]);
-        var topLevel = ChildrenOf(system.Guardian).Concat(ChildrenOf(system.SystemGuardian));
-        return ChildrenOf(sharding).Select(AsRegion).Concat(topLevel.Select(AsSingleton))
+        var guardian = ActorTree.SystemGuardianOf(system);
+        var sharding = ActorTree.ChildOf(
+            guardian, system.Settings.Config.GetString("akka.cluster.sharding.guardian-name", "sharding"));
+        var topLevel =
+            ActorTree.ChildrenOf(ActorTree.UserGuardianOf(system)).Concat(ActorTree.ChildrenOf(guardian));
+        return ActorTree.ChildrenOf(sharding).Select(AsRegion).Concat(topLevel.Select(AsSingleton))
             .OfType<ClusterPart>();
     }
 
-    private static IEnumerable<ActorRefWithCell> ChildrenOf(IActorRef parent) =>
-        (parent as ActorRefWithCell)?.Children.OfType<ActorRefWithCell>() ?? [];
-
-    private static ClusterPart? AsRegion(ActorRefWithCell actor)
+    private static ClusterPart? AsRegion(IActorRef actor)
     {
-        if (actor.Underlying.Props is not { Arguments: [string type, ..] } props
-            || props.Type != typeof(ShardRegion))
+        if (ActorTree.PropsOf(actor) is not { Arguments: [string type, ..] } props
+            || props.Type != ClusterTypes.Region)
             return null;
 
         var escaped = Uri.EscapeDataString(type);
@@ -61,9 +62,9 @@ internal sealed record ClusterPart(string Name, string Manager, string Role)
         };
     }
 
-    private static ClusterPart? AsSingleton(ActorRefWithCell actor)
+    private static ClusterPart? AsSingleton(IActorRef actor)
     {
-        if (actor.Underlying.Props is not { } props || props.Type != typeof(ClusterSingletonManager))
+        if (ActorTree.PropsOf(actor) is not { } props || props.Type != typeof(ClusterSingletonManager))
             return null;
 
         var role = props.Arguments.OfType<ClusterSingletonManagerSettings>().FirstOrDefault()?.Role;

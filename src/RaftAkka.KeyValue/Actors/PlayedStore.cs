@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Akka;
 using Akka.Actor;
 using RaftAkka.Actors;
+using RaftAkka.AkkaInternals;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.Protocol;
 
@@ -93,7 +94,7 @@ internal sealed class PlayedStore(IActorRef actor, Bytes? leasePrefix) : IKeyVal
     public async IAsyncEnumerable<RevisionChanges> WatchAsync(
         WatchQuery query, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var system = ((IInternalActorRef)actor).Provider.Guardian.Underlying.System;
+        var system = ActorAccess.SystemOf(actor);
         var inbox = Channel.CreateUnbounded<RevisionChanges>();
         var subscriber = system.ActorOf(Props.Create(() => new Subscriber(inbox)).WithDeploy(Deploy.Local));
         try

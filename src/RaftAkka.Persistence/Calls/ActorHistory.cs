@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using Akka.Actor;
 using Akka.Persistence;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Snapshots;
@@ -106,8 +107,7 @@ internal sealed class ActorHistory(string id)
         if (message is LoadSnapshot load)
         {
             var isFirst = history is null && !Loading.TryGetValue(actor, out _)
-                && actor is ActorRefWithCell cell
-                && typeof(Eventsourced).IsAssignableFrom(cell.Underlying.Props.Type);
+                && typeof(Eventsourced).IsAssignableFrom(ActorTree.PropsOf(actor)?.Type);
             var isBounded = load.ToSequenceNr < long.MaxValue
                 || !SnapshotSelectionCriteria.Latest.Equals(load.Criteria);
             history = new ActorHistory(load.PersistenceId)

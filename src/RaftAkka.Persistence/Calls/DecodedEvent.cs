@@ -7,10 +7,11 @@ namespace RaftAkka.Persistence.Calls;
 /// <param name="Event">Null after a failure, and if the event mender has returned none.</param>
 /// <param name="IsMended">Whether the event mender has answered for it.</param>
 /// <param name="Failure">Why it cannot be read; null if it can.</param>
-internal readonly record struct DecodedEvent(Persistent? Event, bool IsMended, DecodeFailure? Failure)
+internal readonly record struct DecodedEvent(
+    IPersistentRepresentation? Event, bool IsMended, DecodeFailure? Failure)
 {
     /// <exception cref="SerializationException">The event cannot be read; the message names it.</exception>
-    public Persistent? OrThrow() => Failure is null
+    public IPersistentRepresentation? OrThrow() => Failure is null
         ? Event
         : throw new SerializationException(
             $"Event {Failure.SequenceNr} of \"{Failure.PersistenceId}\" cannot be deserialized: "

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
+using RaftAkka.Persistence.AkkaInternals;
 
 namespace RaftAkka.Persistence.Calls;
 
@@ -44,7 +45,7 @@ internal sealed class DirectWrites(
         try
         {
             var writes = new List<AtomicWrite>(1);
-            foreach (var envelope in request.Messages)
+            foreach (var envelope in WriteParts.Of(request))
                 if (envelope is AtomicWrite write) writes.Add(Adapt(write));
             return writer.WriteAsync(writes, ActorHistory.OfActor(request.PersistentActor), token);
         }

@@ -1,7 +1,7 @@
 using System.Runtime.Serialization;
 using System.Text;
-using Akka.Actor;
 using Akka.Persistence;
+using RaftAkka.Persistence.AkkaInternals;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Mending;
 
@@ -28,7 +28,7 @@ internal sealed class EventDecoder(Payloads payloads)
 
     /// <returns>Null if the event mender has returned none.</returns>
     /// <exception cref="SerializationException">The event cannot be read; the message names it.</exception>
-    public Persistent? Read(ReadOnlySpan<byte> record) => Decode(record).OrThrow();
+    public IPersistentRepresentation? Read(ReadOnlySpan<byte> record) => Decode(record).OrThrow();
 
     /// <summary>Deserializes an event, and asks the event mender if that fails.</summary>
     public DecodedEvent Decode(ReadOnlySpan<byte> record)
@@ -101,8 +101,7 @@ internal sealed class EventDecoder(Payloads payloads)
     private readonly record struct Header(
         string Id, long SequenceNr, long Timestamp, string Writer, string AdapterManifest)
     {
-        public Persistent With(object payload) => new(
-            payload, SequenceNr, Id, AdapterManifest, isDeleted: false, ActorRefs.NoSender, Writer,
-            Timestamp);
+        public IPersistentRepresentation With(object payload) =>
+            PersistentEvents.Create(payload, SequenceNr, Id, AdapterManifest, Writer, Timestamp);
     }
 }

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Persistence;
+using RaftAkka.Persistence.AkkaInternals;
 
 namespace RaftAkka.Persistence.Calls;
 
@@ -60,15 +61,16 @@ internal sealed class OpenWrite(WriteMessages request, IActorRef journal)
         actor.Tell(
             _failure is null
                 ? WriteMessagesSuccessful.Instance
-                : new WriteMessagesFailed(_failure, request.Messages.OfType<AtomicWrite>().Count()),
+                : new WriteMessagesFailed(_failure, WriteParts.Of(request).OfType<AtomicWrite>().Count()),
             journal);
         var index = 0;
-        foreach (var envelope in request.Messages)
+        foreach (var envelope in WriteParts.Of(request))
         {
             if (envelope is not AtomicWrite write)
             {
-                var deferred = new LoopMessageSuccess(envelope.Payload, request.ActorInstanceId);
-                actor.Tell(deferred, envelope.Sender);
+                var deferred =
+                    new LoopMessageSuccess(WriteParts.PayloadOf(envelope), request.ActorInstanceId);
+                actor.Tell(deferred, WriteParts.SenderOf(envelope));
                 continue;
             }
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Akka.Persistence;
+using RaftAkka.Persistence.AkkaInternals;
 using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Calls;
@@ -62,9 +63,8 @@ internal sealed record WriteAttachments(EventWithCommandId? Command, EventWithRe
 
     /// <summary>Returns a message of the journal with plain events.</summary>
     public static object Detach(object message) =>
-        message is WriteMessages writes && writes.Messages.Any(HasAttachments)
-            ? new WriteMessages(
-                [.. writes.Messages.Select(Unwrap)], writes.PersistentActor, writes.ActorInstanceId)
+        message is WriteMessages writes && WriteParts.Of(writes).Any(HasAttachments)
+            ? WriteParts.Replace(writes, Unwrap)
             : message;
 
     /// <summary>Returns the attachments of the write that begins with an event, once.</summary>
@@ -75,7 +75,7 @@ internal sealed record WriteAttachments(EventWithCommandId? Command, EventWithRe
         lock (waiting) return waiting.Remove(first.SequenceNr, out var attached) ? attached : null;
     }
 
-    private static IPersistentEnvelope Unwrap(IPersistentEnvelope write)
+    private static AtomicWrite Unwrap(AtomicWrite write)
     {
         if (!HasAttachments(write)) return write;
 
@@ -91,7 +91,7 @@ internal sealed record WriteAttachments(EventWithCommandId? Command, EventWithRe
         return new AtomicWrite(events.SetItem(0, first.WithPayload(plain)));
     }
 
-    private static bool HasAttachments(IPersistentEnvelope write) =>
+    private static bool HasAttachments(object write) =>
         write is AtomicWrite { Payload: IImmutableList<IPersistentRepresentation> and [var first, ..] }
         && first.Payload is EventWithCommandId or EventWithReminders;
 }

@@ -1,4 +1,4 @@
-using Akka.Actor;
+using RaftAkka.Persistence.AkkaInternals;
 
 namespace RaftAkka.Persistence.Entities;
 
@@ -12,11 +12,11 @@ internal static class ActorThread
     /// The actor's scheduler sends such a task as a system message, which overtakes the mailbox. The task
     /// never ends if the actor has stopped.
     /// </summary>
-    public static Task RunBeforeNextMessage(ActorCell cell, Action action) => Task.Factory.StartNew(
+    public static Task RunBeforeNextMessage(LocalCell cell, Action action) => Task.Factory.StartNew(
         action, CancellationToken.None, TaskCreationOptions.LongRunning, cell.TaskScheduler);
 
     /// <summary>Ends when no asynchronous handler runs. Call it on the actor's thread.</summary>
-    public static async Task AwaitHandlerAsync(ActorCell cell)
+    public static async Task AwaitHandlerAsync(LocalCell cell)
     {
         while (cell.TaskScheduler.CurrentMessage is not null)
             await Task.Delay(HandlerCheckInterval).ConfigureAwait(continueOnCapturedContext: true);

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Dispatch;
 using Akka.Dispatch.MessageQueues;
 using Akka.Event;
+using RaftAkka.Persistence.AkkaInternals;
 
 namespace RaftAkka.Persistence.Entities;
 
@@ -10,11 +11,11 @@ namespace RaftAkka.Persistence.Entities;
 /// or an <c>UnstashAll</c>, Akka returns one to the front for each command that the actor handles. A restart
 /// would put the others ahead of that one, so probes fetch them in order. Use it on the actor's thread.
 /// </summary>
-internal sealed class CommandStash(ActorCell cell)
+internal sealed class CommandStash(LocalCell cell)
 {
     private static readonly Envelope Probe = new(ProbeMessage.Instance, ActorRefs.Nobody);
 
-    private IMessageQueue Queue => cell.Mailbox!.MessageQueue;
+    private IMessageQueue Queue => cell.Queue;
 
     private IDequeBasedMessageQueueSemantics Front => (IDequeBasedMessageQueueSemantics)Queue;
 

@@ -1,4 +1,6 @@
 using Akka.Actor;
+using RaftAkka.AkkaInternals;
+using RaftAkka.Persistence.AkkaInternals;
 
 namespace RaftAkka.Persistence.Entities;
 
@@ -11,7 +13,7 @@ namespace RaftAkka.Persistence.Entities;
 /// So we complete the task while the entity takes no message and its parent passes on no command, and note
 /// the positions by which the mailbox grows.
 /// </remarks>
-internal sealed class EntityCalls(ActorCell cell)
+internal sealed class EntityCalls(LocalCell cell)
 {
     // It flows with the calling code, which continues on another thread if a call ends while it is awaited.
     private static readonly AsyncLocal<IActorRef?> Continued = new();
@@ -23,7 +25,7 @@ internal sealed class EntityCalls(ActorCell cell)
     private int _openSelfErases;
 
     /// <summary>The actor whose handler this thread runs, or whose call that code has awaited.</summary>
-    public static IActorRef? Caller => ActorCell.GetCurrentSelfOrNoSender() ?? Continued.Value;
+    public static IActorRef? Caller => CurrentActor.Self ?? Continued.Value;
 
     /// <param name="call">Reports each failure in its task.</param>
     /// <param name="isSelfErase">Whether it erases the entity's own id.</param>
@@ -65,7 +67,7 @@ internal sealed class EntityCalls(ActorCell cell)
         }
 
         // A parent that has stopped, or blocks its thread, must not keep the call from returning.
-        if (isHeld && cell.Parent is ActorRefWithCell { Underlying: ActorCell parent })
+        if (isHeld && LocalCell.Of(cell.Parent) is { } parent)
             await ActorThread.RunBeforeNextMessage(parent, () => CompleteAndNotePositions(call, returned))
                 .WaitAsync(EraseWatch.RestartTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         returned.TrySetFromTask(call);

@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Dispatch;
 using Akka.Dispatch.MessageQueues;
+using RaftAkka.AkkaInternals;
+using RaftAkka.Persistence.AkkaInternals;
 
 namespace RaftAkka.Persistence.Entities;
 
@@ -14,7 +16,7 @@ namespace RaftAkka.Persistence.Entities;
 /// After a restart, it would take the events of the old recovery for its own. An actor that is erasing
 /// itself first handles the result, because the restart drops the behaviour and the fields that wait for it.
 /// </remarks>
-internal sealed class EntityRestart(ActorCell cell, Exception cause, EntityCalls calls, DroppedWrites writes)
+internal sealed class EntityRestart(LocalCell cell, Exception cause, EntityCalls calls, DroppedWrites writes)
 {
     private readonly CommandStash _stash = new(cell);
     private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -54,7 +56,7 @@ internal sealed class EntityRestart(ActorCell cell, Exception cause, EntityCalls
     {
         if (!_stash.TryEmpty())
             cell.Stop();
-        else if (cell.Mailbox!.MessageQueue is DequeWrapperMessageQueue queue
+        else if (cell.Queue is DequeWrapperMessageQueue queue
             && calls.FindResults() is { } results)
             await AfterResultsAsync(queue, results).ConfigureAwait(continueOnCapturedContext: true);
         else
@@ -81,8 +83,7 @@ internal sealed class EntityRestart(ActorCell cell, Exception cause, EntityCalls
 
     private void Restart()
     {
-        cell.Suspend();
-        cell.Restart(cause);
+        ActorAccess.Restart(cell.Self, cause);
         _settled.TrySetResult();
     }
 }

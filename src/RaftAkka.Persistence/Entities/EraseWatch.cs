@@ -2,7 +2,9 @@ using System.Diagnostics;
 using System.Text;
 using Akka.Actor;
 using Akka.Event;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Client;
+using RaftAkka.Persistence.AkkaInternals;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Erasing;
 
@@ -42,7 +44,7 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
     /// <summary>Call when the recovery of any actor has read its first page.</summary>
     public Task AddAsync(string id, ActorHistory? history, DroppedWrites writes)
     {
-        if (history is not { Offset: { } offset, Actor: ActorRefWithCell { Underlying: ActorCell cell } }
+        if (history is not { Offset: { } offset } || LocalCell.Of(history.Actor) is not { } cell
             || !_paths.IsWithinEntity(cell))
             return Task.CompletedTask;
 
@@ -69,7 +71,7 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
         ArgumentNullException.ThrowIfNull(id, "persistenceId");
         if (ActorHistory.OfActor(EntityCalls.Caller) is { LocalErase: LocalErase.None } own && own.Id == id)
             own.LocalErase = LocalErase.CalledByActor;
-        if (ActorHistory.OfActor(ActorCell.GetCurrentSelfOrNoSender()) is { } current && current.Id == id)
+        if (ActorHistory.OfActor(CurrentActor.Self) is { } current && current.Id == id)
             current.OnOwnErase?.Invoke();
 
         var running = Take(through: 0, [EraseNews.FingerprintOf(Encoding.UTF8.GetBytes(id))])

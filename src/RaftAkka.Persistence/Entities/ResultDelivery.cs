@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Dispatch.MessageQueues;
 using Akka.Event;
+using RaftAkka.AkkaInternals;
+using RaftAkka.Persistence.AkkaInternals;
 
 namespace RaftAkka.Persistence.Entities;
 
@@ -9,7 +11,7 @@ namespace RaftAkka.Persistence.Entities;
 /// result stays in the mailbox for the next state if the old one has no handler for it, or tries to store an
 /// event. Use it on the actor's thread, while the mailbox is suspended.
 /// </summary>
-internal sealed class ResultDelivery(ActorCell cell, DequeWrapperMessageQueue queue, DroppedWrites writes)
+internal sealed class ResultDelivery(LocalCell cell, DequeWrapperMessageQueue queue, DroppedWrites writes)
 {
     private readonly CommandStash _stash = new(cell);
 
@@ -101,11 +103,11 @@ internal sealed class ResultDelivery(ActorCell cell, DequeWrapperMessageQueue qu
     }
 
     // This is no actor, because it must have heard when the handler returns.
-    private sealed class UnhandledListener(ActorCell entity) : MinimalActorRef
+    private sealed class UnhandledListener(LocalCell entity) : ActorlessRef
     {
-        public override IActorRefProvider Provider => entity.SystemImpl.Provider;
+        public override IActorRefProvider Provider => entity.System.Provider;
 
-        public override ActorPath Path { get; } = entity.SystemImpl.Provider.TempPath();
+        public override ActorPath Path { get; } = entity.System.Provider.TempPath();
 
         public bool HasHeard { get; private set; }
 

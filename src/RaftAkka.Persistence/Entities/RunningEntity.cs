@@ -1,18 +1,18 @@
 using System.Text;
-using Akka.Actor;
+using RaftAkka.Persistence.AkkaInternals;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Erasing;
 
 namespace RaftAkka.Persistence.Entities;
 
 /// <summary>One incarnation of a sharded persistent actor, from its recovery on.</summary>
-internal sealed class RunningEntity(ActorCell cell, string id, ActorHistory history, DroppedWrites writes)
+internal sealed class RunningEntity(LocalCell cell, string id, ActorHistory history, DroppedWrites writes)
 {
     private readonly Lock _restarting = new();
     private Task? _restart;
     private EntityCalls? _calls;
 
-    public ActorCell Cell => cell;
+    public LocalCell Cell => cell;
 
     public string Id => id;
 

@@ -1,4 +1,6 @@
 using Akka.Actor;
+using RaftAkka.AkkaInternals;
+using RaftAkka.Persistence.AkkaInternals;
 using AkkaSettings = Akka.Actor.Settings;
 
 namespace RaftAkka.Persistence.Entities;
@@ -23,18 +25,16 @@ internal sealed class ShardingPaths(AkkaSettings settings)
     /// Whether an actor is an entity, or below one, as behind a <c>BackoffSupervisor</c>. The coordinator and
     /// the stores of remembered entities have such paths, too, but are Akka's own.
     /// </summary>
-    public bool IsWithinEntity(ActorCell actor) =>
+    public bool IsWithinEntity(LocalCell actor) =>
         actor.Self.Path.Depth >= EntityDepth && IsBelowGuardian(actor.Self.Path)
         && actor.Props.Type.Namespace?.StartsWith("Akka.Cluster.Sharding", StringComparison.Ordinal) != true;
 
     /// <summary>Finds an entity that runs on this node, without a message.</summary>
-    public ActorRefWithCell? FindEntity(ExtendedActorSystem system, string shardType, string entityId)
+    public IActorRef? FindEntity(ExtendedActorSystem system, string shardType, string entityId)
     {
-        var region = ChildOf(ChildOf(system.SystemGuardian, _guardian), Uri.EscapeDataString(shardType));
-        return region?.Children.Select(shard => ChildOf(shard, Uri.EscapeDataString(entityId)))
+        var sharding = ActorTree.ChildOf(ActorTree.SystemGuardianOf(system), _guardian);
+        return ActorTree.ChildrenOf(ActorTree.ChildOf(sharding, Uri.EscapeDataString(shardType)))
+            .Select(shard => ActorTree.ChildOf(shard, Uri.EscapeDataString(entityId)))
             .FirstOrDefault(entity => entity is not null);
     }
-
-    private static ActorRefWithCell? ChildOf(IActorRef? parent, string name) =>
-        (parent as ActorRefWithCell)?.GetSingleChild(name) as ActorRefWithCell;
 }

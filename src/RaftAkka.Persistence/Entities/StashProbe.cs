@@ -1,4 +1,5 @@
 using Akka.Actor;
+using RaftAkka.Persistence.AkkaInternals;
 
 namespace RaftAkka.Persistence.Entities;
 
@@ -12,7 +13,7 @@ internal static class StashProbe
     /// Gives the actor a message that its own handlers do not get. Call it only on the actor's thread,
     /// between two messages.
     /// </summary>
-    public static bool IsStashed(ActorCell cell, Envelope probe)
+    public static bool IsStashed(LocalCell cell, Envelope probe)
     {
         var behaviour = new Behaviour();
         cell.BecomeStacked(behaviour.Receive);

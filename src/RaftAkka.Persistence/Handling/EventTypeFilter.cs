@@ -53,7 +53,7 @@ internal sealed class EventTypeFilter(
 
     /// <returns>Null if the handler has no use for the event.</returns>
     /// <exception cref="SerializationException">It is unreadable, and may be of a named type.</exception>
-    public Persistent? Read(ReadOnlySpan<byte> record, EventDecoder decoder)
+    public IPersistentRepresentation? Read(ReadOnlySpan<byte> record, EventDecoder decoder)
     {
         if (named.Count == 0 || StoredType.Of(record) is not { Name.Length: > 0 } stored)
             return decoder.Read(record);
@@ -73,7 +73,8 @@ internal sealed class EventTypeFilter(
     }
 
     // The serializer may know the class by another name.
-    private Persistent? ReadUnknownClass(ReadOnlySpan<byte> record, StoredType stored, EventDecoder decoder)
+    private IPersistentRepresentation? ReadUnknownClass(
+        ReadOnlySpan<byte> record, StoredType stored, EventDecoder decoder)
     {
         var decoded = decoder.Decode(record);
         if (decoded.Failure is not { IsOfMender: false } || _namesBaseType || HasNameOfNamed(stored))

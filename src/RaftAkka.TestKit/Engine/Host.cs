@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Dispatch;
+using RaftAkka.AkkaInternals;
 using RaftAkka.TestKit.Chance;
 
 namespace RaftAkka.TestKit.Engine;
@@ -266,7 +267,7 @@ internal sealed class Host
 
     internal void OnHandling(IActorRef owner, Envelope envelope) => Handling?.Invoke(owner, envelope);
 
-    private sealed class Listener(ActorSystem system, Action<object> heard) : MinimalActorRef
+    private sealed class Listener(ActorSystem system, Action<object> heard) : ActorlessRef
     {
         public override ActorPath Path { get; } = new RootActorPath(Address.AllSystems) / "simulation";
 

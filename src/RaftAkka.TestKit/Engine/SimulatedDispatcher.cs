@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
+using RaftAkka.TestKit.AkkaInternals;
 
 namespace RaftAkka.TestKit.Engine;
 
@@ -17,7 +18,7 @@ internal sealed class SimulatedDispatcherConfigurator : MessageDispatcherConfigu
 }
 
 /// <summary>Hands runnable mailboxes to the host instead of to threads.</summary>
-internal sealed class SimulatedDispatcher : MessageDispatcher
+internal sealed class SimulatedDispatcher : InterceptingDispatcher
 {
     private readonly Host _host;
 
@@ -29,24 +30,24 @@ internal sealed class SimulatedDispatcher : MessageDispatcher
         Throughput = 1;
         // With throughput 1 a mailbox runs two messages a turn; a deadline that is always over makes it one.
         ThroughputDeadlineTime = 1;
-        ShutdownTimeout = TimeSpan.FromSeconds(1);
+        ShutDownAfter(TimeSpan.FromSeconds(1));
     }
 
-    public override void Dispatch(ActorCell cell, Envelope envelope)
+    protected override void Intercept(IActorContext receiver, Envelope envelope)
     {
         // If a turn has waited, observers and the receiver see its messages after the wait.
-        if (_host.IsStalled) _host.AfterStall(() => Send(cell, envelope));
-        else Send(cell, envelope);
+        if (_host.IsStalled) _host.AfterStall(() => Send(receiver, envelope));
+        else Send(receiver, envelope);
     }
 
     protected override void ExecuteTask(IRunnable run) => _host.Submit(run);
 
-    protected override void Shutdown()
+    protected override void OnShutdown()
     {
     }
 
-    private void Send(ActorCell cell, Envelope envelope)
+    private void Send(IActorContext receiver, Envelope envelope)
     {
-        if (_host.MaySend(cell.Self, ref envelope)) base.Dispatch(cell, envelope);
+        if (_host.MaySend(receiver.Self, ref envelope)) Deliver(receiver, envelope);
     }
 }

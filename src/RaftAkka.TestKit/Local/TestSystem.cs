@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Event;
+using RaftAkka.AkkaInternals;
 using RaftAkka.UserCode;
 
 namespace RaftAkka.TestKit.Local;
@@ -50,7 +51,7 @@ internal static class TestSystem
         return logged.Cause is { } cause ? $"{line}\n{UserFailure.Printable(cause)}" : line;
     }
 
-    private sealed class Listener(ActorSystem system, Action<object> heard) : MinimalActorRef
+    private sealed class Listener(ActorSystem system, Action<object> heard) : ActorlessRef
     {
         public override ActorPath Path { get; } = new RootActorPath(Address.AllSystems) / "listener";
 

@@ -1,10 +1,11 @@
 using Akka.Actor;
+using RaftAkka.AkkaInternals;
 using RaftAkka.TestKit.Engine;
 
 namespace RaftAkka.TestKit.Network;
 
 /// <summary>A reference to an actor on another host. Its messages are sent over the simulated network.</summary>
-internal sealed class RemoteRef(Remoting remoting, Host viewer, Host home, IActorRef actor) : MinimalActorRef
+internal sealed class RemoteRef(Remoting remoting, Host viewer, Host home, IActorRef actor) : ActorlessRef
 {
     public Host Home => home;
 

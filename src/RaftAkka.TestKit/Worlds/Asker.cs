@@ -1,10 +1,11 @@
 using Akka.Actor;
+using RaftAkka.AkkaInternals;
 using RaftAkka.TestKit.Engine;
 
 namespace RaftAkka.TestKit.Worlds;
 
 /// <summary>A receiver outside the actor system. It runs its callback after the answering turn.</summary>
-internal sealed class Asker(Host host, Action<object> answered) : MinimalActorRef
+internal sealed class Asker(Host host, Action<object> answered) : ActorlessRef
 {
     public override ActorPath Path { get; } = new RootActorPath(Address.AllSystems) / "operator";
 

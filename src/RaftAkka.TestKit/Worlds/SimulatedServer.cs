@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Log;
 using RaftAkka.Machine;
 using RaftAkka.Peers;
@@ -202,9 +203,9 @@ internal sealed class SimulatedServer
     /// <summary>Stops the node in order, and then calls an action, which must end the process.</summary>
     public void Stop(Action stopped)
     {
-        if (Host is { } host && Resolve(host, "log") is ActorRefWithCell log)
+        if (Host is { } host && Resolve(host, "log") is var log && ActorTree.IsLocalActor(log))
         {
-            host.Run(log.Stop);
+            host.Run(() => ActorAccess.Stop(log));
             host.Watched += (what, about) =>
             {
                 if ((what, about) is ("synced", ControlFile.Name)) host.AfterStall(() => HasStoppedInOrder = true);
@@ -261,7 +262,7 @@ internal sealed class SimulatedServer
             / "user" / _world.Group.Value / name;
         var found = host.Run(() => ((ExtendedActorSystem)host.System).Provider.ResolveActorRef(path));
         // Before the node has started its actors the path leads to a reference that is dead for ever.
-        return found is ActorRefWithCell ? found : ActorRefs.Nobody;
+        return ActorTree.IsLocalActor(found) ? found : ActorRefs.Nobody;
     }
 
     private long _segmentsEver;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Remote;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 using RaftAkka.Wire;
@@ -72,10 +72,10 @@ internal static class ClientSystem
 
     private static IEnumerable<string> Mistakes(ActorSystem system)
     {
-        if (((ExtendedActorSystem)system).Provider is not IRemoteActorRefProvider provider)
+        if (!RemoteProvider.IsIn(system))
             yield return $"akka.actor.provider is not remote, so the client cannot reach any server. {Advice} Or set it to remote; with "
                 + "Akka.Hosting, set RaftClientOptions.ListenOn to the host on which answers are to arrive, or call WithRemoting.";
-        else if (provider.Transport.Addresses.Count == 0)
+        else if (!RemoteProvider.AddressesOf(system).Any())
             yield return "akka.remote has no transport that listens, so no answer can arrive. Set "
                 + "akka.remote.enabled-transports, and the transport's hostname and port.";
 

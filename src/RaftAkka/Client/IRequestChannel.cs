@@ -1,4 +1,5 @@
 using Akka.Actor;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Dispatch;
 
 namespace RaftAkka.Client;
@@ -96,9 +97,9 @@ internal sealed class AnyActorChannel(IActorRef actor) : IRequestChannel
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
 
     // A local actor knows its system. ActorRefs.Nobody and the like have none, and could never answer.
-    private readonly IScheduler _scheduler =
-        (actor as IInternalActorRef)?.Provider.Guardian.Underlying.System.Scheduler
-        ?? throw new ArgumentException(
+    private readonly IScheduler _scheduler = ActorAccess.IsOfAkka(actor)
+        ? ActorAccess.SystemOf(actor).Scheduler
+        : throw new ArgumentException(
             $"'{actor}' is not the reference of an actor in this process.", nameof(actor));
 
     // A test expects the task to be complete once it has answered the call.

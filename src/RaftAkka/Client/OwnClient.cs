@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Hosts;
 using RaftAkka.Settings;
 using RaftAkka.Tls;
@@ -105,7 +106,7 @@ internal sealed class OwnClient
     public RaftClient StopWith(ActorSystem application)
     {
         var keeper = SystemEnd.Run(application, () => StopAsync().Wait(StopTimeout));
-        Ended.ContinueWith(_ => ((IInternalActorRef)keeper).Stop(), TaskScheduler.Default);
+        Ended.ContinueWith(_ => ActorAccess.Stop(keeper), TaskScheduler.Default);
         return Client;
     }
 

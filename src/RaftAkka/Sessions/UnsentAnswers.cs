@@ -1,4 +1,5 @@
 using Akka.Actor;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Machine;
 using RaftAkka.Protocol.Sessions;
 using RaftAkka.Wire;
@@ -31,7 +32,7 @@ internal sealed class UnsentAnswers
     public IReadOnlyList<CommandResult> Count(QueriesAnswered answer, IActorRef receiver)
     {
         while (_counted.TryPeek(out var oldest) && oldest.IsReleased) _counted.Dequeue();
-        if (!IsConnected || receiver is IInternalActorRef { IsLocal: true }) return answer.Results;
+        if (!IsConnected || ActorAccess.IsLocal(receiver)) return answer.Results;
         if (answer.Quota?.TryCount(answer.Results, answer.Bytes) is not { } counted) return answer.Results;
 
         _counted.Enqueue(counted);

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.DependencyInjection;
 using Akka.Event;
-using Akka.Remote;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Hosts;
 using RaftAkka.Peers;
 using RaftAkka.Settings;
@@ -69,8 +69,7 @@ internal static class ApplicationSystem
     {
         var address = settings.Members.Single(member => member.Server == settings.Server).Address;
         var provider = ((ExtendedActorSystem)system).Provider;
-        if (provider is IRemoteActorRefProvider remote
-            && remote.Transport.Addresses.Any(own => MemberAddresses.IsAt(own, address, system.Name)))
+        if (RemoteProvider.AddressesOf(system).Any(own => MemberAddresses.IsAt(own, address, system.Name)))
             return;
 
         throw new RaftConfigurationException($"The actor system '{system.Name}'",

@@ -1,7 +1,6 @@
 using System.Net.Sockets;
-using Akka.Actor;
 using Akka.Configuration;
-using Akka.Remote;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Hosts;
 using RaftAkka.Peers;
 using RaftAkka.Protocol.Membership;
@@ -106,11 +105,11 @@ internal static class ServerHosts
     // Akka reads the set for each message and without a lock, so it is replaced and not changed.
     private static void TrustSelections(RaftHost host, RaftNodeSettings server)
     {
-        if (((ExtendedActorSystem)host.System).Provider is not IRemoteActorRefProvider remote) return;
+        if (RemoteProvider.SettingsOf(host.System) is not { } remote) return;
 
-        remote.RemoteSettings.TrustedSelectionPaths =
+        remote.TrustedSelectionPaths =
         [
-            .. remote.RemoteSettings.TrustedSelectionPaths,
+            .. remote.TrustedSelectionPaths,
             $"/user/{server.Group}/{RaftNode.SessionsName}",
             $"/user/{server.Group}/{MemberAddresses.ServerName}",
         ];

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Remote;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Memory;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Telemetry;
@@ -32,7 +32,7 @@ internal sealed class RaftHost : IExtension
     public ActorSystem System { get; }
 
     /// <summary>Whether the actor system has Akka.Remote. That of an embedded journal has not.</summary>
-    public bool IsRemote => ((ExtendedActorSystem)System).Provider is IRemoteActorRefProvider;
+    public bool IsRemote => RemoteProvider.IsIn(System);
 
     /// <summary>The address of its servers, <c>host:port</c>, if RaftAkka has started it for one.</summary>
     public string? Address { get; set; }

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Dispatch.SysMsg;
+using RaftAkka.AkkaInternals;
 
 namespace RaftAkka.Inbound;
 
@@ -15,21 +15,14 @@ internal sealed class LocalLink(ICanTell sessions, AccessCheck access) : ICanTel
         sessions.Tell(access.Admit(message), Across(sender, access, isServer: false));
 
     private static IActorRef? Across(IActorRef? actor, AccessCheck access, bool isServer) =>
-        actor is IInternalActorRef known && !known.IsNobody()
+        actor is { } known && ActorAccess.IsOfAkka(known) && !known.IsNobody()
             ? new LinkedRef(known, access, isServer)
             : ActorRefs.NoSender;
 
     // It equals its actor, because references compare their paths.
-    private sealed class LinkedRef(IInternalActorRef actor, AccessCheck access, bool isServer)
-        : MinimalActorRef
+    private sealed class LinkedRef(IActorRef actor, AccessCheck access, bool isServer) : ForwardingRef(actor)
     {
-        public override ActorPath Path => actor.Path;
-
-        public override IActorRefProvider Provider => actor.Provider;
-
-        public override void SendSystemMessage(ISystemMessage message) => actor.SendSystemMessage(message);
-
         protected override void TellInternal(object message, IActorRef sender) =>
-            actor.Tell(isServer ? access.Admit(message) : message, Across(sender, access, !isServer));
+            Target.Tell(isServer ? access.Admit(message) : message, Across(sender, access, !isServer));
     }
 }

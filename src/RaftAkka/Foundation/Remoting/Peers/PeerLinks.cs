@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
-using Akka.Remote;
-using Akka.Remote.Transport;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Dispatch;
 using RaftAkka.Hosts;
 using RaftAkka.Protocol;
@@ -53,7 +52,7 @@ internal sealed class PeerLinks(
 
     /// <summary>Closes the connections with a peer that carry only Raft's messages. Akka's own transport ignores it.</summary>
     public static void Disconnect(ActorSystem system, Address peer) =>
-        (((ExtendedActorSystem)system).Provider as IRemoteActorRefProvider)?.Transport.ManagementCommand(new ForceDisassociate(peer));
+        RemoteProvider.Disassociate(system, peer);
 
     /// <param name="settings">This server and the members at the start.</param>
     /// <param name="resolve">Resolves an actor path.</param>

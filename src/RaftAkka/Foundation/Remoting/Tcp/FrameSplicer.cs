@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Remote;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Wire;
 
 namespace RaftAkka.Tcp;
@@ -16,7 +16,7 @@ internal sealed class FrameSplicer(Splicing splicing)
     public static FrameSplicer? TryStart(ActorSystem system)
     {
         var config = system.Settings.Config;
-        if (((ExtendedActorSystem)system).Provider is not IRemoteActorRefProvider
+        if (!RemoteProvider.IsIn(system)
             || system.Settings.SerializeAllMessages
             || !config.GetStringList("akka.remote.enabled-transports").All(IsOurs)) return null;
 

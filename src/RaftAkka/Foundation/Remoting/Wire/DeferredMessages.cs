@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
-using Akka.Actor.Internal;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
 
@@ -17,11 +17,11 @@ internal sealed class DeferredMessages
 
     // If Akka drops the message instead, this thread's next frame clears the field.
     [ThreadStatic]
-    private static (ActorCell Writer, DeferredMessage Message)? _waiting;
+    private static (IActorContext Writer, DeferredMessage Message)? _waiting;
 
     private static long _lastNumber;
 
-    private readonly ConditionalWeakTable<ActorCell, object?> _stoppedWriters = [];
+    private readonly ConditionalWeakTable<IActorContext, object?> _stoppedWriters = [];
     private volatile bool _isOn;
 
     /// <summary>Whether large messages get placeholders.</summary>
@@ -41,7 +41,7 @@ internal sealed class DeferredMessages
     /// </summary>
     public void StopForCurrentWriter()
     {
-        if (InternalCurrentActorCellKeeper.Current is { } writer) _stoppedWriters.TryAdd(writer, null);
+        if (CurrentActor.Context is { } writer) _stoppedWriters.TryAdd(writer, null);
     }
 
     /// <returns>The message's placeholder; null if the serializer has to encode the message.</returns>
@@ -49,7 +49,7 @@ internal sealed class DeferredMessages
     {
         var size = IsOn ? DeferredMessage.SizeOf(message) : 0;
         if (size is < Splicing.MessageBytesMin or > WireLimits.MessageBytesMax
-            || InternalCurrentActorCellKeeper.Current is not { Props.Type.FullName: WriterType } writer
+            || CurrentActor.Context is not { Props.Type.FullName: WriterType } writer
             || _stoppedWriters.TryGetValue(writer, out _))
             return null;
 
@@ -67,7 +67,7 @@ internal sealed class DeferredMessages
         if (_waiting is not var (writer, message)) return null;
 
         _waiting = null;
-        return writer == InternalCurrentActorCellKeeper.Current ? message : null;
+        return writer == CurrentActor.Context ? message : null;
     }
 }
 

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Remote;
+using RaftAkka.AkkaInternals;
 
 namespace RaftAkka.Wire;
 
@@ -14,7 +14,7 @@ internal static class FrameSize
 
     /// <summary>The largest batch that the actor system can send, in bytes.</summary>
     public static int BatchBytesOf(ActorSystem system) =>
-        ((ExtendedActorSystem)system).Provider is IRemoteActorRefProvider
+        RemoteProvider.IsIn(system)
         && system.Settings.Config.GetByteSize("akka.remote.dot-netty.tcp.maximum-frame-size", null) is { } max
             ? (int)Math.Min(int.MaxValue, max - OverheadBytes)
             : int.MaxValue;

@@ -1,8 +1,8 @@
 using Akka.Actor;
-using Akka.Actor.Scheduler;
 using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Event;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Telemetry;
 // The simulator has its own scheduler.
 #pragma warning disable RS0030
@@ -85,16 +85,9 @@ internal sealed class ApplicationScheduler : SchedulerBase, IDateTimeOffsetNowTi
         TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable) =>
         Schedule(initialDelay, interval, action, cancelable);
 
-    // A local actor gets its message in an envelope, which it removes by itself. Mailboxes, routers and dead
-    // letters see the envelope, and serialize-messages skips it.
     private static ActionRunnable Tell(ICanTell receiver, object message, IActorRef sender)
     {
-        var sent = message switch
-        {
-            _ when receiver is not ActorRefWithCell => message,
-            INotInfluenceReceiveTimeout => new ScheduledWithoutInfluence(message),
-            _ => new Scheduled(message),
-        };
+        var sent = ScheduledMessages.Wrap(message, receiver);
         return new ActionRunnable(() => receiver.Tell(sent, sender));
     }
 
@@ -141,12 +134,4 @@ internal sealed class ApplicationScheduler : SchedulerBase, IDateTimeOffsetNowTi
             scheduler._timers.Repeat(Slot + scheduler._tick, Run, cancelable);
         }
     }
-
-    private class Scheduled(object message) : IScheduledTellMsg
-    {
-        public object Message => message;
-    }
-
-    private sealed class ScheduledWithoutInfluence(object message)
-        : Scheduled(message), INotInfluenceReceiveTimeout;
 }

@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Akka.Dispatch;
+using RaftAkka.AkkaInternals;
 
 namespace RaftAkka.Dispatch;
 
@@ -23,7 +24,7 @@ internal class BlockingPinnedDispatcherConfigurator(Config config, IDispatcherPr
 /// last step of handling one, with <c>throughput = 1</c>. With an <c>idle-timeout</c>, the actor has a
 /// thread only while it has work.
 /// </remarks>
-internal sealed class BlockingPinnedDispatcher : MessageDispatcher
+internal sealed class BlockingPinnedDispatcher : DispatcherBase
 {
     private static readonly TimeSpan StartRetryDelay = TimeSpan.FromMilliseconds(100);
 
@@ -40,7 +41,7 @@ internal sealed class BlockingPinnedDispatcher : MessageDispatcher
         (Throughput, ThroughputDeadlineTime) = MailboxThroughput.Of(configurator.Config);
         _drainsRunQueue = configurator.Config.GetBoolean("drains-run-queue", false);
         _idleTimeout = configurator.Config.GetTimeSpan("idle-timeout", Timeout.InfiniteTimeSpan);
-        ShutdownTimeout = configurator.Config.GetTimeSpan("shutdown-timeout", TimeSpan.FromSeconds(1));
+        ShutDownAfter(configurator.Config.GetTimeSpan("shutdown-timeout", TimeSpan.FromSeconds(1)));
     }
 
     protected override void ExecuteTask(IRunnable run)
@@ -57,7 +58,7 @@ internal sealed class BlockingPinnedDispatcher : MessageDispatcher
     }
 
     // Akka calls this when the last actor has stopped. A later actor starts a new thread.
-    protected override void Shutdown()
+    protected override void OnShutdown()
     {
         lock (_mailboxes)
         {

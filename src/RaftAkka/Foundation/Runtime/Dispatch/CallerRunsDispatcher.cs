@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Akka.Dispatch;
+using RaftAkka.AkkaInternals;
 
 namespace RaftAkka.Dispatch;
 
@@ -25,7 +26,7 @@ internal class CallerRunsDispatcherConfigurator : MessageDispatcherConfigurator
 /// actor after all others in the queue and after their output is sent. An actor that blocks, or takes
 /// milliseconds, belongs on another dispatcher.
 /// </remarks>
-internal sealed class CallerRunsDispatcher : MessageDispatcher
+internal sealed class CallerRunsDispatcher : DispatcherBase
 {
     /// <summary>The dispatcher of the server, its client sessions and a client.</summary>
     public const string Name = "raft.dispatcher";
@@ -40,7 +41,7 @@ internal sealed class CallerRunsDispatcher : MessageDispatcher
     {
         Id = configurator.Config.GetString("id", "raft.dispatcher");
         (Throughput, ThroughputDeadlineTime) = MailboxThroughput.Of(configurator.Config);
-        ShutdownTimeout = configurator.Config.GetTimeSpan("shutdown-timeout", TimeSpan.FromSeconds(1));
+        ShutDownAfter(configurator.Config.GetTimeSpan("shutdown-timeout", TimeSpan.FromSeconds(1)));
         var config = configurator.Config;
         _isDeferred = config.GetBoolean("last", config.GetBoolean("deferred", false));   // "last" in aed9852.
         SpillAfter = configurator.Config.GetTimeSpan(
@@ -73,7 +74,7 @@ internal sealed class CallerRunsDispatcher : MessageDispatcher
         else StandbyThreads.Shared.RunIfPoolIsIdle(new Start(this, run));
     }
 
-    protected override void Shutdown()
+    protected override void OnShutdown()
     {
         // This dispatcher owns no thread.
     }

@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Akka.Dispatch;
+using RaftAkka.AkkaInternals;
 
 namespace RaftAkka.Dispatch;
 
@@ -8,26 +9,16 @@ namespace RaftAkka.Dispatch;
 /// given Akka's default dispatcher another executor, the dispatcher inherits that one, as any other does.
 /// </summary>
 internal sealed class PoolExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites)
-    : ExecutorServiceConfigurator(config, prerequisites)
+    : ExecutorConfiguratorBase(config, prerequisites)
 {
     public override ExecutorService Produce(string id)
     {
-        var inherited = Prerequisites.Settings.Config.GetString("akka.actor.default-dispatcher.executor");
+        var inherited = SystemConfig.GetString("akka.actor.default-dispatcher.executor");
         if (inherited is null or "" or "default-executor" or "thread-pool-executor"
             || Type.GetType(inherited) == GetType())
             return new PoolExecutor(id);
 
-        var section = ConfigurationFactory.ParseString($"executor = \"{inherited}\"").WithFallback(Config);
-        return new ExecutorByName(section, Prerequisites).Produce(id);
-    }
-
-    // Akka resolves an executor's name only for a subclass.
-    private sealed class ExecutorByName(Config section, IDispatcherPrerequisites prerequisites)
-        : MessageDispatcherConfigurator(section, prerequisites)
-    {
-        public ExecutorService Produce(string id) => ConfigureExecutor().Produce(id);
-
-        public override MessageDispatcher Dispatcher() => throw new NotSupportedException();
+        return ProduceOther(inherited, id);
     }
 }
 

@@ -1,4 +1,5 @@
 using Akka.Event;
+using RaftAkka.AkkaInternals;
 
 namespace RaftAkka.Telemetry;
 
@@ -29,14 +30,8 @@ internal static class LogIds
     }
 
     private sealed class MessageWithId(LogId id, ILogMessageFormatter formatter, string template, object[] facts)
-        : LogMessage(formatter, template)
+        : LogMessageBase(formatter, template, facts)
     {
         public LogId Id => id;
-
-        public override IEnumerable<object> Parameters() => facts;
-
-        public override string Unformatted() => string.Join(", ", facts);
-
-        public override string ToString() => Formatter.Format(Format, facts);
     }
 }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using RaftAkka.AkkaInternals;
 
 namespace RaftAkka.Telemetry;
 
@@ -8,7 +9,7 @@ internal abstract class LoggerActor : UntypedActor
 {
     protected override void PostStop()
     {
-        var waiting = ((ActorCell)Context).Mailbox!.MessageQueue;
+        var waiting = CurrentActor.Queue!;
         while (waiting.TryDequeue(out var envelope))
             if (envelope.Message is LogEvent) OnReceive(envelope.Message);
     }

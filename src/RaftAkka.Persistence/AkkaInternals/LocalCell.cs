@@ -1,0 +1,49 @@
+using Akka.Actor;
+using Akka.Dispatch;
+using Akka.Dispatch.MessageQueues;
+
+namespace RaftAkka.Persistence.AkkaInternals;
+
+/// <summary>
+/// The mailbox and the behaviour of an actor in this process, which stays equal over its restarts. Take
+/// messages, invoke it and change its behaviour only on the actor's thread.
+/// </summary>
+internal readonly record struct LocalCell
+{
+    private readonly ActorCell _cell;
+
+    private LocalCell(ActorCell cell) => _cell = cell;
+
+    public IActorRef Self => _cell.Self;
+
+    public IActorRef Parent => _cell.Parent;
+
+    public Props Props => _cell.Props;
+
+    public ExtendedActorSystem System => (ExtendedActorSystem)_cell.System;
+
+    public bool IsTerminated => _cell.IsTerminated;
+
+    public IMessageQueue Queue => _cell.Mailbox!.MessageQueue;
+
+    public int NumberOfMessages => _cell.NumberOfMessages;
+
+    public object? CurrentMessage => _cell.CurrentMessage;
+
+    public ActorTaskScheduler TaskScheduler => _cell.TaskScheduler;
+
+    /// <returns>Null unless the reference is that of a local actor that has got its mailbox.</returns>
+    public static LocalCell? Of(IActorRef? actor) =>
+        actor is ActorRefWithCell { Underlying: ActorCell cell } ? new LocalCell(cell) : null;
+
+    /// <summary>Lets the actor handle a message now, ahead of its mailbox.</summary>
+    public void Invoke(Envelope envelope) => _cell.Invoke(envelope);
+
+    public void Become(Receive behaviour) => _cell.Become(behaviour);
+
+    public void BecomeStacked(Receive behaviour) => _cell.BecomeStacked(behaviour);
+
+    public void UnbecomeStacked() => _cell.UnbecomeStacked();
+
+    public void Stop() => _cell.Stop();
+}
