@@ -33,6 +33,20 @@ without_skips() {
   [ -z "$skips" ] || { printf 'These tests must not be skipped:\n%s\n' "$skips"; return 1; }
 }
 
+# with_newest_akka PROJECT NAME...: runs the folders or classes of tests with these names, on the newest Akka 1.5 of
+# NuGet's feed. Each name must match a test. The project's next ordinary build returns to the pinned version.
+with_newest_akka() {
+  local project=$1 name
+  dotnet build "tests/$project" --force -p:AkkaUnderTest='1.5.*' -m:1 --nologo -v q
+  grep -qF '"[1.5.*, )"' "tests/$project/obj/project.assets.json" ||
+    { echo "The build of $project has not asked for the newest Akka."; return 1; }
+  grep -oE '"Akka[A-Za-z.]*/1[^"]+"' "tests/$project"/bin/Release/*/"$project.deps.json" | sort -u
+
+  for name in "${@:2}"; do
+    without_skips tests/isolated.sh dotnet test "tests/$project" --no-build --filter "FullyQualifiedName~.$name.&Tier!=3"
+  done
+}
+
 # fails_on PATTERN COMMAND...: for a program that leaves out a part, says so, and still succeeds.
 fails_on() {
   local output=out/release-output.txt
