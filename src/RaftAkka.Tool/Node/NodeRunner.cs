@@ -158,8 +158,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
         if (server.Failure is { } failure) throw NodeFailures.Explain(failure);
 
         // The endpoints serve until another server leads.
-        await Task.WhenAny(server.HandOverAsync(), Task.Delay(StopTimeout / 2));
-        await server.FinishBackupsAsync();
+        await server.StepDownAsync(handOverLimit: StopTimeout / 2);
         return ExitCode.Done;
     }
 

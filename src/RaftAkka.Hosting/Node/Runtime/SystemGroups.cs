@@ -47,7 +47,7 @@ internal sealed class SystemGroups(ActorSystem application, NodeRuntime runtime)
         var server = new HostedGroup(RaftHost.Of(application), settings, machine);
         _servers[settings.Group.Value] = server;
         runtime.Add(server);
-        runtime.OnStop(StopSteps.TransferLeadership, server.HandOverAsync, settings.ElectionTimeoutMax * 2);
+        runtime.OnStop(StopSteps.TransferLeadership, server.HandOverAsync, server.HandOverLimit);
         if (settings.BackupTarget is not null)
             runtime.OnStop(
                 StopSteps.FinishBackups, () => NodeShutdown.FinishInShutdownAsync(application, server.Node),

@@ -63,6 +63,9 @@ internal sealed class HostedGroup : IRaftServer
     /// <summary>How long a synchronous end waits for a server or an actor system.</summary>
     public static TimeSpan StopTimeout { get; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>The time that the transfer of the leadership may add to a stop.</summary>
+    public TimeSpan HandOverLimit => Settings.ElectionTimeoutMax * 2;
+
     /// <summary>The time that the backups may add to a stop.</summary>
     public TimeSpan BackupsLimit => Settings.BackupTarget is null ? TimeSpan.Zero : NodeShutdown.BackupsLimit;
 
@@ -97,13 +100,20 @@ internal sealed class HostedGroup : IRaftServer
 
     /// <summary>Transfers the leadership if the node leads. Meanwhile it serves its clients.</summary>
     /// <remarks>Without an answer, the node has stopped or hangs, and the others elect a leader.</remarks>
-    public Task HandOverAsync() => AskAsync(PrepareToStop.Instance, Settings.ElectionTimeoutMax * 2);
+    public Task HandOverAsync() => AskAsync(PrepareToStop.Instance, HandOverLimit);
 
     /// <summary>
-    /// Waits until the backup target has the writes that this server has acknowledged. It never leads again.
+    /// Transfers the leadership, and waits until the backup target has the writes that this server has
+    /// acknowledged. With a target, the server never leads again. It still serves its clients.
     /// </summary>
-    public Task FinishBackupsAsync() =>
-        Settings.BackupTarget is null ? Task.CompletedTask : NodeShutdown.FinishBackupsAsync(Node);
+    /// <param name="handOverLimit">How long to wait for the transfer; null for no transfer.</param>
+    public async Task StepDownAsync(TimeSpan? handOverLimit)
+    {
+        if (handOverLimit is { } limit && Failure is null)
+            await HandOverAsync().WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (Settings.BackupTarget is not null && Failure is null)
+            await NodeShutdown.FinishBackupsAsync(Node).ConfigureAwait(false);
+    }
 
     /// <inheritdoc/>
     public Task StopAsync(CancellationToken cancellationToken = default) =>
@@ -143,7 +153,7 @@ internal sealed class HostedGroup : IRaftServer
     // A state machine that hangs must not keep the application from ending.
     private async Task LeaveAfterAsync(Task paused)
     {
-        await paused.WaitAsync(StopTimeout + (Settings.ElectionTimeoutMax * 2) + BackupsLimit)
+        await paused.WaitAsync(StopTimeout + HandOverLimit + BackupsLimit)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _host.Memory.Release(this);
         _parts.Listener.Tell(PoisonPill.Instance);
@@ -172,8 +182,7 @@ internal sealed class HostedGroup : IRaftServer
     {
         if (IsStopped) return;
 
-        if (handsOver && Failure is null) await HandOverAsync().ConfigureAwait(false);
-        if (Failure is null) await FinishBackupsAsync().ConfigureAwait(false);
+        await StepDownAsync(handsOver ? HandOverLimit : null).ConfigureAwait(false);
         _ready.TrySetCanceled();
         if (isForGood && Share!.LeaveIfLast() is not null) return;   // The node ends with the host.
 
