@@ -1,5 +1,5 @@
 using System.Text;
-using Akka.Persistence;
+using RaftAkka.Persistence.AkkaInternals;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
@@ -39,7 +39,8 @@ internal sealed class GivenEvents : IEventSource
         EventTypeFilter types, string id, long sequenceNr, object value, DateTimeOffset time)
     {
         var adapter = types.Adapters.Get(value.GetType());
-        var stored = new Persistent(adapter.ToJournal(value), sequenceNr, id, adapter.Manifest(value));
+        var stored = PersistentEvents.Create(
+            adapter.ToJournal(value), sequenceNr, id, adapter.Manifest(value), writer: "");
         using var record = new Packer();
         record.Bytes(Encoding.UTF8.GetBytes(id));
         new EventEncoder(types.Payloads, () => time).Write(record, [stored]);
