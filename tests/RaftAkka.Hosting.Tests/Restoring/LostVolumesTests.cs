@@ -67,12 +67,12 @@ public sealed class LostVolumesTests
         await cluster.BackedUpAsync();
     }
 
-    [Theory, InlineData(1), InlineData(3)]
+    [Fact]
     [Needs(Need.LongRun)]
-    public async Task A_file_under_a_new_name_starts_with_the_setting_of_the_production_checklist(int size)
+    public async Task Joining_servers_with_a_file_under_a_new_name_say_how_they_start()
     {
-        await using var cluster = new BackedUpCluster(size, listsMembers: true);
-        int[] all = [.. Enumerable.Range(0, size)];
+        await using var cluster = new BackedUpCluster(3, listsMembers: true);
+        int[] all = [0, 1, 2];
         await cluster.FoundAsync();
         await cluster.BackedUpAsync();
         await cluster.LoseAsync(all);
@@ -82,9 +82,13 @@ public sealed class LostVolumesTests
             Restoration.Run(file, cluster.DirectoryOf(server), new(cluster.Name), new($"n{server}"));
 
         await Task.WhenAll(all.Select(server => cluster.StartAsync(server, target: "off")));
+        await cluster.LogsAsync(0, "start them once with raft.join = off");
 
+        await cluster.StopAllAsync();
+        cluster.Joins = false;
+        await Task.WhenAll(all.Select(server => cluster.StartAsync(server, target: "off")));
         await cluster.Store().PutAsync("new", "1");
-        Assert.NotNull(await cluster.Store(size - 1).GetAsync("new"));
+        Assert.NotNull(await cluster.Store(2).GetAsync("new"));
     }
 
     [Fact]

@@ -52,7 +52,7 @@ public sealed class RestorationTests
         Restore(new MemoryDisk(), first);
         Restoration.Run(Opened(BackupOf()), new MemoryDisk(), () => second, NewName, new ServerId("n2"), Small);
 
-        var name = Assert.Single(first.List(), SnapshotFileNames.IsAny);
+        var name = Assert.Single(first.List());
         Assert.Equal(first.Bytes(name), second.Bytes(name));
     }
 

@@ -116,7 +116,6 @@ internal sealed class Recovering(RoleContext context) : Role(context)
         Context.Applier.EarlierEnd = snapshots.JournalEnd;
         Server.State.Stored = (snapshots.Newest?.StateStart ?? 0, opened.LastLoss);
         Server.State.Restored = snapshots.Restored;
-        Server.State.IsRestoredFile = snapshots.IsRestoredFile;
         if (Members.AddressProblem is { } problem) Server.Events.AddressesDiffer(problem);
 
         Context.Starter.OnRecovered();

@@ -43,8 +43,7 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
         : ClusterNews.None;
 
     private bool HasData => members.Index > LogIndex.Zero || server.Parts.Start.Damage is not null
-        || server.Id != server.Id.WithoutGeneration() || _isForbidden
-        || (server.Settings.Joins && !server.State.IsRestoredFile);
+        || server.Id != server.Id.WithoutGeneration() || server.Settings.Joins || _isForbidden;
 
     private bool Discovers => server.Settings.Servers.Count > 0;
 

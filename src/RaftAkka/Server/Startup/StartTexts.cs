@@ -10,6 +10,10 @@ internal static class StartTexts
     public const string AwaitsFounders =
         "It has restored a backup, and bootstraps the cluster once the others answer with empty directories.";
 
+    public const string JoinsWithData =
+        "It has data without members, and raft.join = on, so it waits for a leader. If you have restored a "
+        + "file with --cluster on all servers, stop them all, and start them once with raft.join = off.";
+
     public static string AreUnknown(string? failure) =>
         "It bootstraps no cluster until it knows that its backup target has no "
         + $"backups of an earlier one. {failure ?? "The target has not answered yet."}";

@@ -76,8 +76,8 @@ internal sealed class Starter
     public void OnRecovered()
     {
         // raft.join guards against an empty start. A restore is the operator's order to found a cluster.
-        var isRestored = Log == OwnLog.Restored || (Log == OwnLog.Other && _server.State.IsRestoredFile);
-        if (isRestored && _server.Settings.Joins) _members.Assume(Members.ListedIn(_server.Settings));
+        if (Log == OwnLog.Restored && _server.Settings.Joins)
+            _members.Assume(Members.ListedIn(_server.Settings));
         if (Log == OwnLog.OfCluster && _server.Settings.RestoresToPast)
             _server.Events.Warn(LogId.RestoreIgnored, StartTexts.KeepsItsData(_server.Settings));
     }
@@ -159,6 +159,11 @@ internal sealed class Starter
             $"{StartTexts.Restores(Target, _attempts!.Watch)} {_attempts.Progress}".TrimEnd(),
         StartReason.RestoreHasFailed => StartTexts.Failed(_attempts!.Failure!),
         StartReason.BackupsAreMissing => StartTexts.AreRequired(Target, _server.Settings.Group),
+
+        // A file that was restored under a new name looks like the first snapshot that a joining server gets.
+        StartReason.KnowsCluster when facts is { Log: OwnLog.Other, News: ClusterNews.Exists }
+            && _server.Settings.Joins && _members.AwaitsBootstrap && _survey.LatestMembers is null =>
+            StartTexts.JoinsWithData,
         _ => null,
     };
 

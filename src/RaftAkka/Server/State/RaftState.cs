@@ -48,9 +48,6 @@ internal sealed class RaftState(IActorRef log, ITimeProvider clock)
     /// <summary>Null unless the data began with a restore from a backup target.</summary>
     public RestoreNote? Restored { get; set; }
 
-    /// <summary>Whether the data has the <see cref="SnapshotStore.RestoredFileMarker"/>.</summary>
-    public bool IsRestoredFile { get; set; }
-
     /// <summary>
     /// Whether an entry of this term is committed. Only then does the commit index cover everything that was
     /// acknowledged in earlier terms.

@@ -66,9 +66,6 @@ internal static class Restoration
         };
 
         using var snapshots = directory.Begin();
-
-        // The snapshot's commit syncs the directory, and so this file's name.
-        if (cluster is not null) snapshots.Create(SnapshotStore.RestoredFileMarker).Dispose();
         var restored = WriteState(backup, snapshots, identity);
         WriteLog(data, identity, restored.Last, entries: [], settings);
         if (cluster is null) WriteNote(snapshots, new RestoreNote(restored.Last, backup.Founding, [backup.Founding]));

@@ -27,9 +27,6 @@ internal sealed record SnapshotsOpened(StoredSnapshot? Newest) : INoSerializatio
 
     public RestoreNote? Restored { get; init; }
 
-    /// <summary>Whether the data has the <see cref="SnapshotStore.RestoredFileMarker"/>.</summary>
-    public bool IsRestoredFile { get; init; }
-
     /// <summary>The kind in the <see cref="KindMarker"/>; unknown if there is none.</summary>
     public StateKind RecordedKind { get; init; }
 

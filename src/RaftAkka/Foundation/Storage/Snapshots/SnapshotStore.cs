@@ -20,12 +20,6 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
 
     public const string OnDiskMarker = "state-on-disk";
 
-    /// <summary>
-    /// An empty file that says that an operator has restored a backup file under a new cluster name. Without
-    /// it, the data would look like the first snapshot that a joining server gets.
-    /// </summary>
-    public const string RestoredFileMarker = "restored-from-file";
-
     private readonly List<string> _findings = [];
     private readonly HashSet<EntryId> _unreadable = [];
     private readonly FinishedSnapshots _finished = new();
@@ -37,7 +31,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
 
     /// <summary>Whether a server writes a file of this name beside its snapshots.</summary>
     public static bool IsOwnFile(string name) =>
-        name is OnDiskMarker or RestoredFileMarker or OffsetMarker.Name or RestoreNote.Name
+        name is OnDiskMarker or OffsetMarker.Name or RestoreNote.Name
         || SnapshotFileNames.IsAny(name) || OutvotedMarker.IsAny(name) || KindMarker.IsAny(name);
 
     /// <summary>The server to which the snapshots belong.</summary>
@@ -276,7 +270,6 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         {
             OutvotedAt = OutvotedMarker.Find(names), Divergences = OutvotedMarker.History(names), JournalEnd = JournalEnd.Load(),
             Restored = RestoreNote.Find(Disk),
-            IsRestoredFile = names.Contains(RestoredFileMarker),
             RecordedKind = KindMarker.Find(names),
         };
         IsOnDisk = names.Contains(OnDiskMarker);
