@@ -105,6 +105,22 @@ public sealed class PositionTests
     }
 
     [Fact]
+    public void A_target_that_goes_away_during_a_restore_leaves_the_position_that_was_reached()
+    {
+        var sample = new SampleTarget();
+        sample.Full(1);
+        sample.Piece(0, 10);
+        var last = sample.Piece(10, 20);
+        var isAway = false;
+        sample.Target.Fails = (step, path) => isAway |= step == TargetStep.Open && path == last.Path;
+
+        var failure = Assert.Throws<BackupTargetException>(() => sample.Restore(At(15)));
+
+        sample.Target.Fails = (_, _) => false;
+        Assert.Equal([10], sample.FollowAdvice(failure.Message));
+    }
+
+    [Fact]
     public void An_earlier_full_backup_stands_in_for_an_unreadable_one()
     {
         MakeUnreadable(_fulls[1]);

@@ -24,11 +24,10 @@ internal sealed class RestoreAdvice(
     {
         // A living cluster may have let backups expire while the restore was reading.
         var current = new RestoreAdvice(target, ListAgain(own), [.. others.Select(ListAgain)], cancellation);
-        if (!sound.All(current.IsRestorable)) return current.InsteadOf(goal);
+        var left = sound.Where(current.IsRestorable).ToList();
+        if (left.Count > 0) return $"To do without it, run restore with {current.Options(left, goal)}.";
 
-        return sound.Count > 0
-            ? $"To do without it, run restore with {current.Options(sound, goal)}."
-            : WithoutGroup();
+        return sound.Count > 0 ? current.InsteadOf(goal) : WithoutGroup();
     });
 
     /// <summary>The positions that lie a step before and after a time, in a sentence.</summary>
@@ -54,8 +53,17 @@ internal sealed class RestoreAdvice(
         return isInOrder ? " (the earliest comes first)" : " ('backups list' shows the times)";
     }
 
-    private BackupCatalogue ListAgain(BackupCatalogue group) =>
-        BackupCatalogue.Read(target, group.Group, cancellation);
+    private BackupCatalogue ListAgain(BackupCatalogue group)
+    {
+        try
+        {
+            return BackupCatalogue.Read(target, group.Group, cancellation);
+        }
+        catch (BackupTargetException)
+        {
+            return group;   // A failed listing does not show that anything has expired.
+        }
+    }
 
     private bool IsRestorable(BackupPosition position) =>
         Near(own, new RestoreGoal.Position([position])).Contains(position);
