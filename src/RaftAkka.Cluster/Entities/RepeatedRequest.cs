@@ -22,7 +22,6 @@ internal sealed class RepeatedRequest(
     private TimeSpan _pause = TimeSpan.FromMilliseconds(50);
     private TimeSpan _silence = TimeSpan.FromSeconds(2);
     private EntityException? _lastFailure;
-    private (int Attempt, object Value)? _answer;
     private bool _mayBeStored;
 
     /// <summary>Whether the entity has said that an earlier run of the command is stored.</summary>
@@ -93,15 +92,12 @@ internal sealed class RepeatedRequest(
     }
 
     // An answer may say "no", and a later attempt that is under way may still store the command. So the
-    // last attempt decides. If that finds the id stored, the answer before it was that of the write.
+    // last attempt decides. If that finds the id stored, nothing shows which attempt has stored it.
     private object? Conclude(Task<object> attempt, object reply, CancellationToken limit)
     {
         _mayBeStored = true;
-        var number = _attempts.IndexOf(attempt);
-        if (reply is not CommandIsStored) _answer = (number, reply);
-        else if (_answer is var (earlier, value) && earlier == number - 1) _answer = (number, value);
-        if (number < _attempts.Count - 1) return null;
-        if (_answer?.Attempt == number) return _answer.Value.Value;
+        if (attempt != _attempts[^1]) return null;
+        if (reply is not CommandIsStored) return reply;
 
         IsRepetition = true;
         Send(limit);

@@ -109,6 +109,19 @@ public sealed class CommandIdTests(TwoNodes nodes)
     }
 
     [Fact]
+    public async Task A_plain_actor_does_not_run_a_command_with_an_id()
+    {
+        var plain = nodes.Home.System.ActorOf(Props.Create(() => new PlainSum()));
+        using var end = new CancellationTokenSource();
+
+        var withId = plain.AskEntityAsync<int>(5, EntityCommandId.New(), Patience.Limit, end.Token);
+
+        Assert.Equal(1, await plain.AskEntityAsync<int>(1, Patience.Limit));
+        await end.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => withId);
+    }
+
+    [Fact]
     public async Task A_node_reads_a_command_with_an_id_before_it_has_started_an_entity()
     {
         await using var fresh = new EntityNode();
@@ -150,5 +163,12 @@ public sealed class CommandIdTests(TwoNodes nodes)
         Assert.Equal(64, new EntityCommandId(new string('ä', 64)).Value.Length);
         Assert.ThrowsAny<ArgumentException>(() => new EntityCommandId(new string('ä', 65)));
         Assert.ThrowsAny<ArgumentException>(() => new EntityCommandId(""));
+    }
+
+    private sealed class PlainSum : ReceiveActor
+    {
+        private int _sum;
+
+        public PlainSum() => Receive<int>(number => Sender.Tell(_sum += number));
     }
 }

@@ -44,10 +44,9 @@ public sealed class RepeatedRequestTests : PatientTestKit
         Assert.Equal(1, await asked);
     }
 
-    [Theory]
-    [InlineData("no", "yes", "yes"), InlineData("receipt", null, "receipt")]
-    public async Task Of_two_attempts_that_both_arrive_the_one_that_stores_gives_the_answer(
-        string first, string? second, string expected)
+    // Between the two, a late write or another caller may have stored the id.
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Of_two_attempts_that_both_arrive_the_last_gives_the_answer(bool findsIdStored)
     {
         var asked = AskAsync();
         await ExpectMsgAsync(Command);
@@ -55,10 +54,11 @@ public sealed class RepeatedRequestTests : PatientTestKit
         Interlocked.Exchange(ref _removal, new()).SetResult();
         await ExpectMsgAsync(Command);
 
-        firstSender.Tell(first, TestActor);
-        LastSender.Tell(second ?? (object)new CommandIsStored(), TestActor);
+        firstSender.Tell("no", TestActor);
+        LastSender.Tell(findsIdStored ? new CommandIsStored() : "yes", TestActor);
+        if (findsIdStored) await ReplyAsync(new RepeatedCommand("add"), "yes");
 
-        Assert.Equal(expected, await asked);
+        Assert.Equal("yes", await asked);
     }
 
     [Fact]

@@ -24,6 +24,11 @@ internal sealed class WalletEntity : PersistentEntity<WalletState>
 
     protected override WalletState Apply(WalletState state, object stored) => new(state.Deposits + 1);
 
+#if !WITHOUT_COMMAND_IDS
+    protected override object AnswerForRepetition(object command) =>
+        ((Deposit)command).ToEvent().ToReceipt(State.Deposits);
+#endif
+
     private void OnDeposit(Deposit deposit)
     {
         var deposited = deposit.ToEvent();
