@@ -57,6 +57,9 @@ internal sealed class OrderBook
         }
     }
 
+    /// <summary>Whether a step has deployed the release that adds them, so that they must show.</summary>
+    public bool CustomersHavePoints { get; set; }
+
     public string[] Customers => [.. Orders.Select(order => order.Customer).OfType<string>().Distinct()];
 
     public BookedOrder Add(int amount, string? customer, DateTime now)

@@ -94,7 +94,8 @@ internal sealed class ShopChecker(OrderBook book, ShopState seen)
             var paid = _orders.Where(order => order.Customer == name && WasPaid(order)).ToList();
             if (book.IsErased(name)) paid.Clear();
 
-            long? points = seen.Customers[name].Points is null ? null : paid.Sum(order => order.Amount / 10);
+            var hasPoints = book.CustomersHavePoints || seen.Customers[name].Points is not null;
+            long? points = hasPoints ? paid.Sum(order => order.Amount / 10) : null;
             var expected = new SeenCustomer(paid.Count, paid.Sum(order => order.Amount), points);
             if (seen.Customers[name] != expected)
                 yield return $"The customer {name} shows {seen.Customers[name]}, and not {expected}.";

@@ -50,6 +50,7 @@ internal static class ReleaseSteps
             .Where(order => order.Payment?.Effect == RequestEffect.Present)
             .CountBy(order => order.Customer!).Any(paid => paid.Value > CustomersSnapshotInterval));
         await DeployAsync(site, random);
+        site.Book.CustomersHavePoints = true;
     }
 
     private static Task DeployAsync(ShopSite site, Random random) =>
