@@ -39,6 +39,7 @@ public sealed class TemplateTests(PackedFeed feed)
             Assert.Contains("raft-reminders", await http.GetStringAsync("health"), StringComparison.Ordinal);
             Assert.Equal(Paid, await (await PayAsync(http, "apples")).Content.ReadAsStringAsync());
             await AssertErrorsHaveReasonsAsync(http);
+            await AssertKeysCountOnceAsync(http);
             await AssertTenOrdersFillOnePageAsync(http);
         }
 
@@ -100,6 +101,27 @@ public sealed class TemplateTests(PackedFeed feed)
             using var answer = await http.GetAsync(path);
             Assert.Equal(HttpStatusCode.BadRequest, answer.StatusCode);
             Assert.Contains(reason, await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        }
+    }
+
+    private static async Task AssertKeysCountOnceAsync(HttpClient http)
+    {
+        Assert.Equal(HttpStatusCode.OK, await SendAsync(HttpMethod.Put, "?amount=5", "a"));
+
+        // Only its key tells a repetition from a second order.
+        Assert.Equal(HttpStatusCode.OK, await SendAsync(HttpMethod.Put, "?amount=6", "a"));
+        Assert.Equal(HttpStatusCode.Conflict, await SendAsync(HttpMethod.Put, "?amount=6", "b"));
+
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, await SendAsync(HttpMethod.Post, "/pay", "a"));
+        Assert.Equal(HttpStatusCode.BadRequest, await SendAsync(HttpMethod.Post, "/pay", new('a', 129)));
+        (await http.DeleteAsync("orders/keyed")).EnsureSuccessStatusCode();
+
+        async Task<HttpStatusCode> SendAsync(HttpMethod method, string suffix, string key)
+        {
+            using var request = new HttpRequestMessage(method, $"orders/keyed{suffix}");
+            request.Headers.Add("Idempotency-Key", key);
+            using var answer = await http.SendAsync(request);
+            return answer.StatusCode;
         }
     }
 
