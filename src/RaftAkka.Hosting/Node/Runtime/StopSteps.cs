@@ -12,8 +12,8 @@ namespace RaftAkka.Hosting.Runtime;
 /// <c>stop-delay</c>, and gives the web server half of the host's <c>ShutdownTimeout</c>. Then Akka's
 /// coordinated shutdown begins, and with it this list.
 /// <para>
-/// The steps that stop servers all run <see cref="Systems.HostedGroup.StepDownAsync"/>, and then close the
-/// server. <c>AddRaft</c> runs the actions of <see cref="StopHostedGroups"/> and
+/// A server with an actor system of its own runs <see cref="Systems.HostedGroup.StepDownAsync"/>, and then
+/// closes. <c>AddRaft</c> runs the actions of <see cref="StopHostedGroups"/> and
 /// <see cref="CloseHostedGroups"/> when its host stops. The tools close their endpoints after the step down.
 /// </para>
 /// </remarks>
