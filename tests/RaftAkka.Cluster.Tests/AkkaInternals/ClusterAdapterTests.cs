@@ -36,8 +36,10 @@ public sealed class ClusterAdapterTests() : PatientTestKit($$"""
     [Fact]
     public async Task A_region_and_the_downing_provider_have_the_expected_classes()
     {
+#pragma warning disable AK2001 // The test calls the extractor itself, with the adapter's message.
         var extractor =
             HashCodeMessageExtractor.Create(1, message => (message as ShardRegion.StartEntity)?.EntityId);
+#pragma warning restore AK2001
 
         var region = await ClusterSharding.Get(Sys).StartProxyAsync("orders", role: null!, extractor);
 
