@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
 using Akka.Actor;
+using Akka.Event;
 using RaftAkka.Typed;
 using RaftAkka.Typed.Shapes;
 
@@ -29,7 +30,7 @@ public sealed class StoredSamples
 
     /// <summary>
     /// What the last <see cref="Check"/> has found besides failures, such as the private fields of another
-    /// library. Each text begins with its sample's name.
+    /// library. Each text begins with its sample's name. The check also logs them in its actor system.
     /// </summary>
     public IReadOnlyList<string> Warnings => [.. _warnings];
 
@@ -87,6 +88,7 @@ public sealed class StoredSamples
             .. ClassesOf(storedTypes).Where(type => !HasSample(type)).Select(type =>
                 $"{type.Display()} has no sample. Add one, and run the test."),
         ];
+        foreach (var text in _warnings) system.Log.Warning("raft {0}: stored sample {1}", system.Name, text);
         if (problems.Count > 0) throw new StoredSamplesException(_directory, problems, _warnings);
     }
 

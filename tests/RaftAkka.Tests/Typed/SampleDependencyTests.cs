@@ -40,6 +40,7 @@ public sealed class SampleDependencyTests : IDisposable
         Assert.Equal(old, _first.Write(Charged));
 
         Assert.Contains("sample.statics", Assert.Single(Check(Charged, _first)));
+        Assert.Contains("sample.statics now. Commit it.", Assert.Single(_first.Warnings));
 
         Assert.Contains("Money.LateFee", FailureOf(ChargedLater, _later));
     }
