@@ -27,6 +27,10 @@ internal static class Claims
 
     public sealed record Filed(LocalDate On, Instant? At = null);
 
+    public sealed record Lasted(Interval During);
+
+    public sealed record Booked(DateInterval During);
+
     public sealed record Diary(
         Dictionary<LocalDate, Interval> Open, LocalDate?[] Days, ZonedDateTime Due, Period Term, object Last);
 

@@ -14,7 +14,10 @@ public sealed class ListedConverterTests
     private static readonly Claims.Filed Filed = new(new(2026, 3, 1), Instant.FromUtc(2026, 3, 1, 12, 0));
 
     private static readonly JsonConverter[] Noda =
-        [.. new JsonSerializerOptions().ConfigureForNodaTime(DateTimeZoneProviders.Tzdb).Converters];
+    [
+        .. new JsonSerializerOptions().ConfigureForNodaTime(DateTimeZoneProviders.Tzdb)
+            .WithIsoIntervalConverter().WithIsoDateIntervalConverter().Converters,
+    ];
 
     [Fact]
     public void A_converter_chooses_the_form_wherever_its_type_occurs()
@@ -61,15 +64,56 @@ public sealed class ListedConverterTests
             Assert.Throws<SerializationException>(() => without.Read(writing.Write(Filed))).Message);
     }
 
-    [Fact]
-    public void A_successor_does_not_read_in_place_of_a_retired_converter()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Two_converters_for_one_type_are_refused_in_any_lists(int writing)
     {
-        using var release = new TypedRelease(
-            typeof(Claims), [JsonMetadataServices.Int64Converter], readOnly: [new NegatingConverter()]);
+        JsonConverter[] both = [JsonMetadataServices.Int64Converter, new NegatingConverter()];
+        using var release = new TypedRelease(typeof(Claims), both[..writing], readOnly: both[writing..]);
         var stored = new StoredEvent("Claims.Box<Int64>", """#2{"Value":{"$converted":-7}}""");
 
-        Assert.Contains(
-            "reads both forms", Assert.Throws<SerializationException>(() => release.Read(stored)).Message);
+        var refusal = Assert.Throws<SerializationException>(() => release.Read(stored));
+
+        Assert.Contains("Int64Converter and NegatingConverter", refusal.Message);
+    }
+
+    [Fact]
+    public void A_converter_in_both_lists_is_refused_with_the_cure()
+    {
+        using var release = new TypedRelease(
+            typeof(Claims), [new NegatingConverter()], readOnly: [new NegatingConverter()]);
+
+        var refusal = Assert.Throws<SerializationException>(() => release.Write(new Claims.Box<long>(7)));
+
+        Assert.Contains("List only one, either in Converters, which also read, or in", refusal.Message);
+    }
+
+    [Fact]
+    public void A_later_converter_does_not_change_what_another_has_written()
+    {
+        using var first = new TypedRelease(typeof(Claims), [new UnixSeconds()]);
+        using var later = new TypedRelease(typeof(Claims), [new UnixSeconds(), new NegatingConverter()]);
+
+        Assert.Equal(Filed, later.Read(first.Write(Filed)));
+        Assert.Equal(first.Write(Filed), later.Write(Filed));
+    }
+
+    [Fact]
+    public void An_interval_needs_a_converter_that_calls_no_other()
+    {
+        var usual = new JsonSerializerOptions().ConfigureForNodaTime(DateTimeZoneProviders.Tzdb);
+        using var composite = new TypedRelease(typeof(Claims), [.. usual.Converters]);
+        using var iso = new TypedRelease(
+            typeof(Claims), [NodaConverters.IsoIntervalConverter, NodaConverters.IsoDateIntervalConverter]);
+        object[] intervals =
+            [new Claims.Lasted(new(Filed.At, null)), new Claims.Booked(new(Filed.On, Filed.On.PlusDays(2)))];
+
+        Assert.All(intervals, one => Assert.Equal(one, iso.Read(iso.Write(one))));
+        Assert.All(intervals, one => Assert.Matches(
+            @"\.During.*converter",
+            Assert.Throws<SerializationException>(() => composite.Write(one)).Message));
     }
 
     [Fact]
@@ -115,4 +159,14 @@ public sealed class ListedConverterTests
     [Fact]
     public void A_null_converter_is_refused() => Assert.Throws<ArgumentException>(
         () => new TypedValueOptions(typeof(Claims).Assembly) { Converters = [null!] });
+
+    private sealed class UnixSeconds : JsonConverter<Instant>
+    {
+        public override Instant Read(
+            ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            Instant.FromUnixTimeSeconds(JsonSerializer.Deserialize<long>(ref reader, options));
+
+        public override void Write(Utf8JsonWriter writer, Instant value, JsonSerializerOptions options) =>
+            JsonSerializer.Serialize(writer, value.ToUnixTimeSeconds(), options);
+    }
 }

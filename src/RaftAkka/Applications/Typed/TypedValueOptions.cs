@@ -43,10 +43,10 @@ public sealed class TypedValueOptions
     public bool ReadOnly { get; init; }
 
     /// <summary>
-    /// The converters that write and read members of other libraries' types; none by default. The first
-    /// that fits a type takes it, unless an attribute gives the member a converter from outside .NET. Values
-    /// that were stored before a converter was added still read without it. A converter that passes its
-    /// options on gets the converters of both lists, so they are part of its form.
+    /// The converters that write and read members of other libraries' types; none by default. A member
+    /// keeps a converter from outside .NET that an attribute gives it. Values that were stored before a
+    /// converter was added still read without it. Among both lists, only one converter may take a type, or
+    /// its converted values are refused. The options that a converter gets have no other listed converter.
     /// </summary>
     /// <exception cref="ArgumentException">The list or a converter is null.</exception>
     public IReadOnlyList<JsonConverter> Converters { get; init => field = CopyOf(value); } = [];

@@ -17,21 +17,23 @@ internal sealed class ListedConverters(JsonConverter[] writing, JsonConverter[] 
     public bool Write(Type type) => writing.Any(one => one.CanConvert(type));
 
     /// <returns>Null if no converter takes the type.</returns>
-    /// <exception cref="NotSupportedException">Each list has another one for it.</exception>
+    /// <exception cref="NotSupportedException">Two converters take it.</exception>
     public JsonTypeInfo? ContractOf(Type type, JsonSerializerOptions usual)
     {
-        JsonConverter[] all = [.. writing, .. readOnly];
-        if (!all.Any(one => one.CanConvert(type))) return null;
-        if (Write(type) && readOnly.Except(writing).Any(one => one.CanConvert(type)))
+        var fitting = writing.Union(readOnly).Where(one => one.CanConvert(type)).ToList();
+        if (fitting is []) return null;
+        if (fitting is not [var converter])
         {
+            var names = string.Join(" and ", fitting.Select(one => one.GetType().Display()));
             throw new NotSupportedException(
-                $"Converters and ReadOnlyConverters have different converters for {type.Display()}, but a "
-                + "stored value does not say which one wrote it. List one converter that reads both forms.");
+                $"{fitting.Count} listed converters take {type.Display()}: {names}. A stored value does not "
+                + "say which one wrote it. List only one, either in Converters, which also read, or in "
+                + "ReadOnlyConverters. It must read every form that is stored.");
         }
 
-        // One converter may call another, as that of an interval calls that of its instants.
+        // If it could call the other converters, a later one would change the meaning of its stored values.
         var options = new JsonSerializerOptions(usual);
-        foreach (var (at, converter) in all.Index()) options.Converters.Insert(at, converter);
+        options.Converters.Insert(0, converter);
         return ShapeCatalog.Frozen(options).GetTypeInfo(type);
     }
 }
