@@ -1,6 +1,7 @@
 using System.Runtime.Serialization;
 using System.Text;
 using RaftAkka.Typed;
+using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Tests.Typed;
 
@@ -8,10 +9,12 @@ namespace RaftAkka.Tests.Typed;
 public sealed class FSharpUnionTests(TypedSystem typed, CompiledUnions unions)
     : IClassFixture<TypedSystem>, IClassFixture<CompiledUnions>
 {
+    private static readonly string[] ChangedCases = ["Renamed", "Wider"];
+
     [Fact]
     public void Each_version_reads_the_cases_that_it_has_and_refuses_the_others_by_name()
     {
-        var all = UnionVersion.In(unions.Assembly).Where(one => one.Name != "Renamed")
+        var all = UnionVersion.In(unions.Assembly).Where(one => !ChangedCases.Contains(one.Name))
             .ToDictionary(one => one, SerializerOf);
 
         var faults =
@@ -50,7 +53,7 @@ public sealed class FSharpUnionTests(TypedSystem typed, CompiledUnions unions)
         var (old, now) = (StoredEvent.OfRelease050[$"{version}.{name}"], Write(version, name));
 
         Assert.Equal(UnionVersion.Show(Version(version).Make(name)), Read(old, version));
-        var member = $"\"$case?\":\"{name}\"";
+        var member = $"\"$case?\": \"{name}\"";
         Assert.Equal(old, now with { Text = now.Text.Replace($"{member},", "").Replace($",{member}", "") });
     }
 
@@ -73,6 +76,18 @@ public sealed class FSharpUnionTests(TypedSystem typed, CompiledUnions unions)
         var bytes = JsonStateMachineCodec.Default.EncodeRequest(four.Make("Resumed"), four.Type);
 
         Assert.Equal(StoredEvent.OfRelease050["Four.Resumed"].Text, Encoding.UTF8.GetString(bytes));
+    }
+
+    // The reader of commands knows no names of cases, just as release 0.5.0.
+    [Fact]
+    public void A_reader_that_skips_the_name_does_not_take_it_for_a_dropped_field()
+    {
+        var bytes = Encoding.UTF8.GetBytes(Write("Four", "Opened").Text);
+        var wider = Version("Wider").Make("Opened").GetType();
+
+        var read = JsonStateMachineCodec.Default.Decode(new(bytes), wider, new ReadGoal(ValueRole.Request));
+
+        Assert.Equal("Opened(a, )", UnionVersion.Show(read));
     }
 
     private static string? FaultOf(object written, string name, Func<object> read, bool isKnown)

@@ -85,3 +85,6 @@ type Change = Labelled of Tag: string | Suspended | Resumed | Deleted
 namespace TakenName
 open System.Text.Json.Serialization
 type Change = | [<JsonPropertyName("Resumed")>] Continued | Resumed
+
+namespace Wider
+type Change = Suspended | Resumed | Tagged of tag: string | Opened of name: string * note: string

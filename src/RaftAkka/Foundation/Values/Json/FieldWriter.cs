@@ -100,8 +100,7 @@ internal sealed class FieldWriter(
 
         if (isTracked) json.WriteNumber(FieldFormat.Id, _ids[value] = _ids.Count);
         if (shape.Statics.NameOf(value) is { } known) json.WriteString(FieldFormat.Instance, known);
-        if (_namesCases && constant is null && shape.Union is { } union)
-            json.WriteString(FieldFormat.Case, union.CaseOf(value).StoredName);
+        if (_namesCases && constant is null && shape.Union is { } union) WriteCase(union.CaseOf(value));
 
         // Release 0.2.0 reads only fields. If they fail, with a comparer or a long chain, the items follow.
         if (byFields && !shape.HasBuckets && shape.ByFields is { } old) (shape, _chainMax) = (old, ChainMax);
@@ -111,6 +110,13 @@ internal sealed class FieldWriter(
         else return WriteLayout(value, shape) ?? WriteMembers(value, shape) ?? WriteItems(value, shape);
 
         return null;
+    }
+
+    // The space behind the colon tells release 0.5.0 that this is no renamed member.
+    private void WriteCase(UnionCase named)
+    {
+        json.WritePropertyName(FieldFormat.Case);
+        json.WriteRawValue($" \"{JsonEncodedText.Encode(named.StoredName, json.Options.Encoder)}\"");
     }
 
     private Loss? WriteSubtype(Shape declared, Shape shape)
