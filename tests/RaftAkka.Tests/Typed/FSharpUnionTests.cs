@@ -9,7 +9,7 @@ namespace RaftAkka.Tests.Typed;
 public sealed class FSharpUnionTests(TypedSystem typed, CompiledUnions unions)
     : IClassFixture<TypedSystem>, IClassFixture<CompiledUnions>
 {
-    private static readonly string[] ChangedCases = ["Renamed", "Wider"];
+    private static readonly string[] ChangedCases = ["Renamed", "Wider", "Reused", "ReusedWithoutEquality"];
 
     [Fact]
     public void Each_version_reads_the_cases_that_it_has_and_refuses_the_others_by_name()
@@ -38,6 +38,56 @@ public sealed class FSharpUnionTests(TypedSystem typed, CompiledUnions unions)
     [InlineData("Opened", "Begun(a)")]
     public void An_attribute_keeps_the_name_of_a_case(string name, string expected) =>
         Assert.Equal(expected, Read(Write("Five", name), "Renamed"));
+
+    [Theory]
+    [InlineData("Renamed", "Continued", "Continued")]
+    [InlineData("Renamed", "Begun", "Begun")]
+    [InlineData("Three", "Resumed", "Continued")]
+    [InlineData("Five", "Opened", "Begun")]
+    [InlineData("Reused", "Resumed", "Resumed")]
+    [InlineData("Reused", "Opened", "Opened")]
+    public void A_kept_name_holds_when_a_new_case_has_it_in_the_code(string writer, string name, string now)
+    {
+        var reused = Version("Reused");
+        using var release = new TypedRelease(reused.Options);
+        var held = StoredEvent.Of(Version(writer).Hold(name), SerializerOf(Version(writer)));
+
+        Assert.Equal(reused.Make(now), release.Read(Write(writer, name)));
+        Assert.Equal(reused.Hold(now), release.Read(held));
+        Assert.Empty(release.Warnings);
+    }
+
+    [Fact]
+    public void Two_cases_with_one_stored_name_warn_at_the_start_and_at_a_read()
+    {
+        using var release = new TypedRelease(Version("TakenName").Options);
+        Assert.Matches("Continued and Resumed .*'Resumed'", Assert.Single(release.Warnings));
+
+        release.Read(Write("Renamed", "Continued"));
+
+        Assert.Contains("'Resumed' fits Continued and Resumed", Assert.Single(release.Warnings.Skip(1)));
+    }
+
+    [Fact]
+    public void No_other_union_has_twins() => Assert.Equal(
+        "TakenName.Change",
+        Assert.Single(unions.Assembly.GetTypes(), type => FSharpUnion.Twins(type).Any()).FullName);
+
+    [Theory]
+    [InlineData("Four.Suspended", "Renamed", "Paused()", "no case 'Suspended'")]
+    [InlineData("Four.Resumed", "Reused", "Continued()", "fits Resumed and Continued")]
+    [InlineData("Four.Opened", "Reused", "Opened(a)", "fits Opened and Begun")]
+    [InlineData("ThreeWithoutEquality.Resumed", "ReusedWithoutEquality", "Resumed()", "fits Resumed and")]
+    public void A_name_of_the_compiler_that_fits_no_single_case_warns_once(
+        string sample, string version, string expected, string warning)
+    {
+        using var release = new TypedRelease(Version(version).Options);
+
+        release.Read(StoredEvent.OfRelease050[sample]);
+
+        Assert.Equal(expected, UnionVersion.Show(release.Read(StoredEvent.OfRelease050[sample])));
+        Assert.Contains(warning, Assert.Single(release.Warnings));
+    }
 
     [Theory]
     [InlineData("TwoNames", "Resumed")]

@@ -10,13 +10,17 @@ namespace RaftAkka.Tests.Typed;
 internal sealed class TypedRelease : IDisposable
 {
     public TypedRelease(Type owner, JsonConverter[]? converters = null, JsonConverter[]? readOnly = null)
-    {
-        var options = new TypedValueOptions(owner.Assembly)
+        : this(new TypedValueOptions(owner.Assembly)
         {
             Includes = type => type.DeclaringType == owner,
             Converters = converters ?? [],
             ReadOnlyConverters = readOnly ?? [],
-        };
+        })
+    {
+    }
+
+    public TypedRelease(TypedValueOptions options)
+    {
         var logging = BootstrapSetup.Create().WithConfig($"""
             akka.stdout-logger-class = "{typeof(Recorder).AssemblyQualifiedName}"
             akka.stdout-loglevel = WARNING

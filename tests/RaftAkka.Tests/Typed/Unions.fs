@@ -88,3 +88,21 @@ type Change = | [<JsonPropertyName("Resumed")>] Continued | Resumed
 
 namespace Wider
 type Change = Suspended | Resumed | Tagged of tag: string | Opened of name: string * note: string
+
+namespace Reused
+open System.Text.Json.Serialization
+type Change =
+    | Paused
+    | [<JsonPropertyName("Resumed")>] Continued
+    | Tagged of tag: string
+    | [<JsonPropertyName("Opened")>] Begun of name: string
+    | [<JsonPropertyName("Resumed2")>] Resumed
+    | [<JsonPropertyName("Opened2")>] Opened of name: string
+
+namespace ReusedWithoutEquality
+open System.Text.Json.Serialization
+[<NoEquality; NoComparison>]
+type Change =
+    | [<JsonPropertyName("Resumed")>] Continued
+    | [<JsonPropertyName("Resumed2")>] Resumed
+    | Opened of name: string

@@ -7,12 +7,13 @@ namespace RaftAkka.Typed;
 /// <summary>
 /// Finds subtypes that have one name within a member of their base type, such as <c>User.Created</c> and
 /// <c>Group.Created</c>. An application may never store such a member, so they do not stop its start.
+/// Nor do the cases of an F# union that have one name.
 /// </summary>
 internal static class SubtypeTwins
 {
     public static void Warn(ValueNames names, ActorSystem system)
     {
-        foreach (var text in Among(names.OwnTypes))
+        foreach (var text in Among(names.OwnTypes).Concat(names.OwnTypes.SelectMany(AmongCases)))
             system.Log.Warning(LogId.SubtypesShareName, "raft {0}: {1}", system.Name, text);
     }
 
@@ -31,6 +32,11 @@ internal static class SubtypeTwins
             select (Parent: parent, Name: same.Key, Twins: string.Join(" and ", names));
         return found.DistinctBy(one => one.Twins).Select(one => Describe(one.Parent, one.Name, one.Twins));
     }
+
+    private static IEnumerable<string> AmongCases(Type type) => FSharpUnion.Twins(type).Select(same =>
+        $"The cases {string.Join(" and ", same)} of {type.Display()} have the same stored name '{same.Key}'. "
+        + "Their attributes are ignored, so a stored case may read as the other, or be refused. Give the "
+        + "newer case another name.");
 
     private static string Describe(Type parent, string name, string twins) =>
         $"{twins} have the same stored name '{name}' as subtypes of {parent.Display()}. A member or "

@@ -39,6 +39,7 @@ internal readonly record struct StoredValue(ReadOnlySequence<byte> Json, bool Is
             var value = reader.Read(type);
             renames.Report(warn);
             if (reader.StructDefaults is { } defaults) Report(defaults, renames, warn);
+            foreach (var text in reader.CaseWarnings ?? Enumerable.Empty<string>()) warn(subject: text, text);
             return value;
         }
         catch (JsonException refusal) when (Trailer.MayBeOfRelease030)

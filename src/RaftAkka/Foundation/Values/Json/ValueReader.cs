@@ -39,6 +39,9 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
     /// <summary>The absent members of structs that got another value than in release 0.3.0.</summary>
     public HashSet<(Shape Owner, Slot Member)>? StructDefaults { get; private set; }
 
+    /// <summary>The warnings of F# cases that their stored names did not identify.</summary>
+    public HashSet<string>? CaseWarnings { get; private set; }
+
     private readonly bool HasPresentRules => reading.Rules == ReadRules.Present;
 
     private readonly bool IsMessage => reading.Role == ValueRole.Message;
@@ -160,12 +163,19 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
     }
 
     // The stored subclass of a union may be gone, although its case is not.
-    private readonly UnionCase? FindCase(Shape declared, ObjectHeader header)
+    private UnionCase? FindCase(Shape declared, ObjectHeader header)
     {
-        if (declared.Union is { } union) return header.CaseIn(union, declared.Type);
+        if (declared.Union is { } union) return FindCase(union, declared.Type, header);
 
         var subtype = SubtypeOf(declared, header.Subtype).WithoutConverter;
-        return subtype.Union is { } own ? (header with { Subtype = null }).CaseIn(own, subtype.Type) : null;
+        return subtype.Union is { } own ? FindCase(own, subtype.Type, header with { Subtype = null }) : null;
+    }
+
+    private UnionCase? FindCase(FSharpUnion union, Type type, ObjectHeader header)
+    {
+        var match = header.CaseIn(union, type, hasMembers: _json.TokenType == JsonTokenType.PropertyName);
+        if (match.Warning is { } text) (CaseWarnings ??= []).Add(text);
+        return match.Case;
     }
 
     private object ReadCase(UnionCase named, ObjectHeader header, bool isRoot)

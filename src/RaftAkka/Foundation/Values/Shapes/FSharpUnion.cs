@@ -6,15 +6,19 @@ namespace RaftAkka.Typed.Shapes;
 
 /// <summary>One case of an F# union.</summary>
 /// <param name="Name">Its name in the source code.</param>
-/// <param name="StoredName">The same, unless an attribute keeps an earlier name.</param>
+/// <param name="KeptName">The same, unless an attribute keeps an earlier name.</param>
 /// <param name="Number">Its position in the union.</param>
 /// <param name="NumberName">The member in which the field format has that position, if it has it.</param>
 /// <param name="Class">The type of its values: the union, or a subclass.</param>
 /// <param name="FieldTypes">The types of its fields.</param>
 /// <param name="Only">Its one value; null if it has fields.</param>
 internal sealed record UnionCase(
-    string Name, string StoredName, int Number, string NumberName, Type Class, Type[] FieldTypes,
-    object? Only);
+    string Name, string KeptName, int Number, string NumberName, Type Class, Type[] FieldTypes,
+    object? Only)
+{
+    /// <summary>The kept name, or that of the source code if two cases would have one name.</summary>
+    public string StoredName { get; init; } = KeptName;
+}
 
 /// <summary>
 /// The cases of an F# union, as FSharp.Core's reflection gives them. A new case changes the numbers of the
@@ -62,30 +66,59 @@ internal sealed class FSharpUnion
     public UnionCase? Find(string name) =>
         Array.Find(_cases, one => one.StoredName == name) ?? Array.Find(_cases, one => one.Name == name);
 
-    /// <summary>The case of a stored subclass: <c>Opened</c>, or <c>_Resumed</c> without fields.</summary>
-    public UnionCase? FindByClass(string name) => Find(name.TrimStart('_'));
+    /// <summary>The cases that were or are stored under a name.</summary>
+    public UnionCase[] WithStoredName(string name) =>
+        Array.FindAll(_cases, one => one.StoredName == name || one.KeptName == name);
 
-    /// <summary>The case of a stored static instance, such as <c>_unique_Resumed</c>.</summary>
-    public UnionCase? FindByInstance(string? name) =>
-        name?.Split("_unique_", 2) is ["", var own] ? Find(own) : null;
+    /// <summary>The cases that have or had a name in the source code. The present one comes first.</summary>
+    public UnionCase[] WithSourceName(string name) =>
+        [.. _cases.Where(one => one.Name == name).Union(WithStoredName(name))];
+
+    /// <summary>The case of a stored subclass.</summary>
+    public UnionCase? FindByClass(string name) => WithSourceName(NameInClass(name)).FirstOrDefault();
+
+    /// <summary>The case's name in that of a subclass: <c>Opened</c>, or <c>_Resumed</c>.</summary>
+    public static string NameInClass(string name) => name.TrimStart('_');
+
+    /// <summary>The case's name in that of a static instance, such as <c>_unique_Resumed</c>.</summary>
+    public static string? NameInInstance(string? name) =>
+        name?.Split("_unique_", 2) is ["", var own] ? own : null;
+
+    /// <summary>The cases that share a kept name. The type may be open, or no union at all.</summary>
+    public static IEnumerable<IGrouping<string, string>> Twins(Type type)
+    {
+        if (CoreOfUnion(type) is not { } core) return [];
+
+        var cases = (object[])Call(core, OfTypes, "GetUnionCases", type)!;
+        return cases.GroupBy(info => KeptName(info) ?? NameOf(info), NameOf).Where(same => same.Count() > 1);
+    }
 
     private static FSharpUnion? Create(Type type)
     {
         if (type.IsOfDotNet()) return null;
         if (type.BaseType is { } parent && All.GetValue(parent, Create) is { } union) return union;
 
-        var core = type.CustomAttributes.Select(one => one.AttributeType)
-            .FirstOrDefault(one => one.FullName == Mapping)?.Assembly;
-        return core is not null && Call(core, OfTypes, "IsUnion", type) is true ? new(type, core) : null;
+        return CoreOfUnion(type) is { } core ? new(type, core) : null;
     }
 
-    // An attribute does not count if another case has its name, because each name must find one case.
+    // The FSharp.Core that a union uses; null for other types.
+    private static Assembly? CoreOfUnion(Type type)
+    {
+        var core = type.CustomAttributes.Select(one => one.AttributeType)
+            .FirstOrDefault(one => one.FullName == Mapping)?.Assembly;
+        return core is not null && Call(core, OfTypes, "IsUnion", type) is true ? core : null;
+    }
+
+    // Release 0.5.0 could write cases that share a name, so they fall back to their own names. A third case
+    // may have kept one of those.
     private static UnionCase[] WithDistinctNames(UnionCase[] cases)
     {
-        return Array.ConvertAll(cases, one => IsTaken(one) ? one with { StoredName = one.Name } : one);
+        if (!cases.Any(IsShared)) return cases;
 
-        bool IsTaken(UnionCase one) => cases.Any(other => other.Number != one.Number
-            && (other.Name == one.StoredName || other.StoredName == one.StoredName));
+        return WithDistinctNames(
+            Array.ConvertAll(cases, one => IsShared(one) ? one with { StoredName = one.Name } : one));
+
+        bool IsShared(UnionCase one) => cases.Count(other => other.StoredName == one.StoredName) > 1;
     }
 
     // The last parameter of each of these methods is an option that admits private cases.
@@ -99,6 +132,8 @@ internal sealed class FSharpUnion
 
     private static T Ask<T>(object info, string method) =>
         (T)info.GetType().GetMethod(method, [])!.Invoke(info, null)!;
+
+    private static string NameOf(object info) => Ask<string>(info, "get_Name");
 
     private static string? KeptName(object info)
     {
@@ -115,7 +150,7 @@ internal sealed class FSharpUnion
 
     private UnionCase Describe(object info, Assembly core)
     {
-        var name = Ask<string>(info, "get_Name");
+        var name = NameOf(info);
         var fields = Ask<PropertyInfo[]>(info, "GetFields");
         var only = fields is [] ? Call(core, OfValues, "MakeUnion", info, Array.Empty<object>()) : null;
 
@@ -124,7 +159,7 @@ internal sealed class FSharpUnion
             .Any(use => use.Member is FieldInfo { Name: "_tag" });
         return new UnionCase(
             name,
-            StoredName: KeptName(info) ?? name,
+            KeptName: KeptName(info) ?? name,
             Number: Ask<int>(info, "get_Tag"),
             NumberName: hasOwnTag ? "base._tag" : "_tag",
             Class: fields.FirstOrDefault()?.DeclaringType ?? only?.GetType() ?? Type,
