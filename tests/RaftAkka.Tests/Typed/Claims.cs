@@ -61,6 +61,8 @@ internal static class LaterClaims
     [StoredName("Group.Created")]
     public sealed record GroupCreated(string Name) : IChange;
 
+    public sealed record Logged(IChange Change);
+
     public sealed record Filed([property: NodaTimeDefaultJsonConverter] LocalDate On, Instant? At = null);
 }
 

@@ -1,3 +1,4 @@
+using System.Runtime.Serialization;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Mvc.RazorPages;
@@ -15,6 +16,17 @@ public sealed class SharedNameTests
         Assert.Matches(
             @"LaterClaims\+Created and .*LaterClaims\+GroupCreated .*'Created'.*IChange.*\[StoredName\]",
             Assert.Single(release.Warnings));
+    }
+
+    [Fact]
+    public void Their_refusal_names_the_whole_cure()
+    {
+        using var release = new TypedRelease(typeof(LaterClaims));
+
+        var refusal = Assert.Throws<SerializationException>(
+            () => release.Write(new LaterClaims.Logged(new LaterClaims.GroupCreated("staff"))));
+
+        Assert.Matches(@"\[JsonDerivedType.*\[StoredName\]", refusal.Message);
     }
 
     [Fact]

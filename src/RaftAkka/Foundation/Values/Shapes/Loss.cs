@@ -4,6 +4,9 @@ namespace RaftAkka.Typed.Shapes;
 /// <param name="reason">What happens to the part, and the cure, as the rest of a sentence.</param>
 internal sealed class Loss(string reason)
 {
+    private const string KeepsName =
+        "That attribute also renames an event of the subtype, so keep its present name with [StoredName].";
+
     private const int PathLengthMax = 200;
 
     private string _path = "";
@@ -19,14 +22,16 @@ internal sealed class Loss(string reason)
 
     public static Loss OfSubtype(Type declared, Type actual) => new(
         $"is a {actual.Display()}, which is no known subtype of {declared.Display()}. Declare the member "
-        + $"with its real type, or put [JsonDerivedType(typeof({actual.Display()}), \"name\")] on its base.");
+        + $"with its real type, or put [JsonDerivedType(typeof({actual.Display()}), \"name\")] on its base. "
+        + KeepsName);
 
     public static Loss OfStatic(Type type) => new(
-        $"is a {type.Display()} that a static member holds, but it is cached or has changed, so it has no "
-        + "name. Store an id in its place, or give the type an operator == or a JsonConverter.");
+        $"is a {type.Display()} that a static member holds, but it is cached or has changed, or may "
+        + "differ between processes, so it has no name. Store an id in its place, or give the type an "
+        + "operator == or a JsonConverter.");
 
     public static Loss OfTwins(string name) =>
-        new($"has two subtypes with the name {name}. Name them with [JsonDerivedType].");
+        new($"has two subtypes with the name {name}. Name them with [JsonDerivedType]. {KeepsName}");
 
     public static Loss OfView(string what) =>
         new($"is {what}. Store a list (ToList) in place of the view, or use a computed property.");
