@@ -24,6 +24,7 @@ internal sealed class TlsChannel : ByteChannel
     public TlsChannel(Socket socket, SslStream stream)
     {
         (_socket, _stream, _encrypted) = (socket, stream, ((SocketTlsStream)stream).Encrypted);
+        _encrypted.Pauses.Begin();   // The handshake has ended its reads.
 
         // TLS only decrypts whole records, and one of them can take longer than an election timeout.
         _encrypted.Waiting = () =>
@@ -58,6 +59,7 @@ internal sealed class TlsChannel : ByteChannel
     public override bool Receive(ArraySegment<byte> into)
     {
         _encrypted.HasReturnedBytes = false;
+        _encrypted.Pauses.End();
         try
         {
             _receiving = _stream.ReadAsync(into.AsMemory()).ConfigureAwait(false).GetAwaiter();
@@ -65,6 +67,7 @@ internal sealed class TlsChannel : ByteChannel
         catch (Exception e) when (IsOfConnection(e))
         {
             (_receivedBytes, _receiveError) = (0, ErrorOf(e));
+            _encrypted.Pauses.Begin();
             return false;
         }
 
@@ -108,7 +111,7 @@ internal sealed class TlsChannel : ByteChannel
 
     public override bool SendEnd()
     {
-        _ = SendEndAsync();
+        _encrypted.Pauses.Run(() => _ = SendEndAsync());
         return true;
     }
 
@@ -138,6 +141,7 @@ internal sealed class TlsChannel : ByteChannel
 
     private void CompleteReceive()
     {
+        _encrypted.Pauses.Begin();
         try
         {
             (_receivedBytes, _receiveError) = (_receiving.GetResult(), SocketError.Success);

@@ -27,6 +27,9 @@ internal sealed class ReadAheadStream : NetworkStream
     /// <summary>Called before a read waits for the socket.</summary>
     public Action? Waiting { get; set; }
 
+    /// <summary>Each wait for the socket is a pause. TLS's reader reports those between its reads.</summary>
+    public ReadPauses Pauses { get; } = new();
+
     /// <summary>Whether a read has returned bytes since this was last set to false.</summary>
     public bool HasReturnedBytes { get; set; }
 
@@ -72,6 +75,7 @@ internal sealed class ReadAheadStream : NetworkStream
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<int> ReceiveAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
+        Pauses.Begin();
         Waiting?.Invoke();
 
         // A read of no bytes waits for data, but may also end without any.
@@ -89,6 +93,7 @@ internal sealed class ReadAheadStream : NetworkStream
             }
         }
         while (!TryReceive());
+        Pauses.End();
         return Take(buffer.Span);
     }
 
