@@ -225,7 +225,7 @@ internal sealed class LogShipper(ArchivingContext context, IActorRef log, IActor
     {
         if (!(_firstTerm <= last.End.Id.Term || HasEnded(head, OwnWatch))) return;
 
-        Write(round, new PieceWriter(context, last));
+        Write(round, new PieceWriter(context, head, last));
     }
 
     private bool HasEnded(BackupHistory head, double pieces)

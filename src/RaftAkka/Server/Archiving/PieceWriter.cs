@@ -28,10 +28,11 @@ internal sealed class PieceWriter(
     private DateTimeOffset _endTime = endTime;   // The latest of the pieces that end with the last entry.
 
     /// <summary>Continues a history after its last piece.</summary>
-    public PieceWriter(ArchivingContext context, LogPiece last)
+    public PieceWriter(ArchivingContext context, BackupHistory head, LogPiece last)
         : this(context, last.Name.History, last.End, last.Name.Time)
     {
-        foreach (var entry in last.Entries) _steps.OnEntry(entry);
+        foreach (var (entry, time) in LastWrite.TimesOf(context.Target, head, last, context.Stopping))
+            _steps.OnTime(entry, time);
         _steps.OnPiece(last.Name);
     }
 
