@@ -37,7 +37,9 @@ public sealed class RaftCluster : IExtension
         RequireSettings(system);
         if (system.Settings.Setup.Get<SectionCheck>() is { HasValue: true } check) check.Value.Verify(system);
         var found = system.Settings.Setup.Get<NodeLocation>();
-        var plan = new ClusterPlan(system.Settings.Config, system.Name, found.HasValue ? found.Value : null);
+        var files = new ConfigFiles();
+        var plan =
+            new ClusterPlan(system.Settings.Config, system.Name, found.HasValue ? found.Value : null, files);
         SettingWarnings.Log(system, plan.CheckDirectory());
         var store = plan.PlanStore();
         var log = Logging.GetLogger(system, typeof(RaftCluster));
@@ -53,11 +55,15 @@ public sealed class RaftCluster : IExtension
         runtime.OnStop(StopSteps.StopClusterGroups, StopGroupsAsync);
         var journalPlan = plan.PlanJournal(defaults);
         system.Settings.InjectTopLevelFallback(plan.JournalSection.WithFallback(defaults));
-        var journal = StartJournal(system, journalPlan.Beside(store));
+        system.Settings.InjectTopLevelFallback(RaftPersistence.DefaultConfiguration());
+        var node = NodePlan.OfJournal(
+            RaftPersistence.JournalPluginId, [journalPlan.Server, store.Server], system, files);
+
+        var journal = StartJournal(system, journalPlan.Beside(store).Within(node), files);
         if (!Inspection.IsRunning && (!plan.IsEmbedded || !LoneNode.IsInDevelopment(system)))
             MissingBackups.Warn(journal.Server, log);
 
-        _store = new GroupNode(system, store.Beside(journalPlan), () => new KeyValueMachine());
+        _store = new GroupNode(system, store.Beside(journalPlan).Within(node), () => new KeyValueMachine());
         _groups = [_store, journal];
         foreach (var server in Servers) runtime.Health.Require(server.Health);
 
@@ -117,10 +123,10 @@ public sealed class RaftCluster : IExtension
         RaftFormation.CheckedCluster(system);
     }
 
-    private GroupNode StartJournal(ActorSystem system, GroupPlan plan)
+    private GroupNode StartJournal(ActorSystem system, GroupPlan plan, ConfigFiles files)
     {
-        system.Settings.InjectTopLevelFallback(RaftPersistence.DefaultConfiguration());
-        var journal = JournalConnection.Of(system, RaftPersistence.JournalPluginId).StartAsPlanned(plan);
+        var journal =
+            JournalConnection.Of(system, RaftPersistence.JournalPluginId).StartAsPlanned(plan, files);
         _groups = [journal];
         RaftPersistence.Get(system).GetClient();
         return journal;

@@ -147,13 +147,15 @@ public static class RaftClusterHosting
 
     private static void DeclareServers(AkkaConfigurationBuilder builder, NodeLocation location)
     {
-        new DeclaredServer((_, hocon) => Plan(hocon).PlanStore().Server?.Settings).AddTo(builder);
-        new DeclaredServer((_, hocon) => Plan(hocon).PlanJournal(Config.Empty).Server?.Settings)
-            .AddTo(builder);
+        new DeclaredGroups(Foresee) { JournalPluginId = RaftPersistence.JournalPluginId }.AddTo(builder);
 
-        // The builder does not tell the system's name. That is only the default of the cluster's name, on
-        // which neither the groups nor their directories depend.
-        ClusterPlan Plan(Config hocon) => new(hocon, systemName: JournalDefaults.ClusterId, location);
+        RaftNodeSettings?[] Foresee(IServiceProvider services, Config hocon, ConfigFiles files)
+        {
+            // The builder does not tell the system's name. That is only the default of the cluster's name, on
+            // which neither the groups nor their directories depend.
+            var plan = new ClusterPlan(hocon, systemName: JournalDefaults.ClusterId, location, files);
+            return [plan.PlanStore().Server?.Settings, plan.PlanJournal(Config.Empty).Server?.Settings];
+        }
     }
 
     /// <summary>

@@ -27,6 +27,8 @@ internal sealed class CompanionOptions(IServiceProvider services, Config applica
     {
     }
 
+    public ConfigFiles Files { get; init; } = new();
+
     private IConfiguration? Configuration => services.GetService<IConfiguration>();
 
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
@@ -41,7 +43,7 @@ internal sealed class CompanionOptions(IServiceProvider services, Config applica
 
         ServerPlan? Read(IConfigurationSection? section, List<string> mistakes) => OptionPlans.Server(
             [code, section is null ? new() : new RaftOptions().Read(section, Configuration)],
-            "raft", mistakes, _hocon);
+            "raft", mistakes, _hocon, Files);
     }
 
     /// <param name="code">The options from code.</param>
@@ -64,8 +66,8 @@ internal sealed class CompanionOptions(IServiceProvider services, Config applica
 
             // The client follows its server into a group that only the configuration names.
             var usual = ofGroup?["Group"] is { } name && findServer(name) is not null ? name : "raft";
-            var group = OptionPlans.GroupOf(options, _hocon, usual);
-            return OptionPlans.Client(options, group, findServer(group), mistakes, _hocon);
+            var group = OptionPlans.GroupOf(options, _hocon, usual, Files);
+            return OptionPlans.Client(options, group, findServer(group), mistakes, _hocon, Files);
         }
     }
 

@@ -16,14 +16,16 @@ internal static class OptionPlans
     /// <param name="group">The group's name if no source has one.</param>
     /// <param name="mistakes">Gets all mistakes.</param>
     /// <param name="raftSection">The section <c>raft</c> of the application's HOCON, if it applies.</param>
+    /// <param name="files">The files of a larger plan; null to read them now.</param>
     /// <returns>The plan; null after a mistake.</returns>
     public static ServerPlan? Server(
-        IReadOnlyList<RaftOptions> options, string group, List<string> mistakes, Config? raftSection = null)
+        IReadOnlyList<RaftOptions> options, string group, List<string> mistakes, Config? raftSection = null,
+        ConfigFiles? files = null)
     {
         if (!options[0].ConfigureRemoting)
             mistakes.Add(
                 "ConfigureRemoting is false without effect: this server has an actor system of its own.");
-        var file = HoconFile.Load(FirstSet(options.Select(one => one.ConfigFile)), mistakes);
+        var file = (files ?? new()).Load(FirstSet(options.Select(one => one.ConfigFile)), mistakes);
         var plan = new NodePlanner(Sources(options, file, raftSection, mistakes), mistakes)
             .Server(group, options[0].Machine, options[0].Tune);
         return mistakes.Count == 0
@@ -37,21 +39,23 @@ internal static class OptionPlans
     /// <param name="server">The server that is hosted with the client; null if there is none.</param>
     /// <param name="mistakes">Gets all mistakes.</param>
     /// <param name="raftSection">The section <c>raft</c> of the application's HOCON, if it applies.</param>
+    /// <param name="files">The files of a larger plan; null to read them now.</param>
     /// <returns>The plan; null after a mistake.</returns>
     public static ClientPlan? Client(
         IReadOnlyList<RaftClientOptions> options, string group, ServerPlan? server, List<string> mistakes,
-        Config? raftSection = null)
+        Config? raftSection = null, ConfigFiles? files = null)
     {
-        var file = HoconFile.Load(FirstSet(options.Select(one => one.ConfigFile)), mistakes);
+        var file = (files ?? new()).Load(FirstSet(options.Select(one => one.ConfigFile)), mistakes);
         var plan = new NodePlanner(Sources(options, file, server, raftSection, mistakes), mistakes)
             .Client(group, server?.Settings, options[0].Tune);
         return mistakes.Count == 0 ? WithHostOptions(plan, options) : null;
     }
 
     /// <summary>The group that a client's own sources name. Its plan reports their mistakes.</summary>
-    public static string GroupOf(IReadOnlyList<RaftClientOptions> options, Config raftSection, string usual)
+    public static string GroupOf(
+        IReadOnlyList<RaftClientOptions> options, Config raftSection, string usual, ConfigFiles files)
     {
-        var file = HoconFile.Load(FirstSet(options.Select(one => one.ConfigFile)), []);
+        var file = files.Load(FirstSet(options.Select(one => one.ConfigFile)), []);
         var sources = Sources(options, file, server: null, raftSection, mistakes: []);
         return new NodePlanner(sources, mistakes: []) { HasOwnSystem = false }
             .Client(usual, server: null).Settings.Group.Value ?? usual;
@@ -59,14 +63,15 @@ internal static class OptionPlans
 
     /// <summary>Plans a server in the application's actor system, which has this configuration.</summary>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
-    public static ServerPlan SharedServer(RaftOptions options, Config application)
+    public static ServerPlan SharedServer(RaftOptions options, Config application, ConfigFiles? files = null)
     {
         var mistakes = new List<string>();
         if (options.StopApplicationOnFailure)
             mistakes.Add(
                 "StopApplicationOnFailure needs services.AddRaft or WithRaft. Here, subscribe to "
                 + "RaftNodeFailed instead.");
-        var sources = Sources([options], SharedFile(options.ConfigFile, mistakes), application, mistakes);
+        var file = SharedFile(options.ConfigFile, files ?? new(), mistakes);
+        var sources = Sources([options], file, application, mistakes);
         var plan = new NodePlanner(sources, mistakes) { HasOwnSystem = false }
             .Server("raft", options.Machine, options.Tune);
         if (!options.ConfigureRemoting && (plan.Settings.Listen ?? plan.Settings.ListenClients) is not null)
@@ -85,7 +90,7 @@ internal static class OptionPlans
     public static ClientPlan SharedClient(RaftClientOptions options, Config application, string? system)
     {
         var mistakes = new List<string>();
-        var file = SharedFile(options.ConfigFile, mistakes);
+        var file = SharedFile(options.ConfigFile, new ConfigFiles(), mistakes);
         var sources = Sources([options], file, server: null, application, mistakes);
         var plan = new NodePlanner(sources, mistakes) { HasOwnSystem = false }
             .Client("raft", server: null, options.Tune, system);
@@ -119,9 +124,9 @@ internal static class OptionPlans
     }
 
     // The application's actor system takes none of its own settings from the file.
-    private static SettingValues SharedFile(string? path, List<string> mistakes)
+    private static SettingValues SharedFile(string? path, ConfigFiles files, List<string> mistakes)
     {
-        var file = HoconFile.Load(path, mistakes);
+        var file = files.Load(path, mistakes);
         foreach (var section in HostSettings.Dispatchers.Prepend("akka").Where(file.Config.HasPath))
             mistakes.Add(
                 $"{path}: the section {section} has no effect in the application's actor system. Add it "

@@ -46,13 +46,18 @@ public static class RaftHosting
 
         var options = new RaftOptions();
         configure(options);
-        new DeclaredServer((services, hocon) =>
-            new CompanionOptions(services, hocon, warn: _ => { }).Server(options).Settings).AddTo(builder);
+        var call = new DeclaredGroups((services, hocon, files) =>
+        {
+            var quiet = new CompanionOptions(services, hocon, warn: _ => { }) { Files = files };
+            return [quiet.Server(options).Settings];
+        });
+        call.AddTo(builder);
         return builder.WithStart((system, _) =>
         {
-            var plan = new CompanionOptions(system).Server(options);
-            NodeRuntime.Of(system).Groups
-                .StartBeside(plan with { Settings = DeclaredServer.WithSiblings(plan.Settings, system) });
+            var sources = new CompanionOptions(system);
+            var plan = sources.Server(options);
+            var node = NodePlan.OfAction(call, plan.Settings, system, sources.Files);
+            NodeRuntime.Of(system).Groups.StartBeside(plan with { Settings = node.WithSiblings(plan.Settings) });
         });
     }
 

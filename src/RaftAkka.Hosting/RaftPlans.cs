@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Options;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Settings;
@@ -9,15 +10,23 @@ internal sealed class RaftPlans(
     IEnumerable<RaftRegistration> registrations, IOptionsMonitor<RaftOptions> servers,
     IOptionsMonitor<RaftClientOptions> clients)
 {
+    private readonly ConcurrentDictionary<string, ServerPlan> _fixed = new();
+
+    /// <summary>The plan with which a server starts. The first call fixes it.</summary>
     /// <exception cref="OptionsValidationException">The options have mistakes; the message lists them.</exception>
-    public ServerPlan Server(string name) => OptionPlans.Server([servers.Get(name)], Find(name).Group, [])!;
+    public ServerPlan Server(string name) => _fixed.GetOrAdd(name, _ => Foresee(name, new ConfigFiles()));
+
+    /// <summary>The plan with which a server would start now. An earlier service may still write its file.</summary>
+    /// <inheritdoc cref="Server" path="/exception"/>
+    public ServerPlan Foresee(string name, ConfigFiles files) => _fixed.GetValueOrDefault(name)
+        ?? OptionPlans.Server([servers.Get(name)], Find(name).Group, [], files: files)!;
 
     /// <exception cref="OptionsValidationException">The options have mistakes; the message lists them.</exception>
     public ClientPlan Client(string name)
     {
-        var registration = Find(name);
-        var server = registration.HasServer ? Server(name) : null;
-        return OptionPlans.Client([clients.Get(name)], registration.Group, server, [])!;
+        var (registration, files) = (Find(name), new ConfigFiles());
+        var server = registration.HasServer ? Foresee(name, files) : null;
+        return OptionPlans.Client([clients.Get(name)], registration.Group, server, [], files: files)!;
     }
 
     private RaftRegistration Find(string name) => registrations.Single(known => known.Name == name);

@@ -47,12 +47,14 @@ public static class RaftServices
         if (configure is not null) services.Configure(name, configure);
         services.AddOptions<RaftOptions>(name).ValidateOnStart();
 
-        services.AddSingleton(new DeclaredServer(
-            (provider, _) => provider.GetRequiredService<RaftPlans>().Server(name).Settings));
+        var call = new DeclaredGroups(
+            (provider, _, files) => [provider.GetRequiredService<RaftPlans>().Foresee(name, files).Settings]);
+        services.AddSingleton(call);
 
         // The host stops the last service first: the client ends its calls before the server leaves.
         return AddHosted(builder, (provider, plans) => new HostedServer(
-                () => plans.Server(name), provider, () => provider.GetRequiredKeyedService<HostedClient>(name).Stopped))
+                () => plans.Server(name), provider,
+                () => provider.GetRequiredKeyedService<HostedClient>(name).Stopped) { Call = call })
             .Add<ILeadership>(provider => provider.GetRequiredKeyedService<HostedServer>(name).Leaders)
             .Add<IRaftServer>(provider => provider.GetRequiredKeyedService<HostedServer>(name))
             .AddClient();

@@ -48,8 +48,8 @@ public static class SharedSystemHosting
         var plan = OptionPlans.SharedServer(options, ConfigOf(builder));
         builder.WithActors((system, _) => SettingWarnings.Log(system, plan.Warnings));
         return builder.WithTlsOf(plan.Config).StartServer(
-            plan.Settings, hocon => OptionPlans.SharedServer(options, hocon).Settings, plan.Machine,
-            options.ConfigureRemoting);
+            plan.Settings, (hocon, files) => OptionPlans.SharedServer(options, hocon, files).Settings,
+            plan.Machine, options.ConfigureRemoting);
     }
 
     /// <summary>Hosts a server in this actor system.</summary>
@@ -110,7 +110,7 @@ public static class SharedSystemHosting
 
         settings.Validate();
         settings = new AddressSearch().Resolve(settings, nameof(RaftNodeSettings));
-        return builder.StartServer(settings, _ => settings, _ => machine(), configureRemoting);
+        return builder.StartServer(settings, (_, _) => settings, _ => machine(), configureRemoting);
     }
 
     /// <summary>
@@ -199,8 +199,9 @@ public static class SharedSystemHosting
 
     // Remoting needs its addresses before the actor system exists. The other settings are read at the start, with all HOCON.
     private static AkkaConfigurationBuilder StartServer(
-        this AkkaConfigurationBuilder builder, RaftNodeSettings early, Func<Config, RaftNodeSettings> atStart,
-        Func<IServiceProvider, IStateMachine> machine, bool configureRemoting)
+        this AkkaConfigurationBuilder builder, RaftNodeSettings early,
+        Func<Config, ConfigFiles, RaftNodeSettings> atStart, Func<IServiceProvider, IStateMachine> machine,
+        bool configureRemoting)
     {
         if (Inspection.IsRunning) return builder.WithStart((_, registry) => registry.TryRegister<RaftNode>(ActorRefs.Nobody));
 
@@ -212,10 +213,13 @@ public static class SharedSystemHosting
         builder.AddHocon(ApplicationSystem.Additions, HoconAddMode.Append);
         if (early.BackupTarget is not null)
             StopSteps.FinishBackups.ExtendPhase(builder, NodeShutdown.BackupsLimit);
-        new DeclaredServer((_, hocon) => atStart(hocon)).AddTo(builder);
+        var call = new DeclaredGroups((_, hocon, files) => [atStart(hocon, files)]);
+        call.AddTo(builder);
         return builder.WithStart((system, registry) =>
         {
-            var settings = DeclaredServer.WithSiblings(atStart(system.Settings.Config), system);
+            var files = new ConfigFiles();
+            var planned = atStart(system.Settings.Config, files);
+            var settings = NodePlan.OfAction(call, planned, system, files).WithSiblings(planned);
             if ((settings.Listen, settings.ListenClients) != (early.Listen, early.ListenClients))
                 throw new RaftConfigurationException(nameof(RaftOptions),
                     ["raft.listen and raft.listen-clients have no effect in HOCON that is added after the server. Add it before."]);

@@ -101,8 +101,11 @@ public static partial class RaftPersistenceHosting
         var queries = $"akka.persistence.query.journal.{options.Identifier}";
         var defaults =
             HoconTree.FromPaths([(queries, JournalDefaults.Plugins.GetValue(JournalDefaults.ReadJournal))]);
-        new DeclaredServer((_, hocon) => GroupPlan.Read(hocon, journal.PluginId).Server?.Settings)
-            .AddTo(builder);
+        var plugin = journal.PluginId;
+        new DeclaredGroups((_, hocon, files) => [GroupPlan.Read(hocon, plugin, files).Server?.Settings])
+        {
+            JournalPluginId = plugin,
+        }.AddTo(builder);
         if (Inspection.IsRunning) builder.AddHocon(IsolatedTransport.Settings, HoconAddMode.Prepend);
         return builder
             .WithJournalAndSnapshot(journal, snapshots, options.Journal, options.SnapshotStore)

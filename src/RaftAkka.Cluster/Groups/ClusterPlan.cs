@@ -19,16 +19,20 @@ internal sealed class ClusterPlan
     private const string Plugin = RaftPersistence.JournalPluginId;
 
     private readonly Config _application;
+    private readonly ConfigFiles _files;
     private readonly ClusterSection _section;
     private readonly NodeLocation _location;
 
     /// <param name="application">The configuration of the actor system.</param>
     /// <param name="systemName">The name of the actor system.</param>
     /// <param name="found">The location that <c>WithRaftCluster</c> has found; null if there is none.</param>
+    /// <param name="files">The files of a larger plan; null to read them now.</param>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
-    public ClusterPlan(Config application, string systemName, NodeLocation? found = null)
+    public ClusterPlan(
+        Config application, string systemName, NodeLocation? found = null, ConfigFiles? files = null)
     {
-        (_application, _section) = (application, new ClusterSection(application));
+        _files = files ?? new();
+        (_application, _section) = (application, new ClusterSection(application, _files));
         _location = found is not null && found.Fits(_section) ? found : new NodeLocation(_section);
 
         // Only a node that is alone can take the id from its disk: the others would not know of it.
@@ -68,7 +72,8 @@ internal sealed class ClusterPlan
     {
         var ofStore = SettingValues.OfTexts(
             ("group", StoreGroup), ("tls.key-policy", typeof(KeyValuePolicy).AssemblyQualifiedName!));
-        return GroupPlan.Create(Section, [ofStore, Decided(StoreGroup), _section.Values], _application)
+        SettingValues[] sections = [ofStore, Decided(StoreGroup), _section.Values];
+        return GroupPlan.Create(Section, sections, _application, _files)
             .FoundedByApplication(MayFound).BeginningAsAfterLoss();
     }
 
@@ -82,8 +87,8 @@ internal sealed class ClusterPlan
             key is "config-file" or "client-host"
             && string.IsNullOrEmpty(_application.GetString($"{Plugin}.{key}")));
         var weakest = SettingValues.InSection(defaults.GetConfig(Plugin)?.Root);
-        return GroupPlan.Create(Plugin, [own, Decided(JournalFolder), _section.Values, weakest], _application)
-            .FoundedByApplication(MayFound);
+        SettingValues[] sections = [own, Decided(JournalFolder), _section.Values, weakest];
+        return GroupPlan.Create(Plugin, sections, _application, _files).FoundedByApplication(MayFound);
     }
 
     /// <summary>Refuses a directory in which this node's servers would miss the user's journal.</summary>
@@ -95,11 +100,11 @@ internal sealed class ClusterPlan
 
         var directory = new ClusterDirectory(DataDirectory);
         var journal = new SettingReader(_application.GetValue(Plugin), SettingKeys.Root, []);
-        var mistake = directory.MistakeOfPlace(GroupPlan.DirectoriesIn(_application))
+        var mistake = directory.MistakeOfPlace(GroupPlan.DirectoriesIn(_application, _files))
             ?? directory.MistakeOfIdentity(journal.Text("cluster-id") ?? ClusterId, IsEmbedded);
         if (mistake is not null) throw new RaftConfigurationException(Owner, [mistake]);
 
-        return directory.Warnings(GroupPlan.DirectoriesIn(_application));
+        return directory.Warnings(GroupPlan.DirectoriesIn(_application, _files));
     }
 
     private SettingValues Decided(string folder) => SettingValues.OfTexts(

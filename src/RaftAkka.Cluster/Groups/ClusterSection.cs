@@ -23,7 +23,7 @@ internal sealed class ClusterSection
         """;
 
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
-    public ClusterSection(Config application)
+    public ClusterSection(Config application, ConfigFiles? files = null)
     {
         if (Inspection.IsRunning) application = InspectedNode.WithFallback(application);
 
@@ -34,7 +34,7 @@ internal sealed class ClusterSection
         // The empty defaults must not hide the values of the file.
         Values = SettingValues.InSection(section)
             .Without(key => key == ClusterPlan.StopDelay || !own.Has(key));
-        var file = HoconFile.Load(own.Text("config-file"), mistakes);
+        var file = (files ?? new()).Load(own.Text("config-file"), mistakes);
         var inFile = new SettingReader(file.Section, SettingKeys.Root, mistakes);
         Servers = ServerList.Split(Source("servers").Texts("servers"));
         (ClusterId, Address, Listen) = (Text("cluster-id"), Text("address"), Text("listen"));

@@ -31,7 +31,6 @@ internal sealed class GroupNode
         SettingWarnings.Log(application, plan.Client.Warnings.Union(plan.Server?.Warnings ?? []));
         if (plan.Server is { Settings: var settings, Config: var config })
         {
-            if (!plan.RunsInInspection) settings = DeclaredServer.WithSiblings(settings, application);
             Server = new ServerStarter(settings, config, machine, _owner)
             {
                 HasPort = !plan.IsEmbedded,

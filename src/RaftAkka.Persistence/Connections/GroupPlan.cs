@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using RaftAkka.Hosting.Plans;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Log;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Storage;
@@ -47,18 +48,13 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
         ? this
         : this with { Server = Server with { Settings = Server.Settings with { BeginsAsAfterLoss = true } } };
 
-    /// <summary>Names the other group on the node's port. A restore takes both or none.</summary>
-    public GroupPlan Beside(GroupPlan other)
-    {
-        if (Server is null || other.Server is null) return this;
+    /// <summary>Names the other group on the node's port.</summary>
+    public GroupPlan Beside(GroupPlan other) => this with { GroupBeside = other.Server?.Settings.Group };
 
-        var settings = SiblingGroup.AddTo(Server.Settings, [other.Server.Settings]);
-        return this with
-        {
-            Server = Server with { Settings = settings },
-            GroupBeside = other.Server.Settings.Group,
-        };
-    }
+    /// <summary>Tells the server which groups are restored together with it.</summary>
+    public GroupPlan Within(NodePlan node) => Server is null
+        ? this
+        : this with { Server = Server with { Settings = node.WithSiblings(Server.Settings) } };
 
     /// <summary>Whether a section says where the journal is.</summary>
     public static bool IsSet(Config? section) =>
@@ -69,13 +65,13 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
     public static string Owner(string plugin) => $"The section {plugin} (here called raft)";
 
     /// <summary>The data directories of all journals that an application has settings for.</summary>
-    public static IEnumerable<JournalDirectory> DirectoriesIn(Config application)
+    public static IEnumerable<JournalDirectory> DirectoriesIn(Config application, ConfigFiles files)
     {
         var sections = application.GetValue("akka.persistence.journal")?.GetObject()?.Items.Values;
         foreach (var section in sections?.Where(section => section.IsObject()) ?? [])
         {
             var own = new SettingReader(section, "raft", []);
-            var file = HoconFile.Load(own.Text("config-file"), []);
+            var file = files.Load(own.Text("config-file"), []);
             if (DirectoryOf(own, new SettingReader(file.Section, "raft", []), file.Home) is { } directory)
                 yield return new JournalDirectory(directory);
         }
@@ -88,8 +84,8 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
 
     /// <summary>Plans the journal that has its section at a path of the application's HOCON.</summary>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
-    public static GroupPlan Read(Config application, string plugin) =>
-        Create(plugin, [SectionOf(application, plugin, mayBegin: true)], application);
+    public static GroupPlan Read(Config application, string plugin, ConfigFiles? files = null) =>
+        Create(plugin, [SectionOf(application, plugin, mayBegin: true)], application, files ?? new());
 
     /// <summary>
     /// A journal's section. The caller and the snapshot store can turn auto-initialize off.
@@ -107,12 +103,14 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
     /// <param name="path">The path of the section in messages.</param>
     /// <param name="sections">Sources with the keys of a journal's section, the strongest first.</param>
     /// <param name="application">The application's configuration, for its log level.</param>
+    /// <param name="files">Reads the file that a section names.</param>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
-    public static GroupPlan Create(string path, IReadOnlyList<SettingValues> sections, Config application)
+    public static GroupPlan Create(
+        string path, IReadOnlyList<SettingValues> sections, Config application, ConfigFiles files)
     {
         var (owner, mistakes) = (Owner(path), new List<string>());
         var own = new SettingLayers(sections).Reader(mistakes);
-        var file = HoconFile.Load(own.Text("config-file"), mistakes);
+        var file = files.Load(own.Text("config-file"), mistakes);
         var logLevel = $"akka.loglevel = {application.GetString("akka.loglevel")}";
 
         // Every other key is left in, so that a misspelt one is a mistake.

@@ -106,9 +106,10 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     }
 
     /// <summary>Starts the journal as a part of a node that has planned it, and that will stop it.</summary>
-    public GroupNode StartAsPlanned(GroupPlan plan)
+    public GroupNode StartAsPlanned(GroupPlan plan, ConfigFiles files)
     {
-        lock (_starting) return (_started ??= Inspection.IsRunning ? StartTemporary() : StartHost(plan)).Host;
+        lock (_starting)
+            return (_started ??= Inspection.IsRunning ? StartTemporary() : StartHost(plan, files)).Host;
     }
 
     public async Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken token)
@@ -172,8 +173,10 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
 
     private Started StartConfigured()
     {
-        var plan = GroupPlan.Read(Settings, plugin);
-        var started = StartHost(plan);
+        var files = new ConfigFiles();
+        var plan = GroupPlan.Read(Settings, plugin, files);
+        var node = NodePlan.OfJournal(plugin, [plan.Server], application, files);
+        var started = StartHost(plan.Within(node), files);
         if (plan.IsEmbedded && application.Settings.HasCluster)
             SettingWarnings.Log(application, [
                 $"{plugin} is embedded, so no other node of the Akka cluster sees its events. Unless this is "
@@ -190,11 +193,11 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         return new Started(host, new JournalClient(host.Client, () => host.Failure), plan.ReadsBack);
     }
 
-    private Started StartHost(GroupPlan plan)
+    private Started StartHost(GroupPlan plan, ConfigFiles files)
     {
         if (plan.Server?.Settings.DataDirectory is { } directory)
             SettingWarnings.Log(application, NearbyJournals.Check(
-                GroupPlan.Owner(plugin), directory, GroupPlan.DirectoriesIn(Settings)));
+                GroupPlan.Owner(plugin), directory, GroupPlan.DirectoriesIn(Settings, files)));
 
         var isTool = application.Settings.Setup.Get<OfflineToolSetup>().HasValue;
         var host = new GroupNode(

@@ -31,7 +31,7 @@ internal static class TemporaryJournal
 
         // The application may have turned the check off.
         var section = SettingValues.OfTexts(("data-directory", directory), (ReadBackCheck.Setting, "off"));
-        return GroupPlan.Create(plugin, [section], application.Settings.Config) with
+        return GroupPlan.Create(plugin, [section], application.Settings.Config, new ConfigFiles()) with
         {
             RunsInInspection = isIsolated,
         };

@@ -25,15 +25,16 @@ public sealed class SiblingGroupTests : IDisposable
     [Fact]
     public void The_groups_with_one_target_are_siblings()
     {
-        var services = new ServiceCollection();
+        var services = new ServiceCollection().AddLogging();
         Add("orders", cluster: "shop", target: "backups");
         Add("stock", cluster: "shop", target: "backups");
         Add("cache", cluster: "shop", target: "elsewhere");
         Add("mail", cluster: "office", target: "backups");
         using var provider = services.BuildServiceProvider();
 
-        var settings = DeclaredServer.WithSiblings(
-            provider.GetRequiredService<RaftPlans>().Server("orders").Settings, provider);
+        var orders = provider.GetRequiredKeyedService<HostedServer>("orders");
+        var settings =
+            NodePlan.OfService(orders.Call!, orders.Settings, provider).WithSiblings(orders.Settings);
 
         Assert.Equal(["stock", "mail"], settings.Siblings.Select(sibling => sibling.Group.Value));
 

@@ -25,6 +25,9 @@ internal sealed class HostedServer(Func<ServerPlan> readPlan, IServiceProvider s
     /// <summary>Gets the events of the node.</summary>
     public Action<object>? OnEvent { get; init; }
 
+    /// <summary>The call of <c>AddRaft</c>; null if the plan already names the server's siblings.</summary>
+    public DeclaredGroups? Call { get; init; }
+
     public ServerPlan Plan => _plan.Value;
 
     public RaftNodeSettings Settings => Plan.Settings;
@@ -49,7 +52,8 @@ internal sealed class HostedServer(Func<ServerPlan> readPlan, IServiceProvider s
     protected override void StartInHost()
     {
         var owner = HostLogger.OwnerOf(Application, Loggers);
-        var settings = DeclaredServer.WithSiblings(Settings, Services);
+        var settings =
+            Call is null ? Settings : NodePlan.OfService(Call, Settings, Services).WithSiblings(Settings);
         Group = new ServerStarter(settings, Plan.Config, () => Plan.Machine(Services), owner)
         {
             Warnings = Plan.Warnings,
