@@ -31,7 +31,7 @@ commands=(
   "10 leader del colour-to-delete"
   "10 leader list col"
   "10 leader txn --then put\\ size\\ large"
-  "10 leader watch --from-revision 1 --limit 1"
+  "10 leader watch --from-revision REVISION --limit 1"
   "10 leader lease grant 1m"
   "10 leader lease list"
   "10 leader lease show LEASE"
@@ -58,6 +58,7 @@ wrong() { echo "WRONG   $*"; touch "$work/wrong"; }
 # ask COMMAND STATUS SECONDS-MIN SECONDS-MAX TEXT: the answer must match TEXT, and claim nothing that it cannot know.
 ask() {
   local words answer status=0 began=${EPOCHREALTIME/./} command=${1/LEASE/$lease}
+  command=${command/REVISION/$revision}
   read -a words <<<"${command/NEW/$situation}"
   [[ " $1 " = *" -- "* ]] && words=("${words[0]}" $target "${words[@]:1}") || words+=($target)
   answer=$(timeout --foreground --preserve-status "${stop_after:-90}" "$RAFTAKKA" "${words[@]}" 2>&1) || status=$?
@@ -122,7 +123,6 @@ all="any|leader|n1|n3"
 prompt=${PROMPT_SECONDS:-4}
 for n in 1 2 3; do start "$n"; done
 ready 1 2 3
-raftakka put colour blue >/dev/null 2>&1
 lease=$(raftakka lease grant 1h)
 
 for situation in "${situations[@]}"; do
@@ -131,6 +131,10 @@ for situation in "${situations[@]}"; do
   target=$seeds
   ready 1 2 3
   eventually raftakka transfer n2
+
+  # The watch needs a change that no earlier situation has compacted.
+  eventually raftakka put colour blue
+  revision=$(sed -n 's/^ok, revision //p' "$work/last-command.log")
   case $situation in
     healthy) every - "" ;;
     one-refuses) stop 1; every n1 "nothing listens"; start 1 ;;
