@@ -43,6 +43,35 @@ internal sealed class ShippedLog
 
     private EntryId NextId => new(new Term(_term), new LogIndex(_entries.Count + 1));
 
+    /// <summary>Writes, pieces, full backups and elections, while the clock jumps by such seconds.</summary>
+    public static ShippedLog OfSeed(int seed, int[] jumps)
+    {
+        var (log, random) = (new ShippedLog(), new Random(seed));
+        Action[] events =
+        [
+            log.Write,
+            log.Write,
+            () => log.Ship(),
+            log.ShipNothing,
+            () => log.BackUp(),
+            () => log.Second += jumps[random.Next(jumps.Length)],
+            () =>
+            {
+                // A leader stores nothing before it has committed an entry of its term.
+                log.ChangeLeader();
+                log.Ship();
+            },
+        ];
+        for (var i = 0; i < 40; i++)
+        {
+            log.Second += random.Next(2);
+            events[random.Next(events.Length)]();
+        }
+
+        log.Ship();
+        return log;
+    }
+
     public void Write() => _entries.Add(LogEntry.Create(NextId, EntryKind.Commands, [0], Now));
 
     /// <summary>Commits and stores all entries.</summary>
@@ -56,6 +85,14 @@ internal sealed class ShippedLog
     public void ShipNothing()
     {
         if (!_writer.NeedsEntry(Now)) ShipThrough(_stored);
+    }
+
+    /// <summary>Stores all entries, and a full backup with the time of their piece.</summary>
+    public FullBackupName BackUp()
+    {
+        Ship();
+        Sample.Term = _term;
+        return Sample.Full(_stored, Second);
     }
 
     /// <summary>The next leader knows only the log and the target.</summary>

@@ -93,7 +93,7 @@ public sealed class StepsAcrossLeadersTests
         var falls = 0;
         for (var seed = 1; seed <= Seeds; seed++)
         {
-            var log = RandomLog(seed, jumps: [-Hour, -20, 20, Hour]);
+            var log = ShippedLog.OfSeed(seed, jumps: [-Hour, -20, 20, Hour]);
             var steps = log.Sample.Catalogue.Head!.Steps;
             foreach (var (before, after) in log.Writes.Zip(log.Writes.Skip(1)))
             {
@@ -115,7 +115,7 @@ public sealed class StepsAcrossLeadersTests
     {
         for (var seed = 1; seed <= Seeds; seed++)
         {
-            var log = RandomLog(seed, jumps: [20, Hour]);
+            var log = ShippedLog.OfSeed(seed, jumps: [20, Hour]);
             Assert.True(log.Sample.Catalogue.Head!.Steps is [], $"Seed {seed} has a step.");
         }
     }
@@ -128,31 +128,5 @@ public sealed class StepsAcrossLeadersTests
         log.Second = 20;
         log.Ship();
         return (log, written);
-    }
-
-    private static ShippedLog RandomLog(int seed, int[] jumps)
-    {
-        var (log, random) = (new ShippedLog(), new Random(seed));
-        Action[] events =
-        [
-            log.Write,
-            () => log.Ship(),
-            log.ShipNothing,
-            () => log.Second += jumps[random.Next(jumps.Length)],
-            () =>
-            {
-                // A leader stores nothing before it has committed an entry of its term.
-                log.ChangeLeader();
-                log.Ship();
-            },
-        ];
-        for (var i = 0; i < 40; i++)
-        {
-            log.Second++;
-            events[random.Next(events.Length)]();
-        }
-
-        log.Ship();
-        return log;
     }
 }

@@ -176,11 +176,12 @@ internal sealed class BackupCatalogue
             throw new UnusableBackupException(
                 $"Group {Group} cannot be restored to {Text(moment)}. {DescribeRanges()}");
 
+        // Whatever their names say, the earlier full backups have no write that this one lacks.
         var run = stretch.Run;
+        var newest = run.FullBackups.Last(full => stretch.FirstMomentOf(full) <= moment);
         return
         [
-            .. from full in run.FullBackups.Reverse()
-               where stretch.FirstMomentOf(full) <= moment
+            .. from full in run.FullBackups.Reverse().SkipWhile(full => full != newest)
                select new RestorePlan(full, run.PiecesAfter(full), run.Last.Index, moment, stretch),
         ];
     }

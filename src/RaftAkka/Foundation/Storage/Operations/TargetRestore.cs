@@ -21,6 +21,7 @@ internal sealed class TargetRestore
     private readonly RestoreGoal _goal;
     private readonly BackupCatalogue[] _others;
     private readonly IReadOnlyList<RestorePlan> _plans;
+    private readonly List<string> _planWarnings = [];
 
     /// <summary>Plans the restore, and writes nothing.</summary>
     /// <param name="target">The target.</param>
@@ -91,7 +92,7 @@ internal sealed class TargetRestore
             {
                 Source = backup.Cluster,
                 LastWrite = reader.LastWrite,
-                Warnings = warnings,
+                Warnings = [.. _planWarnings, .. warnings],
             };
         }
 
@@ -155,7 +156,10 @@ internal sealed class TargetRestore
         switch (_goal)
         {
             case RestoreGoal.Time(var moment):
-                return _catalogue.PlansFor(moment);
+                var laterWrites = new LaterWrites(_target, moment, cancellation);
+                var exact = laterWrites.Exclude(_catalogue.PlansFor(moment));
+                if (laterWrites.Warning is { } warning) _planWarnings.Add(warning);
+                return exact;
             case RestoreGoal.Position position:
                 return _catalogue.PlansFor(position.Of(_catalogue.Group) ?? throw new UnusableBackupException(
                     $"The position has no part for group {_catalogue.Group}."));
