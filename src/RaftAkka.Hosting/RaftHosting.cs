@@ -57,7 +57,8 @@ public static class RaftHosting
             var sources = new CompanionOptions(system);
             var plan = sources.Server(options);
             var node = NodePlan.OfAction(call, plan.Settings, system, sources.Files);
-            NodeRuntime.Of(system).Groups.StartBeside(plan with { Settings = node.WithSiblings(plan.Settings) });
+            NodeRuntime.Of(system).Groups
+                .StartBeside(plan with { Settings = node.WithSiblings(plan.Settings) });
         });
     }
 

@@ -16,7 +16,7 @@ internal sealed class RaftPlans(
     /// <exception cref="OptionsValidationException">The options have mistakes; the message lists them.</exception>
     public ServerPlan Server(string name) => _fixed.GetOrAdd(name, _ => Foresee(name, new ConfigFiles()));
 
-    /// <summary>The plan with which a server would start now. An earlier service may still write its file.</summary>
+    /// <summary>How a server would start now. An earlier service may still write its file.</summary>
     /// <inheritdoc cref="Server" path="/exception"/>
     public ServerPlan Foresee(string name, ConfigFiles files) => _fixed.GetValueOrDefault(name)
         ?? OptionPlans.Server([servers.Get(name)], Find(name).Group, [], files: files)!;
