@@ -2,7 +2,7 @@
 # Runs every verb that talks to a cluster while servers are down or out of reach, and prints the time, the exit
 # status and the text of each answer. It fails if an answer has the wrong status, comes too early or too late,
 # or does not name the fault. The arguments choose situations; VERBS is a pattern that chooses commands.
-# Default timeouts apply, so all situations take about half an hour. It needs tc.
+# Default timeouts apply, so all situations take about a quarter of an hour. It needs tc.
 # On a busy machine, raise PROMPT_SECONDS: the time for an answer that waits for nothing.
 . "$(dirname "$0")/cluster.sh"
 isolate "$@"
@@ -110,7 +110,8 @@ notes() { raftakka status | grep -qE "$1"; }
 # follower TEXT: status, the leader's health and the leader's log must all say this about n3.
 follower() {
   local end=$((SECONDS + 30))
-  until notes "$1" || [ "$SECONDS" -ge "$end" ]; do sleep 1; done
+  # The log waits 10 s before it names a silent server, which is longer than the status waits.
+  until { notes "$1" && grep -qE "$1" "$work/n2.log"; } || [ "$SECONDS" -ge "$end" ]; do sleep 1; done
   ask status 0 0 $((prompt + 2)) "$1"
   ask "member list" 0 0 "$prompt" ""
   for n in 2 3; do echo "health of n$n: $(answers "$n" /health/ready 2>&1 || true)"; done
