@@ -44,6 +44,9 @@ internal sealed class Readers(ClientContext context, OpenCalls calls, OpenBatche
     {
         if (_readers.TryGetValue(reader.Server, out var known) && known.Session.Equals(reader.Session)) return;
 
+        // It joins the end of the line. Otherwise two servers that accept connections but answer no query would
+        // take turns, and the others would never be asked.
+        reader.LastRead = _readsSent;
         _readers[reader.Server] = reader;
         context.ScheduleFlush();
     }

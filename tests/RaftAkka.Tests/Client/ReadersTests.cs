@@ -46,6 +46,42 @@ public sealed class ReadersTests
     }
 
     [Fact]
+    public void Silent_servers_that_connect_again_do_not_take_all_tries_of_a_query()
+    {
+        var answering = new RecordingActor();
+        Readers.Add(_client.Accept(N3, session: answering));
+        for (var earlier = 0; earlier < 3; earlier++) Readers.NextInTurn();
+        Query();
+        var first = _n1.Hears<SendQueries>();
+
+        _client.Pass(1000);
+        Readers.OnTick();
+        _n2.Hears<SendQueries>();
+        Readers.Add(_client.Accept(N1, session: _n1));
+        _client.Pass(2000);
+        Readers.OnTick();
+
+        Assert.Equal(first.Payload, answering.Hears<SendQueries>().Payload);
+    }
+
+    [Fact]
+    public void A_server_that_connects_again_and_again_does_not_take_all_polls()
+    {
+        var polled = new List<ServerId>();
+
+        for (var poll = 0; poll < 4; poll++)
+        {
+            polled.Add(Readers.NextInTurn()!.Server);
+            if (polled[^1] != N1) continue;
+
+            Readers.OnLeaderLost(N1);
+            Readers.Add(_client.Accept(N1, session: _n1));
+        }
+
+        Assert.Equal([N1, N2, N1, N2], polled);
+    }
+
+    [Fact]
     public void Without_a_server_a_query_waits()
     {
         Readers.OnLeaderLost(N1);

@@ -57,7 +57,10 @@ internal sealed class Connection(ClientContext context, IActorRef session, Clien
     public int BatchesInFlightMax { get; } =
         Math.Clamp((connected.BatchesInFlightMax - 1) / 2, 1, context.Settings.BatchesInFlightMax);
 
-    /// <summary>The number of the latest read sent to the server. Of two idle servers, the one with the lower number is next.</summary>
+    /// <summary>
+    /// The number of the client's latest read when the server was last asked, or joined the readers. Of two idle
+    /// servers, the one with the lower number is next.
+    /// </summary>
     public long LastRead { get; set; }
 
     /// <summary>Until when other servers get the polls, because this one has refused one.</summary>
