@@ -1,10 +1,13 @@
 using Akka.Actor;
+using Akka.Configuration;
+using Akka.DependencyInjection;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using RaftAkka.Cluster;
 using RaftAkka.Hosting.Runtime;
+using RaftAkka.Hosting.Systems;
 using RaftAkka.KeyValue;
 using RaftAkka.Persistence;
 using RaftAkka.Settings;
@@ -55,6 +58,18 @@ public sealed class NodePlanTests : IDisposable
             .WithRaft(ServerOf(WriteServer("stock"))));
 
         Assert.Equal(_folder["orders"], Assert.Single(servers[1].Siblings).DataDirectory);
+    }
+
+    [Fact]
+    public async Task The_journal_of_a_second_actor_system_does_not_replace_that_of_the_host()
+    {
+        var servers = await RunAsync(akka => akka
+            .WithRaftPersistence(options => options.ConfigFile = WriteFile("journal", "of-host"))
+            .WithActors((system, _) => RunSecondJournalAsync(ApplicationSystem.ServicesOf(system)))
+            .WithRaft(ServerOf(WriteServer("stock"))));
+
+        var stock = servers.Single(server => server.DataDirectory == _folder["stock"]);
+        Assert.Equal(_folder["of-host"], Assert.Single(stock.Siblings).DataDirectory);
     }
 
     [Theory]
@@ -110,6 +125,21 @@ public sealed class NodePlanTests : IDisposable
         var servers = NodeRuntime.Of(host.Services.GetRequiredService<ActorSystem>()).Servers;
         await host.StopAsync();
         return [.. servers.Select(server => server.Settings)];
+    }
+
+    private async Task RunSecondJournalAsync(IServiceProvider services)
+    {
+        Directory.CreateDirectory(_folder["other-backups"]);
+        var hocon = ConfigurationFactory.ParseString($$""""
+            {{RaftPersistence.JournalPluginId}} {
+              data-directory = """{{_folder["of-second"]}}"""
+              backup.target = """{{_folder["other-backups"]}}"""
+            }
+            """");
+        var setup = BootstrapSetup.Create().WithConfig(hocon).And(DependencyResolverSetup.Create(services));
+        using var second = ActorSystem.Create("second", setup);
+        RaftPersistence.Get(second).GetServer();
+        await CoordinatedShutdown.Get(second).Run(CoordinatedShutdown.ClrExitReason.Instance);
     }
 
     private string WriteServer(string group, string? directory = null) => WriteFile(

@@ -1,4 +1,6 @@
 using System.Runtime.CompilerServices;
+using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -34,7 +36,14 @@ internal sealed class DeclaredGroups(Func<IServiceProvider, Config, ConfigFiles,
         return (services.GetService<IEnumerable<DeclaredGroups>>() ?? []).Concat(ofBuilder);
     }
 
-    public void AddTo(AkkaConfigurationBuilder builder) => OfBuilder.GetOrCreateValue(builder).Add(this);
+    /// <summary>False for a second actor system that only shares the host's services.</summary>
+    public static bool AreFor(ActorSystem system) => system.Settings.Setup.Get<HasCalls>().HasValue;
+
+    public void AddTo(AkkaConfigurationBuilder builder)
+    {
+        OfBuilder.GetOrCreateValue(builder).Add(this);
+        builder.AddSetup(new HasCalls());
+    }
 
     public void OnStarting(IServiceProvider services, RaftNodeSettings[] servers) =>
         _started.AddOrUpdate(services, servers);
@@ -52,4 +61,6 @@ internal sealed class DeclaredGroups(Func<IServiceProvider, Config, ConfigFiles,
             return [];   // Its own start reports the mistakes.
         }
     }
+
+    private sealed class HasCalls : Setup;
 }

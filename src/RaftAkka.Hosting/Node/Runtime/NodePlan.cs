@@ -50,7 +50,8 @@ internal sealed class NodePlan
         RaftNodeSettings[] own = [.. plans.OfType<ServerPlan>().Select(plan => plan.Settings)];
         if (!own.Any(NeedsOthers) || ServicesOf(system) is not { } services) return new(own);
 
-        foreach (var call in DeclaredGroups.AllOf(services).Where(call => call.JournalPluginId == pluginId))
+        var calls = DeclaredGroups.AreFor(system) ? DeclaredGroups.AllOf(services) : [];
+        foreach (var call in calls.Where(call => call.JournalPluginId == pluginId))
             call.OnStarting(services, own);
         return WithOthers(own, services, system.Settings.Config, files);
     }
