@@ -63,7 +63,10 @@ public sealed class KeyValueRefusedException : Exception, IRefusal
     internal static KeyValueRefusedException Compacted(long earliest) => new(
         KeyValueRefusal.Compacted,
         $"The requested revision was compacted: the history begins at revision {earliest}. Nothing was read. "
-        + "Read the current state, or a later revision.") { CompactedRevision = earliest };
+        + $"Read the current state, or revision {earliest} or later. A watch can begin at revision {earliest + 1}.")
+    {
+        CompactedRevision = earliest,
+    };
 
     internal static KeyValueRefusedException FutureRevision() => new(
         KeyValueRefusal.FutureRevision,

@@ -66,6 +66,7 @@ public sealed class WatchTests
         var refused = await Assert.ThrowsAsync<KeyValueRefusedException>(async () => await changes.MoveNextAsync());
 
         Assert.Equal(KeyValueRefusal.Compacted, refused.Reason);
+        Assert.Contains("A watch can begin at revision 3.", refused.Message);
         Assert.False(await changes.MoveNextAsync());
         Assert.Equal("3", Assert.Single((await Take(new WatchQuery("a") { From = 3 }, 1))[0].Changes).ValueText);
     }
