@@ -66,6 +66,15 @@ public sealed class ConfigurationHistoryTests
         Assert.Equal(CampaignRight.LastResort, history.RightOf(Id("a"), LogIndex.Zero));
     }
 
+    [Theory, InlineData(0), InlineData(5)]
+    public void Only_the_voters_of_the_only_configuration_can_campaign(int index)
+    {
+        var history = new ConfigurationHistory(new LogIndex(index), Of("a b+"));
+
+        Assert.Equal(CampaignRight.Full, history.RightOf(Id("a"), LogIndex.Zero));
+        Assert.Equal(CampaignRight.None, history.RightOf(Id("b"), LogIndex.Zero));
+    }
+
     // After a restart the commit index is 0, so no configuration in the log counts as committed.
     [Theory]
     [InlineData("a b")]

@@ -43,6 +43,18 @@ public sealed class ToleranceRuleTests
         Assert.Equal(atBest, promises.Max());
     }
 
+    [Theory]
+    [InlineData("b-c", 1)]
+    [InlineData("b-c c-d c-e", 1)]
+    [InlineData("b-c d-e", 0)]
+    [InlineData("b-c d-e f-g", 0)]
+    public void All_broken_links_of_one_server_count_as_one_failure(string links, int left)
+    {
+        var broken = links.Split(' ').Select(link => (new ServerId(link[..1]), new ServerId(link[2..])));
+
+        Assert.Equal(left, ToleranceRule.WithBrokenLinks(failures: 2, broken));
+    }
+
     // Without the leader, any running voter may have the best log of those that it reaches. So some majority
     // must consist of servers that can each win its votes.
     private static bool Writes(

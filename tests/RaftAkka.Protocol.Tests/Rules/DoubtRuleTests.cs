@@ -7,6 +7,7 @@ public sealed class DoubtRuleTests
     [InlineData("a", "", "a", true)]
     [InlineData("ab", "", "ab", true)]
     [InlineData("abc", "", "Ab", false)]
+    [InlineData("abcd", "", "AB", false)]
     [InlineData("abcd", "", "ABc", true)]
     [InlineData("abcde", "", "ABcd", false)]
     [InlineData("abcde", "", "ABCd", true)]
@@ -36,6 +37,14 @@ public sealed class DoubtRuleTests
         int doubt, int last, int led, bool covers) => Assert.Equal(
         covers,
         DoubtRule.Covers(new Term(doubt), new EntryId(new Term(last), new LogIndex(last)), new Term(led)));
+
+    [Theory, InlineData(3, false), InlineData(4, false), InlineData(5, true)]
+    public void A_doubt_ends_with_an_entry_of_a_later_term(int term, bool ends) =>
+        Assert.Equal(ends, DoubtRule.IsUpToDate(new Term(4), Logs.Id(9, term), leaderLast: null));
+
+    [Theory, InlineData(8, false), InlineData(9, true), InlineData(10, true)]
+    public void A_doubt_ends_with_the_last_entry_of_the_leader(int matched, bool ends) =>
+        Assert.Equal(ends, DoubtRule.IsUpToDate(new Term(4), Logs.Id(matched, 4), leaderLast: Logs.Id(9, 4)));
 
     private static IEnumerable<Member> Voters(string letters) =>
         letters.Select(letter => new Member(new ServerId($"{letter}"), $"{letter}:1"));

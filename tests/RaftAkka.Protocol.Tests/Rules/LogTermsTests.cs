@@ -40,6 +40,17 @@ public sealed class LogTermsTests
     }
 
     [Fact]
+    public void The_outline_forgets_a_term_that_is_replaced_after_a_compaction()
+    {
+        var log = LogOf(1, 1, 2, 2);
+        log.CompactTo(Id(2, 1));
+
+        log.Append(Logs.Entries(3, 3, 3));
+
+        Assert.Equal([Id(1, 1), Id(3, 3)], log.Outline());
+    }
+
+    [Fact]
     public void The_outline_has_only_the_latest_terms()
     {
         var outline = LogOf([.. Enumerable.Range(1, 40)]).Outline();
