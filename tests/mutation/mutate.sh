@@ -16,7 +16,7 @@ tests=RaftAkka.Tests
 sweeps='at_any_operation|with_a_model|million|every_size|flipped_bit|Refused_writes|Damage_of_the_last|truncated_file|Trailing_zeros'
 case "$1" in
   protocol) project=$PWD/src/RaftAkka.Protocol; sources=$project; tests=RaftAkka.Protocol.Tests; pattern=. ;;
-  server)   sources=$project/Server; pattern='\.(Server|TelemetryTests)\.' ;;
+  server)   sources=$project/Server; pattern='\.(Server|Backups|TelemetryTests)\.' ;;
   log)      sources=$project/Foundation/Storage/Log; pattern="\.(Log|Operations)\.(?!.*($sweeps))" ;;
   sessions) sources=$project/Sessions; pattern='\.(Sessions|Access|TelemetryTests)\.' ;;
   *) echo "unknown area '$1': expected protocol, server, log or sessions" >&2; exit 2 ;;
