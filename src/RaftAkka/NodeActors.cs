@@ -81,7 +81,7 @@ internal sealed class NodeActors(IActorContext node, SnapshotStore snapshots)
                 props.WithDispatcher(CallerRunsDispatcher.Name), MemberAddresses.ServerName));
 
         var validation = new CommandValidation(() => features.Value.Validator, () => features.Value.Levels);
-        var sessions = parts.Sessions(settings, Server, streams, validation);
+        var sessions = parts.Sessions(settings, Server, streams, validation, memory.Polls);
         Sessions = Start(sessions.WithDispatcher(CallerRunsDispatcher.Name), RaftNode.SessionsName);
         if (parts.Links is { } links) Links = Start(links(settings), "links");
         if (parts.Scrubs && settings.ScrubInterval > TimeSpan.Zero)

@@ -52,9 +52,9 @@ internal sealed record RaftNodeParts
 
     /// <summary>
     /// The props of the actor to which clients connect, for the settings with the present id, the server, the actor that
-    /// sends snapshots, and the check of commands.
+    /// sends snapshots, the check of commands, and the memory for long polls.
     /// </summary>
-    public required Func<RaftNodeSettings, IActorRef, IActorRef, CommandValidation, Props> Sessions { get; init; }
+    public required Func<RaftNodeSettings, IActorRef, IActorRef, CommandValidation, MemoryShare, Props> Sessions { get; init; }
 
     /// <inheritdoc cref="ServerStart.Discover"/>
     public Func<Task<IReadOnlyList<string>>>? Discover { get; init; }

@@ -36,7 +36,8 @@ internal sealed class ClientSession : UntypedActor
     private readonly ConnectedClient _client;
     private readonly CommandValidation _validation;
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly OpenRequests _inFlight = new();
+    private readonly PollBudget _allPolls;
+    private readonly OpenRequests _inFlight;
     private readonly SeenRequests _seen = new();
     private readonly UnsentAnswers _unsent = new();
     private readonly RequestTelemetry _telemetry;
@@ -49,12 +50,15 @@ internal sealed class ClientSession : UntypedActor
     private (SessionId Session, TimeSpan At)? _renewed;
 
     public ClientSession(
-        RaftNodeSettings settings, IActorRef server, ConnectedClient client, CommandValidation validation)
+        RaftNodeSettings settings, IActorRef server, ConnectedClient client, CommandValidation validation,
+        PollBudget allPolls)
     {
         _settings = settings;
         _server = server;
         _client = client;
         _validation = validation;
+        _allPolls = allPolls;
+        _inFlight = new OpenRequests(allPolls);
         _telemetry = new RequestTelemetry(settings, Context.System.Scheduler);
         _idleTimeout = settings.ClientIdleTimeout;
     }
@@ -62,8 +66,9 @@ internal sealed class ClientSession : UntypedActor
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     public static Props Props(
-        RaftNodeSettings settings, IActorRef server, ConnectedClient client, CommandValidation validation) =>
-        Akka.Actor.Props.Create(() => new ClientSession(settings, server, client, validation));
+        RaftNodeSettings settings, IActorRef server, ConnectedClient client, CommandValidation validation,
+        PollBudget allPolls) =>
+        Akka.Actor.Props.Create(() => new ClientSession(settings, server, client, validation, allPolls));
 
     protected override void PreStart()
     {
@@ -285,10 +290,11 @@ internal sealed class ClientSession : UntypedActor
     private bool MayPoll(long batch)
     {
         if (!_seen.IsNew(batch)) return false;
-        if (_inFlight.HasRoomForPoll) return true;
+        if (_inFlight.HasRoomForPoll && _allPolls.HasRoom) return true;
 
-        Refuse(batch, RefusalReason.Busy,
-            $"{_inFlight.Polls} queries of this client wait for a change at {_settings.Server}, which is the maximum.");
+        Refuse(batch, RefusalReason.Busy, _inFlight.HasRoomForPoll
+            ? $"{_allPolls.Bytes} bytes of queries wait for a change; the limit is {_allPolls.BytesMax}"
+            : $"{_inFlight.Polls} queries of this client wait for a change at {_settings.Server}, which is the maximum.");
         return false;
     }
 

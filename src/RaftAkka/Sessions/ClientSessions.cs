@@ -5,6 +5,7 @@ using Akka.Remote;
 using RaftAkka.Client;
 using RaftAkka.Dispatch;
 using RaftAkka.Hosts;
+using RaftAkka.Memory;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
@@ -32,15 +33,19 @@ internal sealed class ClientSessions : UntypedActor
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly CommandValidation _validation;
     private readonly ConnectedClients _clients;
+    private readonly PollBudget _polls;
     private ClusterView _view;
     private long _sessionCount;
 
-    public ClientSessions(RaftNodeSettings settings, IActorRef server, IActorRef snapshots, CommandValidation validation)
+    public ClientSessions(
+        RaftNodeSettings settings, IActorRef server, IActorRef snapshots, CommandValidation validation,
+        MemoryShare pollMemory)
     {
         _settings = WithinFrame(settings, (ExtendedActorSystem)Context.System);
         _server = server;
         _snapshots = snapshots;
         _validation = validation;
+        _polls = new PollBudget(pollMemory);
         _clients = new ConnectedClients(settings);
         _view = new ClusterView(Term.Zero, null, settings.Members) { Founding = FoundingId.None };
     }
@@ -50,9 +55,11 @@ internal sealed class ClientSessions : UntypedActor
     /// <param name="server">The server of the group.</param>
     /// <param name="snapshots">The actor that sends snapshots to followers, and backups to clients.</param>
     /// <param name="validation">Checks the clients' commands.</param>
+    /// <param name="pollMemory">The server's share of the heap for long polls.</param>
     public static Props Props(
-        RaftNodeSettings settings, IActorRef server, IActorRef snapshots, CommandValidation validation) =>
-        Akka.Actor.Props.Create(() => new ClientSessions(settings, server, snapshots, validation));
+        RaftNodeSettings settings, IActorRef server, IActorRef snapshots, CommandValidation validation,
+        MemoryShare pollMemory) =>
+        Akka.Actor.Props.Create(() => new ClientSessions(settings, server, snapshots, validation, pollMemory));
 
     // After an exception a session may have lost track of its proposals. It stops, and the client starts a new one.
     protected override SupervisorStrategy SupervisorStrategy() =>
@@ -204,7 +211,8 @@ internal sealed class ClientSessions : UntypedActor
         var number = (++_sessionCount).ToString(CultureInfo.InvariantCulture);
         var dispatcher = _validation.IsNeeded ? CallerRunsDispatcher.MachineName : Context.Props.Dispatcher;
         var session = Context.ActorOf(
-            ClientSession.Props(_settings, _server, client, _validation).WithDispatcher(dispatcher), $"{number}-{name}");
+            ClientSession.Props(_settings, _server, client, _validation, _polls).WithDispatcher(dispatcher),
+            $"{number}-{name}");
 
         // The session is a local child. Only watching remote actors is forbidden.
         Context.Watch(session);

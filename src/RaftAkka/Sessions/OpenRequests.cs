@@ -24,7 +24,8 @@ internal sealed record OpenRequest(IActorRef From, ObservedRequest? Observed, Cl
 /// The requests of one client without an answer. Long polls have a limit of their own, because they wait for long, and must not keep
 /// other requests from being answered.
 /// </summary>
-internal sealed class OpenRequests
+/// <param name="allPolls">Counts the polls of this client together with those of the others.</param>
+internal sealed class OpenRequests(PollBudget allPolls)
 {
     // A quarter of what all clients together have, so that one client leaves room for others: about 25,000 polls.
     private const int PollBytesMax = 16 * 1024 * 1024;
@@ -47,7 +48,7 @@ internal sealed class OpenRequests
     public void Begin(long batch, OpenRequest request)
     {
         _all.Add(batch, request);
-        if (request.IsLongPoll) (Polls, _pollBytes) = (Polls + 1, _pollBytes + QueuedRead.BytesOfPoll(request.Bytes));
+        if (request.IsLongPoll) BeginPoll(QueuedRead.BytesOfPoll(request.Bytes));
         else request.Host.Take(request.Bytes);
     }
 
@@ -56,16 +57,34 @@ internal sealed class OpenRequests
     {
         if (!_all.Remove(batch, out request)) return false;
 
-        if (request.IsLongPoll) (Polls, _pollBytes) = (Polls - 1, _pollBytes - QueuedRead.BytesOfPoll(request.Bytes));
-        else request.Host.Return(request.Bytes);
+        End(request);
         return true;
     }
 
     /// <summary>The client is gone, and gets no answers.</summary>
     public void EndAll()
     {
-        foreach (var request in _all.Values)
-            if (!request.IsLongPoll) request.Host.Return(request.Bytes);
+        foreach (var request in _all.Values) End(request);
         _all.Clear();
+    }
+
+    private void End(OpenRequest request)
+    {
+        if (request.IsLongPoll) EndPoll(QueuedRead.BytesOfPoll(request.Bytes));
+        else request.Host.Return(request.Bytes);
+    }
+
+    private void BeginPoll(int bytes)
+    {
+        Polls++;
+        _pollBytes += bytes;
+        allPolls.Take(bytes);
+    }
+
+    private void EndPoll(int bytes)
+    {
+        Polls--;
+        _pollBytes -= bytes;
+        allPolls.Return(bytes);
     }
 }

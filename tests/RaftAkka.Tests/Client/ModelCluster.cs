@@ -136,8 +136,9 @@ internal sealed class ModelCluster : IServers, IStateMachine
         var server = new TestServer(
             propose => OnPropose(member.Server, propose.Proposal, propose.From),
             read => OnRead(member.Server, read.Read, read.From));
-        _sessions[member.Address] = new Akka.TestKit.TestActorRef<ClientSessions>(
-            _system, ClientSessions.Props(settings, server, ActorRefs.Nobody, CommandValidation.None), null, null);
+        var props = ClientSessions.Props(
+            settings, server, ActorRefs.Nobody, CommandValidation.None, pollMemory: new("polls", long.MaxValue));
+        _sessions[member.Address] = new Akka.TestKit.TestActorRef<ClientSessions>(_system, props, null, null);
         _sessions[member.Address].Tell(new ViewChanged(_view));
     }
 

@@ -6,7 +6,7 @@ namespace RaftAkka.Tests.Sessions;
 public sealed class OpenRequestsTests
 {
     private readonly ClientHost _host = new("h1", registrationsMax: 1, TimeSpan.Zero);
-    private readonly OpenRequests _requests = new();
+    private readonly OpenRequests _requests = new(new PollBudget(new("polls", long.MaxValue)));
 
     public OpenRequestsTests()
     {

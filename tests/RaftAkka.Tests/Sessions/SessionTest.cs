@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Remote;
 using Akka.TestKit;
+using RaftAkka.Memory;
 using RaftAkka.Protocol.Sessions;
 using RaftAkka.Sessions;
 using RaftAkka.Settings;
@@ -35,6 +36,8 @@ public abstract class SessionTest : StillTestKit
 
     private protected CommandValidation Validation { get; set; } = CommandValidation.None;
 
+    private protected MemoryShare PollMemory { get; } = new("polls", long.MaxValue);
+
     protected TestProbe Server { get; }
 
     /// <summary>The actor that sends snapshots.</summary>
@@ -48,7 +51,7 @@ public abstract class SessionTest : StillTestKit
         new(new Term(term), new ServerId(leader), [new MemberAddress(N1, "h1:1")]);
 
     protected void StartSessions() =>
-        Sessions = Start(ClientSessions.Props(Settings, Server.Ref, Snapshots.Ref, Validation), "sessions");
+        Sessions = Start(ClientSessions.Props(Settings, Server.Ref, Snapshots.Ref, Validation, PollMemory), "sessions");
 
     /// <summary>Introduces a client; returns its session actor.</summary>
     protected IActorRef Connect(TestProbe client, string name = "ann")
