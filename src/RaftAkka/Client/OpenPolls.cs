@@ -86,7 +86,8 @@ internal sealed class OpenPolls(ClientContext context, Readers readers, LocalRea
 
         _nextCheck = context.Now + CheckInterval;
         local.ConnectIfMissing();
-        Recall(poll => (poll.Due <= context.Now && !poll.At.IsBusy) || (_leader is not null && !IsKept(poll)));
+        foreach (var poll in _sent.Values.Where(IsOverdue)) readers.OnSilent(poll.At.Server);
+        Recall(poll => IsOverdue(poll) || (_leader is not null && !IsKept(poll)));
         Retry(due => due <= context.Now);
     }
 
@@ -135,6 +136,8 @@ internal sealed class OpenPolls(ClientContext context, Readers readers, LocalRea
         _refused.Clear();
         foreach (var call in all) end(call);
     }
+
+    private bool IsOverdue(SentPoll poll) => poll.Due <= context.Now && !poll.At.IsBusy;
 
     private bool IsKept(SentPoll poll) => local.Is(poll.At.Session) || readers.Has(poll.At);
 

@@ -13,8 +13,14 @@ internal sealed class Readers(ClientContext context, OpenCalls calls, OpenBatche
 {
     private static readonly TimeSpan ConnectInterval = TimeSpan.FromSeconds(1);
 
+    // Longer than two polls wait for their answers, so that a third try avoids both of their servers.
+    private static readonly TimeSpan SilenceMemory = TimeSpan.FromSeconds(30);
+
     // Every server that has accepted the client; or only the leader, if there is one and queries go to leaders.
     private readonly SortedDictionary<ServerId, Connection> _readers = [];
+
+    // By id, because a server that answers no query may still accept each new connection.
+    private readonly Dictionary<ServerId, TimeSpan> _silentAt = [];
     private TimeSpan _nextConnect;
     private long _readsSent;
 
@@ -27,7 +33,7 @@ internal sealed class Readers(ClientContext context, OpenCalls calls, OpenBatche
     /// <summary>The server that has waited longest for a query, whatever it has to do; null if there is none.</summary>
     public Connection? NextInTurn()
     {
-        var next = _readers.Values.MinBy(reader => (IsAvoided(reader), reader.LastRead));
+        var next = _readers.Values.MinBy(reader => (IsAvoided(reader), WasSilent(reader), reader.LastRead));
         if (next is not null) next.LastRead = ++_readsSent;
         return next;
     }
@@ -40,12 +46,14 @@ internal sealed class Readers(ClientContext context, OpenCalls calls, OpenBatche
         return !_readers.Values.All(IsAvoided);
     }
 
+    /// <summary>Prefers other servers for polls and for repeated queries for a while.</summary>
+    public void OnSilent(ServerId server) => _silentAt[server] = context.Now;
+
     public void Add(Connection reader)
     {
         if (_readers.TryGetValue(reader.Server, out var known) && known.Session.Equals(reader.Session)) return;
 
-        // It joins the end of the line. Otherwise two servers that accept connections but answer no query would
-        // take turns, and the others would never be asked.
+        // It joins the end of the line, or servers that connect again and again would take every turn.
         reader.LastRead = _readsSent;
         _readers[reader.Server] = reader;
         context.ScheduleFlush();
@@ -81,6 +89,7 @@ internal sealed class Readers(ClientContext context, OpenCalls calls, OpenBatche
             if (_readers.GetValueOrDefault(batch.Reader!.Value)?.IsBusy == true || !batches.TimesOut(batch)) continue;
 
             error.Set($"{batch.Reader} did not answer in time");
+            OnSilent(batch.Reader!.Value);
             Drop(batch.Reader!.Value);
         }
 
@@ -107,6 +116,9 @@ internal sealed class Readers(ClientContext context, OpenCalls calls, OpenBatche
 
     private bool IsAvoided(Connection reader) => reader.AvoidedUntil > context.Now;
 
+    private bool WasSilent(Connection reader) =>
+        _silentAt.TryGetValue(reader.Server, out var time) && context.Now - time < SilenceMemory;
+
     private void Send(WaitingCalls waiting, ReadConsistency consistency)
     {
         while (waiting.Count > 0 && Next(avoid: null) is { } reader)
@@ -130,17 +142,17 @@ internal sealed class Readers(ClientContext context, OpenCalls calls, OpenBatche
     }
 
     // The reader with the fewest batches in flight, so that a slow one gets less; of several, the one that has waited
-    // longest.
+    // longest. A retry names the server of its last try, and also passes over those that were silent.
     private Connection? Next(ServerId? avoid)
     {
         Connection? best = null;
-        (bool Avoided, int Load, long LastRead) least = (true, int.MaxValue, long.MaxValue);
+        (bool Avoided, bool WasSilent, int Load, long LastRead) least = (true, true, int.MaxValue, long.MaxValue);
         foreach (var reader in _readers.Values)
         {
             var load = batches.CountInFlight(reader.Server);
             if (load >= reader.BatchesInFlightMax) continue;
 
-            var rank = (reader.Server == avoid, load, reader.LastRead);
+            var rank = (reader.Server == avoid, avoid is not null && WasSilent(reader), load, reader.LastRead);
             if (best is not null && rank.CompareTo(least) >= 0) continue;
             (best, least) = (reader, rank);
         }

@@ -82,6 +82,63 @@ public sealed class ReadersTests
     }
 
     [Fact]
+    public void A_retry_prefers_a_server_with_work_to_an_idle_one_that_was_silent()
+    {
+        LetN1BeSilent();
+        var answering = new RecordingActor();
+        Readers.Add(_client.Accept(N3, session: answering));
+        _client.Pass(2000);
+        Query();
+        answering.Hears<SendQueries>();
+        Readers.Add(_client.Accept(N1, session: _n1));
+
+        Readers.OnTick();
+
+        _n1.HearsNothing();
+        answering.Hears<SendQueries>();
+    }
+
+    [Fact]
+    public void A_server_that_was_silent_gets_no_poll_for_half_a_minute()
+    {
+        LetN1BeSilent();
+        Readers.Add(_client.Accept(N1, session: _n1));
+
+        Assert.Equal([N2, N2], [Readers.NextInTurn()!.Server, Readers.NextInTurn()!.Server]);
+
+        _client.Pass(30_000);
+        Assert.Equal(N1, Readers.NextInTurn()!.Server);
+    }
+
+    [Fact]
+    public void A_poll_without_an_answer_moves_to_a_server_that_was_asked_later()
+    {
+        var polls = _client.Parts.Polls;
+        polls.Add(_client.Call(kind: ClientCallKind.Query));
+        polls.Flush();
+        _n1.Hears<SendQueries>();
+        Assert.Equal(N2, Readers.NextInTurn()!.Server);
+
+        _client.Pass(12_000);
+        polls.OnTick();
+        polls.Flush();
+
+        _n1.HearsNothing();
+        Assert.True(_n2.Hears<SendQueries>().IsLongPoll);
+    }
+
+    [Fact]
+    public void A_server_that_was_silent_still_gets_new_queries()
+    {
+        LetN1BeSilent();
+        Readers.Add(_client.Accept(N1, session: _n1));
+
+        Query();
+
+        _n1.Hears<SendQueries>();
+    }
+
+    [Fact]
     public void Without_a_server_a_query_waits()
     {
         Readers.OnLeaderLost(N1);
@@ -92,6 +149,16 @@ public sealed class ReadersTests
         Readers.Flush();
 
         _n1.Hears<SendQueries>();
+    }
+
+    // Afterwards, n2 has the query.
+    private void LetN1BeSilent()
+    {
+        Query();
+        _n1.Hears<SendQueries>();
+        _client.Pass(1000);
+        Readers.OnTick();
+        _n2.Hears<SendQueries>();
     }
 
     private void Query()
