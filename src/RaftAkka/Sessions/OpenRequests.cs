@@ -27,7 +27,7 @@ internal sealed record OpenRequest(IActorRef From, ObservedRequest? Observed, Cl
 /// <param name="allPolls">Counts the polls of this client together with those of the others.</param>
 internal sealed class OpenRequests(PollBudget allPolls)
 {
-    // A quarter of what all clients together have, so that one client leaves room for others: about 25,000 polls.
+    // A quarter of what all clients have in a large heap, so that one client leaves room for others: about 25,000 polls.
     private const int PollBytesMax = 16 * 1024 * 1024;
 
     private readonly Dictionary<long, OpenRequest> _all = [];

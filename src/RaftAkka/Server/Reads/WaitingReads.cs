@@ -68,6 +68,8 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
         if (read.IsLongPoll)
         {
             _lastPoll = server.Now;
+
+            // The sessions' PollBudget has the same limit, but forgets the polls of a client that has left.
             var limit = server.Memory.Polls.Bytes;
             if (_polls.Bytes < limit && _polls.TryTake(QueuedRead.BytesOfPoll(read.Payload.Length))) return true;
 
