@@ -62,5 +62,6 @@ internal sealed class DeclaredGroups(Func<IServiceProvider, Config, ConfigFiles,
         }
     }
 
+    /// <summary>Marks the actor system of a builder with such calls.</summary>
     private sealed class HasCalls : Setup;
 }
