@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Event;
 using RaftAkka.Peers;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.State;
@@ -20,7 +19,10 @@ internal sealed class ServerFixture : ITimeProvider, IPeers
     /// <param name="log">The terms of the entries in the log.</param>
     /// <param name="commit">How many of them are committed.</param>
     /// <param name="change">Changes the settings.</param>
-    public ServerFixture(int[]? log = null, int commit = 0, Func<RaftNodeSettings, RaftNodeSettings>? change = null)
+    /// <param name="changeParts">Changes what the server works with.</param>
+    public ServerFixture(
+        int[]? log = null, int commit = 0, Func<RaftNodeSettings, RaftNodeSettings>? change = null,
+        Func<ServerParts, ServerParts>? changeParts = null)
     {
         var settings = new RaftNodeSettings
         {
@@ -29,8 +31,9 @@ internal sealed class ServerFixture : ITimeProvider, IPeers
         };
         settings = change?.Invoke(settings) ?? settings;
         var parts = new ServerParts(Log, Machine, Snapshots, Streams, Observer, this, new Random(7), ServerRules.Default);
+        parts = changeParts?.Invoke(parts) ?? parts;
         var events = new ServerEvents(
-            NoLogger.Instance, settings.Server, () => (ServerRole.Follower, Server!.State.Term), () => MonotonicClock);
+            Lines, settings.Server, () => (ServerRole.Follower, Server!.State.Term), () => MonotonicClock);
         Server = new ServerContext(settings, parts, events, new ServerMetrics("story", "raft", settings.Server.Value), Self, this);
         Members = new Members(Server, new TrustedPeers(settings, this));
 
@@ -42,6 +45,7 @@ internal sealed class ServerFixture : ITimeProvider, IPeers
 
     public ServerContext Server { get; }
     public Members Members { get; }
+    public OperatorLog Lines { get; } = new();
     public RecordingActor Self { get; } = new();
     public RecordingActor Log { get; } = new();
     public RecordingActor Machine { get; } = new();
@@ -97,6 +101,14 @@ internal sealed class RecordingActor : MinimalActorRef
     public T Hears<T>() => Assert.IsAssignableFrom<T>(_messages.Dequeue());
 
     public void HearsNothing() => Assert.Empty(_messages);
+
+    /// <summary>All messages that the test has not read yet.</summary>
+    public IReadOnlyList<object> HearsAll()
+    {
+        var messages = _messages.ToArray();
+        _messages.Clear();
+        return messages;
+    }
 
     protected override void TellInternal(object message, IActorRef sender) => _messages.Enqueue(message);
 }

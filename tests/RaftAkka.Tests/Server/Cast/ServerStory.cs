@@ -74,6 +74,8 @@ public abstract class ServerStory : StillTestKit
 
     internal long Incarnation { get; set; } = 1000;
 
+    internal ServerStart NextStart { get; set; } = new();
+
     internal MachineFeatures? Features { get; set; }
 
     internal ServerRules Rules { get; set; } = ServerRules.Default;
@@ -156,7 +158,7 @@ public abstract class ServerStory : StillTestKit
             Disk.Ref, Machine.Ref, Snapshots.Ref, Streams.Ref, Observer.Ref, new Post([Ann, Bea, Cid, Tim], _known),
             new Random(Settings.RandomSeed!.Value), Rules)
         {
-            Start = new ServerStart { Incarnation = Incarnation },
+            Start = NextStart with { Incarnation = Incarnation },
             Features = Features is null ? null : new(Features),
         };
         Start(Props.Create(() => new Supervisor(RaftServer.Props(Settings, parts), Meet, Decide)));
@@ -310,6 +312,9 @@ public abstract class ServerStory : StillTestKit
     {
         public void Tell(ServerId peer, IPeerMessage message, IActorRef sender) =>
             peers.Single(candidate => Generations.AreOfOneServer(candidate.Id, peer)).Ref.Tell(message, sender);
+
+        public void TellAt(string address, IPeerMessage message, IActorRef sender) =>
+            peers.FirstOrDefault(candidate => candidate.Address == address)?.Ref.Tell(message, sender);
 
         public bool IsCongested => peers.Any(candidate => candidate.IsBusy);
 

@@ -138,5 +138,40 @@ public sealed class KindGuardTests : ServerStory
         Assert.Matches("'store'.*cannot decode", Assert.Single(Status().Problems));
     }
 
+    [Fact]
+    public void A_voter_of_another_kind_is_reported_and_prevents_the_record()
+    {
+        Ann.Kinds = OfStore;
+        Bea.Kinds = new KindReport(StateKind.Application, Recorded: StateKind.Unknown);
+
+        LeadsInHarmony(term: 5);
+
+        Assert.Empty(Recorded());
+        Assert.Matches("'store', but bea .* 'application'", Assert.Single(Status().Problems));
+    }
+
+    [Fact]
+    public void A_peer_that_differs_from_the_shared_record_is_left_to_report_that_itself()
+    {
+        Ann.Kinds = new KindReport(StateKind.Application, Recorded: StateKind.Store);
+
+        FollowsAnn(term: 5, log: [5]);
+
+        Assert.Empty(Status().Problems);
+    }
+
+    [Fact]
+    public void A_servers_own_record_outranks_that_of_a_peer()
+    {
+        Ann.Kinds = OfStore with { Recorded = StateKind.Store };
+        FollowsAnn(term: 5, log: [5]);
+
+        Ann.Kinds = OfApplication;
+        Ann.Beats(term: 5, Id(1, 5));
+
+        Assert.Equal([StateKind.Store], Recorded());
+        Assert.Matches("'store', but ann .* 'application'", Assert.Single(Status().Problems));
+    }
+
     private StateKind[] Recorded() => [.. Snapshots.HearsAll().OfType<RecordKind>().Select(one => one.Kind)];
 }

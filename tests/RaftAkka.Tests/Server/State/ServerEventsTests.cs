@@ -1,8 +1,8 @@
 using Akka.Actor;
-using Akka.Event;
 using RaftAkka.Server.State;
 using RaftAkka.Snapshots;
 using RaftAkka.Testing;
+using RaftAkka.Tests.Server.Cast;
 
 namespace RaftAkka.Tests.Server.State;
 
@@ -12,7 +12,7 @@ public sealed class ServerEventsTests
     private static readonly ServerId N1 = new("n1");
     private static readonly ServerId N2 = new("n2");
 
-    private readonly Lines _log = new();
+    private readonly OperatorLog _log = new();
     private readonly ServerEvents _events;
     private TimeSpan _now;
 
@@ -91,6 +91,43 @@ public sealed class ServerEventsTests
         Assert.Contains("to n2: there is no such file.", Assert.Single(_log.Written), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_server_from_another_backup_is_one_line_with_both_checksums()
+    {
+        Repeat.Times(2, _ => _events.RefusesBackup(N2, restoredFrom: 0xab, own: 0xcd));
+
+        Assert.Matches("n2 was restored from another .* 000000ab and 000000cd", Assert.Single(_log.Written));
+    }
+
+    [Fact]
+    public void A_problem_that_lasts_is_logged_once()
+    {
+        Repeat.Times(2, _ =>
+        {
+            _events.AwaitsCluster("It waits for a leader.");
+            _events.SeesSecondCluster("There are two clusters.");
+            _events.KindsDiffer("The kinds differ.");
+        });
+
+        Assert.Equal(
+            [
+                "raft n1 (Follower, term 3): It waits for a leader.",
+                "raft n1 (Follower, term 3): There are two clusters.",
+                "raft n1 (Follower, term 3): The kinds differ.",
+            ],
+            _log.Written);
+    }
+
+    [Fact]
+    public void A_step_of_the_first_start_is_logged_again_when_it_becomes_a_warning()
+    {
+        Repeat.Times(2, _ => _events.AwaitsFirstStart("It has found no cluster."));
+        Assert.Single(_log.Written);
+
+        _events.AwaitsCluster("It has found no cluster.");
+        Assert.Equal(2, _log.Written.Count);
+    }
+
     // The address is the sender's own statement.
     [Fact]
     public void A_logged_address_has_printable_characters_and_a_limited_length()
@@ -106,19 +143,4 @@ public sealed class ServerEventsTests
     private void Ignores(string sender, string host = "h2") => _events.IgnoresUnknown(
         new MessageHeader(new ClusterId("orders"), new GroupName("raft"), new ServerId(sender), new Term(3)),
         new Address("akka.tcp", "app", host, 1));
-
-    private sealed class Lines() : LoggingAdapterBase(DefaultLogMessageFormatter.Instance)
-    {
-        public List<string> Written { get; } = [];
-
-        public override bool IsDebugEnabled => false;
-
-        public override bool IsErrorEnabled => true;
-
-        public override bool IsInfoEnabled => true;
-
-        public override bool IsWarningEnabled => true;
-
-        protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null) => Written.Add($"{message}");
-    }
 }

@@ -1,0 +1,109 @@
+using RaftAkka.Log;
+using RaftAkka.Server.Healing;
+using RaftAkka.Server.State;
+using RaftAkka.Settings;
+using RaftAkka.Tests.Server.Cast;
+
+namespace RaftAkka.Tests.Server.Healing;
+
+/// <summary>How a node starts its next server after damage or a repair.</summary>
+public sealed class NodeIdentityTests
+{
+    private static readonly RaftNodeSettings Settings = new ServerFixture().Server.Settings;
+    private static readonly FoundDamage Damage = new(DamageKind.InvalidBytes, "byte 7 is damaged.");
+    private static readonly RestartAs Repair = new(new ServerId("sam.gen2"), new DiskId(12));
+
+    private readonly NodeIdentity _node = NodeWith(Settings);
+
+    [Fact]
+    public void Damage_is_proven_when_the_next_start_finds_it_again()
+    {
+        Assert.True(_node.TryHeal(Damage));
+        Assert.Null(NextStart().Damage);
+
+        Assert.True(_node.TryHeal(Damage));
+        Assert.Equal(Damage, NextStart().Damage);
+    }
+
+    [Fact]
+    public void Damage_at_another_place_proves_nothing()
+    {
+        _node.TryHeal(Damage);
+        _node.TryHeal(Damage with { Offset = 9 });
+
+        Assert.False(_node.Damage.IsProven);
+    }
+
+    [Fact]
+    public void A_start_that_reads_the_log_ends_the_suspicion()
+    {
+        _node.TryHeal(Damage);
+        _node.OnReady();
+        _node.TryHeal(Damage);
+
+        Assert.False(_node.Damage.IsProven);
+    }
+
+    [Fact]
+    public void Healing_needs_the_setting_a_peer_and_discovery()
+    {
+        var alone = Settings with { Members = [new MemberAddress(ServerStory.Sam, "sam:4053")] };
+        var withoutDiscovery = new NodeIdentity(Settings, discover: null, book: null, ServerRules.Default);
+
+        Assert.False(NodeWith(Settings with { Heals = false }).TryHeal(Damage));
+        Assert.False(NodeWith(alone).TryHeal(Damage));
+        Assert.False(withoutDiscovery.TryHeal(Damage));
+    }
+
+    [Fact]
+    public void Only_a_failure_that_shows_damage_is_healed()
+    {
+        Assert.False(_node.TryHeal(new IOException("The disk is busy.")));
+        Assert.True(_node.TryHeal(new UnusableLogException("The node stops.") { Damage = Damage }));
+    }
+
+    [Fact]
+    public void The_log_may_have_a_later_generation_until_the_id_is_known()
+    {
+        var accepts = NextStart().AcceptsId!;
+        Assert.True(accepts(Repair.Id));
+        Assert.False(accepts(ServerFixture.Ann));
+
+        _node.Change(Repair, TimeSpan.Zero);
+
+        Assert.Null(NextStart().AcceptsId);
+    }
+
+    [Fact]
+    public void A_repair_changes_the_id_but_neither_the_address_nor_the_name()
+    {
+        _node.Change(Repair, TimeSpan.Zero);
+
+        Assert.Equal(Repair.Id, _node.Settings.Server);
+        Assert.Equal("sam:4053", _node.Settings.OwnAddress);
+        Assert.Equal(ServerStory.Sam, _node.NameOf(Repair.Id));
+    }
+
+    [Fact]
+    public void Only_the_first_start_after_a_repair_makes_a_new_log()
+    {
+        _node.Change(Repair, TimeSpan.Zero);
+
+        Assert.Equal(Repair.NewDisk, NextStart().NewDisk);
+        Assert.Null(NextStart().NewDisk);
+    }
+
+    [Theory]
+    [InlineData(19, 20, 0), InlineData(20, 20, 30), InlineData(20, 62, 0)]
+    public void Twenty_repairs_within_an_hour_bring_a_rest_of_ten_minutes(int repairs, int now, int until)
+    {
+        for (var minute = 1; minute <= repairs; minute++) _node.Change(Repair, TimeSpan.FromMinutes(minute));
+
+        Assert.Equal(TimeSpan.FromMinutes(until), NextStart(minute: now).RejoinsAfter);
+    }
+
+    private static NodeIdentity NodeWith(RaftNodeSettings settings) =>
+        new(settings, () => Task.FromResult<IReadOnlyList<string>>([]), book: null, ServerRules.Default);
+
+    private ServerStart NextStart(int minute = 0) => _node.NextStart(TimeSpan.FromMinutes(minute));
+}

@@ -1,0 +1,107 @@
+using RaftAkka.Log;
+using RaftAkka.Server.State;
+using RaftAkka.Tests.Server.Cast;
+using static RaftAkka.Testing.Logs;
+
+namespace RaftAkka.Tests.Server.Startup;
+
+/// <summary><c>raftakka init</c> on a server that discovers Ann and Bea.</summary>
+public sealed class FoundingTests : ServerStory
+{
+    public FoundingTests()
+    {
+        Settings = Settings with { Servers = [Ann.Address, Bea.Address, "sam:4053"] };
+        NextStart = new ServerStart { Discover = () => Task.FromResult(Settings.Servers) };
+    }
+
+    [Fact]
+    public void A_cluster_is_founded_when_all_have_answered_as_empty_and_the_server_has_listened()
+    {
+        StartsEmpty();
+        Ann.Says(IsEmpty(Ann));
+        AssertInit(InitOutcome.Waiting, "no answer from bea:4053");
+
+        Bea.Says(IsEmpty(Bea));
+        AssertInit(InitOutcome.Waiting, "listens for an existing cluster");
+
+        Wait(1000);
+        AssertInit(InitOutcome.Founding, "(ann bea sam)");
+        Assert.Equal(Standing.Founds, OwnAnswer().Standing);
+    }
+
+    [Fact]
+    public void A_spare_is_no_founder()
+    {
+        HasListened(ofBea: IsEmpty(Bea) with { IsSpare = true });
+
+        AssertInit(InitOutcome.Founding, "(ann sam)");
+    }
+
+    [Fact]
+    public void Two_servers_with_one_id_found_nothing()
+    {
+        HasListened(ofBea: IsEmpty(Ann));
+
+        AssertInit(InitOutcome.Refused, "ann:4053 and bea:4053 have the same id ann");
+    }
+
+    [Fact]
+    public void A_cluster_that_another_server_knows_is_not_founded_again()
+    {
+        HasListened(ofBea: new JoinAnswer(Bea.Header(5), Standing.KnowsCluster, At(4), Members("bea cid")));
+
+        AssertInit(InitOutcome.Exists, "(bea cid)");
+    }
+
+    [Fact]
+    public void A_damaged_log_counts_as_data_of_an_earlier_cluster()
+    {
+        NextStart = NextStart with { Damage = new(DamageKind.InvalidBytes, "byte 7 is damaged.") };
+
+        Starts(servers: 1);
+
+        AssertInit(InitOutcome.Refused, "data of an earlier cluster");
+        Assert.Equal(Standing.KnowsCluster, OwnAnswer().Standing);
+    }
+
+    [Fact]
+    public void The_list_of_a_founder_is_taken_and_lapses_after_thirty_seconds()
+    {
+        StartsEmpty();
+        Ann.Says(IsEmpty(Ann) with { Standing = Standing.Founds, Members = Members("ann bea sam") });
+
+        Wait(29_000);
+        Assert.Equal("(ann bea sam)", $"{OwnAnswer().Members}");
+
+        Wait(1000);
+        Assert.True(OwnAnswer().Members.IsEmpty);
+    }
+
+    private static JoinAnswer IsEmpty(Peer peer) =>
+        new(peer.Header(0), Standing.Unfounded, LogIndex.Zero, Configuration.Empty);
+
+    private void StartsEmpty() => Follows(term: 0, servers: 1);
+
+    private void HasListened(JoinAnswer ofBea)
+    {
+        StartsEmpty();
+        Ann.Says(IsEmpty(Ann));
+        Bea.Says(ofBea);
+        Wait(1000);
+    }
+
+    private JoinAnswer OwnAnswer()
+    {
+        Ann.Says(new AskToJoin(Ann.Header(0), Ann.Address, Request: null));
+        return Assert.Single(Ann.HearsAll().OfType<JoinAnswer>());
+    }
+
+    private void AssertInit(InitOutcome outcome, string facts)
+    {
+        Cora.Says(new InitCluster(Cluster, Group));
+
+        var answer = Cora.Hears<InitAnswer>();
+        Assert.Contains(facts, answer.Facts, StringComparison.Ordinal);
+        Assert.Equal(outcome, answer.Outcome);
+    }
+}
