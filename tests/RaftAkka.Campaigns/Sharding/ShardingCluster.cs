@@ -40,13 +40,20 @@ internal sealed class ShardingCluster : IDisposable
 
     /// <summary>Cuts a node's cluster member and its server from those of other nodes.</summary>
     public Task CutAsync(int node, IEnumerable<int> from, TimeSpan duration) =>
-        CutAsync(_akkaPorts[node].Host, from, duration);
+        CutAsync([_akkaPorts[node].Host], [.. from.Select(other => _akkaPorts[other].Host)], duration);
 
     /// <summary>
-    /// Cuts the journal's clients from servers. On loopback all clients have the same address.
+    /// Cuts the journal's clients from servers, while Akka's cluster stays whole. A node's client shares the
+    /// connections of its server, which either side may have opened, so the other servers are cut, too.
     /// </summary>
-    public Task CutClientsAsync(IEnumerable<int> from, TimeSpan duration) =>
-        CutAsync("127.0.0.1", from, duration);
+    public Task CutClientsAsync(IEnumerable<int> from, TimeSpan duration)
+    {
+        ProxiedPort[] servers = [.. from.Select(node => _raftPorts[node])];
+        string[] clients = [ProxyNetwork.ClientHost, .. _raftPorts.Select(port => port.Host)];
+        return Task.WhenAll(
+            CutAsync(clients, [.. servers.Select(port => port.Address)], duration),
+            CutAsync([.. servers.Select(port => port.Host)], [.. Seeds], duration));
+    }
 
     /// <summary>Starts the nodes that do not run, until each sees all as members.</summary>
     public Task HealAsync()
@@ -63,12 +70,11 @@ internal sealed class ShardingCluster : IDisposable
         _network.Dispose();
     }
 
-    private async Task CutAsync(string host, IEnumerable<int> from, TimeSpan duration)
+    private async Task CutAsync(string[] hosts, string[] others, TimeSpan duration)
     {
-        string[] others = [.. from.Select(other => _akkaPorts[other].Host)];
-        _network.Cut([host], others);
+        _network.Cut(hosts, others);
         await Task.Delay(duration);
-        _network.Cut([host], others, isCut: false);
+        _network.Cut(hosts, others, isCut: false);
     }
 
     private bool StartMissing()

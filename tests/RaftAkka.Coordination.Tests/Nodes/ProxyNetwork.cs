@@ -22,6 +22,9 @@ internal sealed record ProxiedPort(string Host, int Public, int Private)
 /// </summary>
 internal sealed partial class ProxyNetwork : IDisposable
 {
+    /// <summary>The host of all Raft clients without a server. They announce a random name, and no address.</summary>
+    public const string ClientHost = "127.0.0.1";
+
     private readonly CancellationTokenSource _stop = new();
     private readonly ConcurrentDictionary<(string From, string To), TaskCompletionSource> _cuts = new();
     private int _hosts = 1;
@@ -38,7 +41,7 @@ internal sealed partial class ProxyNetwork : IDisposable
         return port;
     }
 
-    /// <summary>Cuts or heals all links between two groups of hosts.</summary>
+    /// <summary>Cuts or heals all links between two groups of hosts, or from hosts to the addresses of single ports.</summary>
     public void Cut(IEnumerable<string> left, IEnumerable<string> right, bool isCut = true)
     {
         foreach (var link in left.SelectMany(one => right.SelectMany(other => new[] { (one, other), (other, one) })))
@@ -68,7 +71,8 @@ internal sealed partial class ProxyNetwork : IDisposable
         await caller.GetStream().ReadExactlyAsync(handshake, stop);
         Array.Resize(ref handshake, sizeof(int) + BinaryPrimitives.ReadInt32LittleEndian(handshake));
         await caller.GetStream().ReadExactlyAsync(handshake.AsMemory(sizeof(int)), stop);
-        var link = (From: LoopbackHost().Match(Encoding.Latin1.GetString(handshake)).Value, To: port.Host);
+        var announced = LoopbackHost().Match(Encoding.Latin1.GetString(handshake));
+        var link = (From: announced.Success ? announced.Value : ClientHost, To: port.Host);
 
         // A Raft server accepts a peer only from that peer's own address.
         target.Client.Bind(new IPEndPoint(IPAddress.Parse(link.From), 0));
@@ -78,7 +82,9 @@ internal sealed partial class ProxyNetwork : IDisposable
         await Task.WhenAny(CopyAsync(caller, target), CopyAsync(target, caller));
         await WhenOpenAsync();
 
-        Task WhenOpenAsync() => _cuts.TryGetValue(link, out var healed) ? healed.Task.WaitAsync(stop) : Task.CompletedTask;
+        Task WhenOpenAsync() => _cuts.TryGetValue(link, out var healed) || _cuts.TryGetValue((link.From, port.Address), out healed)
+            ? healed.Task.WaitAsync(stop)
+            : Task.CompletedTask;
 
         async Task CopyAsync(TcpClient from, TcpClient to)
         {
