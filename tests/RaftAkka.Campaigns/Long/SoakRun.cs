@@ -14,6 +14,9 @@ internal static class SoakRun
         await using var fleet = await StateFleet.StartAsync(
             "segment-bytes = 1 MiB, "
             + "snapshots { every-entries = 5000, every-bytes = 4 MiB, keep-entries = 500, keep = 2 }");
+
+        // Each snapshot has the store's history. With the default of 16 MiB, three take most of the limit.
+        await fleet.Keys.ConfigureAsync(new() { HistoryBytesMax = 4 * 1024 * 1024 });
         var (watch, rounds, most) = (Stopwatch.StartNew(), 0L, 0L);
         while (watch.Elapsed.TotalMinutes < minutes)
         {
