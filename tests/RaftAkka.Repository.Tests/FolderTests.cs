@@ -28,7 +28,7 @@ public sealed partial class FolderTests
                                   Log Settings Dispatch Memory Telemetry Hosts Operations Backups Targets
                                   Server.Archiving Wire AkkaInternals
             Sessions            : Client Server.Messages Machine Snapshots Peers Log UserCode Settings Dispatch Telemetry
-                                  Hosts Wire AkkaInternals
+                                  Hosts Memory Wire AkkaInternals
             Actors              : Typed Client Telemetry
             Typed               : Client Typed.Json Typed.Shapes UserCode Telemetry
             Typed.Json          : Typed.Shapes
@@ -208,6 +208,7 @@ public sealed partial class FolderTests
         ["RaftAkka.Tests"] = """
             .                   : Support Typed
             Access              : Wire
+            Backups             : Server.Cast Support
             Client.Connections  : Client
             Client              : Server.Cast Snapshots Log Support
             Dispatch            : Server.Cast Snapshots Support
@@ -225,13 +226,14 @@ public sealed partial class FolderTests
             Server.Roles        : Server.Cast Support
             Server.State        : Server.Cast
             Server.StateMachine : Server.Cast
+            Server.Healing      : Server.Cast
+            Server.Startup      : Server.Cast
             Server.Cast         : Support
             Sessions            : Snapshots Support
             Settings            :
             Snapshots           : Log Support
             Log                 :
             Targets             :
-            Backups             :
             Tcp                 : Tls Wire Support
             Telemetry           :
             Tls                 : Support
