@@ -36,7 +36,7 @@ internal sealed class ClientSession : UntypedActor
     private readonly ConnectedClient _client;
     private readonly CommandValidation _validation;
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly PollBudget _allPolls;
+    private readonly ReadQuota _allPolls;
     private readonly OpenRequests _inFlight;
     private readonly SeenRequests _seen = new();
     private readonly UnsentAnswers _unsent = new();
@@ -51,7 +51,7 @@ internal sealed class ClientSession : UntypedActor
 
     public ClientSession(
         RaftNodeSettings settings, IActorRef server, ConnectedClient client, CommandValidation validation,
-        PollBudget allPolls)
+        ReadQuota allPolls)
     {
         _settings = settings;
         _server = server;
@@ -67,7 +67,7 @@ internal sealed class ClientSession : UntypedActor
 
     public static Props Props(
         RaftNodeSettings settings, IActorRef server, ConnectedClient client, CommandValidation validation,
-        PollBudget allPolls) =>
+        ReadQuota allPolls) =>
         Akka.Actor.Props.Create(() => new ClientSession(settings, server, client, validation, allPolls));
 
     protected override void PreStart()
@@ -293,7 +293,7 @@ internal sealed class ClientSession : UntypedActor
         if (_inFlight.HasRoomForPoll && _allPolls.HasRoom) return true;
 
         Refuse(batch, RefusalReason.Busy, _inFlight.HasRoomForPoll
-            ? $"{_allPolls.Bytes} bytes of queries wait for a change; the limit is {_allPolls.BytesMax}"
+            ? _allPolls.PollRefusal
             : $"{_inFlight.Polls} queries of this client wait for a change at {_settings.Server}, which is the maximum.");
         return false;
     }

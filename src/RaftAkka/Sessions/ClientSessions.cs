@@ -5,6 +5,7 @@ using Akka.Remote;
 using RaftAkka.Client;
 using RaftAkka.Dispatch;
 using RaftAkka.Hosts;
+using RaftAkka.Machine;
 using RaftAkka.Memory;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
@@ -33,7 +34,10 @@ internal sealed class ClientSessions : UntypedActor
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly CommandValidation _validation;
     private readonly ConnectedClients _clients;
-    private readonly PollBudget _polls;
+
+    // Polls count here, before they enter the server's mailbox. Those that a busy server has yet to refuse
+    // would otherwise fill the heap.
+    private readonly ReadQuota _polls;
     private ClusterView _view;
     private long _sessionCount;
 
@@ -45,7 +49,7 @@ internal sealed class ClientSessions : UntypedActor
         _server = server;
         _snapshots = snapshots;
         _validation = validation;
-        _polls = new PollBudget(pollMemory);
+        _polls = new ReadQuota(pollMemory);
         _clients = new ConnectedClients(settings);
         _view = new ClusterView(Term.Zero, null, settings.Members) { Founding = FoundingId.None };
     }

@@ -25,7 +25,7 @@ internal sealed record OpenRequest(IActorRef From, ObservedRequest? Observed, Cl
 /// other requests from being answered.
 /// </summary>
 /// <param name="allPolls">Counts the polls of this client together with those of the others.</param>
-internal sealed class OpenRequests(PollBudget allPolls)
+internal sealed class OpenRequests(ReadQuota allPolls)
 {
     // A quarter of what all clients have in a large heap, so that one client leaves room for others: about 25,000 polls.
     private const int PollBytesMax = 16 * 1024 * 1024;

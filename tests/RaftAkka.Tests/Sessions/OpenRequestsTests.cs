@@ -1,4 +1,5 @@
 using Akka.Actor;
+using RaftAkka.Machine;
 using RaftAkka.Sessions;
 
 namespace RaftAkka.Tests.Sessions;
@@ -6,7 +7,7 @@ namespace RaftAkka.Tests.Sessions;
 public sealed class OpenRequestsTests
 {
     private readonly ClientHost _host = new("h1", registrationsMax: 1, TimeSpan.Zero);
-    private readonly OpenRequests _requests = new(new PollBudget(new("polls", long.MaxValue)));
+    private readonly OpenRequests _requests = new(new ReadQuota(long.MaxValue));
 
     public OpenRequestsTests()
     {

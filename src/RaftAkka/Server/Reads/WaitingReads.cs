@@ -22,7 +22,7 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     // By read index.
     private readonly PriorityQueue<(IReadOnlyList<QueuedRead> Reads, TimeSpan Since), long> _ahead = new();
     private readonly ReadQuota _quota = new(server.Settings.ReadsWaitingBytesMax);
-    private readonly ReadQuota _polls = new(server.Memory.Polls.Wanted);
+    private readonly ReadQuota _polls = new(server.Memory.Polls);
     private LogIndex _dispatched;   // The last index whose entry was passed to the machine.
     private ReadId _lastRequest = new(server.Parts.Start.Incarnation);
     private TimeSpan? _lastPoll;
@@ -69,12 +69,10 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
         {
             _lastPoll = server.Now;
 
-            // The sessions' PollBudget has the same limit, but forgets the polls of a client that has left.
-            var limit = server.Memory.Polls.Bytes;
-            if (_polls.Bytes < limit && _polls.TryTake(QueuedRead.BytesOfPoll(read.Payload.Length))) return true;
+            // The sessions have an equal quota, but they forget the polls of a client that has left.
+            if (_polls.TryTake(QueuedRead.BytesOfPoll(read.Payload.Length))) return true;
 
-            server.Refuse(from, read.Batch, RefusalReason.Busy,
-                $"{_polls.Bytes} bytes of queries wait for a change; the limit is {limit}");
+            server.Refuse(from, read.Batch, RefusalReason.Busy, _polls.PollRefusal);
             return false;
         }
 

@@ -1,29 +1,45 @@
+using RaftAkka.Memory;
+
 namespace RaftAkka.Machine;
 
 /// <summary>
 /// Limits the total size of the unanswered queries at one server, from their arrival until the state machine
-/// has answered them. When a slow machine uses up the limit, clients are refused as busy. The server and the
-/// machine use this object from different threads.
+/// has answered them. When a slow machine uses up the limit, clients are refused as busy. Thread-safe.
 /// </summary>
-/// <param name="bytesMax">The number of bytes at which no further batch is accepted.</param>
-internal sealed class ReadQuota(long bytesMax)
+internal sealed class ReadQuota
 {
+    private readonly Func<long> _bytesMax;
     private long _bytes;
+
+    /// <param name="bytesMax">The number of bytes at which no further batch is accepted.</param>
+    public ReadQuota(long bytesMax) => _bytesMax = () => bytesMax;
+
+    /// <param name="memory">A share of the heap, whose present size is the limit.</param>
+    public ReadQuota(MemoryShare memory) => _bytesMax = () => memory.Bytes;
 
     /// <summary>The size of the unanswered queries.</summary>
     public long Bytes => Interlocked.Read(ref _bytes);
 
-    /// <summary>
-    /// Counts a batch of queries, unless the limit is reached. An accepted batch may exceed the limit.
-    /// </summary>
+    public long BytesMax => _bytesMax();
+
+    /// <summary>Whether a further batch is accepted. That batch may exceed the limit.</summary>
+    public bool HasRoom => Bytes < BytesMax;
+
+    /// <summary>The facts for a refusal, if this is a quota of long polls.</summary>
+    public string PollRefusal => $"{Bytes} bytes of queries wait for a change; the limit is {BytesMax}";
+
+    /// <summary>Counts a batch of queries, unless the limit is reached.</summary>
     /// <returns>Whether the batch is accepted.</returns>
     public bool TryTake(int bytes)
     {
-        if (Bytes >= bytesMax) return false;
+        if (!HasRoom) return false;
 
-        Interlocked.Add(ref _bytes, bytes);
+        Take(bytes);
         return true;
     }
+
+    /// <summary>Counts a batch of queries that the caller has accepted by <see cref="HasRoom"/>.</summary>
+    public void Take(int bytes) => Interlocked.Add(ref _bytes, bytes);
 
     /// <summary>Call when an accepted batch was answered or refused.</summary>
     public void Return(int bytes) => Interlocked.Add(ref _bytes, -bytes);

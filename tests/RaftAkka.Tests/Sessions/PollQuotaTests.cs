@@ -6,13 +6,13 @@ using RaftAkka.Server.Messages;
 namespace RaftAkka.Tests.Sessions;
 
 /// <summary>A server with room for one poll, which Ann has taken. Bob wants it, too.</summary>
-public sealed class PollBudgetTests : SessionTest
+public sealed class PollQuotaTests : SessionTest
 {
     private readonly TestProbe _bob;
     private readonly IActorRef _ofAnn;
     private readonly IActorRef _ofBob;
 
-    public PollBudgetTests()
+    public PollQuotaTests()
     {
         PollMemory.Bytes = QueuedRead.BytesOfPoll(Payload().Length);
         _ofAnn = StartSession();
