@@ -29,6 +29,8 @@ internal static class StartRule
         .Where(other => !other.HasLog && other.HasBackups != (facts.Target == TargetState.HasBackups));
 
     // Once the target is told, it refuses "latest". So a restore that is given up earlier leaves no trace.
+    // News of a cluster is no reason to give up: raft.join counts as such news, and the server may then still
+    // win the first election. A server that has seen the members of a cluster has dropped its list.
     private static StartDecision BeforeTelling(StartFacts facts) =>
         facts.HearsOldCluster || !facts.HasList ? AfterRestore(facts)
         : facts.Answers?.All(answer => answer is not null) != true ? Wait(StartReason.AwaitsAnswers)

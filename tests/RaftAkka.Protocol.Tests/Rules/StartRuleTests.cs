@@ -223,6 +223,15 @@ public sealed class StartRuleTests
     }
 
     [Fact]
+    public void A_restored_server_with_news_of_a_cluster_tells_the_target_only_while_it_has_a_list()
+    {
+        var withNews = Untold with { News = ClusterNews.Exists };
+
+        AssertDecides(Bootstrap, TellsTarget, withNews);
+        AssertDecides(Join, KnowsCluster, withNews with { HasList = false });
+    }
+
+    [Fact]
     public void A_restored_server_campaigns_only_after_the_target_knows()
     {
         Assert.False(StartRule.Decide(Untold).MayCampaign);
