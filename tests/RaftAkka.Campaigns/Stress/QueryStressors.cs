@@ -24,8 +24,9 @@ internal sealed class HeavyQueries() : Stressor("queries", "queries at a machine
 /// <summary>Readers that go through all of a large store, page by page, at any server.</summary>
 internal sealed class LargeLists() : Stressor("lists", "lists of a large store")
 {
+    // With a heap of 256 MiB, the store refuses more than 42 MiB. These entries take 96% of that.
     private const int Entries = 100_000;
-    private const int ValueBytes = 500;
+    private const int ValueBytes = 300;
     private const int ListsAtOnce = 16;
 
     public override Task PrepareAsync(StateFleet cluster) => cluster.WriteAsync(Entries, Entries, ValueBytes);
