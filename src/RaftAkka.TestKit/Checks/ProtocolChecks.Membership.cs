@@ -19,6 +19,9 @@ internal sealed partial class ProtocolChecks
     private readonly Dictionary<(ServerId Candidate, Term Term), HashSet<ServerId>> _preVotes = [];
     private readonly Dictionary<ServerId, ClusterView> _views = [];
 
+    // The members that leaders have named to servers that asked to join.
+    private readonly Dictionary<(string Host, LogIndex Index), Configuration> _namedByLeaders = [];
+
     /// <summary>The latest configuration that is known to be committed.</summary>
     public Configuration Members { get; private set; }
 
@@ -69,6 +72,14 @@ internal sealed partial class ProtocolChecks
 
     /// <summary>Call when a server publishes its view.</summary>
     public void OnView(ServerId server, ClusterView view) => _views[server] = view;
+
+    /// <summary>Call when a server answers another that asks to join.</summary>
+    /// <param name="host">The host that has asked. A server's host is named like its id without the generation.</param>
+    /// <param name="answer">The answer.</param>
+    public void OnJoinAnswer(string host, JoinAnswer answer)
+    {
+        if (answer.Standing == Standing.Leads) _namedByLeaders[(host, answer.MembersIndex)] = answer.Members;
+    }
 
     /// <summary>The configuration that a server's log has in effect.</summary>
     public Configuration MembersOf(ServerId server) => _configurations.Latest(_servers[server].Submitted).Configuration;
@@ -254,10 +265,12 @@ internal sealed partial class ProtocolChecks
         configuration.Find(server) is null && !configuration.Removed.Contains(server);
 
     // Members from before a server joined may be those of a copy's original, so it keeps what it has told:
-    // its settings, or members that include it.
+    // its settings, what a leader has answered to it, or members that include it.
     private bool IsFromOutsideTheLog(ServerId server, ClusterView view, MemberAddress[] told) =>
         (view.MembersIndex == LogIndex.Zero && told.All(member =>
             member.Server == server || MembersInSettings(server).Any(listed => listed.Address == member.Address)))
+        || (_namedByLeaders.TryGetValue((server.WithoutGeneration().Value, view.MembersIndex), out var named)
+            && Says(named, told))
         || _configurations.All.Any(real =>
             real.Find(server) is not null && (Says(real, told) || IsDisplacedView(server, real, told)));
 

@@ -62,7 +62,11 @@ internal sealed class SimulatedPeers(World world, SimulatedServer server, Host h
 
     public void Answer(IActorRef sender, IPeerMessage message, IActorRef self)
     {
-        if (host.IsAlive) sender.Tell(message, self);
+        if (!host.IsAlive) return;
+
+        if (IsWatched && message is JoinAnswer answer && sender is RemoteRef { Home: var asker })
+            world.Protocol.OnJoinAnswer(asker.Name, answer);
+        sender.Tell(message, self);
     }
 }
 

@@ -11,6 +11,7 @@ public sealed class ViewChecksTests
 {
     private static readonly ServerId S1 = new("s1");
     private static readonly ServerId S2 = new("s2");
+    private static readonly ServerId Joiner = new("s4");
     private static readonly Configuration Two = Configuration.Of([new(S1, "s1:1"), new(S2, "s2:1")]);
     private static readonly Configuration WithLearner =
         Configuration.Of([.. Two.Members, new(new ServerId("s3"), "s3:1", MemberRole.Learner)]);
@@ -51,6 +52,37 @@ public sealed class ViewChecksTests
         Assert.Equal("a server goes by the latest configuration in its log", Assert.Single(_violations.Found).Promise);
     }
 
+    // Seed 1798819954006 of 'healing'. The server kept the leader's answer while its log caught up with that answer.
+    [Fact]
+    public void A_joining_server_may_keep_the_members_that_the_leader_named_to_it()
+    {
+        JoinsAndReplaysFirstEntry(answerer: Standing.Leads);
+
+        Tells(Joiner, Two, index: 1);
+
+        Assert.Empty(_violations.Found);
+    }
+
+    [Fact]
+    public void A_joining_server_must_not_pass_on_earlier_members_that_no_leader_named_to_it()
+    {
+        JoinsAndReplaysFirstEntry(answerer: Standing.KnowsCluster);
+
+        Tells(Joiner, Two, index: 1);
+
+        Assert.Equal("a server goes by the latest configuration in its log", Assert.Single(_violations.Found).Promise);
+    }
+
+    private static MessageHeader HeaderOf(ServerId server) =>
+        new(new ClusterId("simulated"), new GroupName("raft"), server, new Term(2));
+
+    private void JoinsAndReplaysFirstEntry(Standing answerer)
+    {
+        _checks.AddServer(Joiner);
+        _checks.OnJoinAnswer(Joiner.Value, new JoinAnswer(HeaderOf(S1), answerer, new LogIndex(1), Two));
+        Writes(Joiner, Entry(1, term: 1, Two));
+    }
+
     private void Writes(ServerId server, params LogEntry[] entries)
     {
         foreach (var entry in entries)
@@ -66,8 +98,7 @@ public sealed class ViewChecksTests
     {
         var addresses = members.Servers.Select(member => new MemberAddress(member.Id, member.Address) { Role = member.Role });
         _checks.OnView(server, new ClusterView(new Term(2), Leader: null, [.. addresses]) { MembersIndex = new LogIndex(index) });
-        var header = new MessageHeader(new ClusterId("simulated"), new GroupName("raft"), server, new Term(2));
-        _checks.OnPeerMessage(server, S2, new PreVoteReply(header, new Term(3), Granted: false));
+        _checks.OnPeerMessage(server, S2, new PreVoteReply(HeaderOf(server), new Term(3), Granted: false));
     }
 
     private static LogEntry Entry(long index, long term, Configuration members) => LogEntry.Create(
