@@ -290,7 +290,7 @@ internal sealed class ClientSession : UntypedActor
     private bool MayPoll(long batch)
     {
         if (!_seen.IsNew(batch)) return false;
-        if (_inFlight.HasRoomForPoll && _allPolls.HasRoom) return true;
+        if (_inFlight.HasRoomForPoll && _allPolls.IsBelowLimit) return true;
 
         Refuse(batch, RefusalReason.Busy, _inFlight.HasRoomForPoll
             ? _allPolls.PollRefusal

@@ -23,7 +23,7 @@ internal sealed class ReadQuota
     public long BytesMax => _bytesMax();
 
     /// <summary>Whether a further batch is accepted. That batch may exceed the limit.</summary>
-    public bool HasRoom => Bytes < BytesMax;
+    public bool IsBelowLimit => Bytes < BytesMax;
 
     /// <summary>The facts for a refusal, if this is a quota of long polls.</summary>
     public string PollRefusal => $"{Bytes} bytes of queries wait for a change; the limit is {BytesMax}";
@@ -32,13 +32,13 @@ internal sealed class ReadQuota
     /// <returns>Whether the batch is accepted.</returns>
     public bool TryTake(int bytes)
     {
-        if (!HasRoom) return false;
+        if (!IsBelowLimit) return false;
 
         Take(bytes);
         return true;
     }
 
-    /// <summary>Counts a batch of queries that the caller has accepted by <see cref="HasRoom"/>.</summary>
+    /// <summary>Counts a batch of queries that the caller has accepted by <see cref="IsBelowLimit"/>.</summary>
     public void Take(int bytes) => Interlocked.Add(ref _bytes, bytes);
 
     /// <summary>Call when an accepted batch was answered or refused.</summary>
