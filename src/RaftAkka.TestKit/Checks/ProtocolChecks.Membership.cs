@@ -19,8 +19,8 @@ internal sealed partial class ProtocolChecks
     private readonly Dictionary<(ServerId Candidate, Term Term), HashSet<ServerId>> _preVotes = [];
     private readonly Dictionary<ServerId, ClusterView> _views = [];
 
-    // The members that leaders have named to servers that asked to join.
-    private readonly Dictionary<(string Host, LogIndex Index), Configuration> _namedByLeaders = [];
+    // The members that leaders have named to servers that asked to join. Leaders may differ about an uncommitted index.
+    private readonly Dictionary<(string Host, LogIndex Index), List<Configuration>> _namedByLeaders = [];
 
     /// <summary>The latest configuration that is known to be committed.</summary>
     public Configuration Members { get; private set; }
@@ -78,7 +78,11 @@ internal sealed partial class ProtocolChecks
     /// <param name="answer">The answer.</param>
     public void OnJoinAnswer(string host, JoinAnswer answer)
     {
-        if (answer.Standing == Standing.Leads) _namedByLeaders[(host, answer.MembersIndex)] = answer.Members;
+        if (answer.Standing != Standing.Leads) return;
+
+        var key = (host, answer.MembersIndex);
+        if (!_namedByLeaders.TryGetValue(key, out var named)) _namedByLeaders.Add(key, named = []);
+        if (!named.Exists(answer.Members.IsSameAs)) named.Add(answer.Members);
     }
 
     /// <summary>The configuration that a server's log has in effect.</summary>
@@ -270,7 +274,7 @@ internal sealed partial class ProtocolChecks
         (view.MembersIndex == LogIndex.Zero && told.All(member =>
             member.Server == server || MembersInSettings(server).Any(listed => listed.Address == member.Address)))
         || (_namedByLeaders.TryGetValue((server.WithoutGeneration().Value, view.MembersIndex), out var named)
-            && Says(named, told))
+            && named.Exists(members => Says(members, told)))
         || _configurations.All.Any(real =>
             real.Find(server) is not null && (Says(real, told) || IsDisplacedView(server, real, told)));
 
