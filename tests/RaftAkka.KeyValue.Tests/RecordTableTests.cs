@@ -50,6 +50,16 @@ public sealed class RecordTableTests
         Assert.Same(restored.State.Records, restored.State.SkipTo(100).Records);
     }
 
+    [Theory, InlineData(4096), InlineData(4097), InlineData(100_000), InlineData(RecordTable.ValueBytesMax)]
+    public void A_large_record_is_restored_whole(int length)
+    {
+        var value = new byte[length];
+        new Random(length).NextBytes(value);
+        Change("a", expected: 0, value);
+
+        Assert.Equal(value, _store.Restored().Machine.State.Records.Find("a")!.Value);
+    }
+
     [Fact]
     public void A_restored_store_is_full_until_the_refused_data_fits()
     {
