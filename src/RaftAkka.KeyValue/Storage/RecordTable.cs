@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using RaftAkka.Protocol;
 
 namespace RaftAkka.KeyValue.Storage;
 
@@ -44,7 +45,7 @@ internal sealed record RecordTable(long Version, ImmutableSortedDictionary<strin
             if (room < 0 || changed < 1 || changed > version || string.CompareOrdinal(last, name) >= 0)
                 throw new InvalidDataException("The key-value store has an invalid record of its endpoints.");
 
-            records.Add(last = name, new StoredRecord(changed, ReadValue(source, (int)length)));
+            records.Add(last = name, new StoredRecord(changed, GrowingRead.ToArray(source, (int)length)));
         }
 
         return new RecordTable(version, records.ToImmutable());
@@ -73,21 +74,5 @@ internal sealed record RecordTable(long Version, ImmutableSortedDictionary<strin
         }
 
         bytes.WriteTo(destination);
-    }
-
-    // The array grows with the data, so that a wrong length does not allocate much memory.
-    private static byte[] ReadValue(Stream source, int length)
-    {
-        const int FirstBytesMax = 4 * 1024;
-        var value = new byte[Math.Min(length, FirstBytesMax)];
-        source.ReadExactly(value);
-        while (value.Length < length)
-        {
-            var read = value.Length;
-            Array.Resize(ref value, Math.Min(length, 2 * read));
-            source.ReadExactly(value.AsSpan(read));
-        }
-
-        return value;
     }
 }

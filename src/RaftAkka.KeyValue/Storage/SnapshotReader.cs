@@ -1,22 +1,19 @@
 using System.Buffers.Binary;
 using RaftAkka.KeyValue.Data;
+using RaftAkka.Protocol;
 
 namespace RaftAkka.KeyValue.Storage;
 
 /// <summary>Reads the output of <see cref="StateSnapshot"/>, up to the end of the stream.</summary>
 internal sealed class SnapshotReader
 {
-    // The initial size of a read buffer, which grows with the data, so that a wrong length does not allocate
-    // much memory.
-    private const int PieceBytes = 4 * 1024;
-
     private readonly Stream _snapshot;
     private readonly byte[] _head = new byte[StateSnapshot.HeadBytes];
     private readonly LeaseTable _leases = new();
     private long _revision;
     private long _compacted;
     private int _keyBytesMax = KeyValueLimits.KeyBytesMax;
-    private byte[] _buffer = new byte[PieceBytes];
+    private byte[] _buffer = [];
     private StoredEntry _last = new([], [], default);
     private Footprint _size;
 
@@ -189,12 +186,7 @@ internal sealed class SnapshotReader
     // The bytes are valid until the next call.
     private ReadOnlySpan<byte> ReadBytes(int length)
     {
-        for (var at = 0; at < length; at = _buffer.Length)
-        {
-            if (at > 0) Array.Resize(ref _buffer, 2 * at);
-            _snapshot.ReadExactly(_buffer, at, Math.Min(length, _buffer.Length) - at);
-        }
-
+        GrowingRead.Into(ref _buffer, _snapshot, length);
         return _buffer.AsSpan(0, length);
     }
 

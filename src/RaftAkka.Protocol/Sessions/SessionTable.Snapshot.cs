@@ -31,10 +31,6 @@ public sealed partial class SessionTable
     private const long UsedSinceTick = -1;
     private const long TimeMax = 1L << 48;
 
-    // The initial size of a read buffer, which grows with the data, so that a wrong length does not allocate
-    // much memory.
-    private const int PieceBytes = 64 * 1024;
-
     /// <summary>
     /// Captures the current table, at the cost of one reference per session. A captured session is copied
     /// before its next change.
@@ -107,7 +103,7 @@ public sealed partial class SessionTable
     {
         var length = stream.ReadByte();
         Require(length is >= 0 and <= SessionOpening.OwnerLengthMax, $"has session {id} with an owner of {length} characters");
-        var owner = Encoding.Latin1.GetString(ReadBytes(stream, length));
+        var owner = Encoding.Latin1.GetString(GrowingRead.ToArray(stream, length));
         Require(SessionOpening.IsOwner(owner), $"has session {id} with an invalid owner");
         return owner;
     }
@@ -125,22 +121,10 @@ public sealed partial class SessionTable
             var (sequence, length) = (ReadI64(stream), ReadU32(stream));
             Require(sequence > last, $"has the result of command {sequence} of session {id} after that of command {last}");
             Require(length <= int.MaxValue, $"has a result of {length} bytes");
-            results.Insert(results.Count, last = sequence, ReadBytes(stream, (int)length));
+            results.Insert(results.Count, last = sequence, GrowingRead.ToArray(stream, (int)length));
         }
 
         return new Session(id, _owners.Add(owner), _writer, new SequenceNumber(acknowledged), results);
-    }
-
-    private static byte[] ReadBytes(Stream stream, int length)
-    {
-        var bytes = new byte[Math.Min(length, PieceBytes)];
-        for (var at = 0; at < length; at = bytes.Length)
-        {
-            if (at > 0) Array.Resize(ref bytes, (int)Math.Min(length, 2L * at));
-            stream.ReadExactly(bytes.AsSpan(at));
-        }
-
-        return bytes;
     }
 
     private static long ReadI64(Stream stream)
