@@ -293,7 +293,7 @@ internal sealed class ClientSession : UntypedActor
         if (_inFlight.HasRoomForPoll && _allPolls.IsBelowLimit) return true;
 
         Refuse(batch, RefusalReason.Busy, _inFlight.HasRoomForPoll
-            ? _allPolls.PollRefusal
+            ? _allPolls.Refusal
             : $"{_inFlight.Polls} queries of this client wait for a change at {_settings.Server}, which is the maximum.");
         return false;
     }

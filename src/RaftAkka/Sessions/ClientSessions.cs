@@ -49,7 +49,7 @@ internal sealed class ClientSessions : UntypedActor
         _server = server;
         _snapshots = snapshots;
         _validation = validation;
-        _polls = new ReadQuota(pollMemory);
+        _polls = ReadQuota.OfPolls(pollMemory);
         _clients = new ConnectedClients(settings);
         _view = new ClusterView(Term.Zero, null, settings.Members) { Founding = FoundingId.None };
     }

@@ -22,7 +22,7 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     // By read index.
     private readonly PriorityQueue<(IReadOnlyList<QueuedRead> Reads, TimeSpan Since), long> _ahead = new();
     private readonly ReadQuota _quota = new(server.Settings.ReadsWaitingBytesMax);
-    private readonly ReadQuota _polls = new(server.Memory.Polls);
+    private readonly ReadQuota _polls = ReadQuota.OfPolls(server.Memory.Polls);
     private LogIndex _dispatched;   // The last index whose entry was passed to the machine.
     private ReadId _lastRequest = new(server.Parts.Start.Incarnation);
     private TimeSpan? _lastPoll;
@@ -72,14 +72,13 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
             // The sessions have an equal quota, but they forget the polls of a client that has left.
             if (_polls.TryTake(QueuedRead.BytesOfPoll(read.Payload.Length))) return true;
 
-            server.Refuse(from, read.Batch, RefusalReason.Busy, _polls.PollRefusal);
+            server.Refuse(from, read.Batch, RefusalReason.Busy, _polls.Refusal);
             return false;
         }
 
         if (_quota.TryTake(read.Payload.Length)) return true;
 
-        server.Refuse(from, read.Batch, RefusalReason.Busy,
-            $"{_quota.Bytes} bytes of queries are unanswered; the limit is {server.Settings.ReadsWaitingBytesMax}");
+        server.Refuse(from, read.Batch, RefusalReason.Busy, _quota.Refusal);
         return false;
     }
 

@@ -9,13 +9,20 @@ namespace RaftAkka.Machine;
 internal sealed class ReadQuota
 {
     private readonly Func<long> _bytesMax;
+    private readonly string _whatTheyDo;
     private long _bytes;
 
     /// <param name="bytesMax">The number of bytes at which no further batch is accepted.</param>
-    public ReadQuota(long bytesMax) => _bytesMax = () => bytesMax;
+    public ReadQuota(long bytesMax)
+        : this(() => bytesMax, "are unanswered")
+    {
+    }
 
-    /// <param name="memory">A share of the heap, whose present size is the limit.</param>
-    public ReadQuota(MemoryShare memory) => _bytesMax = () => memory.Bytes;
+    private ReadQuota(Func<long> bytesMax, string whatTheyDo)
+    {
+        _bytesMax = bytesMax;
+        _whatTheyDo = whatTheyDo;
+    }
 
     /// <summary>The size of the unanswered queries.</summary>
     public long Bytes => Interlocked.Read(ref _bytes);
@@ -25,8 +32,12 @@ internal sealed class ReadQuota
     /// <summary>Whether a further batch is accepted. That batch may exceed the limit.</summary>
     public bool IsBelowLimit => Bytes < BytesMax;
 
-    /// <summary>The facts for a refusal, if this is a quota of long polls.</summary>
-    public string PollRefusal => $"{Bytes} bytes of queries wait for a change; the limit is {BytesMax}";
+    /// <summary>The facts for a refusal.</summary>
+    public string Refusal => $"{Bytes} bytes of queries {_whatTheyDo}; the limit is {BytesMax}";
+
+    /// <summary>A quota of long polls.</summary>
+    /// <param name="memory">A share of the heap, whose present size is the limit.</param>
+    public static ReadQuota OfPolls(MemoryShare memory) => new(() => memory.Bytes, "wait for a change");
 
     /// <summary>Counts a batch of queries, unless the limit is reached.</summary>
     /// <returns>Whether the batch is accepted.</returns>
