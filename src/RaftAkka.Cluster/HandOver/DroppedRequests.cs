@@ -22,6 +22,10 @@ namespace RaftAkka.Cluster.HandOver;
 /// This is no actor, because a leaving region must have its buffered requests again before it stops. A
 /// request at its last shard may come too late for that.
 /// </para>
+/// <para>
+/// Two losses cannot be seen here. A stopping shard abandons its buffer for a passivating entity without an
+/// event. And the dead letter of an <see cref="IDeadLetterSuppression"/> does not name the shard.
+/// </para>
 /// </remarks>
 internal sealed class DroppedRequests : ActorlessRef
 {
@@ -79,7 +83,7 @@ internal sealed class DroppedRequests : ActorlessRef
 
     // The region sends the request straight back until it learns that the shard has stopped. Without this
     // wait, the two would pass it to and fro for as long as the stop takes.
-    private static async Task ReturnAfterStopAsync(AllDeadLetters lost, IActorRef region)
+    private static async Task ReturnAfterStopAsync(AllDeadLetters lost, ActorSelection region)
     {
         using var timeout = new CancellationTokenSource(ShardStopTimeout);
         if (await lost.Recipient.WatchAsync(timeout.Token).ConfigureAwait(false))
@@ -91,12 +95,13 @@ internal sealed class DroppedRequests : ActorlessRef
         _firstShards.GetOrAdd(lost.Sender, lost.Recipient).Equals(lost.Recipient);
 
     /// <returns>Null if the actor is no shard. A coordinator has a path like a shard's.</returns>
-    private IActorRef? RegionOfShard(IActorRef? actor)
+    private ActorSelection? RegionOfShard(IActorRef? actor)
     {
         if (actor?.Path.Parent is not { } parent || !_paths.IsRegion(parent)) return null;
 
-        var sharding = ClusterSharding.Get(_system);
+        // ShardRegion(typeName) would throw into the sender's Ask if the region has just stopped.
         var typeName = Uri.UnescapeDataString(parent.Name);
-        return sharding.ShardTypeNames.Contains(typeName) ? sharding.ShardRegion(typeName) : null;
+        var isStarted = ClusterSharding.Get(_system).ShardTypeNames.Contains(typeName);
+        return isStarted ? _system.ActorSelection(parent) : null;
     }
 }
