@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using RaftAkka.Backups;
 using RaftAkka.Client;
 using RaftAkka.KeyValue;
+using RaftAkka.Settings;
 using RaftAkka.Targets;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
@@ -17,6 +18,10 @@ namespace RaftAkka.Hosting.Tests.Restoring;
 /// </summary>
 internal sealed class BackedUpCluster(int size, bool listsMembers = false) : IAsyncDisposable
 {
+    // Empty servers need about nine of the longest election timeouts to find each other, restore and elect.
+    // With the timeouts of Patience, that is nearly all of its limit.
+    private static readonly TimeSpan ElectionTimeout = TimeSpan.FromSeconds(1);
+
     private readonly TempFolder _folder = new();
     private readonly string[] _addresses = [.. FreePorts.Find(size).Select(port => $"127.0.0.1:{port}")];
     private readonly IHost?[] _hosts = new IHost?[size];
@@ -104,13 +109,16 @@ internal sealed class BackedUpCluster(int size, bool listsMembers = false) : IAs
         _folder.Dispose();
     }
 
+    private static RaftNodeSettings WithSlowerElections(RaftNodeSettings settings) =>
+        settings with { ElectionTimeoutMin = ElectionTimeout, ElectionTimeoutMax = 2 * ElectionTimeout };
+
     private void Configure(RaftOptions options, int server, string target)
     {
         (options.Cluster, options.Server, options.DataDirectory) =
             (Name, $"n{server}", DirectoryOf(server));
         (options.BackupTarget, options.BackupRestore) = (target, Restore);
         options.StateMachine = () => new KeyValueMachine();
-        options.Tune = settings => (size > 1 ? Patience.ForServer(settings) : settings)
+        options.Tune = settings => (size > 1 ? WithSlowerElections(settings) : settings)
             with
         { BackupLossMax = TimeSpan.FromSeconds(1), ReplacesEmpty = true, Joins = Joins };
         if (!listsMembers) options.Address = _addresses[server];
