@@ -124,8 +124,11 @@ public sealed class AllLimitsTests : IAsyncLifetime, IDisposable
             from index in Enumerable.Range(SnapshotAt, 20)
             let name = SnapshotFileNames.UnfinishedOf(new EntryId(new Term(1), new LogIndex(index)))
             select Path.Combine(data, SnapshotFileNames.Directory, name);
+
+        // strace stops a thread at every system call until the thread makes a traced one. Each new thread
+        // calls set_robust_list. Otherwise the load is so slow that stalled answers expire one by one.
         return RunningTool.StartProgram("strace", [
-            "-f", "-qq", "--seccomp-bpf", "-o", "/dev/null", "-e", "trace=fdatasync", "-e",
+            "-f", "-qq", "--seccomp-bpf", "-o", "/dev/null", "-e", "trace=fdatasync,set_robust_list", "-e",
             "inject=fdatasync:delay_enter=3600s", .. files.SelectMany(file => (string[])["-P", file]),
             "-E", "DOTNET_GCHeapHardLimit=0x10000000", .. command]);
     }
