@@ -126,7 +126,8 @@ public sealed class AllLimitsTests : IAsyncLifetime, IDisposable
             select Path.Combine(data, SnapshotFileNames.Directory, name);
 
         // strace stops a thread at every system call until the thread makes a traced one. Each new thread
-        // calls set_robust_list. Otherwise the load is so slow that stalled answers expire one by one.
+        // calls set_robust_list, so we trace that too. Without it, the load is so slow that stalled answers
+        // expire before they fill the memory.
         return RunningTool.StartProgram("strace", [
             "-f", "-qq", "--seccomp-bpf", "-o", "/dev/null", "-e", "trace=fdatasync,set_robust_list", "-e",
             "inject=fdatasync:delay_enter=3600s", .. files.SelectMany(file => (string[])["-P", file]),
