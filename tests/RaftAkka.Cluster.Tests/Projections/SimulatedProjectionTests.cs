@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
@@ -7,11 +8,13 @@ using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Projections;
+using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Queries;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
@@ -27,6 +30,7 @@ namespace RaftAkka.Cluster.Tests.Projections;
 public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDisposable
 {
     private const string ExactlyOnce = "each event is emitted and counted once, in order";
+    private const string RemindsOnce = "each event's reminder is stored once, with its other effects";
     private const string FreshHandler = "a handler gets no event after a failure, a cancel or its disposal";
 
     private static readonly string[] Ids = ["a", "b", "e"];   // In the slices 300, 485 and 736.
@@ -38,13 +42,14 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
     private long _checked;
     private long _skipped;
     private long _deaf;
+    private long _lastToken;
 
-    public enum PlantedBug { None, IgnoresTheOwner, StoresInTwoCommands }
+    public enum PlantedBug { None, IgnoresTheOwner, StoresInTwoCommands, LosesReminders }
 
     private Payloads Payloads => new((ExtendedActorSystem)_system, null);
 
     [Fact]
-    public void Emitted_events_and_totals_are_exact()
+    public void Emitted_events_totals_and_reminders_are_exact()
     {
         var seeds = Sweep.Of(whole: 200, part: 3);
 
@@ -54,14 +59,17 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
         Assert.True(report.Elections > seeds && _checked > 20 * seeds && _skipped > 0 && _deaf > 0);
     }
 
-    [Theory, InlineData(PlantedBug.IgnoresTheOwner), InlineData(PlantedBug.StoresInTwoCommands)]
+    [Theory]
+    [InlineData(PlantedBug.IgnoresTheOwner, ExactlyOnce)]
+    [InlineData(PlantedBug.StoresInTwoCommands, ExactlyOnce)]
+    [InlineData(PlantedBug.LosesReminders, RemindsOnce)]
     [Needs(Need.LongRun)]
-    public void The_simulator_catches_a_planted_bug(PlantedBug bug)
+    public void The_simulator_catches_a_planted_bug(PlantedBug bug, string promise)
     {
         var broken = Assert.Throws<BrokenPromiseException>(() => Run(20, bug));
 
         output.WriteLine(broken.Message[..300]);
-        Assert.Contains(ExactlyOnce, broken.Message);
+        Assert.Contains(promise, broken.Message);
     }
 
     [Fact]
@@ -100,7 +108,11 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
                 life: TimeSpan.FromSeconds(user.Pick(2, 2, 2, 6) * user.Random.NextDouble()),
                 () => new Copier(this, user, cluster)));
             cluster.AddUsers(1, SkipAsync);
-            Array.ForEach(Ids, id => cluster.AddUsers(1, user => CheckAsync(user, id, cluster)));
+            foreach (var id in Ids)
+            {
+                var tokens = new Dictionary<string, long>();
+                cluster.AddUsers(1, user => CheckAsync(user, id, tokens, cluster));
+            }
         },
         new SimulationOptions { Seeds = seeds, Workers = 1 });
 
@@ -188,6 +200,7 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
             Clock = user.Clock,
             Random = user.Random,
             DelayAsync = user.DelayAsync,
+            EncodeReminder = Encode,
         };
         using var crash = new CancellationTokenSource(life, user.Clock);
         try
@@ -206,7 +219,13 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
         }
     }
 
-    private async Task CheckAsync(SimulatedUser user, string id, SimulatedCluster<JournalMachine> cluster)
+    // Each call of a handler gets its own token, so a reminder that is stored again shows a new one.
+    private byte[] Encode(ReminderChange change) => ReminderEdit.Encode([new ReminderEdit(
+        ReminderAction.ScheduleKnown, change.Target with { Message = [1, 0], Token = ++_lastToken })]);
+
+    private async Task CheckAsync(
+        SimulatedUser user, string id, Dictionary<string, long> tokens,
+        SimulatedCluster<JournalMachine> cluster)
     {
         var client = new ProjectionClient(() => new JournalClient(user.Client));
         if (await client.ReadAsync(Name, default) is not { } progress) return;
@@ -216,6 +235,8 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
         var before = await client.GetTotalAsync("copy", id);
         var copies = (await ReadAsync(client.Journal, $"copy-{id}", 0)).ReadItems()
             .Select(item => (long)new EventDecoder(Payloads).Read(item.Bytes.Span)!.Payload).ToList();
+        var reminders = await client.Journal.ListRemindersAsync([], long.MaxValue, default)
+            .Where(reminder => reminder.Recipient == id).ToListAsync();
         var after = await client.GetTotalAsync("copy", id);
         var skipped = await client.GetSkippedAsync("copy").Where(e => e.PersistenceId == id)
             .Select(e => e.SequenceNr).ToListAsync();
@@ -228,6 +249,16 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
                 && before <= copies.Count && copies.Count <= after,
             $"{id}: {handled} handled, totals {before} and {after}, copies {string.Join(' ', copies)}, "
             + $"skipped {string.Join(' ', skipped)}");
+
+        // The list may come in several pages, so it can lack a reminder that is newer than the copies.
+        var reminded = reminders.Select(one => long.Parse(one.Key, CultureInfo.InvariantCulture)).ToHashSet();
+        reminders.ForEach(one => tokens.TryAdd(one.Key, one.Token));
+        cluster.Require(
+            RemindsOnce,
+            reminded.IsSupersetOf(copies) && reminded.IsSubsetOf(expected.Take((int)after))
+                && reminders.All(one => tokens[one.Key] == one.Token),
+            $"{id}: total {after}, copies {string.Join(' ', copies)}, reminders "
+            + string.Join(", ", reminders.Select(one => $"{one.Key} ({tokens[one.Key]}, now {one.Token})")));
         _checked += copies.Count;
         _skipped += skipped.Count;
         await user.DelayAsync(TimeSpan.FromMilliseconds(500), user.Stopping);
@@ -248,6 +279,8 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
             cluster.Require(FreshHandler, !_isSpoiled, $"it gets {envelope.Event}");
             _isSpoiled = true;
             context.Emit($"copy-{envelope.PersistenceId}", envelope.Event);
+            context.ChangeReminder(ReminderChange.Schedule(
+                Recipient.Actor(envelope.PersistenceId), $"{envelope.Event}", "due", TimeSpan.FromDays(1)));
             var fate = user.Random.Next(100);
             if (fate < 4) await user.DelayAsync(TimeSpan.FromSeconds(0.6), context.CancellationToken);
             if (fate == 4) await user.DelayAsync(TimeSpan.FromHours(1), context.CancellationToken);
@@ -327,6 +360,10 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
                     [(store with { Token = claims[store.Worker] }).Encode()],
                 (StoreOffset store, PlantedBug.StoresInTwoCommands) =>
                     [(store with { Offset = 0 }).Encode(), (store with { Effects = [] }).Encode()],
+                (StoreOffset store, PlantedBug.LosesReminders) =>
+                [
+                    (store with { Effects = [.. store.Effects.Where(e => e is not EditReminders)] }).Encode(),
+                ],
                 _ => [command.ToArray()],
             };
             ReadOnlyMemory<byte> result = default;
