@@ -32,8 +32,9 @@ internal sealed class ExtractorTrial(IMessageExtractor extractor, Reminder remin
         if (own is not null && (own != ofUnknown || DependsOnId(_ => new Unknown())))
             return $"gives a ShardingEnvelope the shard \"{shard}\", but the reminder's message \"{own}\"";
 
-        // A rule for StartEntity may be unused and outdated. But not one that spreads the ids, while all
-        // envelopes get the one shard of unknown messages.
+        // An extractor's rule for StartEntity may be unused and outdated, so a difference alone proves
+        // nothing. It does if that rule spreads the ids over shards, while every envelope gets the shard of
+        // unknown messages: then the extractor has no rule for envelopes.
         if (shard == ofUnknown && ShardOf(Id, ClusterTypes.StartOf(Id)) is { } started && started != shard
             && DependsOnId(ClusterTypes.StartOf) && !DependsOnId(EnvelopeOf))
             return $"gives each ShardingEnvelope the shard \"{shard}\", but StartEntity \"{started}\"";

@@ -9,7 +9,7 @@ namespace RaftAkka.Views.Following;
 /// </summary>
 internal static class ViewThreads
 {
-    /// <summary>Waits, and continues in a work item of its own, also after no time.</summary>
+    /// <summary>Continues in a new work item of the pool after the delay, even if that is zero.</summary>
     public static async Task DelayAsync(TimeSpan delay, CancellationToken token)
     {
         await Task.Delay(delay, token).ConfigureAwait(false);

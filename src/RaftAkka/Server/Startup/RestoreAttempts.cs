@@ -13,7 +13,8 @@ namespace RaftAkka.Server.Startup;
 /// </summary>
 internal sealed class RestoreAttempts(ServerContext server, IRestoreSource source)
 {
-    // A leader writes twice in the longest loss, even when it is idle.
+    // Even an idle leader writes to the target twice per loss-max. So a target that stays unchanged for this
+    // multiple of loss-max has missed at least two writes.
     private const double SilentLosses = 1.25;
 
     private static readonly TimeSpan DelayMax = TimeSpan.FromMinutes(10);

@@ -86,7 +86,8 @@ internal static class Instruments
             sample => sample.FullBackupAge);
         Observe(
             "raft.failures.tolerated", "{failure}",
-            "On the leader, how many servers may stop, if the followers hear each other.",
+            "How many servers may stop. Only the leader reports it, and ignores broken links between "
+            + "followers.",
             sample => sample.FailuresTolerated);
         Observe(
             "raft.healing.rejoins", "{repair}", "How often in its life the server has lost its log and rejoined.",
