@@ -65,7 +65,11 @@ internal static class ScheduledCollector
         var last = background.Index > blocking.Index ? background : blocking;
         var heap = new HeapState(bytes, last.PromotedBytes, GC.CollectionCount(0), background.Index);
         var due = schedule.Next(heap, TimeSpan.FromMilliseconds(Environment.TickCount64));
-        if (due.HasFlag(Collection.Young)) GC.Collect(generation: 1);
+
+        // If most young objects survive, .NET would promote them where they are. Only compacting moves them
+        // into the holes of the old generation, which a background collection leaves and never closes.
+        if (due.HasFlag(Collection.Young))
+            GC.Collect(generation: 1, GCCollectionMode.Forced, blocking: true, compacting: true);
         if (due.HasFlag(Collection.Background))
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
     }
