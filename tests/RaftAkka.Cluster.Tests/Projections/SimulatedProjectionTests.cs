@@ -97,6 +97,7 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
         cluster =>
         {
             var claims = new Dictionary<long, long>();
+            _lastToken = 0;   // So that a seed runs alone as it does after others.
             cluster.AddUsers(1, WriteAsync);
             cluster.AddUsers(1, async user =>
             {
