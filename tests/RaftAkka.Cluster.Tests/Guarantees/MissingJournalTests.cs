@@ -88,6 +88,9 @@ public sealed partial class MissingJournalTests : IDisposable
     private async Task<DateTimeOffset> BackedUpAsync()
     {
         var now = DateTimeOffset.UtcNow;
+
+        // A start can return before any folder exists, which a read takes for an unmounted share.
+        await Within.Eventually("the target exists", () => Directory.Exists(Target));
         await Within.Eventually(
             "both groups are backed up",
             () => Backups("leases").Ranges.Any(range => range.Until > now) && Backups("raft").Ranges.Any());

@@ -70,6 +70,9 @@ internal sealed class BackedUpCluster(int size, bool listsMembers = false) : IAs
     public async Task<DateTimeOffset> BackedUpAsync()
     {
         var now = DateTimeOffset.UtcNow;
+
+        // A start can return before any folder exists, which a read takes for an unmounted share.
+        await Within.Eventually("the target exists", () => Directory.Exists(Target));
         await Within.Eventually(
             "the backups reach now", () => Backups.Ranges.Any(range => range.Until > now));
         var moment = Backups.Ranges.Last().Until;
