@@ -22,7 +22,7 @@ internal sealed class ReminderStore(
     // The simulator replaces these two.
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
-    /// <summary>Waits, and continues in a work item of its own, also after no time.</summary>
+    /// <summary>Waits, and ends in a work item of its own, also after no time.</summary>
     public Func<TimeSpan, CancellationToken, Task> DelayAsync { get; init; } = static async (delay, token) =>
         await Task.Delay(delay, token).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
 
@@ -180,7 +180,8 @@ internal sealed class ReminderStore(
     private async Task AcknowledgeAsync(Task earlier)
     {
         await earlier.ConfigureAwait(false);
-        await DelayAsync(TimeSpan.Zero, CancellationToken.None).ConfigureAwait(false);
+        await DelayAsync(TimeSpan.Zero, CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         List<ReminderEdit> edits;
         lock (_acknowledging)
         {

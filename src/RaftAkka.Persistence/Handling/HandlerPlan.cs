@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Event;
 
 namespace RaftAkka.Persistence.Handling;
@@ -19,15 +20,20 @@ internal abstract record HandlerPlan(
     // The simulator replaces these two.
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
-    /// <summary>Waits, and continues in a work item of its own, also after no time.</summary>
-    public Func<TimeSpan, CancellationToken, Task> DelayAsync { get; init; } = static async (delay, token) =>
-        await Task.Delay(delay, token).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+    public Func<TimeSpan, CancellationToken, Task> DelayAsync { get; init; } = Task.Delay;
 
     /// <summary>A sentence that says how to get past an event.</summary>
     public abstract string CureFor(PendingEvent stuck);
 
     /// <summary>Names a worker at the beginning of a sentence.</summary>
     public abstract string Subject(int worker);
+
+    /// <summary>
+    /// Await it to continue in a work item of its own. A plain task could not promise that: if it ends before
+    /// it is awaited, its caller stays on the thread.
+    /// </summary>
+    public ConfiguredTaskAwaitable LeaveThread(CancellationToken stop) =>
+        DelayAsync(TimeSpan.Zero, stop).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
 
     /// <summary>Waits for a task that never fails, for at most a time on <see cref="Clock"/>.</summary>
     public async Task<bool> EndsWithinAsync(Task task, TimeSpan time, CancellationToken stop)

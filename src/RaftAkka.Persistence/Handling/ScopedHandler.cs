@@ -104,7 +104,7 @@ internal abstract class ScopedHandler(HandlerPlan plan, int worker)
         try
         {
             // That also leaves the client's thread, which completes other calls next.
-            await plan.DelayAsync(TimeSpan.Zero, CancellationToken.None).ConfigureAwait(false);
+            await plan.LeaveThread(CancellationToken.None);
             if (!_isCreated && batch.TryBeginCreating())
             {
                 plan.Handlers.RequireFewAbandoned(worker, batch.Offset + 1);
@@ -127,7 +127,7 @@ internal abstract class ScopedHandler(HandlerPlan plan, int worker)
 
     private async Task CancelAndDisposeAsync()
     {
-        await plan.DelayAsync(TimeSpan.Zero, CancellationToken.None).ConfigureAwait(false);
+        await plan.LeaveThread(CancellationToken.None);
         try
         {
             _cancellation.Cancel();

@@ -16,7 +16,7 @@ internal sealed class DivisionCheck(ViewPlan view, GivenEvents events)
     public async Task<string?> FindProblemAsync(CancellationToken stop)
     {
         // The application's context must not run on the test's synchronization context.
-        await view.DelayAsync(TimeSpan.Zero, stop).ConfigureAwait(false);
+        await view.LeaveThread(stop);
         view.Culture.Enter();
         var plan = view with
         {

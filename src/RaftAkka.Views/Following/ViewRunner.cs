@@ -194,7 +194,7 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         progress.OnAnswer(start.BegunAt);
 
         // The application's context must not run on the thread of the journal's client.
-        await plan.DelayAsync(TimeSpan.Zero, stop).ConfigureAwait(false);
+        await plan.LeaveThread(stop);
         folder.RecordBuild(plan.Layout);
         var file =
             ViewFile.Create(folder.NewFile(plan.Layout), plan.Layout.Fingerprint, start, plan.Contexts);

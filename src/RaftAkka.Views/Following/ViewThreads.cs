@@ -9,7 +9,7 @@ namespace RaftAkka.Views.Following;
 /// </summary>
 internal static class ViewThreads
 {
-    /// <summary>Continues in a new work item of the pool after the delay, even if that is zero.</summary>
+    /// <summary>Ends in a new work item of the pool after the delay, even if that is zero.</summary>
     public static async Task DelayAsync(TimeSpan delay, CancellationToken token)
     {
         await Task.Delay(delay, token).ConfigureAwait(false);
