@@ -72,8 +72,14 @@ public sealed class ComposedTypeTests
     public void A_member_reaches_its_field_in_every_other_version_of_its_type() => Assert.All(Seeds, seed =>
     {
         var random = new Random(seed);
-        Scalars[seed % (Scalars.Length - 1)].Wrap(random.Next(Layers)).CheckVersions(random);
+        Scalars[seed % (Scalars.Length - 1)].Wrap(random.Next(Layers)).CheckSomeVersions(random);
     });
+
+    // A sample can miss a pair. A ReadOnlyMemory in plain JSON failed only for a property without a setter.
+    [Fact]
+    public void Each_layer_passes_between_all_versions_of_its_type() => Assert.All(
+        Enumerable.Range(0, Layers),
+        layer => OneOf(number => $"{number}", 1, 2).Wrap(layer).CheckAllVersions(new Random(layer)));
 
     /// <summary>Runs in the other process: answers each line of bytes with what they hold.</summary>
     internal static void ReadAll(TextReader input, TextWriter output)
@@ -106,7 +112,9 @@ internal abstract record Composed
 
     public abstract string Read(byte[][] stored, JsonStateMachineCodec codec);
 
-    public abstract void CheckVersions(Random random);
+    public abstract void CheckSomeVersions(Random random);
+
+    public abstract void CheckAllVersions(Random random);
 }
 
 internal sealed record Composed<T>(Func<Random, T> Make, Func<T, string> Show, bool IsStorable) : Composed
@@ -159,21 +167,35 @@ internal sealed record Composed<T>(Func<Random, T> Make, Func<T, string> Show, b
         ],
         codec);
 
-    public override void CheckVersions(Random random)
+    public override void CheckSomeVersions(Random random)
     {
         var value = Make(random);
-        Func<IHolds<T>>[] versions =
-        [
-            () => new AsRecord<T>(value), () => new AsStruct<T>(value), () => new InBase<T> { Value = value },
-            () => WithPrivateSetter<T>.Of(value), () => new WithPublicField<T> { Value = value },
-            () => new WithPrivateField<T>(value), () => WithBackingField<T>.Of(value),
-            () => new WithParameter<T>(value), () => WithPrivateConstructor<T>.Of(value),
-        ];
-        var (old, snapshot) = (versions[random.Next(versions.Length)](), new MemoryStream());
+        var versions = VersionsOf(value);
+        CheckVersions(value, versions[random.Next(versions.Length)](), random.GetItems(versions, 3));
+    }
+
+    public override void CheckAllVersions(Random random)
+    {
+        var value = Make(random);
+        var versions = VersionsOf(value);
+        Assert.All(versions, make => CheckVersions(value, make(), versions));
+    }
+
+    private static Func<IHolds<T>>[] VersionsOf(T value) =>
+    [
+        () => new AsRecord<T>(value), () => new AsStruct<T>(value), () => new InBase<T> { Value = value },
+        () => WithPrivateSetter<T>.Of(value), () => new WithPublicField<T> { Value = value },
+        () => new WithPrivateField<T>(value), () => WithBackingField<T>.Of(value),
+        () => new WithParameter<T>(value), () => WithPrivateConstructor<T>.Of(value),
+    ];
+
+    private void CheckVersions(T value, IHolds<T> old, Func<IHolds<T>>[] laterVersions)
+    {
+        var snapshot = new MemoryStream();
         var request = Trips.Codec.EncodeRequest(old, old.GetType());
         Trips.Codec.WriteState(snapshot, old, old.GetType());
 
-        Assert.All(random.GetItems(versions, 3).Select(make => make().GetType()), later => Assert.All(
+        Assert.All(laterVersions.Select(make => make().GetType()), later => Assert.All(
             [
                 Trips.Codec.DecodeRequest(request, later),
                 Trips.Codec.ReadState(new MemoryStream(snapshot.ToArray()), later),

@@ -100,9 +100,14 @@ internal sealed class Slot(ShapeCatalog catalog, Type type)
 
         Behind?.LazyGetter?.Invoke(owner);
         Construction.Try(() => kept = Holder.Get(owner));
-        if (kept is null || catalog.Of(kept.GetType()).Contract?.CreateObject is null) return null;
+        if (kept is null || catalog.Of(kept.GetType()) is not { Contract.CreateObject: not null } actual)
+            return null;
 
-        if (kept is IEnumerable) catalog.Of(kept.GetType()).Clear?.Invoke(kept, null);
+        // A ReadOnlyMemory has an empty default, but no way to add to it.
+        if (actual.Container is { Add: null } && actual.Type.ArgumentsAs(typeof(ICollection<>)) is null)
+            return null;
+
+        if (kept is IEnumerable) actual.Clear?.Invoke(kept, null);
         return kept;
     }
 
