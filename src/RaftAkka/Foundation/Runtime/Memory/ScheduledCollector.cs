@@ -68,8 +68,10 @@ internal static class ScheduledCollector
 
         // If most young objects survive, .NET would promote them where they are. Only compacting moves them
         // into the holes of the old generation, which a background collection leaves and never closes.
+        // With 'blocking', the call would first wait for a running background collection, while the young
+        // generations grow.
         if (due.HasFlag(Collection.Young))
-            GC.Collect(generation: 1, GCCollectionMode.Forced, blocking: true, compacting: true);
+            GC.Collect(generation: 1, GCCollectionMode.Forced, blocking: false, compacting: true);
         if (due.HasFlag(Collection.Background))
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
     }
