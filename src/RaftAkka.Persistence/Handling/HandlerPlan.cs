@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Akka.Event;
 
 namespace RaftAkka.Persistence.Handling;
@@ -28,12 +27,12 @@ internal abstract record HandlerPlan(
     /// <summary>Names a worker at the beginning of a sentence.</summary>
     public abstract string Subject(int worker);
 
-    /// <summary>
-    /// Await it to continue in a work item of its own. A plain task could not promise that: if it ends before
-    /// it is awaited, its caller stays on the thread.
-    /// </summary>
-    public ConfiguredTaskAwaitable LeaveThread(CancellationToken stop) =>
-        DelayAsync(TimeSpan.Zero, stop).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+    /// <summary>Await it to continue in a work item of its own.</summary>
+    public ThreadSwitch LeaveThread() => new(this);
+
+    /// <summary>Runs work in a work item of its own, and never within this call.</summary>
+    public virtual void Queue(Action work) =>
+        DelayAsync(TimeSpan.Zero, default).ConfigureAwait(false).GetAwaiter().OnCompleted(work);
 
     /// <summary>Waits for a task that never fails, for at most a time on <see cref="Clock"/>.</summary>
     public async Task<bool> EndsWithinAsync(Task task, TimeSpan time, CancellationToken stop)

@@ -104,7 +104,7 @@ internal abstract class ScopedHandler(HandlerPlan plan, int worker)
         try
         {
             // That also leaves the client's thread, which completes other calls next.
-            await plan.LeaveThread(CancellationToken.None);
+            await plan.LeaveThread();
             if (!_isCreated && batch.TryBeginCreating())
             {
                 plan.Handlers.RequireFewAbandoned(worker, batch.Offset + 1);
@@ -127,7 +127,7 @@ internal abstract class ScopedHandler(HandlerPlan plan, int worker)
 
     private async Task CancelAndDisposeAsync()
     {
-        await plan.LeaveThread(CancellationToken.None);
+        await plan.LeaveThread();
         try
         {
             _cancellation.Cancel();

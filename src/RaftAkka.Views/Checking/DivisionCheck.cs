@@ -16,7 +16,8 @@ internal sealed class DivisionCheck(ViewPlan view, GivenEvents events)
     public async Task<string?> FindProblemAsync(CancellationToken stop)
     {
         // The application's context must not run on the test's synchronization context.
-        await view.LeaveThread(stop);
+        await view.LeaveThread();
+        stop.ThrowIfCancellationRequested();
         view.Culture.Enter();
         var plan = view with
         {

@@ -69,6 +69,8 @@ internal sealed record ViewPlan(string Name, HandlerLimits Limits, EventTypeFilt
 
     public override string Subject(int worker) => $"The view {Name}";
 
+    public override void Queue(Action work) => ViewThreads.Queue(work);
+
     public Task<ViewPage> ReadAsync(ViewPosition position, long after, CancellationToken stop) =>
         Journal().QueryAsync(new ReadView(Key, Selection.Encode(), position, after), stop);
 }

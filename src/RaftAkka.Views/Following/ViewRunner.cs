@@ -194,7 +194,8 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         progress.OnAnswer(start.BegunAt);
 
         // The application's context must not run on the thread of the journal's client.
-        await plan.LeaveThread(stop);
+        await plan.LeaveThread();
+        stop.ThrowIfCancellationRequested();
         folder.RecordBuild(plan.Layout);
         var file =
             ViewFile.Create(folder.NewFile(plan.Layout), plan.Layout.Fingerprint, start, plan.Contexts);

@@ -16,7 +16,10 @@ internal static class ViewThreads
         await PoolWork.Shared.Yield(preferLocal: true);
     }
 
-    /// <summary>Runs work that blocks for seconds on a thread of its own, and continues there.</summary>
+    /// <summary>Runs work in a new work item of the pool.</summary>
+    public static void Queue(Action work) => PoolWork.Shared.Run(work, preferLocal: true);
+
+    /// <summary>Runs work that blocks for seconds on a thread of its own.</summary>
     public static Task RunLongAsync(Action work) => Task.Factory.StartNew(
         work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 }

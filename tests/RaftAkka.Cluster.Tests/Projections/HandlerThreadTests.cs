@@ -4,7 +4,6 @@ using Akka.Persistence.Journal;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Handling;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Cluster.Tests.Projections;
 
