@@ -15,6 +15,9 @@ internal sealed class Host
     private static Host? running;
 
     private readonly Dictionary<IRunnable, TimeSpan> _stalled = [];
+
+    // A mailbox stands here once for each action that its turn has deferred, until that action runs.
+    private readonly List<IRunnable?> _deferring = [];
     private readonly Queue<Action> _heldByPause = new();
     private readonly Dice _dice;
     private readonly Dice _lookDice;
@@ -153,7 +156,17 @@ internal sealed class Host
         if (_turn is not null) _stall += time;
     }
 
-    public void AfterStall(Action action) => Loop.Agenda.Plan(Now, this, action);
+    /// <summary>Defers an action to the end of the running turn's wait, and before its actor's next turn.</summary>
+    public void AfterStall(Action action)
+    {
+        var turn = _turn;
+        _deferring.Add(turn);
+        Loop.Agenda.Plan(Now, this, () =>
+        {
+            _deferring.Remove(turn);
+            action();
+        });
+    }
 
     public void SetTimer(TimeSpan delay, Action action)
     {
@@ -178,6 +191,7 @@ internal sealed class Host
         _system = null;
         _heldByPause.Clear();
         _stalled.Clear();
+        _deferring.Clear();
     }
 
     /// <summary>The process is not run (SIGSTOP), and what falls due meanwhile waits.</summary>
@@ -245,9 +259,11 @@ internal sealed class Host
     {
         if (!Loop.Enter() || !IsAlive) return;
         if (IsStalled && ReferenceEquals(run, _turn)) StallFurtherTurns();
-        if (_stalled.TryGetValue(run, out var until) && until > Loop.Now)
+
+        // The wait may be over while its messages are still due. Those of the next turn must not overtake them.
+        if (_stalled.TryGetValue(run, out var until) && (until > Loop.Now || _deferring.Contains(run)))
         {
-            Loop.Agenda.Plan(until, this, () => Loop.MakeReady(this, run));
+            Loop.Agenda.Plan(until > Loop.Now ? until : Loop.Now, this, () => Loop.MakeReady(this, run));
             return;
         }
 

@@ -166,6 +166,32 @@ public sealed class LoopTests
         Assert.Equal([0, 30], heard.Select(at => Math.Round((at - start).TotalMilliseconds)));
     }
 
+    // A wait may be shorter than the next turn, and its messages are then overdue when that turn ends.
+    [Fact]
+    public void A_short_wait_keeps_the_order_of_an_actors_messages()
+    {
+        const int Count = 2_000;
+        var host = new Host(_loop, "s1");
+        var heard = new List<object>();
+        var other = host.Start("other", (_, message) => heard.Add(message));
+        var worker = host.Start("worker", (_, message) =>
+        {
+            if ((int)message % 2 == 0) host.Stall(TimeSpan.FromTicks(1));
+            other.Tell(message);
+        });
+        var sender = host.Start("sender", (_, message) => worker.Tell(message));
+        _loop.RunFor(Ms(1));
+
+        for (var number = 0; number < Count; number += 2)
+        {
+            host.Tell(sender, number);
+            host.Tell(sender, number + 1);
+            _loop.RunFor(Ms(1));
+        }
+
+        Assert.Equal(Enumerable.Range(0, Count).Cast<object>(), heard);
+    }
+
     [Fact]
     public void Calls_from_other_threads_are_counted()
     {
