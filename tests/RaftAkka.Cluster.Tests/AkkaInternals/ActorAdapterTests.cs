@@ -14,6 +14,10 @@ public sealed class ActorAdapterTests : TimerlessTestKit
     {
         _actor = Sys.ActorOf(Props.Create(() => new Runner(TestActor)), "runner");
         ExpectMsg("started");
+
+        // The guardian starts the actor before it gives the cell to the reference, in one turn.
+        ActorTree.UserGuardianOf(Extended).Tell(new Identify(null), TestActor);
+        ExpectMsg<ActorIdentity>();
     }
 
     private ExtendedActorSystem Extended => (ExtendedActorSystem)Sys;
