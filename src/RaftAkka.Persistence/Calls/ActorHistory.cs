@@ -181,7 +181,19 @@ internal sealed class ActorHistory(string id)
     /// The last number that the actor's state has from the journal or from its snapshot. Its own last number
     /// is higher after a rejected event. Null before the recovery's first page.
     /// </summary>
-    public long? Known => Highest is { } highest ? Math.Max(highest, _recoveredSnapshot) : null;
+    /// <remarks>
+    /// The erase of an id without events leaves no mark, and frees the numbers of its snapshot. So while the
+    /// actor knows no event, it takes each one for another writer's.
+    /// </remarks>
+    public long? Known => Highest switch
+    {
+        null => null,
+        0 when HasSnapshotOfJournal => 0,
+        var highest => Math.Max(highest.Value, _recoveredSnapshot),
+    };
+
+    // An erase does not remove the snapshots of another store.
+    private bool HasSnapshotOfJournal => _recoveredSnapshot > 0 && Loaded?.Journal == _journal;
 
     /// <summary>Call when the snapshot store has an answer for the actor.</summary>
     public void OnLoaded()
@@ -291,6 +303,9 @@ internal sealed class ActorHistory(string id)
             throw changed is HistoryErased
                 ? WriterConflictException.AfterErase(_id, _highest)
                 : WriterConflictException.AfterLoss(_id, _highest, changed.Survived);
+
+        if (changed is HistoryErased && HasSnapshotOfJournal)
+            throw WriterConflictException.AfterErase(_id, _recoveredSnapshot);
 
         // A snapshot can be ahead of the events. If it is lost, another writer can use its number.
         if (changed is HistoryLost && _recoveredSnapshot > changed.Survived)

@@ -1,5 +1,6 @@
 using Akka.Persistence;
 using RaftAkka.Persistence.Erasing;
+using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Snapshots;
 
@@ -37,7 +38,11 @@ internal sealed class EventReplays(
             ?? await journal.ReadAsync(Source.Id, name, after, long.MaxValue, token, known)
                 .ConfigureAwait(false);
         if (ahead is null && known is { } atLoad && atLoad != page.LastOffset)
+        {
             await RequireNoLossSinceLoadAsync(id, name, after, atLoad, token).ConfigureAwait(false);
+            if (page.Head > 0 && page.DeletedTo < after)
+                await RequireNoEraseSinceLoadAsync(id, name, after, atLoad, token).ConfigureAwait(false);
+        }
 
         actor?.OnRead(journal, page);
         skipped?.CheckReplay(id, after, page.DeletedTo);
@@ -108,6 +113,20 @@ internal sealed class EventReplays(
             throw new EventsLostException(
                 gaps.All[^1],
                 $"Snapshot {number} of \"{id}\" was loaded before a loss. Start the actor again. ");
+    }
+
+    // The erase of an id without events leaves no mark. But its snapshot cannot have an event that was stored
+    // after its load.
+    private async Task RequireNoEraseSinceLoadAsync(
+        string id, byte[] name, long number, long offsetAtLoad, CancellationToken token)
+    {
+        var skipped = await client().QueryAsync(new ReadPage(Source.Id, name, 0, number), token)
+            .ConfigureAwait(false);
+        if (skipped.LastPosition() > offsetAtLoad)
+            throw new InvalidOperationException(
+                $"After snapshot {number} of \"{id}\" was loaded, another writer stored an event up to that "
+                + "number. The recovery fails, because it would skip that event. Start the actor again.",
+                new IdErasedException());
     }
 
     // Since the load, an earlier incarnation may have saved a snapshot, and deleted the events before that.
