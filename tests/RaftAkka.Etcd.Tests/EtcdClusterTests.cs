@@ -149,6 +149,7 @@ public sealed class EtcdClusterTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task A_member_that_is_down_keeps_its_URL_after_a_restart_of_the_others()
     {
         var callers = await StartThreeAsync();

@@ -43,6 +43,7 @@ public sealed class ApplicationSignalTests : IDisposable
     }
 
     [FactOn(Systems.Linux)]
+    [Needs(Need.LongRun)]
     public async Task Sigterm_during_the_start_ends_the_process_cleanly()
     {
         using var copy = Start(_setup with { Hocon = EndlessDelay });

@@ -19,6 +19,7 @@ public sealed class DamagedServerTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task A_server_that_the_shell_damages_heals_and_still_answers_to_its_name()
     {
         Patient.PrepareUp(_folder.Path, nodes: 3);

@@ -22,6 +22,7 @@ public sealed class EtcdEndpointTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task Up_serves_at_the_addresses_that_it_prints_also_after_a_restart()
     {
         using var up = RunningTool.Start("up", "--etcd", "--nodes", "2", "--dir", _folder.Path);

@@ -6,6 +6,7 @@ namespace RaftAkka.Processes;
 public sealed class FullStoreTests
 {
     [SkippableFact]
+    [Needs(Need.LongRun)]
     public async Task A_small_heap_refuses_data_by_default_and_ends_the_server_if_the_limit_is_too_high()
     {
         Skip.If(OperatingSystem.IsWindows(), "the test limits the heap with the program env");

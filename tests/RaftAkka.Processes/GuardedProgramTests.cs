@@ -99,6 +99,7 @@ public sealed class GuardedProgramTests(SharedServer server) : IClassFixture<Sha
     }
 
     [FactOn(Systems.Linux)]
+    [Needs(Need.LongRun)]
     public async Task The_program_of_a_stopped_holder_no_longer_runs_when_the_next_one_begins()
     {
         using var holder = RunningTool.Start(Lock("echo $$ running; exec sleep 100", "--ttl", "10s"));

@@ -116,6 +116,7 @@ public sealed class HostileFramesTests
     }
 
     [FactOn(Systems.Unix)]
+    [Needs(Need.LongRun)]
     public async Task Connections_with_incomplete_frames_are_closed_and_others_are_served()
     {
         using var server = new OneServer();

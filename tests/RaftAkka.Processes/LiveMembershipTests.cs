@@ -88,6 +88,7 @@ public sealed class LiveMembershipTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task A_server_with_lost_data_is_refused_until_it_is_replaced()
     {
         using var up = await UpAsync(nodes: 3);

@@ -17,6 +17,7 @@ public sealed class SnapshotTests
     private static readonly KeyValueSettings NoHistory = new() { HistoryBytesMax = 0 };
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task Snapshots_bound_the_disk_space_and_the_time_of_a_start()
     {
         using var cluster = await Cluster.StartOneAsync(Often);
@@ -37,6 +38,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task A_server_that_was_down_for_long_catches_up_from_a_snapshot()
     {
         using var cluster = await Cluster.StartThreeAsync(Often);

@@ -96,6 +96,7 @@ public sealed class UpTests : IDisposable
     }
 
     [FactOn(Systems.Linux)]
+    [Needs(Need.LongRun)]
     public async Task After_kill_9_no_server_remains_and_the_next_run_works()
     {
         using (var up = Start("--nodes", "2"))

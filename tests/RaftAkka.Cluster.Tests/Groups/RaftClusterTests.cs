@@ -71,7 +71,7 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    [Needs(Need.RealTime | Need.Sockets)]
+    [Needs(Need.RealTime | Need.Sockets | Need.LongRun)]
     public async Task Empty_servers_found_their_groups_and_stay_servers()
     {
         var addresses = FreeAddresses(3);

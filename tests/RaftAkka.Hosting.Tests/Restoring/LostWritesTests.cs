@@ -46,6 +46,7 @@ public sealed class LostWritesTests
     }
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task The_tokens_of_leader_services_grow_through_restores_and_recoveries()
     {
         await using var cluster = new BackedUpCluster(1, listsMembers: true);

@@ -11,6 +11,7 @@ public sealed class RehearsalTests
     private const string Warning = "has restored the backups of cluster shop";
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task Without_a_source_cluster_only_a_time_restores_and_warns()
     {
         await using var cluster = new BackedUpCluster(1, listsMembers: true);

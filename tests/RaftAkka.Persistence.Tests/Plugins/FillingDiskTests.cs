@@ -44,6 +44,7 @@ public sealed class FillingDiskTests
     }
 
     [SkippableFact]
+    [Needs(Need.LongRun)]
     public async Task A_disk_that_fills_during_one_checkpoint_takes_snapshots_and_frees_its_log()
     {
         using var disk = Disk(megabytes: 64);
@@ -74,6 +75,7 @@ public sealed class FillingDiskTests
     }
 
     [SkippableFact]
+    [Needs(Need.LongRun)]
     public async Task The_smallest_disk_of_three_limits_the_journal_unless_its_server_is_beyond_help()
     {
         using SmallDisk large = Disk(400), other = Disk(400), small = Disk(megabytes: 48);

@@ -34,6 +34,7 @@ public sealed class JournalClusterTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task Two_of_three_servers_change_reminders_after_all_have_stopped()
     {
         var schedule = ReminderStateTests.Change(ReminderStateTests.Due("a", "k", DateTimeOffset.UnixEpoch));

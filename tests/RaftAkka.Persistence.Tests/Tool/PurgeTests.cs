@@ -97,6 +97,7 @@ public sealed class PurgeTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task A_purge_beside_a_writer_succeeds_only_once_it_reaches_every_server()
     {
         await using DiaryApplication n1 = Server(1), n2 = Server(2), n3 = Server(3);

@@ -27,6 +27,7 @@ public sealed class DirectWritesTests(DirectWritesTests.Journals journals)
     }
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task Writes_that_hang_time_out_as_in_Akkas_journal()
     {
         var seen = await CompareAsync("short", seeds: Sweep.Of(whole: 200, part: 3));

@@ -38,6 +38,7 @@ public sealed class S3TargetTests(Seaweed server) : TargetContract, IDisposable
     }
 
     [SkippableFact]
+    [Needs(Need.LongRun)]
     public async Task An_abandoned_upload_is_deleted_and_cannot_be_committed_in_part()
     {
         using var upload = Target.Begin("raft/large", Never);
