@@ -200,9 +200,9 @@ internal sealed class Host
     public void Resume()
     {
         IsPaused = false;
-        // In their old order, and all at one time: as after SIGCONT.
+        // In their old order, all at one time, and before what is due only now: as after SIGCONT.
         while (IsAlive && !IsPaused && _heldByPause.TryDequeue(out var action))
-            Loop.Agenda.Plan(Loop.Now, this, action);
+            Loop.Agenda.Plan(TimeSpan.Zero, this, action);
     }
 
     /// <summary>

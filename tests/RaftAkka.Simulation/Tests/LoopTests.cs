@@ -193,6 +193,28 @@ public sealed class LoopTests
     }
 
     [Fact]
+    public void A_message_that_a_pause_has_held_comes_before_one_that_is_due_at_its_end()
+    {
+        var host = new Host(_loop, "s1");
+        var heard = new List<object>();
+        var other = host.Start("other", (_, message) => heard.Add(message));
+        var worker = host.Start("worker", (_, _) =>
+        {
+            host.Stall(Ms(10));
+            _loop.Agenda.Plan(host.Now, null, host.Pause);
+            other.Tell("held");
+            host.Stall(Ms(10));
+            _loop.Agenda.Plan(host.Now, null, host.Resume);
+            other.Tell("due");
+        });
+
+        host.Tell(worker, "work");
+        _loop.RunFor(Ms(100));
+
+        Assert.Equal(["held", "due"], heard);
+    }
+
+    [Fact]
     public void Calls_from_other_threads_are_counted()
     {
         var host = new Host(_loop, "s1");
