@@ -61,8 +61,8 @@ internal sealed class ActorHistory(string id)
     /// <summary>Whether the actor's next number may be at or below that of a stored snapshot.</summary>
     public bool MayHaveSkippedSnapshot => _load is SnapshotLoad.Bounded or SnapshotLoad.Asked;
 
-    /// <summary>The journal of the snapshot that the actor has loaded, and its last offset then.</summary>
-    public (JournalClient Journal, long Offset)? Loaded { get; set; }
+    /// <summary>Null unless the actor has loaded a snapshot from one of our stores.</summary>
+    public JournalAtLoad? Loaded { get; set; }
 
     /// <summary>
     /// Whether this is the first load of a persistent actor, which begins its recovery. A running actor may

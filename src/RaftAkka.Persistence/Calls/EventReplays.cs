@@ -27,21 +27,22 @@ internal sealed class EventReplays(
         // The events must be of the same history as the snapshot.
         var journal = client();
         var actor = ActorHistory.Of(journal, name);
-        var known = after > 0 && actor?.Loaded is { } loaded && loaded.Journal == journal
-            ? loaded.Offset
-            : (long?)null;
+        var atLoad = after > 0 && actor?.Loaded?.Journal == journal ? actor.Loaded : null;
         var ahead = actor is null ? null : journal.ReadAhead.Take(name, actor, after);
 
         // Otherwise the journal's actor would deserialize the events, while all other requests wait.
         if (ahead is not null) await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var page = ahead
-            ?? await journal.ReadAsync(Source.Id, name, after, long.MaxValue, token, known)
+            ?? await journal.ReadAsync(Source.Id, name, after, long.MaxValue, token, atLoad?.Offset)
                 .ConfigureAwait(false);
-        if (ahead is null && known is { } atLoad && atLoad != page.LastOffset)
+        if (ahead is null && atLoad is not null && atLoad.Offset != page.LastOffset)
         {
-            await RequireNoLossSinceLoadAsync(id, name, after, atLoad, token).ConfigureAwait(false);
-            if (page.Head > 0 && page.DeletedTo < after)
-                await RequireNoEraseSinceLoadAsync(id, name, after, atLoad, token).ConfigureAwait(false);
+            await RequireNoLossSinceLoadAsync(id, name, after, atLoad.Offset, token).ConfigureAwait(false);
+            if (await IsNumberUsedSinceLoadAsync(name, after, atLoad, page, token).ConfigureAwait(false))
+                throw new InvalidOperationException(
+                    $"After snapshot {after} of \"{id}\" was loaded, another writer stored or deleted "
+                    + "events up to that number, which the recovery would skip. Start the actor again.",
+                    new IdErasedException());
         }
 
         actor?.OnRead(journal, page);
@@ -115,18 +116,16 @@ internal sealed class EventReplays(
                 $"Snapshot {number} of \"{id}\" was loaded before a loss. Start the actor again. ");
     }
 
-    // The erase of an id without events leaves no mark. But its snapshot cannot have an event that was stored
-    // after its load.
-    private async Task RequireNoEraseSinceLoadAsync(
-        string id, byte[] name, long number, long offsetAtLoad, CancellationToken token)
+    // The erase of an id without events leaves no mark, and frees the numbers of its snapshot. The rule is
+    // that of a StoreSnapshotAhead: no event up to the snapshot's number may have come since.
+    private async Task<bool> IsNumberUsedSinceLoadAsync(
+        byte[] name, long number, JournalAtLoad atLoad, Page now, CancellationToken token)
     {
-        var skipped = await client().QueryAsync(new ReadPage(Source.Id, name, 0, number), token)
-            .ConfigureAwait(false);
-        if (skipped.LastPosition() > offsetAtLoad)
-            throw new InvalidOperationException(
-                $"After snapshot {number} of \"{id}\" was loaded, another writer stored an event up to that "
-                + "number. The recovery fails, because it would skip that event. Start the actor again.",
-                new IdErasedException());
+        if (atLoad.Highest > 0 || now.Head == 0) return false;
+        if (atLoad.Highest == 0 && now.DeletedTo > 0) return true;
+
+        var query = new ReadPage(Source.Id, name, 0, number);
+        return (await client().QueryAsync(query, token).ConfigureAwait(false)).LastPosition() > atLoad.Offset;
     }
 
     // Since the load, an earlier incarnation may have saved a snapshot, and deleted the events before that.

@@ -100,18 +100,20 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
 
         var actor = ActorHistory.Of(client, name);
         var readsAhead = actor?.IsFirstRecovery == true;
-        var extras = readsAhead ? SnapshotExtras.LastOffsetAndEvents : SnapshotExtras.LastOffset;
+
+        // Only the page of events tells a later recovery whether the id has any.
+        var extras = actor is null ? SnapshotExtras.LastOffset : SnapshotExtras.LastOffsetAndEvents;
         var query = new FindSnapshot(name, RangeOf(criteria), extras);
         while (true)
         {
             if (readsAhead) client.ReadAhead.Expect(name, actor!);
             var found = await client.QueryAsync(query, token).ConfigureAwait(false);
-            if (found.Events is { } events)
+            if (readsAhead && found.Events is { } events)
                 client.ReadAhead.Keep(name, actor!, found.Header?.SequenceNr ?? 0, events);
             if (found.Header is not { } header) return null;
 
             actor?.OnSnapshot(header.Ticks);
-            if (found.LastOffset is { } known) actor?.Loaded = (client, known);
+            if (found.LastOffset is { } known) actor?.Loaded = new(client, known, found.Events?.Head);
 
             // If the snapshot goes while its chunks are read, another one is the newest.
             var whole = await ReadAsync(client, name, header, found.LastBytes, token).ConfigureAwait(false);

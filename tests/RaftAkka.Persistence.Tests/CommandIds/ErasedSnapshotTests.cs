@@ -24,6 +24,23 @@ public sealed class ErasedSnapshotTests : IDisposable
     }
 
     [Fact]
+    public async Task That_recovery_also_fails_if_the_event_is_already_deleted()
+    {
+        await SaveSnapshotAheadAsync();
+
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => Writer.RecoverFromSnapshotAsync(_journal.Client, afterLoad: async () =>
+            {
+                await EraseAndWriteAsync();
+                var other = await Writer.RecoverAsync(_journal.Client);
+                await other.SaveSnapshotAsync();
+                await other.DeleteAsync(to: 1);
+            }));
+
+        Assert.IsType<IdErasedException>(failure.InnerException);
+    }
+
+    [Fact]
     public async Task An_actor_that_has_recovered_from_the_snapshot_is_behind_and_cannot_write()
     {
         await SaveSnapshotAheadAsync();
