@@ -181,16 +181,11 @@ internal sealed class ActorHistory(string id)
     /// The last number that the actor's state has from the journal or from its snapshot. Its own last number
     /// is higher after a rejected event. Null before the recovery's first page.
     /// </summary>
-    /// <remarks>
-    /// The erase of an id without events leaves no mark, and frees the numbers of its snapshot. So while the
-    /// actor knows no event, it takes each one for another writer's.
-    /// </remarks>
-    public long? Known => Highest switch
-    {
-        null => null,
-        0 when HasSnapshotOfJournal => 0,
-        var highest => Math.Max(highest.Value, _recoveredSnapshot),
-    };
+    public long? Known => Highest is { } highest ? Math.Max(highest, _recoveredSnapshot) : null;
+
+    /// <summary>Null unless the actor has its state from a snapshot here, and knows no event.</summary>
+    public LoneSnapshot? LoneSnapshot =>
+        HasSnapshotOfJournal && Highest == 0 ? new(_journal!, this, _name, _recoveredSnapshot) : null;
 
     // An erase does not remove the snapshots of another store.
     private bool HasSnapshotOfJournal => _recoveredSnapshot > 0 && Loaded?.Journal == _journal;

@@ -35,6 +35,9 @@ internal static class Confirmations
             var isErased = status.Gaps.ErasedAt > offset;
             if (status.Highest < actor.Highest || status.Highest > actor.Known)
                 return new Confirmation(IsCurrent: false, stored) { IsErased = isErased };
+            if (status.Highest > 0 && actor.LoneSnapshot is { } lone
+                && await lone.FindConflictAsync(token).ConfigureAwait(false) is not null)
+                return new Confirmation(IsCurrent: false, stored) { IsErased = isErased };
             if (!isErased && !status.Gaps.HasLossSince(offset))
                 return new Confirmation(IsCurrent: true, stored);
 

@@ -109,12 +109,20 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
                 var journal = client();
                 var actor = sender?.IfAbout(journal, command.Request.Id.Span);
                 var request = Stamp(command, actor);
-                await journal.PrepareAsync(request, actor, token).ConfigureAwait(false);
-                var sent = journal.SubmitAsync(request, token);
-                await ((Task)sent).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                var reply = journal.ReplyTo(request, sent);
-                if (request.KnownOffset is not null)
-                    reply = await actor!.SettleAsync(request, reply, token).ConfigureAwait(false);
+                JournalReply reply;
+                if (actor?.LoneSnapshot is { } lone)
+                {
+                    reply = await lone.WriteAsync(request, token).ConfigureAwait(false);
+                }
+                else
+                {
+                    await journal.PrepareAsync(request, actor, token).ConfigureAwait(false);
+                    var sent = journal.SubmitAsync(request, token);
+                    await ((Task)sent).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                    reply = journal.ReplyTo(request, sent);
+                    if (request.KnownOffset is not null)
+                        reply = await actor!.SettleAsync(request, reply, token).ConfigureAwait(false);
+                }
 
                 if (reply is WriterConflict conflict)
                     throw new WriterConflictException(command.Id, request.Known, conflict.Highest);

@@ -69,9 +69,9 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
             Chunks = chunks,
         };
         var known = actor?.Known ?? number;
-        var stored = await client.ExecuteAsync(
-            known < number ? new StoreSnapshotAhead(store, known) : store, token)
-            .ConfigureAwait(false);
+        var saving = actor?.LoneSnapshot?.SaveAsync(store, token)
+            ?? client.ExecuteAsync(known < number ? new StoreSnapshotAhead(store, known) : store, token);
+        var stored = await saving.ConfigureAwait(false);
 
         // The actor's own later write shows that no other writer has used the numbers in between.
         if (stored is WriterConflict && actor?.Known > number)
@@ -113,7 +113,13 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
             if (found.Header is not { } header) return null;
 
             actor?.OnSnapshot(header.Ticks);
-            if (found.LastOffset is { } known) actor?.Loaded = new(client, known, found.Events?.Head);
+            if (actor is not null && found.LastOffset is { } known)
+            {
+                // A snapshot in chunks comes without a page. If the id is erased now, its chunks go too.
+                var page = found.Events ?? (header.Chunks == 0 ? null : await client
+                    .QueryAsync(new ReadPage(Source.Id, name, 0, 0), token).ConfigureAwait(false));
+                actor.Loaded = new(client, known, page?.Head);
+            }
 
             // If the snapshot goes while its chunks are read, another one is the newest.
             var whole = await ReadAsync(client, name, header, found.LastBytes, token).ConfigureAwait(false);

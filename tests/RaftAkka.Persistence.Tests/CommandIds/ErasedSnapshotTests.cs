@@ -1,5 +1,6 @@
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Erasing;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Tests.Machine;
 
 namespace RaftAkka.Persistence.Tests.CommandIds;
@@ -23,10 +24,12 @@ public sealed class ErasedSnapshotTests : IDisposable
         Assert.IsType<IdErasedException>(failure.InnerException);
     }
 
-    [Fact]
-    public async Task That_recovery_also_fails_if_the_event_is_already_deleted()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(JournalLimits.ChunkBytesMax + 1)]
+    public async Task That_recovery_also_fails_if_the_event_is_already_deleted(int snapshotBytes)
     {
-        await SaveSnapshotAheadAsync();
+        await SaveSnapshotAheadAsync(snapshotBytes);
 
         var failure = await Assert.ThrowsAsync<InvalidOperationException>(
             () => Writer.RecoverFromSnapshotAsync(_journal.Client, afterLoad: async () =>
@@ -40,9 +43,12 @@ public sealed class ErasedSnapshotTests : IDisposable
         Assert.IsType<IdErasedException>(failure.InnerException);
     }
 
-    [Fact]
-    public async Task An_actor_that_has_recovered_from_the_snapshot_is_behind_and_cannot_write()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_actor_that_has_recovered_from_the_snapshot_is_behind(bool wasErasedBefore)
     {
+        if (wasErasedBefore) await WriteAndEraseAsync();
         await SaveSnapshotAheadAsync();
         var actor = await RecoverAsync();
 
@@ -66,8 +72,55 @@ public sealed class ErasedSnapshotTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_an_erase_the_actor_continues_after_its_snapshot()
+    public async Task An_actor_whose_id_was_erased_before_cannot_write_after_the_erase_of_its_snapshot()
     {
+        await WriteAndEraseAsync();
+        await SaveSnapshotAheadAsync();
+        var actor = await RecoverAsync();
+
+        await EraseAsync();
+
+        await Assert.ThrowsAsync<WriterConflictException>(() => actor.PersistAsync("second"));
+    }
+
+    [Fact]
+    public async Task The_refusal_of_a_writer_that_ignores_the_snapshot_does_not_stop_the_actor()
+    {
+        await SaveSnapshotAheadAsync();
+        var actor = await RecoverAsync();
+        var other = await Writer.RecoverAsync(_journal.Client);
+
+        await Assert.ThrowsAsync<WriterConflictException>(() => other.PersistAsync("first"));
+
+        Assert.True(await actor.IsCurrentAsync());
+        await actor.SaveSnapshotAsync();
+        Assert.Null(await actor.PersistAsync("second"));
+    }
+
+    // The first servers that know a snapshot ahead have level 2.
+    [Fact]
+    public async Task Older_servers_take_the_same_snapshot_again_unless_its_number_is_used()
+    {
+        using var old = new DirectJournal();
+        var first = await Writer.RecoverAsync(old.Client);
+        Assert.NotNull(await first.RunAsync(commandId: ""));
+        await first.SaveSnapshotAsync();
+        old.LevelOfMembers = 1;
+        var actor = await Writer.RecoverFromSnapshotAsync(old.Client, afterLoad: () => Task.CompletedTask);
+
+        await actor.SaveSnapshotAsync();
+        await old.Client.EraseAsync("a"u8.ToArray(), default);
+        Assert.Null(await (await Writer.RecoverAsync(old.Client)).PersistAsync("first"));
+
+        await Assert.ThrowsAsync<WriterConflictException>(actor.SaveSnapshotAsync);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Without_a_new_erase_the_actor_continues_after_its_snapshot(bool wasErasedBefore)
+    {
+        if (wasErasedBefore) await WriteAndEraseAsync();
         await SaveSnapshotAheadAsync();
         var actor = await RecoverAsync();
 
@@ -95,12 +148,18 @@ public sealed class ErasedSnapshotTests : IDisposable
 
     private async Task EraseAsync() => await _journal.Client.EraseAsync("a"u8.ToArray(), default);
 
-    private async Task<Writer> SaveSnapshotAheadAsync()
+    private async Task<Writer> SaveSnapshotAheadAsync(int bytes = 1)
     {
         var first = await Writer.RecoverAsync(_journal.Client);
         Assert.NotNull(await first.RunAsync(commandId: ""));
-        await first.SaveSnapshotAsync();
+        await first.SaveSnapshotAsync(new byte[bytes]);
         return first;
+    }
+
+    private async Task WriteAndEraseAsync()
+    {
+        Assert.Null(await (await Writer.RecoverAsync(_journal.Client)).PersistAsync("earlier"));
+        await EraseAsync();
     }
 
     private async Task EraseAndWriteAsync()

@@ -44,9 +44,11 @@ internal sealed class Writer : MinimalActorRef
         return writer;
     }
 
-    public Task SaveSnapshotAsync()
+    public Task SaveSnapshotAsync() => SaveSnapshotAsync("state");
+
+    public Task SaveSnapshotAsync(object state)
     {
-        var save = new SaveSnapshot(new SnapshotMetadata(_id, _sequenceNr, DateTime.UnixEpoch), "state");
+        var save = new SaveSnapshot(new SnapshotMetadata(_id, _sequenceNr, DateTime.UnixEpoch), state);
         return Call(save, () => _snapshots.SaveAsync(save.Metadata, save.Snapshot, default));
     }
 

@@ -1,0 +1,61 @@
+using RaftAkka.Client;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Snapshots;
+
+namespace RaftAkka.Persistence.Calls;
+
+/// <summary>
+/// Guards an actor that has recovered from the snapshot of an id without events, whose first writes were
+/// rejected. The erase of such an id leaves no mark, and frees the snapshot's numbers. So the rule here is
+/// that the id must have no event up to that number: the actor's state would lack it.
+/// </summary>
+/// <param name="journal">The journal that had the snapshot.</param>
+/// <param name="actor">The actor's history.</param>
+/// <param name="id">Its persistence id.</param>
+/// <param name="number">The snapshot's sequence number.</param>
+internal sealed class LoneSnapshot(JournalClient journal, ActorHistory actor, byte[] id, long number)
+{
+    /// <returns>Null if the id has had no event up to the snapshot's number.</returns>
+    public async Task<WriterConflict?> FindConflictAsync(CancellationToken token)
+    {
+        var page = await journal.QueryAsync(new ReadPage(Source.Id, id, 0, number), token)
+            .ConfigureAwait(false);
+        return page.DeletedTo > 0 || page.LastPosition() is not null ? new WriterConflict(page.Head) : null;
+    }
+
+    /// <summary>Sends a write of the actor.</summary>
+    public async Task<JournalReply> WriteAsync(WriteEvents write, CancellationToken token)
+    {
+        // The servers apply the rule in one step with a write that claims to know nothing. After an earlier
+        // erase or a loss, they need the true claim to see that the snapshot is gone.
+        if (await journal.GapsAsync(token, id).ConfigureAwait(false) is { ErasedAt: 0, All: [] })
+        {
+            var reply = await actor.ExecuteAsync(write with { Known = 0, Required = 0 }, token)
+                .ConfigureAwait(false);
+
+            // A conflict proves no event: the refusal of another writer also raises the id's number.
+            if (reply is not WriterConflict) return reply;
+        }
+
+        return await FindConflictAsync(token).ConfigureAwait(false)
+            ?? await actor.ExecuteAsync(write, token).ConfigureAwait(false);
+    }
+
+    /// <summary>Sends the last step of a new snapshot of the actor.</summary>
+    public async Task<JournalReply> SaveAsync(StoreSnapshot store, CancellationToken token)
+    {
+        try
+        {
+            return await actor.ExecuteAsync(new StoreSnapshotAhead(store, known: 0), token)
+                .ConfigureAwait(false);
+        }
+        catch (CommandNotAppliedException e)
+            when (e.Kind == FailureKind.Permanent && store.SequenceNr <= number)
+        {
+            // Servers of 0.3.0 lack that command, and a snapshot with the same number does not need it.
+            return await FindConflictAsync(token).ConfigureAwait(false)
+                ?? await actor.ExecuteAsync(store, token).ConfigureAwait(false);
+        }
+    }
+}
