@@ -40,6 +40,13 @@ internal sealed class SimulatedDispatcher : InterceptingDispatcher
         else Send(receiver, envelope);
     }
 
+    // As in Akka, the end of an actor must not overtake its last message.
+    protected override void InterceptTermination(Action deliver)
+    {
+        if (_host.IsStalled) _host.AfterStall(deliver);
+        else deliver();
+    }
+
     protected override void ExecuteTask(IRunnable run) => _host.Submit(run);
 
     protected override void OnShutdown()

@@ -23,6 +23,29 @@ public sealed class DispatcherAdapterTests() : TimerlessTestKit($"""
         ExpectMsg(expected);
     }
 
+    [Fact]
+    public void A_watcher_learns_of_a_stop_when_its_dispatcher_delivers_that()
+    {
+        var watched = Sys.ActorOf(Props.Empty);
+        Sys.EventStream.Subscribe(TestActor, typeof(HeldTermination));
+        var props = Props.Create(() => new Watcher(watched, TestActor)).WithDispatcher("changing");
+        Sys.ActorOf(props, "watcher");
+
+        Sys.Stop(watched);
+
+        ExpectMsg<HeldTermination>().Deliver();
+        Assert.EndsWith(" for watcher", ExpectMsg<string>(), StringComparison.Ordinal);
+    }
+
+    private sealed record HeldTermination(Action Deliver);
+
+    private sealed class Watcher(IActorRef watched, IActorRef probe) : UntypedActor
+    {
+        protected override void PreStart() => Context.Watch(watched);
+
+        protected override void OnReceive(object message) => probe.Tell(message);
+    }
+
     private sealed class BorrowingConfigurator(Config config, IDispatcherPrerequisites prerequisites)
         : ExecutorConfiguratorBase(config, prerequisites)
     {
@@ -41,6 +64,9 @@ public sealed class DispatcherAdapterTests() : TimerlessTestKit($"""
     {
         protected override void Intercept(IActorContext receiver, Envelope envelope) => Deliver(
             receiver, new Envelope($"{envelope.Message} for {receiver.Self.Path.Name}", envelope.Sender));
+
+        protected override void InterceptTermination(Action deliver) =>
+            Configurator.Prerequisites.EventStream.Publish(new HeldTermination(deliver));
 
         protected override void ExecuteTask(IRunnable run) => _ = Task.Run(run.Run);
 

@@ -215,6 +215,31 @@ public sealed class LoopTests
     }
 
     [Fact]
+    public void The_last_message_of_a_turn_that_has_waited_comes_before_its_actors_end()
+    {
+        var host = new Host(_loop, "s1");
+        var heard = new List<string>();
+        var watcher = host.Start("watcher", (context, message) =>
+        {
+            if (message is IActorRef watched) context.Watch(watched);
+            else heard.Add(message as string ?? message.GetType().Name);
+        });
+        var worker = host.Start("worker", (context, _) =>
+        {
+            host.Stall(Ms(10));
+            watcher.Tell("last");
+            context.Stop(context.Self);
+        });
+        host.Tell(watcher, worker);
+        _loop.RunFor(Ms(1));
+
+        host.Tell(worker, "work");
+        _loop.RunFor(Ms(100));
+
+        Assert.Equal(["last", nameof(Terminated)], heard);
+    }
+
+    [Fact]
     public void Calls_from_other_threads_are_counted()
     {
         var host = new Host(_loop, "s1");
