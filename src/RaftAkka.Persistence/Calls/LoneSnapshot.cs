@@ -7,8 +7,8 @@ namespace RaftAkka.Persistence.Calls;
 
 /// <summary>
 /// Guards an actor that has recovered from the snapshot of an id without events, whose first writes were
-/// rejected. The erase of such an id leaves no mark, and frees the snapshot's numbers. So the rule here is
-/// that the id must have no event up to that number: the actor's state would lack it.
+/// rejected. The erase of such an id leaves no new mark, and frees the snapshot's numbers. So the rule here
+/// is that the id must have no event up to that number: the actor's state would lack it.
 /// </summary>
 /// <param name="journal">The journal that had the snapshot.</param>
 /// <param name="actor">The actor's history.</param>
@@ -27,18 +27,22 @@ internal sealed class LoneSnapshot(JournalClient journal, ActorHistory actor, by
     /// <summary>Sends a write of the actor.</summary>
     public async Task<JournalReply> WriteAsync(WriteEvents write, CancellationToken token)
     {
-        // The servers apply the rule in one step with a write that claims to know nothing. After an earlier
-        // erase or a loss, they need the true claim to see that the snapshot is gone.
-        if (await journal.GapsAsync(token, id).ConfigureAwait(false) is { ErasedAt: 0, All: [] })
+        // The process may remember an acknowledged number from before an erase.
+        write = write with { Required = 0 };
+
+        // With a Known of 0, the servers apply the rule in one step with the write. After an earlier erase or
+        // a loss, they need the snapshot's number as Known, to refuse the write if that snapshot is gone.
+        // Then only the read below applies the rule, and cannot see an erase between it and the write.
+        var gaps = await BeforeWriteAsync(journal.GapsAsync(token, id)).ConfigureAwait(false);
+        if (gaps is { ErasedAt: 0, All: [] })
         {
-            var reply = await actor.ExecuteAsync(write with { Known = 0, Required = 0 }, token)
-                .ConfigureAwait(false);
+            var reply = await actor.ExecuteAsync(write with { Known = 0 }, token).ConfigureAwait(false);
 
             // A conflict proves no event: the refusal of another writer also raises the id's number.
             if (reply is not WriterConflict) return reply;
         }
 
-        return await FindConflictAsync(token).ConfigureAwait(false)
+        return await BeforeWriteAsync(FindConflictAsync(token)).ConfigureAwait(false)
             ?? await actor.ExecuteAsync(write, token).ConfigureAwait(false);
     }
 
@@ -50,12 +54,26 @@ internal sealed class LoneSnapshot(JournalClient journal, ActorHistory actor, by
             return await actor.ExecuteAsync(new StoreSnapshotAhead(store, known: 0), token)
                 .ConfigureAwait(false);
         }
-        catch (CommandNotAppliedException e)
-            when (e.Kind == FailureKind.Permanent && store.SequenceNr <= number)
+        catch (RaftClientException e) when (store.SequenceNr <= number
+            && e is NotPermittedException or CommandNotAppliedException { Kind: FailureKind.Permanent })
         {
             // Servers of 0.3.0 lack that command, and a snapshot with the same number does not need it.
             return await FindConflictAsync(token).ConfigureAwait(false)
                 ?? await actor.ExecuteAsync(store, token).ConfigureAwait(false);
+        }
+    }
+
+    // Callers would take the failure of a read for an unknown outcome of the write.
+    private static async Task<TAnswer> BeforeWriteAsync<TAnswer>(Task<TAnswer> read)
+    {
+        try
+        {
+            return await read.ConfigureAwait(false);
+        }
+        catch (QueryFailedException e)
+        {
+            var message = $"The write was not sent, because a read before it has failed: {e.Message}";
+            throw new CommandNotAppliedException(message, e) { Kind = e.Kind };
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Runtime.Serialization;
 using Akka.Persistence;
+using RaftAkka.Client;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Snapshots;
@@ -115,10 +116,10 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
             actor?.OnSnapshot(header.Ticks);
             if (actor is not null && found.LastOffset is { } known)
             {
-                // A snapshot in chunks comes without a page. If the id is erased now, its chunks go too.
-                var page = found.Events ?? (header.Chunks == 0 ? null : await client
-                    .QueryAsync(new ReadPage(Source.Id, name, 0, 0), token).ConfigureAwait(false));
-                actor.Loaded = new(client, known, page?.Head);
+                var highest = header.Chunks == 0
+                    ? found.Events?.Head
+                    : await TryReadHighestAsync(client, name, token).ConfigureAwait(false);
+                actor.Loaded = new(client, known, highest);
             }
 
             // If the snapshot goes while its chunks are read, another one is the newest.
@@ -165,6 +166,22 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
 
         var latest = Math.Min(newer.LatestTicks, actor.SnapshotTicks);
         return [.. older, newer with { To = newest.SequenceNr, LatestTicks = latest }];
+    }
+
+    // A snapshot in chunks comes without a page. An erase before this read also removes the chunks, so the
+    // load then begins again. An unfinished import refuses the read, but not the load.
+    private static async Task<long?> TryReadHighestAsync(
+        JournalClient client, byte[] name, CancellationToken token)
+    {
+        try
+        {
+            return (await client.QueryAsync(new ReadPage(Source.Id, name, 0, 0), token).ConfigureAwait(false))
+                .Head;
+        }
+        catch (QueryFailedException e) when (e.IsFinal)
+        {
+            return null;
+        }
     }
 
     private static void RequireFits(string id, long headBytes, long payloadBytes)

@@ -1,3 +1,4 @@
+using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
@@ -97,16 +98,49 @@ public sealed class ErasedSnapshotTests : IDisposable
         Assert.Null(await actor.PersistAsync("second"));
     }
 
+    [Fact]
+    public async Task An_event_that_the_process_has_stored_before_an_erase_does_not_stop_the_actor()
+    {
+        var earlier = await Writer.RecoverAsync(_journal.Client);
+        Assert.Null(await earlier.PersistAsync("earlier"));
+        await EraseAsync();
+        await SaveSnapshotAheadAsync();
+
+        var actor = await Writer.RecoverFromSnapshotAsync(_journal.Client, () => Task.CompletedTask, earlier);
+
+        Assert.Null(await actor.PersistAsync("second"));
+    }
+
+    [Fact]
+    public async Task A_write_whose_check_gets_no_answer_is_reported_as_not_applied()
+    {
+        using var silent = new DirectJournal();
+        var actor = await RecoverFromSnapshotAheadAsync(silent.Client);
+        silent.BeforeQuery = () => throw new QueryFailedException("No server has answered.");
+
+        await Assert.ThrowsAsync<CommandNotAppliedException>(() => actor.PersistAsync("second"));
+    }
+
+    // A server denies a limited role the commands that it does not know.
+    [Fact]
+    public async Task Older_servers_take_the_same_snapshot_again_from_a_limited_role()
+    {
+        using var old = new DirectJournal();
+        var actor = await RecoverFromSnapshotAheadAsync(old.Client);
+        old.NextFailure = new NotPermittedException("The role lacks that right.");
+
+        await actor.SaveSnapshotAsync();
+
+        Assert.Null(old.NextFailure);
+    }
+
     // The first servers that know a snapshot ahead have level 2.
     [Fact]
     public async Task Older_servers_take_the_same_snapshot_again_unless_its_number_is_used()
     {
         using var old = new DirectJournal();
-        var first = await Writer.RecoverAsync(old.Client);
-        Assert.NotNull(await first.RunAsync(commandId: ""));
-        await first.SaveSnapshotAsync();
+        var actor = await RecoverFromSnapshotAheadAsync(old.Client);
         old.LevelOfMembers = 1;
-        var actor = await Writer.RecoverFromSnapshotAsync(old.Client, afterLoad: () => Task.CompletedTask);
 
         await actor.SaveSnapshotAsync();
         await old.Client.EraseAsync("a"u8.ToArray(), default);
@@ -143,18 +177,27 @@ public sealed class ErasedSnapshotTests : IDisposable
 
     public void Dispose() => _journal.Dispose();
 
+    private static async Task<Writer> RecoverFromSnapshotAheadAsync(JournalClient journal)
+    {
+        await SaveSnapshotAheadAsync(journal, bytes: 1);
+        return await Writer.RecoverFromSnapshotAsync(journal, afterLoad: () => Task.CompletedTask);
+    }
+
+    private static async Task<Writer> SaveSnapshotAheadAsync(JournalClient journal, int bytes)
+    {
+        var first = await Writer.RecoverAsync(journal);
+        Assert.NotNull(await first.RunAsync(commandId: ""));
+        await first.SaveSnapshotAsync(new byte[bytes]);
+        return first;
+    }
+
     private Task<Writer> RecoverAsync() =>
         Writer.RecoverFromSnapshotAsync(_journal.Client, afterLoad: () => Task.CompletedTask);
 
     private async Task EraseAsync() => await _journal.Client.EraseAsync("a"u8.ToArray(), default);
 
-    private async Task<Writer> SaveSnapshotAheadAsync(int bytes = 1)
-    {
-        var first = await Writer.RecoverAsync(_journal.Client);
-        Assert.NotNull(await first.RunAsync(commandId: ""));
-        await first.SaveSnapshotAsync(new byte[bytes]);
-        return first;
-    }
+    private Task<Writer> SaveSnapshotAheadAsync(int bytes = 1) =>
+        SaveSnapshotAheadAsync(_journal.Client, bytes);
 
     private async Task WriteAndEraseAsync()
     {

@@ -16,11 +16,12 @@ internal sealed class Writer : MinimalActorRef
     private readonly SnapshotCalls _snapshots;
     private long _sequenceNr;
 
-    private Writer(JournalClient journal, string id)
+    private Writer(JournalClient journal, string id, EventWriter? events = null)
     {
         _id = id;
         _snapshots = new SnapshotCalls(() => journal, Payloads);
-        _events = new EventWriter(() => journal, new EventEncoder(Payloads, () => DateTimeOffset.UnixEpoch));
+        _events = events
+            ?? new EventWriter(() => journal, new EventEncoder(Payloads, () => DateTimeOffset.UnixEpoch));
     }
 
     public override ActorPath Path => Nobody.Instance.Path;
@@ -34,9 +35,13 @@ internal sealed class Writer : MinimalActorRef
         return writer;
     }
 
-    public static async Task<Writer> RecoverFromSnapshotAsync(JournalClient journal, Func<Task> afterLoad)
+    /// <param name="journal">The journal.</param>
+    /// <param name="afterLoad">Runs between the load and the replay.</param>
+    /// <param name="predecessor">An earlier incarnation in the same process.</param>
+    public static async Task<Writer> RecoverFromSnapshotAsync(
+        JournalClient journal, Func<Task> afterLoad, Writer? predecessor = null)
     {
-        var writer = new Writer(journal, "a");
+        var writer = new Writer(journal, "a", predecessor?._events);
         var load = new LoadSnapshot("a", SnapshotSelectionCriteria.Latest, long.MaxValue);
         var loaded = await writer.Call(load, () => writer._snapshots.LoadAsync("a", load.Criteria, default));
         await afterLoad();
