@@ -21,5 +21,9 @@ internal sealed class FileAppender(IDiskFile file)
 
         file.Sync();
         _synced = Length;
+
+        // Otherwise the page cache holds the file until it is deleted or scrubbed. A virtual machine that returns so
+        // much freed memory to its host can pause its disk for 200 ms.
+        file.Evict(_synced);
     }
 }
