@@ -4,7 +4,9 @@ namespace RaftAkka.Log;
 /// Writes a large file from its start, and syncs it on the way. A single sync of hundreds of megabytes would
 /// delay the syncs of a log on the same disk. The caller syncs the end.
 /// </summary>
-internal sealed class FileAppender(IDiskFile file)
+/// <param name="file">An empty file.</param>
+/// <param name="onSynced">Gets the file's length after each of these syncs.</param>
+internal sealed class FileAppender(IDiskFile file, Action<long>? onSynced = null)
 {
     private const long SyncEveryBytes = 8 * 1024 * 1024;
 
@@ -21,9 +23,6 @@ internal sealed class FileAppender(IDiskFile file)
 
         file.Sync();
         _synced = Length;
-
-        // Otherwise the page cache holds the file until it is deleted or scrubbed. A virtual machine that returns so
-        // much freed memory to its host can pause its disk for 200 ms.
-        file.Evict(_synced);
+        onSynced?.Invoke(Length);
     }
 }

@@ -30,7 +30,10 @@ internal sealed class SnapshotFileWriter : IDisposable
     {
         (_disk, _rename, _unfinishedName) = (disk, rename, unfinishedName);
         _file = disk.Create(unfinishedName);
-        _appender = new FileAppender(_file);
+
+        // Otherwise the page cache holds the whole snapshot until it is deleted. A virtual machine that
+        // returns a gigabyte of freed memory to its host can pause its disk for 200 ms.
+        _appender = new FileAppender(_file, onSynced: _file.Evict);
         try
         {
             _encoder = new SnapshotEncoder(new SnapshotFileHeader(identity.Cluster, identity.Group, head), Append);
