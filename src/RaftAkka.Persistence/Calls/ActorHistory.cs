@@ -183,6 +183,12 @@ internal sealed class ActorHistory(string id)
     /// </summary>
     public long? Known => Highest is { } highest ? Math.Max(highest, _recoveredSnapshot) : null;
 
+    /// <summary>
+    /// The highest number that its writes may require of the id's events. A snapshot in the same journal can
+    /// be ahead of them, whereas one in another store may have events that the journal has lost.
+    /// </summary>
+    public long? RequiredMax => HasSnapshotOfJournal ? Highest : Known;
+
     /// <summary>Null unless the actor has its state from a snapshot here, and knows no event.</summary>
     public LoneSnapshot? LoneSnapshot =>
         HasSnapshotOfJournal && Highest == 0 ? new(_journal!, this, _name, _recoveredSnapshot) : null;

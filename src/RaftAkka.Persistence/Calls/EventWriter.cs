@@ -146,7 +146,9 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
     {
         var request = command.Request;
         var known = Math.Min(request.Known, actor?.Known ?? long.MaxValue);
-        var required = Math.Min(_stored.Of(command.Id), known);
+
+        // The last acknowledged number may be from before an erase.
+        var required = Math.Min(Math.Min(_stored.Of(command.Id), known), actor?.RequiredMax ?? known);
         return request with { Known = known, Required = required, KnownOffset = actor?.Offset };
     }
 

@@ -27,18 +27,16 @@ internal sealed class LoneSnapshot(JournalClient journal, ActorHistory actor, by
     /// <summary>Sends a write of the actor.</summary>
     public async Task<JournalReply> WriteAsync(WriteEvents write, CancellationToken token)
     {
-        // The process may remember an acknowledged number from before an erase.
-        write = write with { Required = 0 };
-
         // With a Known of 0, the servers apply the rule in one step with the write. After an earlier erase or
         // a loss, they need the snapshot's number as Known, to refuse the write if that snapshot is gone.
-        // Then only the read below applies the rule, and cannot see an erase between it and the write.
+        // In that case only the read below applies the rule, and cannot see an erase that follows it.
         var gaps = await BeforeWriteAsync(journal.GapsAsync(token, id)).ConfigureAwait(false);
         if (gaps is { ErasedAt: 0, All: [] })
         {
             var reply = await actor.ExecuteAsync(write with { Known = 0 }, token).ConfigureAwait(false);
 
-            // A conflict proves no event: the refusal of another writer also raises the id's number.
+            // A conflict may have no event behind it: the refusal of another writer also raises the id's
+            // number. From then on, an erase leaves a mark.
             if (reply is not WriterConflict) return reply;
         }
 
@@ -58,7 +56,7 @@ internal sealed class LoneSnapshot(JournalClient journal, ActorHistory actor, by
             && e is NotPermittedException or CommandNotAppliedException { Kind: FailureKind.Permanent })
         {
             // Servers of 0.3.0 lack that command, and a snapshot with the same number does not need it.
-            return await FindConflictAsync(token).ConfigureAwait(false)
+            return await BeforeWriteAsync(FindConflictAsync(token)).ConfigureAwait(false)
                 ?? await actor.ExecuteAsync(store, token).ConfigureAwait(false);
         }
     }
@@ -72,7 +70,7 @@ internal sealed class LoneSnapshot(JournalClient journal, ActorHistory actor, by
         }
         catch (QueryFailedException e)
         {
-            var message = $"The write was not sent, because a read before it has failed: {e.Message}";
+            var message = $"The write was not stored, because a read before it has failed: {e.Message}";
             throw new CommandNotAppliedException(message, e) { Kind = e.Kind };
         }
     }

@@ -98,12 +98,15 @@ public sealed class ErasedSnapshotTests : IDisposable
         Assert.Null(await actor.PersistAsync("second"));
     }
 
-    [Fact]
-    public async Task An_event_that_the_process_has_stored_before_an_erase_does_not_stop_the_actor()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Events_that_the_process_has_stored_before_an_erase_do_not_stop_it(bool hasNewEvent)
     {
         var earlier = await Writer.RecoverAsync(_journal.Client);
-        Assert.Null(await earlier.PersistAsync("earlier"));
+        Assert.Null(await earlier.RunAsync("earlier", events: 5));
         await EraseAsync();
+        if (hasNewEvent) Assert.Null(await (await Writer.RecoverAsync(_journal.Client)).PersistAsync("new"));
         await SaveSnapshotAheadAsync();
 
         var actor = await Writer.RecoverFromSnapshotAsync(_journal.Client, () => Task.CompletedTask, earlier);
