@@ -8,7 +8,6 @@ using static RaftAkka.Cluster.Tests.Entities.Purse;
 namespace RaftAkka.Cluster.Tests.Entities;
 
 [Collection(nameof(TwoNodes))]
-[Needs(Need.RealTime | Need.Sockets)]
 public sealed class CommandIdTests(TwoNodes nodes)
 {
     [Theory]

@@ -1,13 +1,11 @@
 using Akka.Actor;
 using RaftAkka.Cluster.Entities;
 using RaftAkka.Persistence;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Cluster.Tests.Entities;
 
 /// <summary>A second actor with the same id stands for an instance whose write arrives late.</summary>
 [Collection(nameof(TwoNodes))]
-[Needs(Need.RealTime | Need.Sockets)]
 public sealed class ConfirmedAnswerTests(TwoNodes nodes)
 {
     [Theory]
@@ -45,7 +43,7 @@ public sealed class ConfirmedAnswerTests(TwoNodes nodes)
         foreach (var one in new object[] { "read", 1, "read", "read", -9, "read", 2, "list", "stop" })
             entity.Tell(one, sender);
 
-        await Within.Eventually("all are answered", () => sender.Messages.Count == 10);
+        await sender.WaitForAsync(10);
         Assert.Equal([0, 1, 1, 1, null, 1, 3, 3, -1, 3], sender.Messages.Select(reply => reply as int?));
     }
 

@@ -5,7 +5,7 @@ using RaftAkka.Persistence;
 namespace RaftAkka.Cluster.Tests.Entities;
 
 [Collection(nameof(Notepads))]
-[Needs(Need.RealTime | Need.Sockets)]
+[Needs(Need.RealTime)]
 public sealed class EntityEraseRemindersTests(Notepads notepads)
 {
     [Fact]

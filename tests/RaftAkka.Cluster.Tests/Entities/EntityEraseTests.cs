@@ -5,7 +5,6 @@ namespace RaftAkka.Cluster.Tests.Entities;
 
 /// <summary>How an erase meets the snapshots and the messages of entities.</summary>
 [Collection(nameof(Notepads))]
-[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EntityEraseTests(Notepads notepads)
 {
     [Fact]
@@ -20,7 +19,7 @@ public sealed class EntityEraseTests(Notepads notepads)
         Assert.Equal("1 2 3 4 5 6", await notepads.ReadAsync("reborn"));
     }
 
-    [Theory]
+    [Theory, Needs(Need.RealTime)]
     [InlineData("sender"), InlineData("recipient")]
     public async Task An_erase_of_either_entity_drops_a_message_that_is_on_its_way(string erased)
     {

@@ -1,16 +1,17 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Pattern;
 using Akka.Persistence;
 using Akka.Samples.Notes;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Entities;
+using RaftAkka.TestKit;
 using static RaftAkka.Cluster.Entities.EntityFailure;
 
 namespace RaftAkka.Cluster.Tests.Entities;
 
 /// <summary>A failure without an answer would end as a timeout, whose message differs.</summary>
 [Collection(nameof(Notepads))]
-[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EntityFailureTests(Notepads notepads)
 {
     [Theory]
@@ -67,7 +68,7 @@ public sealed class EntityFailureTests(Notepads notepads)
     public Task A_stop_during_a_write_leaves_the_outcome_unknown() =>
         FailAsync(notepads.NoteAsync("stopping", "stop"), OutcomeUnknown, "stopped during a write");
 
-    [Fact]
+    [Fact, Needs(Need.RealTime)]
     public Task A_timeout_leaves_the_outcome_unknown() => FailAsync(
         notepads.CreateTestProbe().Ref.AskEntityAsync<string>("hello", TimeSpan.FromMilliseconds(1)),
         OutcomeUnknown, "may still take effect");
@@ -105,18 +106,25 @@ public sealed class EntityFailureTests(Notepads notepads)
         await FailAsync(behind, Unavailable, "stopped before it got the command");
     }
 
-    [Fact]
+    [Fact, Needs(Need.RealTime | Need.Sockets)]
     public async Task Failures_and_the_largest_message_reach_another_node()
     {
-        using var other = ActorSystem.Create("other", Notepads.Remote);
-        var address = ((ExtendedActorSystem)notepads.Sys).Provider.DefaultAddress;
-        var path = notepads.Region.Path.ToStringWithAddress(address);
+        var tcp = ConfigurationFactory.ParseString(
+            """
+            akka.remote.enabled-transports = ["akka.remote.dot-netty.tcp"]
+            akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
+            """).WithFallback(EntityNode.Settings);
+        using var home = ActorSystem.Create("home", tcp.WithFallback(JournalTestKit.Config()));
+        using var other = ActorSystem.Create("other", tcp);
+        var path = TestRegion.Start(home, Notepad.Region, Notepad.Create, Notepad.Extractor).Path
+            .ToStringWithAddress(((ExtendedActorSystem)home).Provider.DefaultAddress);
         var region = await other.ActorSelection(path).ResolveOne(Patience.Limit);
 
         await FailAsync(NoteAsync("large event"), Rejected, "has stored nothing");
         await FailAsync(NoteAsync("large answer"), Faulted, "maximum-frame-size");
         Assert.Equal(126_800, (await NoteAsync(new string('x', 126_800))).Length);
         await other.Terminate();
+        await home.Terminate();
 
         Task<string> NoteAsync(string text) =>
             region.AskEntityAsync<string>(new Notepad.Note("remote", text), Patience.Limit);

@@ -3,14 +3,12 @@ using Akka.Cluster.Sharding;
 using Akka.Persistence;
 using RaftAkka.Cluster.Entities;
 using RaftAkka.Cluster.Reminders;
-using RaftAkka.Testing;
 using static RaftAkka.Cluster.Tests.Entities.TwoNodes;
 
 namespace RaftAkka.Cluster.Tests.Entities;
 
 /// <summary>Callbacks can await, and Akka's habits work.</summary>
 [Collection(nameof(TwoNodes))]
-[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EntityHabitTests(TwoNodes nodes)
 {
     public enum Habit
@@ -40,8 +38,11 @@ public sealed class EntityHabitTests(TwoNodes nodes)
     public async Task A_later_message_answers_the_first_sender(Habit habit, string expected)
     {
         var sender = new Recorder(nodes.Home.System);
+        var entity = nodes.Start<Diary>(habit);
 
-        nodes.Start<Diary>(habit).Tell("a", sender);
+        entity.Tell("a", sender);
+        await entity.AskAsync(new Read());
+        nodes.Home.Scheduler.Advance(TimeSpan.Zero);
 
         Assert.Equal(expected, await sender.FirstAsync());
     }
@@ -84,7 +85,8 @@ public sealed class EntityHabitTests(TwoNodes nodes)
         await entity.AskAsync("a");
         await entity.AskAsync("b");
 
-        await Within.Eventually("it is noted", () => entity.AskAsync(new Read()), state => state is "ab2");
+        await nodes.Home.WaitForEventsAsync(entity.Id, 3);
+        Assert.Equal("ab2", await entity.AskAsync(new Read()));
     }
 
     [Theory]
@@ -143,16 +145,15 @@ public sealed class EntityHabitTests(TwoNodes nodes)
     [Fact]
     public async Task A_task_that_outlives_its_handler_stores_nothing_and_the_log_says_so()
     {
+        const string Error = "outside the entity's handler";
         var entity = nodes.Start<Diary>(Habit.ForgetsAwait);
-        var errors = CountErrors();
+        var errors = nodes.Home.LinesWith(Error).Count;
 
         entity.Tell("a");
-        await Within.Eventually("the error is logged", () => CountErrors() > errors);
+        await nodes.Home.WaitForLinesAsync(Error, errors + 1);
 
         Assert.Equal("", await entity.AskAsync(new Read()));
         Assert.Equal("", await entity.AskAsync(new Read()));
-
-        int CountErrors() => nodes.Home.LinesWith("outside the entity's handler").Count;
     }
 
     private sealed record Read;

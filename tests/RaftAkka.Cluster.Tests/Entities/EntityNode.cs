@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Cluster.Sharding;
@@ -7,6 +6,7 @@ using Akka.Event;
 using Akka.Persistence.Query;
 using Akka.Streams;
 using Akka.Streams.Dsl;
+using Akka.TestKit;
 using RaftAkka.Cluster.Entities;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence;
@@ -15,18 +15,26 @@ using RaftAkka.Typed;
 
 namespace RaftAkka.Cluster.Tests.Entities;
 
-/// <summary>An actor system with Akka.Remote. Its journal starts with its first region.</summary>
-[Needs(Need.RealTime | Need.Sockets)]
+/// <summary>
+/// An actor system whose scheduler stands still, with Akka.Remote in memory. Its journal is one embedded
+/// server, which has no port, and which no timer but the limit of a call can fail.
+/// </summary>
 internal sealed class EntityNode : IAsyncDisposable
 {
+    public static readonly Config Settings = $$"""
+        akka { loglevel = OFF, stdout-loglevel = OFF, loggers = [] }
+        {{MemoryTransport.Hocon}}
+        {{PatientApplication.Journal}}
+        """;
+
     private readonly Recorder _log;
 
     public EntityNode(string hocon = "", TypedValueOptions? typed = null, bool hasJournal = true)
     {
         var config = ConfigurationFactory.ParseString($"akka.loglevel = WARNING\n{hocon}")
-            .WithFallback(Notepads.Remote).WithFallback(hasJournal ? JournalTestKit.Config() : Config.Empty);
+            .WithFallback(Settings).WithFallback(hasJournal ? JournalTestKit.Config() : Config.Empty);
         var setup = typed?.ToSetup() ?? ActorSystemSetup.Empty;
-        System = ActorSystem.Create("node", setup.And(BootstrapSetup.Create().WithConfig(config)));
+        System = TimerlessSystem.Create("node", setup.And(BootstrapSetup.Create().WithConfig(config)));
         _log = new Recorder(System);
         System.EventStream.Subscribe(_log, typeof(Warning));
         System.EventStream.Subscribe(_log, typeof(Error));
@@ -34,11 +42,16 @@ internal sealed class EntityNode : IAsyncDisposable
 
     public ActorSystem System { get; }
 
+    public TestScheduler Scheduler => (TestScheduler)System.Scheduler;
+
     public List<string> LinesWith(string text) =>
     [
         .. _log.Messages.Select(one => $"{((LogEvent)one).Message}")
             .Where(line => line.Contains(text, StringComparison.Ordinal)),
     ];
+
+    public Task WaitForLinesAsync(string text, int count = 1) =>
+        _log.WaitUntilAsync(() => LinesWith(text).Count >= count);
 
     /// <summary>Starts a region, which takes its commands in a <see cref="ShardingEnvelope"/>.</summary>
     public IActorRef StartRegion(string name, Func<string, Props> create) =>
@@ -55,29 +68,13 @@ internal sealed class EntityNode : IAsyncDisposable
         .CurrentEventsByPersistenceId(persistenceId, 0, long.MaxValue)
         .RunWith(Sink.Seq<EventEnvelope>(), System.Materializer());
 
+    public Task WaitForEventsAsync(string persistenceId, int count) => System
+        .ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier)
+        .EventsByPersistenceId(persistenceId, 0, long.MaxValue).Take(count)
+        .RunWith(Sink.Ignore<EventEnvelope>(), System.Materializer()).WaitAsync(Patience.Limit);
+
     public async Task<List<Reminder>> PendingAsync(Recipient recipient) =>
         await RaftReminders.Get(System).ListAsync(recipient).ToListAsync();
 
     public async ValueTask DisposeAsync() => await System.Terminate();
-}
-
-/// <summary>A sender or subscriber that keeps its messages, and has them when <c>Tell</c> returns.</summary>
-internal sealed class Recorder(ActorSystem system) : MinimalActorRef
-{
-    private readonly TaskCompletionSource<object> _first =
-        new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    public override IActorRefProvider Provider { get; } = ((ExtendedActorSystem)system).Provider;
-
-    public override ActorPath Path { get; } = ((ExtendedActorSystem)system).Provider.TempPath() / "recorder";
-
-    public ConcurrentQueue<object> Messages { get; } = new();
-
-    public Task<object> FirstAsync() => _first.Task.WaitAsync(Patience.Limit);
-
-    protected override void TellInternal(object message, IActorRef sender)
-    {
-        Messages.Enqueue(message);
-        _first.TrySetResult(message);
-    }
 }

@@ -7,7 +7,6 @@ namespace RaftAkka.Cluster.Tests.Entities;
 
 /// <summary>A snapshot is only a cache.</summary>
 [Collection(nameof(TwoNodes))]
-[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EntitySnapshotTests(TwoNodes nodes)
 {
     private const int None = -1;
@@ -150,7 +149,8 @@ public sealed class EntitySnapshotTests(TwoNodes nodes)
 
         await Task.WhenAll(entity.AskAsync("error"), entity.AskAsync("success"));
 
-        await Testing.Within.Eventually("both are saved", () => outcomes.Messages.Count == 2);
+        await outcomes.WaitForAsync(2);
+        Assert.Equal(2, outcomes.Messages.Count);
         Assert.Equal(1, Assert.Single(outcomes.Messages.OfType<SaveSnapshotFailure>()).Metadata.SequenceNr);
     }
 

@@ -7,12 +7,11 @@ using RaftAkka.Testing;
 namespace RaftAkka.Cluster.Tests.Entities;
 
 [Collection(nameof(Notepads))]
-[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EntityTests(Notepads notepads)
 {
     private RaftReminders Reminders => RaftReminders.Get(notepads.Sys);
 
-    [Fact]
+    [Fact, Needs(Need.RealTime)]
     public async Task A_snapshot_shortens_the_recovery_and_replaces_the_one_before_it()
     {
         for (var number = 1; number <= 12; number++) await notepads.NoteAsync("diary", $"{number}");
@@ -38,7 +37,7 @@ public sealed class EntityTests(Notepads notepads)
         await caller.ExpectMsgAsync("new");
     }
 
-    [Fact]
+    [Fact, Needs(Need.RealTime)]
     public async Task Messages_that_arrive_backwards_and_twice_are_handled_once_and_in_their_order()
     {
         var messages = await notepads.HoldBackAsync(
@@ -52,7 +51,7 @@ public sealed class EntityTests(Notepads notepads)
         Assert.Equal("a b c", await notepads.ReadAsync("backwards"));
     }
 
-    [Fact]
+    [Fact, Needs(Need.RealTime)]
     public async Task A_message_that_overtakes_a_lost_one_brings_that_one_along()
     {
         var messages = await notepads.HoldBackAsync(
@@ -75,7 +74,7 @@ public sealed class EntityTests(Notepads notepads)
         Assert.Equal("planned", await notepads.ReadAsync("late"));
     }
 
-    [Fact]
+    [Fact, Needs(Need.RealTime)]
     public async Task The_test_kit_follows_a_chain_of_reminders_through_time_and_entities()
     {
         var start = notepads.Kit.Now;
@@ -89,7 +88,7 @@ public sealed class EntityTests(Notepads notepads)
         Assert.Equal(start.AddMinutes(25), notepads.Kit.Now);
     }
 
-    [Fact]
+    [Fact, Needs(Need.RealTime)]
     public async Task A_repeating_reminder_is_handled_at_each_of_its_times()
     {
         var (recipient, hour) = (Recipient.Entity(Notepad.Region, "hourly"), TimeSpan.FromHours(1));
@@ -101,7 +100,7 @@ public sealed class EntityTests(Notepads notepads)
         Assert.Equal("ring ring ring", await notepads.ReadAsync("hourly"));
     }
 
-    [Theory]
+    [Theory, Needs(Need.RealTime)]
     [InlineData("throw"), InlineData("large event"), InlineData(7)]
     public async Task A_reminder_that_cannot_be_handled_stays_pending_and_the_kit_names_it(object message)
     {

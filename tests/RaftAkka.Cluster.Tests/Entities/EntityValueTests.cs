@@ -6,7 +6,6 @@ namespace RaftAkka.Cluster.Tests.Entities;
 
 /// <summary>A value arrives as it was sent, or the request fails.</summary>
 [Collection(nameof(TwoNodes))]
-[Needs(Need.RealTime | Need.Sockets)]
 public sealed class EntityValueTests(TwoNodes nodes)
 {
     [Theory]

@@ -7,7 +7,6 @@ namespace RaftAkka.Cluster.Tests.Entities;
 
 /// <summary>Only stored events change an entity.</summary>
 [Collection(nameof(TwoNodes))]
-[Needs(Need.RealTime | Need.Sockets)]
 public sealed class MutableStateTests(TwoNodes nodes)
 {
     [Fact]

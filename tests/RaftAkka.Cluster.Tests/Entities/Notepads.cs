@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Configuration;
 using RaftAkka.Cluster.Entities;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.TestKit;
@@ -7,19 +6,9 @@ using RaftAkka.TestKit;
 namespace RaftAkka.Cluster.Tests.Entities;
 
 /// <summary>An actor system with Akka.Remote and a test region, which the tests of entities share.</summary>
-[Needs(Need.Sockets)]
-public sealed class Notepads : PatientTestKit
+public sealed class Notepads : TimerlessTestKit
 {
-    public static readonly Config Remote = ConfigurationFactory.ParseString(
-        """
-        akka {
-          loglevel = OFF, stdout-loglevel = OFF, loggers = []
-          actor.provider = remote
-          remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
-        }
-        """).WithFallback(PatientApplication.Journal);
-
-    public Notepads() : base(Remote.WithFallback(JournalTestKit.Config())) =>
+    public Notepads() : base(EntityNode.Settings.WithFallback(JournalTestKit.Config())) =>
         Region = TestRegion.Start(Sys, Notepad.Region, Notepad.Create, Notepad.Extractor);
 
     public IActorRef Region { get; }
@@ -28,6 +17,8 @@ public sealed class Notepads : PatientTestKit
 
     public Task<string> AskAsync(object command) => Region.AskEntityAsync<string>(command, Patience.Limit);
 
+    /// <summary>The kit polls for each acknowledgement.</summary>
+    [Needs(Need.RealTime)]
     public Task RunRemindersAsync(TimeSpan time = default) => Kit.RunRemindersAsync(time, Patience.Limit);
 
     public Task<string> NoteAsync(string id, string text) => AskAsync(new Notepad.Note(id, text));

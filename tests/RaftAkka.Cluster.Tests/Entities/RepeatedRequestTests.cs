@@ -7,8 +7,7 @@ using RaftAkka.Persistence.Entities;
 namespace RaftAkka.Cluster.Tests.Entities;
 
 /// <summary>A probe plays the entity, and the test ends each pause.</summary>
-[Needs(Need.RealTime)]
-public sealed class RepeatedRequestTests : PatientTestKit
+public sealed class RepeatedRequestTests : TimerlessTestKit
 {
     private static readonly CommandWithId Command = new("key", "add");
     private static readonly FailureAnswers Failures = new("id");
@@ -111,7 +110,7 @@ public sealed class RepeatedRequestTests : PatientTestKit
         Assert.DoesNotContain("stored", failure.Message);
     }
 
-    [Fact]
+    [Fact, Needs(Need.RealTime)]
     public async Task A_timeout_names_the_id()
     {
         var failure = await Assert.ThrowsAsync<EntityException>(

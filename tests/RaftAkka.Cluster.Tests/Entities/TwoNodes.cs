@@ -6,7 +6,6 @@ using RaftAkka.Cluster.Reminders;
 namespace RaftAkka.Cluster.Tests.Entities;
 
 /// <summary>A node with entities and one that only asks them. Both have Akka's JSON.</summary>
-[Needs(Need.RealTime | Need.Sockets)]
 public sealed class TwoNodes : IAsyncLifetime
 {
     private int _entities;

@@ -15,7 +15,6 @@ namespace RaftAkka.Cluster.Tests.Entities.Generated;
 /// A seed draws entities, their releases, and commands with their faults. The threads decide the rest.
 /// <c>tests/mutation/entities.sh</c> shows that a bug in each rule of entities fails this.
 /// </summary>
-[Needs(Need.RealTime | Need.Sockets)]
 public sealed class GeneratedEntityTests
 {
     private const int Deploys = 4;
