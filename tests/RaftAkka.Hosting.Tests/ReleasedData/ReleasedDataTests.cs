@@ -21,9 +21,10 @@ public sealed class ReleasedDataTests
     [Fact]
     public void Each_release_has_its_fixtures()
     {
-        Assert.Superset(
-            new HashSet<string> { "aed9852", "70fefb1", "0fb5db39", "d949f0fb", "460a43d6", "16e8e4ab" },
-            Fixture.Releases.ToHashSet());
+        HashSet<string> releases =
+            ["aed9852", "70fefb1", "0fb5db39", "d949f0fb", "460a43d6", "16e8e4ab", "1783075d"];
+
+        Assert.Superset(releases, Fixture.Releases.ToHashSet());
         Assert.All(Fixture.Releases, release => Assert.Superset(
             Scenario.OfEveryRelease.Select(scenario => scenario.Name).ToHashSet(),
             Fixture.Of(release).ToHashSet()));
@@ -102,6 +103,19 @@ public sealed class ReleasedDataTests
 
         // Those releases made their fingerprints of other parts of the model. Each build has its own name.
         Assert.Contains(FilesOfViews(fixture), other => other != file);
+        Assert.Equal(fixture.Told[Library.Rows], view[Library.Rows]);
+    }
+
+    [Fact]
+    public async Task A_view_of_0_6_0_keeps_its_file()
+    {
+        using var fixture = new Fixture("1783075d", "journal-views");
+        var file = Assert.Single(FilesOfViews(fixture));
+        await using var cluster = fixture.Start("released", fixture.Servers);
+
+        var view = await fixture.Scenario.Read(cluster);
+
+        Assert.Equal([file], FilesOfViews(fixture));
         Assert.Equal(fixture.Told[Library.Rows], view[Library.Rows]);
     }
 

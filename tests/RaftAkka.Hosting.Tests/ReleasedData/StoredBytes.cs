@@ -47,8 +47,10 @@ internal sealed class StoredBytes
 
     public IEnumerable<int> Segments { get; }
 
-    // A label has no version, so it counts as the first. So does a strict mark.
+    // A label has no version, so it counts as the first. So do a strict mark and a kind's marker.
     public IEnumerable<int> Labels { get; }
+
+    public IEnumerable<int> KindMarkers => Files("kind-*").Select(_ => 1);
 
     public IEnumerable<int> Records => _log.Select(entry => (int)entry.Record.Span[RecordVersionOffset]);
 

@@ -18,7 +18,7 @@ internal sealed record StoredFormat(
     private const string Views = "460a43d6/journal-views";
     private const string LabeledViews = "16e8e4ab/journal-views";
     private const string TypedJournal = "16e8e4ab/journal-typed";
-    private const string CommandIds = $"{FormatSamples.ThisBuild}/journal-command-ids";
+    private const string CommandIds = "1783075d/journal-command-ids";
     private const string Typed = "70fefb1/typed";
     private const string Etcd = "0fb5db39/etcd";
     private const string EtcdUsers = "d949f0fb/etcd-users";
@@ -35,6 +35,7 @@ internal sealed record StoredFormat(
         new("session table", ["SessionTable"], bytes => bytes.SessionTables, First, Second),
         new("snapshot file", ["SnapshotFileHeader"], bytes => bytes.SnapshotFiles, First, FirstJournal),
         new("label of a state", [], bytes => bytes.Labels, "16e8e4ab/target"),
+        new("kind of state machine", [], bytes => bytes.KindMarkers, CommandIds),
         new("keys of a machine on disk", ["StatePairs"], bytes => bytes.KeysOnDisk, FirstJournal),
         new("checkpoint of RocksDB", [], bytes => bytes.Checkpoints, FirstJournal, LabeledViews),
         new(

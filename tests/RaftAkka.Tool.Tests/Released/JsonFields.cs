@@ -5,6 +5,7 @@ using HdrHistogram;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Recipes;
 using RaftAkka.Operations;
+using RaftAkka.Persistence.Moving;
 using RaftAkka.Persistence.Server;
 using RaftAkka.Persistence.Server.Groups;
 using RaftAkka.Protocol.Membership;
@@ -38,6 +39,8 @@ internal static class JsonFields
         .. OfInspection(),
         .. OfBackups(),
         .. OfGroups(),
+        .. OfPlainEvent([.. "1"u8]),
+        .. OfPlainEvent(Binary),
         .. OfBench(),
         .. OfLivePage(),
         .. Fields("log", LogLine.Write(LogFormat.Json, default, LogLevel.InfoLevel, "", "", LogId.Elected)),
@@ -176,6 +179,13 @@ internal static class JsonFields
             JournalProgram.Make(console, (_, _, run, _) => run(commands), CancellationToken.None)
                 .RunAsync([.. verb, "--json", "--seed", "n1:1"]).GetAwaiter().GetResult();
         });
+    }
+
+    private static IEnumerable<string> OfPlainEvent(byte[] payload)
+    {
+        var lines = new PlainEventLines(new ToolConsole(Stream.Null, Stream.Null, Stream.Null));
+        var stored = new RawEvent(1, "a", 1, DateTime.UnixEpoch, "", ["t"], "", SerializerId: 1, "", payload);
+        return Fields("journal-events-plain", lines.Format(stored));
     }
 
     private static IEnumerable<string> OfBench()

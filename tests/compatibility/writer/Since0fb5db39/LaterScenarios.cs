@@ -32,6 +32,7 @@ internal static class LaterScenarios
 #endif
 #if !RELEASE_0FB5DB39 && !RELEASE_D949F0FB && !RELEASE_460A43D6 && !RELEASE_16E8E4AB
         CommandsOnce.Scenario,
+        Baskets.Scenario,
 #endif
     ];
 
