@@ -1,4 +1,5 @@
 using Akka.Actor;
+using RaftAkka.Cluster.AkkaInternals;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Entities;
 
@@ -54,6 +55,18 @@ internal sealed class EntityReplies(
         var read = _confirmations.ConfirmAsync(commandId: null);
         await ((Task)read).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return read.IsCompletedSuccessfully && Judge(await read.ConfigureAwait(false), caller: null);
+    }
+
+    /// <summary>What a handler of that class gets in place of Akka's sender.</summary>
+    public IActorRef SenderOf(Handling handling, IActorRef ofAkka, Type entityClass)
+    {
+        var sender = SenderProxy.Unwrap(ofAkka);
+        if (ReplyAddress.IsOfRemoteRequest(sender)) sender = RemoteCaller.For(sender, values);
+        if (handling.Caller is null) return sender;
+
+        return SenderIdentity.MattersTo(entityClass) && !_order.HasUnsentFor(sender)
+            ? sender
+            : _order.KeepOrderFor(sender);
     }
 
     public void Answer(Handling handling, object answer)

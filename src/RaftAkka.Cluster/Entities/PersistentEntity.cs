@@ -59,12 +59,10 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
 
     /// <summary>
     /// The sender of the present message. If that is <c>AskEntityAsync</c>, what you tell it must be able to
-    /// travel, as an <see cref="Answer"/> must. But the journal does not confirm it.
+    /// travel, as an <see cref="Answer"/> must. It arrives after your earlier answers, but waits for no write
+    /// or confirmation of its own. Compare this reference with <c>Equals</c>.
     /// </summary>
-    protected new IActorRef Sender =>
-        ReplyAddress.IsOfRemoteRequest(base.Sender) ? RemoteCaller.For(base.Sender, _values)
-        : Current.Caller is null || ReplyAddress.IsOfAnyAsk(base.Sender) ? base.Sender
-        : _replies.Order.KeepOrderFor(base.Sender);
+    protected new IActorRef Sender => _replies.SenderOf(Current, base.Sender, GetType());
 
     /// <summary>
     /// The number of events between snapshots. Each snapshot replaces the earlier ones, and all events stay.

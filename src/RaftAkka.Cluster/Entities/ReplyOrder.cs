@@ -14,6 +14,7 @@ internal sealed class ReplyOrder(IActorRef entity)
     private static readonly ConditionalWeakTable<IActorRef, ReplyOrder> ByEntity = [];
 
     private readonly Lock _sending = new();
+    private readonly Dictionary<IActorRef, int> _unsentByCaller = [];
 
     /// <summary>Ends when all replies up to now have left.</summary>
     public Task Sent { get; private set; } = Task.CompletedTask;
@@ -28,24 +29,46 @@ internal sealed class ReplyOrder(IActorRef entity)
 
     public void SendLater(IActorRef caller, Task<object> reply) => Enqueue(caller, reply, entity);
 
-    /// <summary>A handler may answer an actor, and then tell it more, which must not arrive first.</summary>
-    public IActorRef KeepOrderFor(IActorRef caller) =>
-        Sent.IsCompleted || !ActorAccess.IsOfAkka(caller) ? caller : new OrderedCaller(caller, this);
+    public bool HasUnsentFor(IActorRef caller)
+    {
+        lock (_sending) return _unsentByCaller.ContainsKey(caller);
+    }
 
-    private static async Task SendAsync(Task earlier, IActorRef caller, Task<object> reply, IActorRef from)
+    /// <summary>A handler may answer its caller, and then tell it more, which must not come first.</summary>
+    public IActorRef KeepOrderFor(IActorRef caller) =>
+        ActorAccess.IsOfAkka(caller) ? new OrderedCaller(caller, this) : caller;
+
+    private async Task SendAsync(Task earlier, IActorRef caller, Task<object> reply, IActorRef from)
     {
         await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        caller.Tell(await reply.ConfigureAwait(false), from);
+        try
+        {
+            caller.Tell(await reply.ConfigureAwait(false), from);
+        }
+        finally
+        {
+            lock (_sending)
+                if (--_unsentByCaller[caller] == 0) _unsentByCaller.Remove(caller);
+        }
     }
 
     private void Enqueue(IActorRef caller, Task<object> reply, IActorRef from)
     {
-        lock (_sending) Sent = SendAsync(Sent, caller, reply, from);
+        lock (_sending)
+        {
+            _unsentByCaller[caller] = _unsentByCaller.GetValueOrDefault(caller) + 1;
+            Sent = SendAsync(Sent, caller, reply, from);
+        }
     }
 
     private sealed class OrderedCaller(IActorRef caller, ReplyOrder order) : SenderProxy(caller)
     {
-        protected override void TellInternal(object message, IActorRef sender) =>
-            order.Enqueue(Target, Task.FromResult(message), sender);
+        private readonly IActorRef _caller = caller;
+
+        protected override void TellInternal(object message, IActorRef sender)
+        {
+            if (order.HasUnsentFor(_caller)) order.Enqueue(_caller, Task.FromResult(message), sender);
+            else _caller.Tell(message, sender);
+        }
     }
 }
