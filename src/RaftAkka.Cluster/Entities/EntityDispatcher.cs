@@ -4,6 +4,7 @@ using Akka.Event;
 using Akka.Persistence;
 using RaftAkka.AkkaInternals;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.AkkaInternals;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Entities;
 using RaftAkka.Settings;
@@ -29,6 +30,9 @@ internal sealed class EntityDispatcher<TState>(
     // The handlers of RecoveryCompleted still belong to the start.
     private bool _isStarting = true;
 
+    // False in the code after an await, which Akka runs between messages.
+    private bool _isReceiving;
+
     // The last request with an id whose handler has neither stored nor answered, until it continues.
     private RequestProgress? _unanswered;
 
@@ -41,18 +45,42 @@ internal sealed class EntityDispatcher<TState>(
     /// <summary>Sees each message before Akka does. An override of a hook need not call its base.</summary>
     public void OnArrived(object message)
     {
+        _isReceiving = true;
         _isStarting = entity.IsRecovering;
-        if (message is RecoverySuccess && _isStarting) OnRecovered();
-        if (message is not WriteMessageRejected rejected
-            || Current.Write?.Events.Has(rejected.Persistent.Payload) != true)
-            return;
+        switch (message)
+        {
+            case RecoverySuccess when _isStarting:
+                OnRecovered();
+                break;
+            case WriteMessageRejected rejected when IsOfOpenWrite(rejected.Persistent):
+                OnWriteRejected(rejected.Cause);
+                break;
+            case WriteMessageFailure { Cause: var cause } failed when IsOfOpenWrite(failed.Persistent):
+                replies.OnWriteFailed(Current, _failures.OfFailedWrite(cause, Current.Request.HasStored));
+                break;
+        }
+    }
 
-        writer.OnRejected(Current);
-        if (rejected.Cause is not CommandAlreadyStoredException) return;
+    /// <summary>Call it when Akka has returned from a message. Its handler may still await a task.</summary>
+    public void OnReceived()
+    {
+        _isReceiving = false;
+        replies.Release(Current);
+    }
 
-        // The handler may have entered a behaviour that only the callback of its write would end.
-        state.Invalidate();
-        replies.End(Current, new CommandIsStored());
+    /// <param name="answer">The application's answer.</param>
+    /// <param name="writeMayFollow">False for an answer that <c>Store</c> gives after its write.</param>
+    public void Answer(object answer, bool writeMayFollow)
+    {
+        if (Current.Caller is null) return;
+
+        // Without a copy, the next command could change the answer while it waits for the journal.
+        var copy = EntityState<TState>.TryDetach(answer);
+        if (writeMayFollow) replies.Hold(Current, copy ?? answer);
+        else replies.Answer(Current, copy ?? answer);
+
+        if (!_isReceiving) _ = ReleaseAfterRunningCodeAsync();
+        if (copy is null) DelayNextMessage(replies.Order.Sent);
     }
 
     /// <summary>Takes a message that Akka has for the entity's present behaviour.</summary>
@@ -123,6 +151,39 @@ internal sealed class EntityDispatcher<TState>(
     {
         if ((_tasks.AreRunning || Current.Postponed is not []) && Current.Caller is { IsWaiting: true })
             replies.Fail(Current, _failures.OfInterruption());
+    }
+
+    private bool IsOfOpenWrite(IPersistentRepresentation one) =>
+        Current.Write?.Events.Has(one.Payload) == true;
+
+    private void OnWriteRejected(Exception cause)
+    {
+        writer.OnRejected(Current);
+        if (cause is CommandAlreadyStoredException)
+        {
+            // The handler may have entered a behaviour that only the callback of its write would end.
+            state.Invalidate();
+            replies.End(Current, new CommandIsStored());
+        }
+
+        replies.OnWriteFailed(Current, _failures.OfRejectedWrite(cause, Current.Request.HasStored));
+    }
+
+    // Akka does not say when code comes to its next await. A task that is queued now runs right after that.
+    private Task ReleaseAfterRunningCodeAsync() =>
+        ActorThread.RunBeforeNextMessage(LocalCell.OfContext(context), () => replies.Release(Current));
+
+    // A write ends only after its handler, so no task of the handler may wait for an answer behind a write.
+    private void DelayNextMessage(Task sent)
+    {
+        if (sent.IsCompleted) return;
+
+        StartTask(async () =>
+        {
+            await ReleaseAfterRunningCodeAsync().ConfigureAwait(true);
+            if (replies.Order.AwaitsWrite) Current.Write?.Deferred.Add(() => DelayNextMessage(sent));
+            else await Task.WhenAny(sent).ConfigureAwait(true);
+        });
     }
 
     private void OnRecovered()
@@ -197,6 +258,7 @@ internal sealed class EntityDispatcher<TState>(
 
     private void PassCommand(Receive behaviour, object command)
     {
+        Current.MessageType = command.GetType();
         if (ReplyAddress.HasArrivedChanged(command, context.Sender)
             && EntityValues.Of(context.System).ReadsBack)
             replies.End(Current, new CommandArrivedChanged());

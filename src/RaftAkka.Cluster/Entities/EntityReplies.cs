@@ -13,6 +13,8 @@ internal sealed class EntityReplies(
     IActorRef entity, EntityValues values, FailureAnswers failures, Func<bool> confirmsAnswers)
 {
     private readonly ReplyOrder _order = ReplyOrder.Of(entity);
+    private readonly HeldAnswers _held = new(ReplyOrder.Of(entity));
+    private bool _isInterrupted;
     private AnswerConfirmations? _confirmations;
     private ActorHistory? _history;
     private volatile bool _isBehind;
@@ -43,6 +45,7 @@ internal sealed class EntityReplies(
 
     public void OnEnded(Handling handling)
     {
+        EndHolding(handling);
         if (_history is { LocalErase: LocalErase.CalledByActor })
             _eraser ??= handling.Caller?.Actor ?? ActorRefs.Nobody;
     }
@@ -69,12 +72,58 @@ internal sealed class EntityReplies(
             : _order.KeepOrderFor(sender);
     }
 
+    /// <summary>Sends an answer that no write follows.</summary>
     public void Answer(Handling handling, object answer)
     {
         if (handling.Caller is not { } caller) return;
 
+        Release(handling);
         caller.HasAnswer = true;
-        Send(handling, answer, dependsOnState: true);
+        Send(handling, answer, NeedsConfirmation(handling, dependsOnState: true));
+    }
+
+    /// <summary>Keeps an answer until <see cref="Release"/>, or until the outcome of its write.</summary>
+    public void Hold(Handling handling, object answer)
+    {
+        if (handling.Caller is not { } caller) return;
+
+        // After a write, an actor often gets more through another reference, such as that of a subscriber.
+        // That would overtake an answer that waits in case of a second write.
+        var mustNotWait = handling.HasStored && !_order.AwaitsWrite && !ReplyAddress.IsOfAnyAsk(caller.Actor);
+        caller.HasAnswer = true;
+        _held.Add(CallerOf(handling), answer);
+        if (mustNotWait || _isInterrupted) Release(handling);
+    }
+
+    /// <summary>Call it when the handler's code has returned, or has come to an <c>await</c>.</summary>
+    public void Release(Handling handling)
+    {
+        if (_held.IsEmpty || _order.AwaitsWrite) return;
+
+        handling.HasReleasedAnswer = true;
+        SendHeld(handling);
+    }
+
+    public void OnWriteBegun() => _order.AwaitsWrite = !_isInterrupted;
+
+    public void OnWriteStored(Handling handling)
+    {
+        _order.AwaitsWrite = false;
+        if (!_held.IsEmpty) SendHeld(handling);
+    }
+
+    /// <summary>Without a held answer, the application's own code may still choose the reply.</summary>
+    public void OnWriteFailed(Handling handling, EntityException failure)
+    {
+        if (!_held.IsEmpty) Fail(handling, failure);
+        _order.AwaitsWrite = false;
+    }
+
+    /// <summary>Call it when the incarnation ends. The entity's hooks can still answer.</summary>
+    public void OnInterrupted(Handling handling)
+    {
+        _isInterrupted = true;
+        EndHolding(handling);
     }
 
     /// <summary>Sends a handler's own failure, as an answer. No other failure follows it.</summary>
@@ -88,38 +137,59 @@ internal sealed class EntityReplies(
     public void Reject(Handling handling, EntityException failure)
     {
         if (handling.Request.HasStored) failure = FailureAnswers.AfterEarlierWrite(failure);
-        if (handling.Caller?.TakeFailure() == true)
-            Send(handling, new Status.Failure(failure), dependsOnState: true);
+        SendLast(handling, new Status.Failure(failure), NeedsConfirmation(handling, dependsOnState: true));
     }
 
-    public void Fail(Handling handling, EntityException failure)
-    {
-        if (handling.Caller?.TakeFailure() == true)
-            Send(handling, new Status.Failure(failure), dependsOnState: false);
-    }
+    public void Fail(Handling handling, EntityException failure) =>
+        SendLast(handling, new Status.Failure(failure), NeedsConfirmation(handling, dependsOnState: false));
 
     /// <summary>Ends a request of <c>AskEntityAsync</c> without an answer.</summary>
-    public void End(Handling handling, EntityMessage outcome)
+    public void End(Handling handling, EntityMessage outcome) =>
+        SendLast(handling, outcome, needsConfirmation: false);
+
+    private static string? IdToLookUp(Handling handling) =>
+        handling.Write is null ? handling.Request.UnstoredId : null;
+
+    private IActorRef CallerOf(Handling handling) => RemoteCaller.For(handling.Caller!.Actor, values);
+
+    private bool NeedsConfirmation(Handling handling, bool dependsOnState) =>
+        _confirmations is not null
+        && (IdToLookUp(handling) is not null || (dependsOnState && !handling.HasStored && confirmsAnswers()));
+
+    private void EndHolding(Handling handling)
     {
-        if (handling.Caller is { } caller && caller.TakeFailure()) _order.Send(caller.Actor, outcome);
+        Release(handling);
+        if (_order.AwaitsWrite) OnWriteFailed(handling, failures.OfStopDuringWrite());
     }
 
-    private void Send(Handling handling, object reply, bool dependsOnState)
+    private void SendHeld(Handling handling) => _held.Release(
+        answer => ReplyAsync(handling, answer, NeedsConfirmation(handling, dependsOnState: true)));
+
+    // An answer without a write stays valid, as in a handler that answers with its own error and rethrows.
+    private void SendLast(Handling handling, object reply, bool needsConfirmation)
     {
-        var caller = RemoteCaller.For(handling.Caller!.Actor, values);
-        var id = handling.Write is null ? handling.Request.UnstoredId : null;
-        var needsJournal = id is not null || (dependsOnState && !handling.HasStored && confirmsAnswers());
-        if (!needsJournal || _confirmations is null) _order.Send(caller, reply);
-        else _order.SendLater(caller, ConfirmAsync(_confirmations.ConfirmAsync(id), handling, id, reply));
+        Release(handling);
+        var isExpected = handling.Caller?.TakeFailure() == true;
+        if (!_held.IsEmpty) _held.Replace(ReplyAsync(handling, reply, needsConfirmation));
+        else if (isExpected) Send(handling, reply, needsConfirmation);
     }
 
-    private async Task<object> ConfirmAsync(
-        Task<Confirmation> read, Handling handling, string? id, object reply)
+    private void Send(Handling handling, object reply, bool needsConfirmation)
     {
+        if (needsConfirmation) _order.SendLater(CallerOf(handling), ConfirmAsync(handling, reply));
+        else _order.Send(CallerOf(handling), reply);
+    }
+
+    private Task<object> ReplyAsync(Handling handling, object reply, bool needsConfirmation) =>
+        needsConfirmation ? ConfirmAsync(handling, reply) : Task.FromResult(reply);
+
+    private async Task<object> ConfirmAsync(Handling handling, object reply)
+    {
+        var id = IdToLookUp(handling);
         Exception? outage = null;
         try
         {
-            var confirmation = await read.ConfigureAwait(false);
+            var confirmation = await _confirmations!.ConfirmAsync(id).ConfigureAwait(false);
             var isValid = Judge(confirmation, handling.Caller!.Actor);
             if (id is not null && confirmation.StoredIds.Contains(id)) return new CommandIsStored();
             if (isValid) return reply;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Event;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Telemetry;
 using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Entities;
@@ -30,6 +31,17 @@ internal sealed class EntityWarnings(ILoggingAdapter log)
         "A {0} without a sender has made the entity \"{1}\" store events, after a command with an id was "
         + "left without an Answer. If those are that command's events, they lack its id, and a repetition "
         + "stores them again. Keep the sender, as PipeTo(Self, Sender) does.");
+
+    public void OfAnswerBeforeWrite(Type entity, Type command) => Once(
+        LogId.AnswerBeforeWrite, entity, command.Display(),
+        "The entity class {0} has answered a {1}, and stores events after that answer has left. If the write "
+        + "fails, the caller has already heard of a success. Call Answer after Store, or give Store the "
+        + "answer.");
+
+    private void Once(LogId id, Type subject, string fact, string template)
+    {
+        if (_logged.TryAdd((subject, template), true)) log.Warning(id, template, subject.Display(), fact);
+    }
 
     private void Once(Type subject, string fact, string template)
     {

@@ -7,7 +7,7 @@ namespace RaftAkka.Cluster.Entities;
 /// <summary>Takes an entity's new events from their trial in <c>Apply</c> to their callbacks.</summary>
 internal sealed class EntityWriter<TState>(
     Eventsourced entity, IActorContext context, EntityState<TState> state, SnapshotCache<TState> snapshots,
-    Func<int> snapshotInterval)
+    EntityReplies replies, Func<int> snapshotInterval)
     where TState : notnull
 {
     private long _appliedSequenceNr;
@@ -15,6 +15,8 @@ internal sealed class EntityWriter<TState>(
 
     /// <summary>Whether the entity has restarted to drop events that were not stored.</summary>
     public bool FollowsDiscard { get; set; }
+
+    private EntityWarnings Warnings => EntityValues.Of(context.System).Warnings;
 
     /// <summary>Applies the events, and writes them unless the handling holds its write.</summary>
     public void Begin(Handling handling, object[] events, IEnumerable<ReminderChange> changes, Action then)
@@ -26,6 +28,9 @@ internal sealed class EntityWriter<TState>(
             throw new InvalidOperationException(
                 "The handler has refused its command, so it stores nothing. Return after RefuseCommand.");
 
+        if (handling.HasReleasedAnswer) Warnings.OfAnswerBeforeWrite(entity.GetType(), handling.MessageType);
+
+        replies.OnWriteBegun();
         try
         {
             if (MayRepeatAtEachStart(handling)) state.KeepCopy();
@@ -35,9 +40,11 @@ internal sealed class EntityWriter<TState>(
             handling.Write = new EntityWrite(write, () => state.Commit(next), then);
             if (!handling.HoldsWrite) Persist(handling);
         }
-        catch (Exception)
+        catch (Exception e)
         {
             Discard(handling);
+            var failure = new FailureAnswers(entity.PersistenceId).OfHandler(e, handling.HasWritten);
+            replies.OnWriteFailed(handling, failure);
             throw;
         }
     }
@@ -100,6 +107,7 @@ internal sealed class EntityWriter<TState>(
         handling.Request.OnStored();
         handling.Write = null;
         handling.HasStored = true;
+        replies.OnWriteStored(handling);
         if (_isSnapshotWanted || entity.LastSequenceNr - snapshots.SequenceNr >= snapshotInterval())
         {
             _isSnapshotWanted = false;

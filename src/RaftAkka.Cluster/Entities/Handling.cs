@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.Persistence;
 using RaftAkka.Cluster.Reminders;
 
 namespace RaftAkka.Cluster.Entities;
@@ -10,6 +11,12 @@ internal sealed class Handling(CommandSender? caller, RequestProgress request)
     public CommandSender? Caller => caller;
 
     public RequestProgress Request => request;
+
+    /// <summary>The type of the command, or of the reminder's message.</summary>
+    public Type MessageType { get; set; } = typeof(RecoveryCompleted);
+
+    /// <summary>Whether an answer has left that a later write can no longer replace.</summary>
+    public bool HasReleasedAnswer { get; set; }
 
     /// <summary>The write that has begun, and has no outcome yet.</summary>
     public EntityWrite? Write { get; set; }

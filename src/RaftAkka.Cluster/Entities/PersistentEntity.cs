@@ -37,8 +37,8 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
         _failures = new FailureAnswers(persistenceId);
         _state = new EntityState<TState>(initial, Apply);
         _recovery = new EntityRecovery<TState>(this, Context, _state, snapshots, OnRecover);
-        _writer = new EntityWriter<TState>(this, Context, _state, snapshots, () => SnapshotInterval);
         _replies = new EntityReplies(Self, _values, _failures, () => ConfirmsAnswers);
+        _writer = new(this, Context, _state, snapshots, _replies, () => SnapshotInterval);
         _dispatcher = new EntityDispatcher<TState>(this, Context, _state, snapshots, _writer, _replies);
 
         // This answer stays if a derived constructor or PreStart throws.
@@ -114,7 +114,7 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
     protected void Store(object newEvent, params IEnumerable<ReminderChange> reminders) =>
         Write([newEvent], reminders, () =>
         {
-            if (Current.Caller is { ExpectsReply: true }) Answer(State);
+            if (Current.Caller is { ExpectsReply: true }) _dispatcher.Answer(State, writeMayFollow: false);
         });
 
     /// <summary>Stores an event with changes of reminders, and then gives an answer of your choice.</summary>
@@ -124,7 +124,7 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
     /// <exception cref="InvalidOperationException">An earlier write is still open.</exception>
     protected void Store(
         object newEvent, Func<TState, object> answer, params IEnumerable<ReminderChange> reminders) =>
-        Write([newEvent], reminders, () => Answer(answer(State)));
+        Write([newEvent], reminders, () => _dispatcher.Answer(answer(State), writeMayFollow: false));
 
     /// <summary>Stores events and changes of reminders in one write: all of them, or none.</summary>
     /// <param name="events">At least one event.</param>
@@ -139,17 +139,13 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
         Write([.. events], reminders, Awaited(onStored));
 
     /// <summary>
-    /// Answers the sender of the present message, if it has one. Unless a write has come first, the answer
-    /// leaves when the journal has confirmed it: see <see cref="ConfirmsAnswers"/>.
+    /// Answers the sender of the present message, if it has one. If the handler stores events before this
+    /// call, or after it without an <c>await</c> in between, the answer waits for that write, and becomes its
+    /// failure if it fails. Otherwise the journal confirms the answer: see <see cref="ConfirmsAnswers"/>.
     /// </summary>
     protected void Answer(object answer)
     {
-        if (!_dispatcher.IsInHandler(Log)) return;
-
-        // Without a copy, the next command could change the answer while it waits for the journal.
-        var copy = EntityState<TState>.TryDetach(answer);
-        _replies.Answer(Current, copy ?? answer);
-        if (copy is null && _replies.Order.Sent is { IsCompleted: false } sent) StartTask(() => sent);
+        if (_dispatcher.IsInHandler(Log)) _dispatcher.Answer(answer, writeMayFollow: true);
     }
 
     /// <summary>
@@ -219,6 +215,7 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
         // A task that Akka's own methods have started fails only here. An erase restarts without a message.
         if (message is not null) _dispatcher.OnThrown(cause);
         else _dispatcher.OnInterrupted();
+        _replies.OnInterrupted(Current);
         base.AroundPreRestart(cause, message);
     }
 
@@ -227,6 +224,7 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
     {
         if (Current.Write is not null) _replies.Fail(Current, _failures.OfStopDuringWrite());
         _dispatcher.OnInterrupted();
+        _replies.OnInterrupted(Current);
         _stopped.Add(Self, _failures.OfStop);
         base.AroundPostStop();
     }
@@ -256,6 +254,10 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
         {
             _dispatcher.OnThrown(e);
             throw;
+        }
+        finally
+        {
+            _dispatcher.OnReceived();
         }
 
         return true;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using RaftAkka.AkkaInternals;
 using RaftAkka.Cluster.AkkaInternals;
+using RaftAkka.Persistence.Entities;
 
 namespace RaftAkka.Cluster.Entities;
 
@@ -15,7 +16,7 @@ internal sealed class RemoteCaller(IActorRef caller, EntityValues values) : Send
         ActorAccess.IsRemote(sender) ? new RemoteCaller(sender, values) : sender;
 
     protected override void TellInternal(object message, IActorRef sender) =>
-        Target.Tell(Checked(message), sender);
+        Target.Tell(message is EntityMessage ? message : Checked(message), sender);
 
     private object Checked(object answer)
     {

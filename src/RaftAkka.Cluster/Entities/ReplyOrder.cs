@@ -19,6 +19,9 @@ internal sealed class ReplyOrder(IActorRef entity)
     /// <summary>Ends when all replies up to now have left.</summary>
     public Task Sent { get; private set; } = Task.CompletedTask;
 
+    /// <summary>Set during a write. Its handler's answers leave only after that handler has ended.</summary>
+    public bool AwaitsWrite { get; set; }
+
     public static ReplyOrder Of(IActorRef entity) => ByEntity.GetValue(entity, one => new ReplyOrder(one));
 
     public void Send(IActorRef caller, object reply)
@@ -27,6 +30,7 @@ internal sealed class ReplyOrder(IActorRef entity)
         else SendLater(caller, Task.FromResult(reply));
     }
 
+    /// <summary>A canceled task sends nothing.</summary>
     public void SendLater(IActorRef caller, Task<object> reply) => Enqueue(caller, reply, entity);
 
     public bool HasUnsentFor(IActorRef caller)
@@ -67,8 +71,10 @@ internal sealed class ReplyOrder(IActorRef entity)
 
         protected override void TellInternal(object message, IActorRef sender)
         {
-            if (order.HasUnsentFor(_caller)) order.Enqueue(_caller, Task.FromResult(message), sender);
-            else _caller.Tell(message, sender);
+            // The handler may await this Ask, while its own answer waits for the handler's end.
+            var mayBeAwaited = order.AwaitsWrite && ReplyAddress.IsOfAnyAsk(sender);
+            if (mayBeAwaited || !order.HasUnsentFor(_caller)) _caller.Tell(message, sender);
+            else order.Enqueue(_caller, Task.FromResult(message), sender);
         }
     }
 }
