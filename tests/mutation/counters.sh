@@ -57,7 +57,7 @@ check_lease() {
 check_confirmation() {
   take_build .
   plant_late_writes
-  plant "$build" src/RaftAkka.Cluster/Entities/EntityReplies.cs \
+  plant "$build" src/RaftAkka.Cluster/Entities/StateConfirmation.cs \
     'if (confirmation.IsCurrent) return true' 'if (!confirmation.IsErased) return true'
   campaign reject reject
   expect "$stale"

@@ -212,8 +212,8 @@ internal sealed class EntityDispatcher<TState>(
     // After an exception, Akka returns all commands that it has stashed, so they keep their order.
     private void RequireCurrentState()
     {
-        if (replies.IsErased) state.Erase();
-        if (!state.NeedsRecovery && !replies.IsBehind) return;
+        if (replies.Confirmation is { IsErased: true }) state.Erase();
+        if (!state.NeedsRecovery && replies.Confirmation is not { IsBehind: true }) return;
 
         entity.Stash.Stash();
         throw new StateDiscardedException();
@@ -236,7 +236,7 @@ internal sealed class EntityDispatcher<TState>(
             case DeleteSnapshotsSuccess:
                 PassIfNamed(behaviour, message);
                 break;
-            case CommandWithId when !replies.CanConfirm:
+            case CommandWithId when replies.Confirmation is null:
                 replies.Fail(Current, _failures.OfOtherJournal(entity.Journal.Path.Name));
                 break;
             case CommandWithId identified:

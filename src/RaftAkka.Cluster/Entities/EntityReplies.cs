@@ -15,50 +15,28 @@ internal sealed class EntityReplies(
     private readonly ReplyOrder _order = ReplyOrder.Of(entity);
     private readonly HeldAnswers _held = new(ReplyOrder.Of(entity));
     private bool _isInterrupted;
-    private AnswerConfirmations? _confirmations;
-    private ActorHistory? _history;
-    private volatile bool _isBehind;
-
-    // The caller of the handler that has erased an entity without a region; null until that handler's end.
-    private volatile IActorRef? _eraser;
 
     public ReplyOrder Order => _order;
 
-    /// <summary>Whether an erase will restart the entity, once it has handled that erase's result.</summary>
-    public bool IsErased => _history is { AwaitsRestart: true };
-
-    /// <summary>Whether the journal has other events than the state.</summary>
-    public bool IsBehind => _isBehind;
-
-    /// <summary>False if the entity's journal is not RaftAkka's.</summary>
-    public bool CanConfirm => _confirmations is not null;
+    /// <summary>Null during the recovery, and if the entity's journal is not RaftAkka's.</summary>
+    public StateConfirmation? Confirmation { get; private set; }
 
     public void OnRecovered()
     {
-        if (ActorHistory.OfActor(entity) is not { Offset: not null, Writer: { } writer } history) return;
-
-        _history = history;
-        _confirmations = new AnswerConfirmations(
-            ids => Confirmations.ConfirmAsync(history, ids, CancellationToken.None),
-            read => writer.RunInTurnAsync(history.Id, read));
+        if (ActorHistory.OfActor(entity) is { Offset: not null, Writer: { } writer } history)
+            Confirmation = new StateConfirmation(history, writer, failures);
     }
 
     public void OnEnded(Handling handling)
     {
         EndHolding(handling);
-        if (_history is { LocalErase: LocalErase.CalledByActor })
-            _eraser ??= handling.Caller?.Actor ?? ActorRefs.Nobody;
+        Confirmation?.OnEnded(handling);
     }
 
     /// <summary>Confirms a decision without a write that has no caller. False also in an outage.</summary>
-    public async Task<bool> TryConfirmAsync()
-    {
-        if (_confirmations is null || !confirmsAnswers()) return true;
-
-        var read = _confirmations.ConfirmAsync(commandId: null);
-        await ((Task)read).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return read.IsCompletedSuccessfully && Judge(await read.ConfigureAwait(false), caller: null);
-    }
+    public async Task<bool> TryConfirmAsync(Handling handling) =>
+        Confirmation is null || !confirmsAnswers()
+        || await Confirmation.FindObjectionAsync(handling, commandId: null).ConfigureAwait(false) is null;
 
     /// <summary>What a handler of that class gets in place of Akka's sender.</summary>
     public IActorRef SenderOf(Handling handling, IActorRef ofAkka, Type entityClass)
@@ -153,7 +131,7 @@ internal sealed class EntityReplies(
     private IActorRef CallerOf(Handling handling) => RemoteCaller.For(handling.Caller!.Actor, values);
 
     private bool NeedsConfirmation(Handling handling, bool dependsOnState) =>
-        _confirmations is not null
+        Confirmation is not null
         && (IdToLookUp(handling) is not null || (dependsOnState && !handling.HasStored && confirmsAnswers()));
 
     private void EndHolding(Handling handling)
@@ -183,35 +161,6 @@ internal sealed class EntityReplies(
     private Task<object> ReplyAsync(Handling handling, object reply, bool needsConfirmation) =>
         needsConfirmation ? ConfirmAsync(handling, reply) : Task.FromResult(reply);
 
-    private async Task<object> ConfirmAsync(Handling handling, object reply)
-    {
-        var id = IdToLookUp(handling);
-        Exception? outage = null;
-        try
-        {
-            var confirmation = await _confirmations!.ConfirmAsync(id).ConfigureAwait(false);
-            var isValid = Judge(confirmation, handling.Caller!.Actor);
-            if (id is not null && confirmation.StoredIds.Contains(id)) return new CommandIsStored();
-            if (isValid) return reply;
-        }
-        catch (Exception e)
-        {
-            outage = e;
-        }
-
-        return new Status.Failure(failures.OfUnconfirmedAnswer(outage, handling.HasWritten));
-    }
-
-    // An erase of this node does not return while the old state still takes commands. So those commands come
-    // before the erase, and an entity that erases itself can answer.
-    private bool Judge(Confirmation confirmation, IActorRef? caller)
-    {
-        if (confirmation.IsCurrent) return true;
-
-        var erase = confirmation.IsErased ? _history!.LocalErase : LocalErase.None;
-        if (erase == LocalErase.RestartsActor) return true;
-
-        _isBehind = true;
-        return erase == LocalErase.CalledByActor && _eraser?.Equals(caller) != false;
-    }
+    private async Task<object> ConfirmAsync(Handling handling, object reply) =>
+        await Confirmation!.FindObjectionAsync(handling, IdToLookUp(handling)).ConfigureAwait(false) ?? reply;
 }

@@ -31,7 +31,7 @@ internal sealed class ReminderReceiver<TState>(
                 handling.Write = write with { OnStored = OnAcknowledged + write.OnStored };
             writer.Persist(handling);
         }
-        else if (!handling.IsStashed && await replies.TryConfirmAsync().ConfigureAwait(true))
+        else if (!handling.IsStashed && await replies.TryConfirmAsync(handling).ConfigureAwait(true))
         {
             // A stale entity might have ignored a reminder whose event it lacks.
             if (await _inbox.TryAcknowledgeAsync(next).ConfigureAwait(true)) OnAcknowledged();
