@@ -29,6 +29,7 @@ internal sealed class EntityDispatcher<TState>(
 
     // The handlers of RecoveryCompleted still belong to the start.
     private bool _isStarting = true;
+    private long _replayedEvents;
 
     // False in the code after an await, which Akka runs between messages.
     private bool _isReceiving;
@@ -49,6 +50,9 @@ internal sealed class EntityDispatcher<TState>(
         _isStarting = entity.IsRecovering;
         switch (message)
         {
+            case ReplayedMessage:
+                _replayedEvents++;
+                break;
             case RecoverySuccess when _isStarting:
                 OnRecovered();
                 break;
@@ -189,6 +193,8 @@ internal sealed class EntityDispatcher<TState>(
     private void OnRecovered()
     {
         replies.OnRecovered();
+        replies.Confirmation?.ShowsEarlierState =
+            entity.Recovery.ToSequenceNr < long.MaxValue || _replayedEvents >= entity.Recovery.ReplayMax;
         ActorHistory.OfActor(context.Self)?.OnOwnErase = () =>
         {
             Current.HasErasedEntity = true;

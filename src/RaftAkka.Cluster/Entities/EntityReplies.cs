@@ -86,6 +86,7 @@ internal sealed class EntityReplies(
 
     public void OnWriteStored(Handling handling)
     {
+        Confirmation?.ShowsEarlierState = false;
         _order.AwaitsWrite = false;
         if (!_held.IsEmpty) SendHeld(handling);
     }

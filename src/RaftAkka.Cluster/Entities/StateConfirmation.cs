@@ -22,6 +22,9 @@ internal sealed class StateConfirmation(ActorHistory history, EventWriter writer
     /// <summary>Whether the journal has other events than the state.</summary>
     public bool IsBehind => _isBehind;
 
+    /// <summary>Set from a bounded recovery until a write. Its state lacks events on purpose.</summary>
+    public bool ShowsEarlierState { get; set; }
+
     public void OnEnded(Handling handling)
     {
         if (history.LocalErase == LocalErase.CalledByActor)
@@ -53,6 +56,7 @@ internal sealed class StateConfirmation(ActorHistory history, EventWriter writer
     private bool Judge(Confirmation confirmation, IActorRef? caller)
     {
         if (confirmation.IsCurrent) return true;
+        if (ShowsEarlierState && !confirmation.IsErased) return true;
 
         var erase = confirmation.IsErased ? history.LocalErase : LocalErase.None;
         if (erase == LocalErase.RestartsActor) return true;
