@@ -47,7 +47,7 @@ internal sealed class EntityReplies(
 
         return SenderIdentity.MattersTo(entityClass) && !_order.HasUnsentFor(sender)
             ? sender
-            : _order.KeepOrderFor(sender);
+            : _order.KeepOrderFor(RetryingCaller.For(sender, handling.Request));
     }
 
     /// <summary>Sends an answer that no write follows.</summary>
@@ -129,7 +129,8 @@ internal sealed class EntityReplies(
     private static string? IdToLookUp(Handling handling) =>
         handling.Write is null ? handling.Request.UnstoredId : null;
 
-    private IActorRef CallerOf(Handling handling) => RemoteCaller.For(handling.Caller!.Actor, values);
+    private IActorRef CallerOf(Handling handling) =>
+        RetryingCaller.For(RemoteCaller.For(handling.Caller!.Actor, values), handling.Request);
 
     private bool NeedsConfirmation(Handling handling, bool dependsOnState) =>
         Confirmation is not null

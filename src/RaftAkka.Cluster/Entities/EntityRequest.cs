@@ -36,7 +36,7 @@ internal sealed class EntityRequest(EntityValues values, IActorRef region, objec
         using var limit = LimitOf(timeout, token);
         try
         {
-            return await ReadAsync(Attempt(command, limit.Token)).ConfigureAwait(false);
+            return await ReadAsync(Attempt(command, retries: false, limit.Token)).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
             when (limit.IsCancellationRequested && !token.IsCancellationRequested)
@@ -47,10 +47,11 @@ internal sealed class EntityRequest(EntityValues values, IActorRef region, objec
 
     /// <summary>Sends the command or its envelope from an address of its own.</summary>
     /// <returns>A task for <see cref="ReadAsync"/>. Such tasks end in the order of their replies.</returns>
-    public Task<object> Attempt(object message, CancellationToken token)
+    public Task<object> Attempt(object message, bool retries, CancellationToken token)
     {
         var reply = new TaskCompletionSource<object>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var path = ReplyAddress.Create(values.Provider, Change is null ? null : Route.Delivered.GetType());
+        var changed = Change is null ? null : Route.Delivered.GetType();
+        var path = ReplyAddress.Create(values.Provider, changed, retries);
         var sender = new ReplyRef(reply, path, values);
         sender.Register();
         token.UnsafeRegister(_ => sender.Abandon(token), null);
@@ -77,6 +78,7 @@ internal sealed class EntityRequest(EntityValues values, IActorRef region, objec
     private object Read(object reply) => reply switch
     {
         SerializedAnswer answer => Read(values.Read(answer)),
+        AnswerAfterWrite marked => new AnswerAfterWrite(Read(marked.Answer)),
         Status.Failure failure => throw failure.Cause ?? UnknownFailure(),
         CommandArrivedChanged => throw new EntityException(
             EntityFailure.Rejected,
@@ -111,8 +113,9 @@ internal sealed class EntityRequest(EntityValues values, IActorRef region, objec
             Unregister();
             try
             {
-                if (message is not (EntityMessage or Status.Failure { Cause: EntityException }))
-                    values.CheckLocalAnswer(message);
+                var answer = message is AnswerAfterWrite marked ? marked.Answer : message;
+                if (answer is not (EntityMessage or Status.Failure { Cause: EntityException }))
+                    values.CheckLocalAnswer(answer);
             }
             catch (EntityException e)
             {

@@ -16,12 +16,16 @@ internal sealed class RemoteCaller(IActorRef caller, EntityValues values) : Send
         ActorAccess.IsRemote(sender) ? new RemoteCaller(sender, values) : sender;
 
     protected override void TellInternal(object message, IActorRef sender) =>
-        Target.Tell(message is EntityMessage ? message : Checked(message), sender);
+        Target.Tell(Checked(message), sender);
 
     private object Checked(object answer)
     {
         try
         {
+            if (answer is AnswerAfterWrite { Answer: var marked })
+                return new AnswerAfterWrite(values.SerializeAnswer(marked));
+            if (answer is EntityMessage) return answer;
+
             var serialized = values.SerializeAnswer(answer);
             return ReplyAddress.IsOfRemoteRequest(Target) ? serialized : answer;
         }

@@ -92,9 +92,11 @@ internal sealed class RepeatedRequest(
     }
 
     // An answer may say "no", and a later attempt that is under way may still store the command. So the
-    // last attempt decides. If that finds the id stored, nothing shows which attempt has stored it.
+    // last attempt decides, unless an answer follows the write of its own attempt.
     private object? Conclude(Task<object> attempt, object reply, CancellationToken limit)
     {
+        if (reply is AnswerAfterWrite marked) return marked.Answer;
+
         _mayBeStored = true;
         if (attempt != _attempts[^1]) return null;
         if (reply is not CommandIsStored) return reply;
@@ -109,7 +111,7 @@ internal sealed class RepeatedRequest(
         limit.ThrowIfCancellationRequested();
         var message = request.Route.Address(
             IsRepetition ? new RepeatedCommand(request.Route.Delivered) : request.With(id));
-        _attempts.Add(request.Attempt(message, limit));
+        _attempts.Add(request.Attempt(message, retries: true, limit));
         _open.Add(_attempts[^1]);
     }
 

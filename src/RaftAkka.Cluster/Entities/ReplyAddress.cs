@@ -5,7 +5,8 @@ namespace RaftAkka.Cluster.Entities;
 
 /// <summary>
 /// The path at which an <see cref="EntityRequest"/> waits: <c>/temp/NAME~entity</c>, and then <c>~TYPE</c> if
-/// the way between nodes changes its command of that type.
+/// the way between nodes changes its command of that type. NAME ends with <c>~retries</c> if the caller reads
+/// an <see cref="Persistence.Entities.AnswerAfterWrite"/>.
 /// </summary>
 /// <remarks>
 /// The sender is the only part of a request that extractors, plain actors and release 0.5.0 pass on without
@@ -14,12 +15,17 @@ namespace RaftAkka.Cluster.Entities;
 internal static class ReplyAddress
 {
     private const string Mark = "~entity";
+    private const string Retries = "~retries";
 
-    public static ActorPath Create(IActorRefProvider provider, Type? changedCommand)
+    public static ActorPath Create(IActorRefProvider provider, Type? changedCommand, bool retries)
     {
         var unique = provider.TempPath();
-        return unique.Parent / (unique.Name + (changedCommand is null ? Mark : MarkOf(changedCommand)));
+        var mark = changedCommand is null ? Mark : MarkOf(changedCommand);
+        return unique.Parent / (unique.Name + (retries ? Retries : "") + mark);
     }
+
+    public static bool AsksForWriteMark(IActorRef sender) =>
+        IsOfAnyAsk(sender) && sender.Path.Name.Contains(Retries + Mark, StringComparison.Ordinal);
 
     /// <summary>Whether a sender waits for one reply, and can send nothing in return.</summary>
     public static bool IsOfAnyAsk(IActorRef sender) => sender.Path is { Depth: 2, Parent.Name: "temp" };

@@ -13,6 +13,8 @@ internal sealed class RequestProgress(string persistenceId, string? commandId)
 
     private readonly string _persistenceId = persistenceId;
 
+    public bool HasId => commandId is not null;
+
     public bool HasStored { get; private set; }
 
     /// <summary>The id for the request's first write; null after that, or if it has none.</summary>

@@ -18,6 +18,7 @@ internal sealed class EntityMessageSerializer(ExtendedActorSystem owner) : Seria
         CommandWithId => "I",
         RepeatedCommand => "R",
         SerializedAnswer => "A",
+        AnswerAfterWrite => "W",
         CommandArrivedChanged => "C",
         CommandIsStored => "S",
         _ => throw new SerializationException($"A {o.GetType()} is no message of an entity."),
@@ -31,6 +32,7 @@ internal sealed class EntityMessageSerializer(ExtendedActorSystem owner) : Seria
             CommandWithId one => WriteValue(fields.Text(one.Id), one.Command, one.Serialized),
             RepeatedCommand one => WriteValue(fields, one.Command, serialized: null),
             SerializedAnswer one => WriteValue(fields, one.SerializerId, one.Manifest, one.Bytes),
+            AnswerAfterWrite one => ToBinary((SerializedAnswer)one.Answer),
             _ => [],
         };
     }
@@ -43,6 +45,7 @@ internal sealed class EntityMessageSerializer(ExtendedActorSystem owner) : Seria
             "I" => new CommandWithId(fields.Text(), ReadValue(fields)),
             "R" => new RepeatedCommand(ReadValue(fields)),
             "A" => new SerializedAnswer((int)fields.SignedNumber(), fields.Text(), fields.Rest.ToArray()),
+            "W" => new AnswerAfterWrite(FromBinary(bytes, "A")),
             "C" => new CommandArrivedChanged(),
             "S" => new CommandIsStored(),
             _ => throw new SerializationException($"An entity's message has the unknown kind '{manifest}'."),

@@ -34,6 +34,13 @@ internal sealed record RepeatedCommand(object Command) : EntityMessage;
 /// </summary>
 internal sealed record SerializedAnswer(int SerializerId, string Manifest, byte[] Bytes) : EntityMessage;
 
+/// <summary>
+/// The answer of the attempt that has stored the command's id, so no other attempt can overrule it. Release
+/// 0.6.0 cannot read this, so only a caller that asks for it gets it.
+/// </summary>
+/// <param name="Answer">Between nodes, a <see cref="SerializedAnswer"/>.</param>
+internal sealed record AnswerAfterWrite(object Answer) : EntityMessage;
+
 /// <summary>The entity has not run the command, because the way between nodes has changed it.</summary>
 internal sealed record CommandArrivedChanged : EntityMessage;
 
