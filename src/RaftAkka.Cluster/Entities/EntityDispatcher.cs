@@ -111,6 +111,13 @@ internal sealed class EntityDispatcher<TState>(
         }
     }
 
+    /// <summary>Such a handler usually calls a service, which a stored command must not do again.</summary>
+    public void StartAsyncCommand(Func<Task> handler) => StartTask(async () =>
+    {
+        if (!Current.MayBeDuplicate || await replies.MayRunAsync(Current).ConfigureAwait(true))
+            _tasks.Join(handler);
+    });
+
     public void StartTask(Func<Task> work)
     {
         if (_tasks.AreRunning) _tasks.Join(work);
@@ -167,6 +174,7 @@ internal sealed class EntityDispatcher<TState>(
         {
             // The handler may have entered a behaviour that only the callback of its write would end.
             state.Invalidate();
+            IdLookups.Begin(context.Self);
             replies.End(Current, new CommandIsStored());
         }
 
@@ -246,7 +254,7 @@ internal sealed class EntityDispatcher<TState>(
                 replies.Fail(Current, _failures.OfOtherJournal(entity.Journal.Path.Name));
                 break;
             case CommandWithId identified:
-                PassCommand(behaviour, identified.Command);
+                PassCommandWithId(behaviour, identified);
                 break;
             case RepeatedCommand repeated:
                 entity.OnRepetition(repeated.Command);
@@ -260,6 +268,27 @@ internal sealed class EntityDispatcher<TState>(
     private void PassIfNamed(Receive behaviour, object outcome)
     {
         if (entity.HasNamed(outcome)) behaviour(outcome);
+    }
+
+    private void PassCommandWithId(Receive behaviour, CommandWithId identified)
+    {
+        var lookups = IdLookups.Find(context.Self);
+        if (lookups is null || lookups.TakeResult(identified))
+        {
+            Current.MayBeDuplicate = lookups is null;
+            PassCommand(behaviour, identified.Command);
+            return;
+        }
+
+        // The command arrives again, because a handler that blocks on a task would deadlock within this one.
+        var sender = context.Sender;
+        StartTask(async () =>
+        {
+            if (!await replies.MayRunAsync(Current).ConfigureAwait(true)) return;
+
+            lookups.OnFoundNew(identified);
+            entity.Stash.DeliverNext(identified, sender);
+        });
     }
 
     private void PassCommand(Receive behaviour, object command)

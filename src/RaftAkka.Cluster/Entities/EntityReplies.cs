@@ -38,6 +38,15 @@ internal sealed class EntityReplies(
         Confirmation is null || !confirmsAnswers()
         || await Confirmation.FindObjectionAsync(handling, commandId: null).ConfigureAwait(false) is null;
 
+    /// <summary>Asks the journal before a handler runs. If it must not run, this tells the caller.</summary>
+    public async Task<bool> MayRunAsync(Handling handling)
+    {
+        var id = handling.Request.UnstoredId;
+        var objection = await Confirmation!.FindObjectionAsync(handling, id).ConfigureAwait(true);
+        if (objection is not null) SendLast(handling, objection, needsConfirmation: false);
+        return objection is null && !_isInterrupted;
+    }
+
     /// <summary>What a handler of that class gets in place of Akka's sender.</summary>
     public IActorRef SenderOf(Handling handling, IActorRef ofAkka, Type entityClass)
     {

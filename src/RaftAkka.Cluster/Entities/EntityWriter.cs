@@ -120,12 +120,7 @@ internal sealed class EntityWriter<TState>(
     }
 
     // If the callback of a write begins a task, Akka returns two stashed commands in place of one, and in the
-    // wrong order. So the task gets a message of its own. UnstashAll puts that ahead of those commands.
-    private void ContinueBeforeOtherMessages(Handling handling)
-    {
-        var ofApplication = entity.Stash.ClearStash();
-        entity.Stash.Prepend([new Envelope(new Continuation(handling), context.Sender)]);
-        entity.Stash.UnstashAll();
-        entity.Stash.Prepend(ofApplication);
-    }
+    // wrong order. So the task gets a message of its own.
+    private void ContinueBeforeOtherMessages(Handling handling) =>
+        entity.Stash.DeliverNext(new Continuation(handling), context.Sender);
 }

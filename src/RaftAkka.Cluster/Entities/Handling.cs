@@ -15,6 +15,9 @@ internal sealed class Handling(CommandSender? caller, RequestProgress request)
     /// <summary>The type of the command, or of the reminder's message.</summary>
     public Type MessageType { get; set; } = typeof(RecoveryCompleted);
 
+    /// <summary>Whether the message is a command with an id that has not been looked up.</summary>
+    public bool MayBeDuplicate { get; set; }
+
     /// <summary>Whether an answer has left that a later write can no longer replace.</summary>
     public bool HasReleasedAnswer { get; set; }
 

@@ -306,6 +306,9 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
 
     private protected sealed override void StartTask(Func<Task> work) => _dispatcher.StartTask(work);
 
+    private protected sealed override void StartAsyncCommand(Func<Task> handler) =>
+        _dispatcher.StartAsyncCommand(handler);
+
     internal void OnRepetition(object command) => Answer(AnswerForRepetition(command));
 
     internal void OnUnhandled(object command) => Unhandled(command);

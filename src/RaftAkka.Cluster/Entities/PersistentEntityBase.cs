@@ -23,7 +23,7 @@ public abstract class PersistentEntityBase : ReceivePersistentActor
 
     /// <summary>Registers a handler of commands. If it is async, the next message waits for it.</summary>
     protected new void Command<T>(Action<T> handler, Predicate<T>? shouldHandle = null) =>
-        base.Command(Awaited(Named(typeof(T), handler)), shouldHandle);
+        base.Command(AsCommand(Named(typeof(T), handler)), shouldHandle);
 
     /// <inheritdoc cref="Command{T}(Action{T}, Predicate{T})"/>
     protected new void Command<T>(Predicate<T> shouldHandle, Action<T> handler) =>
@@ -35,7 +35,7 @@ public abstract class PersistentEntityBase : ReceivePersistentActor
     /// <inheritdoc cref="Command{T}(Action{T}, Predicate{T})"/>
     protected new void Command(
         Type messageType, Action<object> handler, Predicate<object>? shouldHandle = null) =>
-        base.Command(messageType, Awaited(Named(messageType, handler)), shouldHandle);
+        base.Command(messageType, AsCommand(Named(messageType, handler)), shouldHandle);
 
     /// <inheritdoc cref="Command{T}(Action{T}, Predicate{T})"/>
     protected new void Command(Type messageType, Predicate<object> shouldHandle, Action<object> handler) =>
@@ -49,11 +49,11 @@ public abstract class PersistentEntityBase : ReceivePersistentActor
     protected new void Command(Action<object> handler) => CommandAny(handler);
 
     /// <inheritdoc cref="Command{T}(Action{T}, Predicate{T})"/>
-    protected new void CommandAny(Action<object> handler) => base.CommandAny(Awaited(handler));
+    protected new void CommandAny(Action<object> handler) => base.CommandAny(AsCommand(handler));
 
     /// <inheritdoc cref="Command{T}(Action{T}, Predicate{T})"/>
     protected new void CommandAsync<T>(Func<T, Task> handler, Predicate<T>? shouldHandle = null) =>
-        Command(InTask(handler), shouldHandle);
+        Command(AsAsyncCommand(handler), shouldHandle);
 
     /// <inheritdoc cref="Command{T}(Action{T}, Predicate{T})"/>
     protected new void CommandAsync<T>(Predicate<T> shouldHandle, Func<T, Task> handler) =>
@@ -62,7 +62,7 @@ public abstract class PersistentEntityBase : ReceivePersistentActor
     /// <inheritdoc cref="Command{T}(Action{T}, Predicate{T})"/>
     protected new void CommandAsync(
         Type messageType, Func<object, Task> handler, Predicate<object>? shouldHandle = null) =>
-        Command(messageType, InTask(handler), shouldHandle);
+        Command(messageType, AsAsyncCommand(handler), shouldHandle);
 
     /// <inheritdoc cref="Command{T}(Action{T}, Predicate{T})"/>
     protected new void CommandAsync(
@@ -70,7 +70,7 @@ public abstract class PersistentEntityBase : ReceivePersistentActor
         CommandAsync(messageType, handler, shouldHandle);
 
     /// <inheritdoc cref="Command{T}(Action{T}, Predicate{T})"/>
-    protected new void CommandAnyAsync(Func<object, Task> handler) => CommandAny(InTask(handler));
+    protected new void CommandAnyAsync(Func<object, Task> handler) => CommandAny(AsAsyncCommand(handler));
 
     /// <summary>Registers a handler of the recovery. It runs once the state has its message.</summary>
     protected new void Recover<T>(Action<T> handler, Predicate<T>? shouldHandle = null) =>
@@ -125,6 +125,8 @@ public abstract class PersistentEntityBase : ReceivePersistentActor
 
     private protected abstract void StartTask(Func<Task> work);
 
+    private protected abstract void StartAsyncCommand(Func<Task> handler);
+
     // If a task fails before its first await, Akka first returns one stashed command, and at the restart puts
     // the others ahead of that one. An exception of the handler itself keeps their order.
     internal void StartAkkaTask(Func<Task> work)
@@ -157,6 +159,13 @@ public abstract class PersistentEntityBase : ReceivePersistentActor
 
     private protected Action<T> InTask<T>(Func<T, Task> handler) =>
         message => StartTask(() => handler(message));
+
+    private Action<T> AsCommand<T>(Action<T> handler) => AsyncVoidCall.IsAsync(handler)
+        ? AsAsyncCommand<T>(message => AsyncVoidCall.RunAsync(() => handler(message)))
+        : handler;
+
+    private Action<T> AsAsyncCommand<T>(Func<T, Task> handler) =>
+        message => StartAsyncCommand(() => handler(message));
 
     private THandler Named<THandler>(Type type, THandler handler)
     {
