@@ -17,6 +17,9 @@ internal sealed class EntityState<TState>(TState initial, Func<TState, object, T
 
     private static readonly bool HasWritableParts = IsMutable && FindWritableParts();
 
+    // Also where the declarations do not show what a part is, such as an object or an ignored member.
+    private static readonly bool MayChangeInPlace = HasWritableParts || (IsMutable && FindHiddenParts());
+
     private readonly InitialState? _initial =
         HasWritableParts && initial is not null ? InitialState.Use(initial) : null;
 
@@ -95,7 +98,14 @@ internal sealed class EntityState<TState>(TState initial, Func<TState, object, T
         _beforeTrial = null;
     }
 
-    /// <summary>Call it if events that were tried, even in part, will not be stored.</summary>
+    /// <summary>Call it if the trial has thrown. A handler may catch that, and keep its fields.</summary>
+    public void AbandonTrial()
+    {
+        if (MayChangeInPlace) Discard();
+        else _beforeTrial = null;
+    }
+
+    /// <summary>Call it if events that were tried will not be stored.</summary>
     public void Discard()
     {
         if (_beforeTrial is TState copy) Commit(copy);
@@ -114,6 +124,14 @@ internal sealed class EntityState<TState>(TState initial, Func<TState, object, T
     private static object? TryCopy(object value) => StateCopy.Of(value, ShapeOf(value.GetType()));
 
     private static Shape ShapeOf(Type type) => JsonStateMachineCodec.Default.ShapeOf(type);
+
+    private static bool FindHiddenParts()
+    {
+        var shape = ShapeOf(typeof(TState));
+        return shape.Parts.Append(shape).Any(part => !part.IsImmutable && !part.IsLive
+            && (part.Kind != ShapeKind.Composite || part.HasIgnoredFields
+                || part is { Type.IsAbstract: true, Container: null, Subtypes: [] }));
+    }
 
     private static bool FindWritableParts()
     {

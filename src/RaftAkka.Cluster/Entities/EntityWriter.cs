@@ -42,7 +42,8 @@ internal sealed class EntityWriter<TState>(
         }
         catch (Exception e)
         {
-            Discard(handling);
+            state.AbandonTrial();
+            OnDiscarded(handling);
             var failure = new FailureAnswers(entity.PersistenceId).OfHandler(e, handling.HasWritten);
             replies.OnWriteFailed(handling, failure);
             throw;
@@ -63,9 +64,8 @@ internal sealed class EntityWriter<TState>(
     /// <summary>Call it if events were applied, but will not be stored.</summary>
     public void Discard(Handling handling)
     {
-        handling.Write = null;
         state.Discard();
-        if (state.NeedsRecovery && MayRepeatAtEachStart(handling)) context.Stop(context.Self);
+        OnDiscarded(handling);
     }
 
     /// <summary>Call it before Akka gets the rejection. As in Akka, deferred handlers still run.</summary>
@@ -100,6 +100,12 @@ internal sealed class EntityWriter<TState>(
 
     // If the entity's start makes a write that is rejected, a restart for each rejection would never end.
     private bool MayRepeatAtEachStart(Handling handling) => FollowsDiscard && handling.Caller is null;
+
+    private void OnDiscarded(Handling handling)
+    {
+        handling.Write = null;
+        if (state.NeedsRecovery && MayRepeatAtEachStart(handling)) context.Stop(context.Self);
+    }
 
     private void OnStored(Handling handling, EntityWrite write)
     {
