@@ -97,7 +97,7 @@ public sealed partial class FolderTests
             Formation   : HandOver AkkaInternals
             HandOver    :
             Groups      :
-            Entities    : Reminders AkkaInternals
+            Entities    : Reminders Capturing AkkaInternals
             Projections : Reminders Capturing Rollout
             Reminders   : Capturing Erasing AkkaInternals
             Erasing     :

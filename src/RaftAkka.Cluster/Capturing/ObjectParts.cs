@@ -2,6 +2,7 @@ using System.Collections;
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using Akka.Actor;
 
 namespace RaftAkka.Cluster.Capturing;
 
@@ -15,7 +16,7 @@ internal static class ObjectParts
 
     /// <summary>Whether a value can only be replaced as a whole, like a number, a time or a text.</summary>
     public static bool IsPlain([NotNullWhen(false)] object? value) =>
-        value is null or string || LayoutOf(value).IsPlain;
+        value is null or string or IActorRef || LayoutOf(value).IsPlain;
 
     /// <summary>Whether it may hold more than its parts, like an application's class of collection.</summary>
     public static bool MayHoldMore(object value) => LayoutOf(value).MayHoldMore;
@@ -23,6 +24,13 @@ internal static class ObjectParts
     /// <summary>Whether the parts of two objects mean the same, so that they can be compared.</summary>
     public static bool AreAlike(object one, object other) =>
         one.GetType() == other.GetType() || (LayoutOf(one).IsCollection && LayoutOf(other).IsCollection);
+
+    /// <summary>Whether it is a LINQ query over objects, which computes its items at each use.</summary>
+    public static bool IsQuery(object value) =>
+        value is IEnumerator && value.GetType().Assembly == typeof(Enumerable).Assembly;
+
+    /// <returns>The fields that hold its parts; null for a collection.</returns>
+    public static FieldInfo[]? FieldsOf(object value) => LayoutOf(value).Fields;
 
     /// <returns>Null if it does not show them, or has more than that many.</returns>
     public static object?[]? Of(object value, int countMax)
@@ -34,7 +42,8 @@ internal static class ObjectParts
         return parts?.Length <= countMax ? parts : null;
     }
 
-    private static object?[]? ItemsOf(IEnumerable collection, int countMax)
+    /// <returns>Null if they cannot be read.</returns>
+    public static object?[]? ItemsOf(IEnumerable collection, int countMax)
     {
         try
         {

@@ -38,27 +38,37 @@ internal abstract class ObjectState(object? value)
     /// <param name="partsMax">Parts beyond this number count as hidden.</param>
     public static ObjectState Of(object value, int partsMax) => new Reader(partsMax).Read(value, depth: 0);
 
+    /// <summary>The same, but this runs LINQ queries to see their items.</summary>
+    public static ObjectState WithQueries(object value, int partsMax) =>
+        new Reader(partsMax) { RunsQueries = true }.Read(value, depth: 0);
+
+    /// <summary>The states of its fields or items; null if it shows none.</summary>
+    public virtual IReadOnlyList<ObjectState>? Parts => null;
+
+    /// <summary>The same as <see cref="Value"/>, but an array of bytes has those of that moment.</summary>
+    public virtual object? EarlierValue => value;
+
     public ObjectChange FindChange() => CompareWith(value);
 
     /// <summary>The states of the objects that can change, among this one and its parts.</summary>
     public virtual IEnumerable<ObjectState> Objects() => [];
 
-    protected abstract ObjectChange CompareWith(object? now);
+    public abstract ObjectChange CompareWith(object? now);
 
-    private bool IsStill(object? now) => Sameness.Equals(value, now);
+    public bool IsStill(object? now) => Sameness.Equals(value, now);
 
     private sealed class Plain(object? value) : ObjectState(value)
     {
         private bool IsEmpty => Value is null or ""
             || (Value is ValueType && Value.Equals(RuntimeHelpers.GetUninitializedObject(Value.GetType())));
 
-        protected override ObjectChange CompareWith(object? now) =>
+        public override ObjectChange CompareWith(object? now) =>
             IsStill(now) ? ObjectChange.None : IsEmpty ? ObjectChange.Filled : ObjectChange.Overwritten;
     }
 
     private sealed class Hidden(object value) : ObjectState(value)
     {
-        protected override ObjectChange CompareWith(object? now) =>
+        public override ObjectChange CompareWith(object? now) =>
             IsStill(now) ? ObjectChange.Unknown : ObjectChange.Overwritten;
     }
 
@@ -66,9 +76,11 @@ internal abstract class ObjectState(object? value)
     {
         private readonly byte[] _bytes = [.. value];
 
+        public override object EarlierValue => _bytes;
+
         public override IEnumerable<ObjectState> Objects() => [this];
 
-        protected override ObjectChange CompareWith(object? now)
+        public override ObjectChange CompareWith(object? now)
         {
             if (now is not byte[] bytes || bytes.Length < _bytes.Length) return ObjectChange.Overwritten;
             if (bytes.AsSpan().SequenceEqual(_bytes)) return ObjectChange.None;
@@ -81,13 +93,15 @@ internal abstract class ObjectState(object? value)
 
     private sealed class Composite(object value, ObjectState[] parts) : ObjectState(value)
     {
+        public override IReadOnlyList<ObjectState> Parts => parts;
+
         public override IEnumerable<ObjectState> Objects()
         {
             var inner = parts.SelectMany(part => part.Objects());
             return Value is ValueType ? inner : inner.Prepend(this);
         }
 
-        protected override ObjectChange CompareWith(object? now)
+        public override ObjectChange CompareWith(object? now)
         {
             if (parts is [] && !IsStill(now)) return ObjectChange.Filled;
             if (now is null || !ObjectParts.AreAlike(Value!, now)
@@ -115,10 +129,20 @@ internal abstract class ObjectState(object? value)
         }
     }
 
+    private sealed class Query(object value, Composite items) : ObjectState(value)
+    {
+        public override IReadOnlyList<ObjectState> Parts => items.Parts;
+
+        public override ObjectChange CompareWith(object? now) =>
+            items.CompareWith(now is IEnumerable all ? ObjectParts.ItemsOf(all, int.MaxValue) : null);
+    }
+
     private sealed class Reader(int partsMax)
     {
         private readonly HashSet<object> _seen = new(ReferenceEqualityComparer.Instance);
         private int _partsLeft = partsMax;
+
+        public bool RunsQueries { get; init; }
 
         public ObjectState Read(object? value, int depth)
         {
@@ -134,6 +158,11 @@ internal abstract class ObjectState(object? value)
                 _partsLeft -= bytes.Length;
                 return new Buffer(bytes);
             }
+
+            if (RunsQueries && ObjectParts.IsQuery(value))
+                return Read(ObjectParts.ItemsOf((IEnumerable)value, _partsLeft + 1), depth) is Composite items
+                    ? new Query(value, items)
+                    : new Hidden(value);
 
             if (depth == DepthMax || ObjectParts.Of(value, _partsLeft) is not { } parts)
                 return new Hidden(value);

@@ -40,6 +40,8 @@ internal sealed class EntityDispatcher<TState>(
     /// <summary>Akka stashes other messages during a write, so this lasts until that has ended.</summary>
     public Handling Current { get; private set; } = new(caller: null, new(entity.PersistenceId, null));
 
+    public bool IsOnActorThread => context.Self.Equals(CurrentActor.Self);
+
     private ReminderReceiver<TState> Reminders =>
         field ??= new(context, entity.ReminderHandlers, _tasks, writer, replies);
 
@@ -108,6 +110,7 @@ internal sealed class EntityDispatcher<TState>(
             if (_unanswered == Current.Request) _unanswered = null;
             RequireCurrentState();
             Handle(behaviour, message);
+            Current.OnCodeEnded();
         }
     }
 
@@ -132,7 +135,7 @@ internal sealed class EntityDispatcher<TState>(
     /// </summary>
     public bool IsInHandler(ILoggingAdapter log)
     {
-        if (context.Self.Equals(CurrentActor.Self) && !_tasks.HaveLeftCaller) return true;
+        if (IsOnActorThread && !_tasks.HaveLeftCaller) return true;
 
         const string Mistake =
             "Store, Answer or RefuseCommand was called outside the entity's handler, and has had no effect. "
@@ -310,6 +313,7 @@ internal sealed class EntityDispatcher<TState>(
         try
         {
             await _tasks.RunAsync(work).ConfigureAwait(true);
+            Current.OnCodeEnded();
         }
         catch (Exception e) when (_isStarting)
         {

@@ -15,7 +15,7 @@ internal sealed class EntityState<TState>(TState initial, Func<TState, object, T
     // This also holds if a part is only known by its interface.
     private static readonly bool IsMutable = !Immutability.IsImmutable(typeof(TState));
 
-    private static readonly bool HasWritableParts = IsMutable && FindWritableParts();
+    public static readonly bool HasWritableParts = IsMutable && FindWritableParts();
 
     // Also where the declarations do not show what a part is, such as an object or an ignored member.
     private static readonly bool MayChangeInPlace = HasWritableParts || (IsMutable && FindHiddenParts());
@@ -69,19 +69,26 @@ internal sealed class EntityState<TState>(TState initial, Func<TState, object, T
     /// <summary>Applies new events. Call <see cref="Commit"/> or <see cref="Discard"/> afterwards.</summary>
     /// <param name="events">The events, of which some may be replaced by equal copies.</param>
     /// <param name="firstNumber">The sequence number that the first will have.</param>
+    /// <param name="atCall">Has the events as they are now.</param>
     /// <returns>The state after them.</returns>
-    public TState Try(object[] events, long firstNumber)
+    public TState Try(object[] events, long firstNumber, ValuesAtCall atCall)
     {
         var stored = Value;
         try
         {
             for (var index = 0; index < events.Length; index++)
             {
+                if (index > 0) events[index] = atCall.Restore(events[index]);
                 Apply(events[index] is Tagged tagged ? tagged.Payload : events[index], firstNumber + index);
+                events[index] = atCall.Restore(events[index]);
 
                 // The state may now share a list with this event, to which the next one adds.
                 if (index < events.Length - 1) events[index] = DetachEvent(events[index]);
             }
+
+            // Not every event has an exact copy.
+            for (var index = 0; index < events.Length - 1; index++)
+                events[index] = atCall.Restore(events[index]);
 
             RequireOwn();
             return Value;

@@ -9,6 +9,8 @@ namespace RaftAkka.Cluster.Entities;
 /// <summary>The warnings that concern a type, and so appear once for each. It is thread-safe.</summary>
 internal sealed class EntityWarnings(ILoggingAdapter log)
 {
+    private const string CopyCure = "Give the event or message its own copy, such as State.Items.ToList().";
+
     private readonly ConcurrentDictionary<(Type Subject, string Template), bool> _logged = new();
 
     public void OfChangedMessage(Type message, string change) => Once(
@@ -37,6 +39,22 @@ internal sealed class EntityWarnings(ILoggingAdapter log)
         "The entity class {0} has answered a {1}, and stores events after that answer has left. If the write "
         + "fails, the caller has already heard of a success. Call Answer after Store, or give Store the "
         + "answer.");
+
+    public void OfRestoredValue(Type value) => Once(
+        LogId.ChangedByApply, value, CopyCure,
+        "A part of a {0} was overwritten or removed while Apply ran. It is stored as it was at the call of "
+        + "Store. If Apply reads that part after changing it, a replay gives another state. {1}");
+
+    public void OfUnrestoredValue(Type value, string reason) => Once(
+        LogId.ChangedByApply, value, reason,
+        "A part of a {0} was overwritten or removed while Apply ran, and is stored with that change. {1} "
+        + CopyCure);
+
+    public void OfLateQuery(Type entity, Type command) => Once(
+        LogId.ChangedByApply, entity, command.Display(),
+        "For a {1}, the entity class {0} has given Store a LINQ query of messages or reminders. Such a query "
+        + "runs after Apply, so it lacks the items that Apply removes from a mutable state. To run it "
+        + "before, call ToList.");
 
     private void Once(LogId id, Type subject, string fact, string template)
     {

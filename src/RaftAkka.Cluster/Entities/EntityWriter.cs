@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
+using RaftAkka.Cluster.Capturing;
 using RaftAkka.Cluster.Reminders;
 
 namespace RaftAkka.Cluster.Entities;
@@ -34,10 +35,18 @@ internal sealed class EntityWriter<TState>(
         try
         {
             if (MayRepeatAtEachStart(handling)) state.KeepCopy();
-            var next = state.Try(events, entity.LastSequenceNr + 1);
-            var id = handling.Request.UnstoredId;
-            var write = new PreparedWrite(entity, events, changes) { CommandId = id };
-            handling.Write = new EntityWrite(write, () => state.Commit(next), then);
+            var atCall = Capture(handling, events, changes);
+            var countAtCall = CountWithoutRunning(changes);
+            var next = state.Try(events, entity.LastSequenceNr + 1, atCall);
+            if (EntityState<TState>.HasWritableParts && ObjectParts.IsQuery(changes)
+                && (countAtCall is null || CountWithoutRunning(changes) < countAtCall))
+                Warnings.OfLateQuery(entity.GetType(), handling.MessageType);
+
+            var write = new PreparedWrite(entity, events, changes.Select(atCall.RestoreMessage))
+            {
+                CommandId = handling.Request.UnstoredId,
+            };
+            handling.Write = new EntityWrite(write, atCall, () => state.Commit(next), then);
             if (!handling.HoldsWrite) Persist(handling);
         }
         catch (Exception e)
@@ -96,6 +105,20 @@ internal sealed class EntityWriter<TState>(
         state.Invalidate();
         throw new InvalidOperationException(
             "The entity has stored an event with Persist, which does not change its State. Call Store.");
+    }
+
+    private static int? CountWithoutRunning(IEnumerable<ReminderChange> changes) =>
+        changes.TryGetNonEnumeratedCount(out var count) ? count : null;
+
+    // A lazy sequence of changes is code that may rely on Apply, and may have effects. So it runs once, after
+    // Apply, and only those of its messages exist now that the handler has made with Send.
+    private ValuesAtCall Capture(Handling handling, object[] events, IEnumerable<ReminderChange> changes)
+    {
+        var atCall = new ValuesAtCall(Warnings);
+        foreach (var one in events) atCall.Add(one);
+        var isLazy = ObjectParts.IsQuery(changes) || changes is not IReadOnlyCollection<ReminderChange>;
+        foreach (var change in isLazy ? handling.Messages ?? [] : changes) atCall.Add(change?.Message);
+        return atCall;
     }
 
     // If the entity's start makes a write that is rejected, a restart for each rejection would never end.

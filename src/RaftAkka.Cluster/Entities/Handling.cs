@@ -33,6 +33,9 @@ internal sealed class Handling(CommandSender? caller, RequestProgress request)
     /// <summary>What the next <see cref="Continuation"/> runs, in turn.</summary>
     public List<Func<Task>> Postponed { get; } = [];
 
+    /// <summary>The results of <c>Send</c>; null if there is none.</summary>
+    public List<ReminderChange>? Messages { get; set; }
+
     public bool HasStored { get; set; }
 
     public bool IsStashed { get; private set; }
@@ -43,6 +46,9 @@ internal sealed class Handling(CommandSender? caller, RequestProgress request)
 
     /// <summary>Whether the request has an open or a stored write. Another thread can ask.</summary>
     public bool HasWritten => Write is not null || request.HasStored;
+
+    /// <summary>Call it when the application's code has returned, before Akka sends its write.</summary>
+    public void OnCodeEnded() => Write?.AtCall.TakeLaterAssignments();
 
     public void OnStash()
     {
@@ -77,6 +83,7 @@ internal sealed class Handling(CommandSender? caller, RequestProgress request)
         finally
         {
             IsInWriteCallback = false;
+            OnCodeEnded();
         }
     }
 
@@ -96,9 +103,10 @@ internal sealed class Handling(CommandSender? caller, RequestProgress request)
 
 /// <summary>The events of one call of <c>StoreAll</c>.</summary>
 /// <param name="Events">The events, with their changes of reminders.</param>
+/// <param name="AtCall">What they were before <c>Apply</c>.</param>
 /// <param name="Commit">Makes their state the entity's.</param>
 /// <param name="OnStored">Runs after that.</param>
-internal sealed record EntityWrite(PreparedWrite Events, Action Commit, Action OnStored)
+internal sealed record EntityWrite(PreparedWrite Events, ValuesAtCall AtCall, Action Commit, Action OnStored)
 {
     /// <summary>The handlers of <c>DeferAsync</c>, which run last.</summary>
     public List<Action> Deferred { get; } = [];

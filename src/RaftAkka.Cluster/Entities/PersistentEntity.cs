@@ -172,8 +172,13 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
     /// </summary>
     /// <param name="recipient">Who gets it, as a reminder without a delay.</param>
     /// <param name="message">Serialized as events are, to at most 64 KiB.</param>
-    protected ReminderChange Send(Recipient recipient, object message) => ReminderChange.Schedule(
-        recipient, Inbox.KeyOfMessage(PersistenceId, LastSequenceNr, _sentCount++), message, TimeSpan.Zero);
+    protected ReminderChange Send(Recipient recipient, object message)
+    {
+        var key = Inbox.KeyOfMessage(PersistenceId, LastSequenceNr, _sentCount++);
+        var change = ReminderChange.Schedule(recipient, key, message, TimeSpan.Zero);
+        if (_dispatcher.IsOnActorThread) (Current.Messages ??= []).Add(change);
+        return change;
+    }
 
     /// <summary>
     /// Handles the reminders and the messages of <see cref="Send"/> that have a type, until another handler

@@ -105,4 +105,8 @@ public sealed class ReminderChange
             Target = new(stored.Recipient, stored.Key) { Token = stored.Token, Due = stored.Due },
         };
     }
+
+    internal ReminderChange WithMessage(object message) => ReferenceEquals(message, Message)
+        ? this
+        : new(Recipient, Key, message) { Action = Action, Due = Due, Delay = Delay, Interval = Interval };
 }

@@ -116,6 +116,7 @@ internal enum LogId
     RemindersKept = 806, // An erase has kept the reminders of an entity that did not tell its id.
     WriteOfErasedState = 820, // An entity that has erased itself began a write before its restart.
     AnswerBeforeWrite = 830, // An entity's handler has stored events after its answer had left.
+    ChangedByApply = 831, // An entity's Apply has changed an event or a message of its own write.
 
     EtcdListening = 850, // The etcd endpoint listens.
     EtcdWaiting = 851, // Calls of the etcd endpoint wait for the cluster's first answer.
