@@ -241,7 +241,8 @@ internal sealed class EntityDispatcher<TState>(
         switch (message)
         {
             case Reminder reminder:
-                StartTask(() => Reminders.HandleAsync(reminder, Current));
+                if (Reminders.TryTakeTurn(reminder, entity.Stash))
+                    StartTask(() => Reminders.HandleAsync(reminder, Current));
                 break;
             case SaveSnapshotSuccess saved:
                 PassIfNamed(behaviour, snapshots.OnSaved(saved));

@@ -22,6 +22,10 @@ internal sealed class Inbox(ActorSystem system, ILoggingAdapter log)
     public static string KeyOfMessage(string sender, long sequenceNr, long count) =>
         $"{MessagePrefix}{Uri.EscapeDataString(sender)}/{sequenceNr:x16}.{count:x16}";
 
+    /// <summary>The same for all messages of one sender. For another reminder, its whole key.</summary>
+    public static string PrefixOf(Reminder reminder) =>
+        IsMessage(reminder) ? reminder.Key[..(reminder.Key.LastIndexOf('/') + 1)] : reminder.Key;
+
     public void WarnOfMissingHandler(Reminder reminder) => log.Warning(
         "The entity has no handler for the {0} in {1}, which stays pending. Add one with Reminded.",
         reminder.Message.GetType().Name, ReminderText.Of(reminder.Stored));
@@ -31,15 +35,14 @@ internal sealed class Inbox(ActorSystem system, ILoggingAdapter log)
     /// </returns>
     public async Task<Reminder?> FindNextAsync(Reminder arrived)
     {
-        var isMessage = arrived.Key.StartsWith(MessagePrefix, StringComparison.Ordinal);
-        var prefix = isMessage ? arrived.Key[..(arrived.Key.LastIndexOf('/') + 1)] : arrived.Key;
+        var prefix = PrefixOf(arrived);
         try
         {
             var first = await RaftReminders.Get(system).FindFirstAsync(arrived.Recipient, prefix, default)
                 .ConfigureAwait(false);
             if (first is null || first.Id == arrived.Id) return first;
 
-            return isMessage && string.CompareOrdinal(first.Key, arrived.Key) < 0 ? first : null;
+            return IsMessage(arrived) && string.CompareOrdinal(first.Key, arrived.Key) < 0 ? first : null;
         }
         catch (RaftClientException e)
         {
@@ -62,6 +65,9 @@ internal sealed class Inbox(ActorSystem system, ILoggingAdapter log)
             return false;
         }
     }
+
+    private static bool IsMessage(Reminder reminder) =>
+        reminder.Key.StartsWith(MessagePrefix, StringComparison.Ordinal);
 
     private void WarnOfRepetition(Reminder reminder, RaftClientException cause) => log.Warning(
         "The entity has not finished {0}, which may come again: {1}", ReminderText.Of(reminder.Stored),

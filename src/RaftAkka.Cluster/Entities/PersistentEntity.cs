@@ -232,6 +232,7 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
         _replies.OnInterrupted(Current);
         _stopped.Add(Self, _failures.OfStop);
         base.AroundPostStop();
+        ReminderPace.OnStopped(Self);
     }
 
     /// <inheritdoc/>

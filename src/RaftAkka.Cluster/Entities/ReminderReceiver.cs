@@ -14,17 +14,54 @@ internal sealed class ReminderReceiver<TState>(
     where TState : notnull
 {
     private readonly Inbox _inbox = new(context.System, context.GetLogger());
+    private readonly ReminderPace _pace = ReminderPace.Of(context);
+
+    /// <returns>False if the reminder will arrive again, after the commands that wait.</returns>
+    public bool TryTakeTurn(Reminder arrived, IStash stash)
+    {
+        var turn = _pace.Turns.OnArrived(arrived);
+        if (turn == ReminderTurns.Turn.AfterCommands) context.Self.Tell(arrived, ActorRefs.NoSender);
+        if (turn != ReminderTurns.Turn.Now) return false;
+
+        if (_pace.Turns.TakeNext() is { } next) stash.DeliverNext(next, context.System.DeadLetters);
+        return true;
+    }
 
     public async Task HandleAsync(Reminder arrived, Handling handling)
     {
-        if (await _inbox.FindNextAsync(arrived).ConfigureAwait(true) is not { } next) return;
+        var began = _pace.Now();
+        try
+        {
+            if (await _inbox.FindNextAsync(arrived).ConfigureAwait(true) is not { } next)
+                _pace.Backoff.OnGone(arrived);
+            else if (_pace.Backoff.MayRun(next, arrived))
+                await HandleAsync(next, arrived, handling).ConfigureAwait(true);
+        }
+        finally
+        {
+            _pace.Turns.OnHandled(_pace.Now() - began);
+        }
+    }
+
+    private async Task HandleAsync(Reminder next, Reminder arrived, Handling handling)
+    {
         if (handlers.Find(next.Message) is not { } handler)
         {
             _inbox.WarnOfMissingHandler(next);
             return;
         }
 
-        await RunHandlerAsync(handler, next, handling).ConfigureAwait(true);
+        var began = _pace.Now();
+        try
+        {
+            await RunHandlerAsync(handler, next, handling).ConfigureAwait(true);
+        }
+        finally
+        {
+            if (handling.IsStashed) _pace.Backoff.Forget(arrived);
+            else _pace.Backoff.OnRun(next, arrived, _pace.Now() - began);
+        }
+
         if (handling.Write is { } write)
         {
             if (!handling.IsStashed)
@@ -37,16 +74,18 @@ internal sealed class ReminderReceiver<TState>(
             if (await _inbox.TryAcknowledgeAsync(next).ConfigureAwait(true)) OnAcknowledged();
         }
 
-        // The reminder that has arrived may be a later message of the same sender.
+        // Later messages of the same sender may have arrived, and the last of them brings the others along.
         void OnAcknowledged()
         {
-            if (next.Id != arrived.Id) context.Self.Tell(arrived, ActorRefs.NoSender);
+            var last = _pace.Backoff.Forget(arrived);
+            if (last.Id != next.Id) context.Self.Tell(last, ActorRefs.NoSender);
         }
     }
 
     // Akka would send the write of a handler that throws after Store, and the acknowledgement with it.
     private async Task RunHandlerAsync(Func<object, Task> handler, Reminder reminder, Handling handling)
     {
+        handling.MessageType = reminder.Message.GetType();
         handling.HoldsWrite = true;
         try
         {

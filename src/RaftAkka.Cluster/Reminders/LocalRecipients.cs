@@ -86,6 +86,14 @@ internal sealed class LocalRecipients(
             await running.Delivery.DrainAsync(token).ConfigureAwait(false);
     }
 
+    /// <summary>Repeats a delivery without a new attempt, if this node still has its recipient.</summary>
+    public void SendAgain(Reminder reminder)
+    {
+        Running? running;
+        lock (_changing) running = _deliveries.GetValueOrDefault(reminder.Stored.Queue);
+        if (running is { IsStopped: false }) running.Send(reminder);
+    }
+
     public void Stop()
     {
         _isStopped = true;
@@ -106,7 +114,7 @@ internal sealed class LocalRecipients(
         {
             if (_isStopped || (_deliveries.TryGetValue(queue, out old) && old.Target.Equals(actor))) return;
 
-            added = _deliveries[queue] = new Running(actor, create(queue, send));
+            added = _deliveries[queue] = new Running(actor, send, create(queue, send));
         }
 
         old?.Stop.Cancel();
@@ -137,7 +145,7 @@ internal sealed class LocalRecipients(
     }
 
     /// <summary>A delivery that ends when its target terminates or is replaced.</summary>
-    private sealed record Running(IActorRef Target, ReminderDelivery Delivery)
+    private sealed record Running(IActorRef Target, Action<Reminder> Send, ReminderDelivery Delivery)
     {
         public CancellationTokenSource Stop { get; } = new();
 

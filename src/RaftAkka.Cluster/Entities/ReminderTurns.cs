@@ -1,0 +1,69 @@
+using RaftAkka.Cluster.Reminders;
+
+namespace RaftAkka.Cluster.Entities;
+
+/// <summary>
+/// Lets commands pass a backlog of reminders. Once reminders have kept an entity busy for a while, the next
+/// one goes to the back of the mailbox. All that arrive before it returns wait here, and keep their order.
+/// </summary>
+/// <param name="now">A monotonic clock.</param>
+internal sealed class ReminderTurns(Func<TimeSpan> now)
+{
+    // After a pause for each reminder, a stream of commands would starve the reminders instead.
+    public static readonly TimeSpan BusyMax = TimeSpan.FromMilliseconds(100);
+
+    // A bounded mailbox or stash can drop the expected reminder, and the others must not wait for ever.
+    public static readonly TimeSpan ReturnTimeout = TimeSpan.FromMinutes(1);
+
+    private readonly Queue<Reminder> _waiting = [];
+    private readonly HashSet<Guid> _waitingIds = [];
+    private Reminder? _expected;
+    private TimeSpan _expectedSince;
+    private TimeSpan _busy;
+
+    public enum Turn
+    {
+        /// <summary>Handle it, and then get the result of <see cref="TakeNext"/>.</summary>
+        Now,
+
+        /// <summary>Put it at the back of the mailbox.</summary>
+        AfterCommands,
+
+        /// <summary>It waits here.</summary>
+        Later,
+    }
+
+    public Turn OnArrived(Reminder reminder)
+    {
+        if (_expected is not null && _expected != reminder && now() - _expectedSince < ReturnTimeout)
+        {
+            if (reminder.Id != _expected.Id && _waitingIds.Add(reminder.Id)) _waiting.Enqueue(reminder);
+            return Turn.Later;
+        }
+
+        if (_busy < BusyMax) return Turn.Now;
+
+        _busy = TimeSpan.Zero;
+        Expect(reminder);
+        return Turn.AfterCommands;
+    }
+
+    /// <returns>The reminder that must arrive next; null if none waits.</returns>
+    public Reminder? TakeNext()
+    {
+        if (_waiting.TryDequeue(out var next)) _waitingIds.Remove(next.Id);
+        Expect(next);
+        return next;
+    }
+
+    public void OnHandled(TimeSpan duration) => _busy += duration;
+
+    /// <summary>Those that have arrived, and have not had their turn.</summary>
+    public IEnumerable<Reminder> Unhandled() => _expected is null ? [] : _waiting.Prepend(_expected);
+
+    private void Expect(Reminder? reminder)
+    {
+        _expected = reminder;
+        _expectedSince = now();
+    }
+}
