@@ -71,6 +71,7 @@ internal sealed class EntityDispatcher<TState>(
     public void OnReceived()
     {
         _isReceiving = false;
+        if (!_tasks.AreRunning && !entity.IsRecovering) writer.WarnOfUnusedMessage(Current);
         replies.Release(Current);
     }
 
@@ -157,8 +158,11 @@ internal sealed class EntityDispatcher<TState>(
         if (Current.Request.UnstoredId is not null) replies.Fail(Current, failure);
     }
 
-    public void OnThrown(Exception cause) =>
+    public void OnThrown(Exception cause)
+    {
+        Current.Messages = null;
         replies.Fail(Current, _failures.OfHandler(cause, Current.HasWritten));
+    }
 
     /// <summary>Call it when the entity stops, or restarts for a cause outside its handler.</summary>
     public void OnInterrupted()
@@ -315,6 +319,7 @@ internal sealed class EntityDispatcher<TState>(
         {
             await _tasks.RunAsync(work).ConfigureAwait(true);
             Current.OnCodeEnded();
+            if (!_isReceiving) writer.WarnOfUnusedMessage(Current);
         }
         catch (Exception e) when (_isStarting)
         {

@@ -56,6 +56,17 @@ internal sealed class EntityWarnings(ILoggingAdapter log)
         + "runs after Apply, so it lacks the items that Apply removes from a mutable state. To run it "
         + "before, call ToList.");
 
+    public void OfUnusedMessage(Type entity, Type message) => Once(
+        LogId.MessageNotSent, entity, message.Display(),
+        "The entity class {0} has made a {1} with Send, and its handler has ended without using the result. "
+        + "Send alone sends nothing. Write Store(newEvent, Send(recipient, message)).");
+
+    public void OfBypassedRecover(Type entity, Type stored) => Once(
+        LogId.RecoverMissesEvents, entity, stored.Display(),
+        "The entity class {0} has a Recover handler for {1}, and none for SnapshotOffer. The entity takes "
+        + "snapshots, and that handler does not get the events before the last one. Keep the fact in the "
+        + "state, and read it in Recover<RecoveryCompleted>.");
+
     private void Once(LogId id, Type subject, string fact, string template)
     {
         if (_logged.TryAdd((subject, template), true)) log.Warning(id, template, subject.Display(), fact);

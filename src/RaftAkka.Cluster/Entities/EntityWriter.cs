@@ -85,6 +85,14 @@ internal sealed class EntityWriter<TState>(
         if (handling.Postponed is not []) ContinueBeforeOtherMessages(handling);
     }
 
+    /// <summary>Call it when no code of a handling runs. It waits for the last write's callback.</summary>
+    public void WarnOfUnusedMessage(Handling handling)
+    {
+        if (handling is { Write: null, Postponed: [], IsRefused: false, IsStashed: false }
+            && handling.Messages?.Find(one => !one.IsUsed) is { Message: { } unused })
+            Warnings.OfUnusedMessage(entity.GetType(), unused.GetType());
+    }
+
     /// <summary>Saves a snapshot as soon as the state has only stored events.</summary>
     public void SaveSnapshot(Handling handling, object snapshot)
     {
@@ -127,6 +135,7 @@ internal sealed class EntityWriter<TState>(
     private void OnDiscarded(Handling handling)
     {
         handling.Write = null;
+        handling.Messages = null;
         if (state.NeedsRecovery && MayRepeatAtEachStart(handling)) context.Stop(context.Self);
     }
 

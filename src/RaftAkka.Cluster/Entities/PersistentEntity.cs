@@ -330,6 +330,9 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
     {
         Stash = new WatchedStash(Stash, () => Current.OnStash());
         _recovery.Begin();
+        if (EventRecoveredWithoutSnapshots is { } stored && SnapshotInterval < int.MaxValue
+            && Recovery.FromSnapshot.MaxSequenceNr > 0)
+            _values.Warnings.OfBypassedRecover(GetType(), stored);
     }
 
     private void Write(object[] events, IEnumerable<ReminderChange> reminders, Action onStored)

@@ -14,12 +14,17 @@ namespace RaftAkka.Cluster.Entities;
 public abstract class PersistentEntityBase : ReceivePersistentActor
 {
     private readonly List<Type> _namedTypes = [];
+    private Type? _recoveredEvent;
+    private bool _recoversSnapshots;
 
     private protected PersistentEntityBase()
     {
     }
 
     internal ReminderHandlers ReminderHandlers { get; } = new();
+
+    /// <summary>A type of events with a handler of the recovery, unless snapshots have one, too.</summary>
+    private protected Type? EventRecoveredWithoutSnapshots => _recoversSnapshots ? null : _recoveredEvent;
 
     /// <summary>Registers a handler of commands. If it is async, the next message waits for it.</summary>
     protected new void Command<T>(Action<T> handler, Predicate<T>? shouldHandle = null) =>
@@ -74,19 +79,19 @@ public abstract class PersistentEntityBase : ReceivePersistentActor
 
     /// <summary>Registers a handler of the recovery. It runs once the state has its message.</summary>
     protected new void Recover<T>(Action<T> handler, Predicate<T>? shouldHandle = null) =>
-        base.Recover(Awaited(handler), shouldHandle);
+        base.Recover(Awaited(Recovering(typeof(T), handler)), shouldHandle);
 
     /// <inheritdoc cref="Recover{T}(Action{T}, Predicate{T})"/>
     protected new void Recover<T>(Predicate<T> shouldHandle, Action<T> handler) =>
         Recover(handler, shouldHandle);
 
     /// <inheritdoc cref="Recover{T}(Action{T}, Predicate{T})"/>
-    protected new void Recover<T>(Func<T, bool> handler) => base.Recover(handler);
+    protected new void Recover<T>(Func<T, bool> handler) => base.Recover(Recovering(typeof(T), handler));
 
     /// <inheritdoc cref="Recover{T}(Action{T}, Predicate{T})"/>
     protected new void Recover(
         Type messageType, Action<object> handler, Predicate<object>? shouldHandle = null) =>
-        base.Recover(messageType, Awaited(handler), shouldHandle);
+        base.Recover(messageType, Awaited(Recovering(messageType, handler)), shouldHandle);
 
     /// <inheritdoc cref="Recover{T}(Action{T}, Predicate{T})"/>
     protected new void Recover(Type messageType, Predicate<object> shouldHandle, Action<object> handler) =>
@@ -94,7 +99,7 @@ public abstract class PersistentEntityBase : ReceivePersistentActor
 
     /// <inheritdoc cref="Recover{T}(Action{T}, Predicate{T})"/>
     protected new void Recover(Type messageType, Func<object, bool> handler) =>
-        base.Recover(messageType, handler);
+        base.Recover(messageType, Recovering(messageType, handler));
 
     /// <inheritdoc cref="Recover{T}(Action{T}, Predicate{T})"/>
     protected new void RecoverAny(Action<object> handler) => base.RecoverAny(Awaited(handler));
@@ -166,6 +171,14 @@ public abstract class PersistentEntityBase : ReceivePersistentActor
 
     private Action<T> AsAsyncCommand<T>(Func<T, Task> handler) =>
         message => StartAsyncCommand(() => handler(message));
+
+    // A handler for all messages may well ignore snapshots, so it counts neither way.
+    private THandler Recovering<THandler>(Type type, THandler handler)
+    {
+        if (type == typeof(SnapshotOffer)) _recoversSnapshots = true;
+        else if (type != typeof(object) && type != typeof(RecoveryCompleted)) _recoveredEvent ??= type;
+        return handler;
+    }
 
     private THandler Named<THandler>(Type type, THandler handler)
     {

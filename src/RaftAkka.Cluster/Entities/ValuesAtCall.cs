@@ -49,8 +49,13 @@ internal sealed class ValuesAtCall(EntityWarnings warnings)
         }
     }
 
-    public ReminderChange RestoreMessage(ReminderChange change) =>
-        change is { Message: { } message } ? change.WithMessage(Restore(message)) : change;
+    public ReminderChange RestoreMessage(ReminderChange change)
+    {
+        if (change is not { Message: { } message }) return change;
+
+        change.IsUsed = true;
+        return change.WithMessage(Restore(message));
+    }
 
     /// <summary>Call it before Akka sends the write. A handler may complete an event after Store.</summary>
     public void TakeLaterAssignments() => _restored?.TakeLaterAssignments();

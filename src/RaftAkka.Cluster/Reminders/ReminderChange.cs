@@ -23,6 +23,9 @@ public sealed class ReminderChange
 
     internal StoredReminder Target { get; private init; }
 
+    /// <summary>Whether the application has given it to a write.</summary>
+    internal bool IsUsed { get; set; }
+
     /// <summary>Who gets the reminder.</summary>
     public Recipient Recipient => Recipient.Parse(Target.Recipient);
 

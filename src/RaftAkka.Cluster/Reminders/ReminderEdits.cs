@@ -31,6 +31,7 @@ internal sealed class ReminderEdits(
         foreach (var change in changes)
         {
             ArgumentNullException.ThrowIfNull(change, nameof(changes));
+            change.IsUsed = true;
             if (_changes.Count == JournalLimits.ReminderEditsMax) throw TooMany(_changes.Count + 1);
 
             var target = TargetOf(change);

@@ -117,6 +117,9 @@ internal enum LogId
     WriteOfErasedState = 820, // An entity that has erased itself began a write before its restart.
     AnswerBeforeWrite = 830, // An entity's handler has stored events after its answer had left.
     ChangedByApply = 831, // An entity's Apply has changed an event or a message of its own write.
+    MessageNotSent = 832, // An entity's handler has not used the result of Send.
+    RecoverMissesEvents = 833, // An entity has a Recover handler for events that its snapshots bypass.
+    SlowHandler = 834, // A handler has held its entity for 5 s.
 
     EtcdListening = 850, // The etcd endpoint listens.
     EtcdWaiting = 851, // Calls of the etcd endpoint wait for the cluster's first answer.
