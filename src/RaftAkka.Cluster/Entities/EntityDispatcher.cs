@@ -25,6 +25,7 @@ internal sealed class EntityDispatcher<TState>(
     where TState : notnull
 {
     private readonly HandlerTasks _tasks = new();
+    private readonly SlowHandlers _slowHandlers = SlowHandlers.Of(context.System);
     private readonly FailureAnswers _failures = new(entity.PersistenceId);
 
     // The handlers of RecoveryCompleted still belong to the start.
@@ -119,16 +120,11 @@ internal sealed class EntityDispatcher<TState>(
     public void StartAsyncCommand(Func<Task> handler) => StartTask(async () =>
     {
         if (!Current.MayBeDuplicate || await replies.MayRunAsync(Current).ConfigureAwait(true))
-            _tasks.Join(handler);
+            StartApplicationTask(handler);
     });
 
-    public void StartTask(Func<Task> work)
-    {
-        if (_tasks.AreRunning) _tasks.Join(work);
-        else if (Current.IsInWriteCallback) Current.Postponed.Add(work);
-        else if (entity.IsRecovering) ActorTaskScheduler.RunTask(() => RunHandlerAsync(work));
-        else entity.StartAkkaTask(() => RunHandlerAsync(work));
-    }
+    public void StartApplicationTask(Func<Task> work) =>
+        StartTask(() => _slowHandlers.WatchAsync(Current, work));
 
     /// <summary>
     /// Whether the calling code may store and answer. If not, only a running handler gets an exception.
@@ -167,6 +163,7 @@ internal sealed class EntityDispatcher<TState>(
     /// <summary>Call it when the entity stops, or restarts for a cause outside its handler.</summary>
     public void OnInterrupted()
     {
+        Current.MayBeReportedAsSlow = false;
         if ((_tasks.AreRunning || Current.Postponed is not []) && Current.Caller is { IsWaiting: true })
             replies.Fail(Current, _failures.OfInterruption());
     }
@@ -302,6 +299,7 @@ internal sealed class EntityDispatcher<TState>(
     private void PassCommand(Receive behaviour, object command)
     {
         Current.MessageType = command.GetType();
+        using var watch = _slowHandlers.Watch(Current);
         if (ReplyAddress.HasArrivedChanged(command, context.Sender)
             && EntityValues.Of(context.System).ReadsBack)
             replies.End(Current, new CommandArrivedChanged());
@@ -311,6 +309,14 @@ internal sealed class EntityDispatcher<TState>(
         if (_unanswered is not null && Current is { Caller: null, Write: not null })
             EntityValues.Of(context.System).Warnings
                 .OfWriteWithoutId(command.GetType(), MessageText.Line(entity.PersistenceId));
+    }
+
+    private void StartTask(Func<Task> work)
+    {
+        if (_tasks.AreRunning) _tasks.Join(work);
+        else if (Current.IsInWriteCallback) Current.Postponed.Add(work);
+        else if (entity.IsRecovering) ActorTaskScheduler.RunTask(() => RunHandlerAsync(work));
+        else entity.StartAkkaTask(() => RunHandlerAsync(work));
     }
 
     private async Task RunHandlerAsync(Func<Task> work)

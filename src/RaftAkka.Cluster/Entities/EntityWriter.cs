@@ -152,7 +152,8 @@ internal sealed class EntityWriter<TState>(
             SaveSnapshot(handling, state.Value);
         }
 
-        handling.RunWriteCallbacks([write.OnStored, .. write.Deferred]);
+        using (SlowHandlers.Of(context.System).Watch(handling))
+            handling.RunWriteCallbacks([write.OnStored, .. write.Deferred]);
         if (handling.Caller is { IsWaiting: true } caller) handling.Request.KeepFor(caller.Actor);
         if (handling.Postponed is not []) ContinueBeforeOtherMessages(handling);
     }

@@ -42,6 +42,9 @@ internal sealed class Handling(CommandSender? caller, RequestProgress request)
 
     public bool HasErasedEntity { get; set; }
 
+    /// <summary>False after one report, and after a stop, which leaves its tasks unfinished.</summary>
+    public bool MayBeReportedAsSlow { get; set; } = true;
+
     public bool IsRefused { get; set; }
 
     /// <summary>Whether the request has an open or a stored write. Another thread can ask.</summary>

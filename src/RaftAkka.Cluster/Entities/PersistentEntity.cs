@@ -310,7 +310,8 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
         base.OnPersistFailure(cause, @event, sequenceNr);
     }
 
-    private protected sealed override void StartTask(Func<Task> work) => _dispatcher.StartTask(work);
+    private protected sealed override void StartTask(Func<Task> work) =>
+        _dispatcher.StartApplicationTask(work);
 
     private protected sealed override void StartAsyncCommand(Func<Task> handler) =>
         _dispatcher.StartAsyncCommand(handler);

@@ -89,6 +89,7 @@ internal sealed class ReminderReceiver<TState>(
         handling.HoldsWrite = true;
         try
         {
+            using var watch = SlowHandlers.Of(context.System).Watch(handling);
             await tasks.RunAsync(() => handler(reminder.Message)).ConfigureAwait(true);
             if (!handling.IsStashed) handling.Write?.Events.Acknowledge(reminder);
         }

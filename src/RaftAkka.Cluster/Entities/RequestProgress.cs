@@ -11,7 +11,7 @@ internal sealed class RequestProgress(string persistenceId, string? commandId)
 {
     private static readonly ConditionalWeakTable<IActorRef, RequestProgress> BySender = [];
 
-    private readonly string _persistenceId = persistenceId;
+    public string PersistenceId => persistenceId;
 
     public bool HasId => commandId is not null;
 
@@ -22,7 +22,7 @@ internal sealed class RequestProgress(string persistenceId, string? commandId)
 
     /// <summary>Null for a sender that no handler of this entity has left waiting.</summary>
     public static RequestProgress? Find(IActorRef sender, string persistenceId) =>
-        BySender.TryGetValue(sender, out var one) && one._persistenceId == persistenceId ? one : null;
+        BySender.TryGetValue(sender, out var one) && one.PersistenceId == persistenceId ? one : null;
 
     /// <summary>Whether a sender that still waits has made any entity of this node store events.</summary>
     public static bool HasStoredFor(IActorRef sender) =>
