@@ -3,6 +3,7 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Serialization;
+using Newtonsoft.Json.Serialization;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Json;
 using RaftAkka.Typed.Shapes;
@@ -18,6 +19,12 @@ namespace RaftAkka.Cluster.Entities;
 internal sealed class ChangedValues(ExtendedActorSystem system, Func<Type, Shape> shapeOf)
 {
     public const string Cure = "Use typed values for its assembly, or a record of your own.";
+
+    /// <summary>
+    /// Gets a type and its member that Json.NET leaves out as the type declares, which is then no change.
+    /// Null if that counts as a change, too.
+    /// </summary>
+    public Action<Type, string>? OnLeftOut { get; init; }
 
     /// <summary>The application's value within Akka's envelopes.</summary>
     public static object ContentOf(object value) => value switch
@@ -56,9 +63,44 @@ internal sealed class ChangedValues(ExtendedActorSystem system, Func<Type, Shape
             return JsonReadBack.Explain(json, type, bytes, e).Message;
         }
 
-        return Compare(type, whole => whole, value, copy)?.PathFrom(type) is { } member
-            ? $"Akka's JSON changes {member}. {Cure}"
-            : null;
+        if (Compare(type, whole => whole, value, copy, IsOmitted) is not { } loss) return null;
+        if (OnLeftOut is null) return Describe(loss);
+        if (Compare(type, whole => whole, value, copy, IsOmittedOrLeftOut) is { } other)
+            return Describe(other);
+
+        // A getter that Json.NET writes may depend on that member, as a result's IsError does on its error.
+        if (!HasSameJson(copy, json, bytes)) return Describe(loss);
+
+        OnLeftOut(type, loss.PathFrom(type));
+        return null;
+
+        string Describe(Loss lost) => $"Akka's JSON changes {lost.PathFrom(type)}. {Cure}";
+
+        bool IsOmittedOrLeftOut(Slot member) => IsOmitted(member) || IsLeftOut(member, json);
+    }
+
+    private bool HasSameJson(object? copy, Serializer json, byte[] bytes)
+    {
+        try
+        {
+            return Serialization.WithTransport(system, copy, json.ToBinary).AsSpan().SequenceEqual(bytes);
+        }
+        catch (Newtonsoft.Json.JsonException)
+        {
+            return false;   // A getter needs the member.
+        }
+    }
+
+    // A type that opts in has chosen its members. Of another type, a private field may be the whole value.
+    private static bool IsLeftOut(Slot member, NewtonSoftJsonSerializer json)
+    {
+        if (member.Field?.DeclaringType is not { } owner
+            || json.Settings.ContractResolver?.ResolveContract(owner) is not JsonObjectContract contract
+            || contract.Properties.Any(one => !one.Ignored && one.UnderlyingName == member.Name))
+            return false;
+
+        return contract.MemberSerialization == Newtonsoft.Json.MemberSerialization.OptIn
+            || !member.Field.IsPrivate || owner.GetProperty(member.Name, Types.Own) is not null;
     }
 
     // The text and the stack are no reason to refuse one: Akka repeats a part of some texts.
@@ -90,15 +132,16 @@ internal sealed class ChangedValues(ExtendedActorSystem system, Func<Type, Shape
     {
         var changed = cause.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance)
             .Where(one => one.GetMethod?.GetBaseDefinition().DeclaringType?.IsOfDotNet() == false)
-            .FirstOrDefault(one => Compare(one.PropertyType, one.GetValue, cause, copy) is not null);
+            .FirstOrDefault(one => Compare(one.PropertyType, one.GetValue, cause, copy, IsOmitted) is { });
         return changed is null ? null : $"{cause.GetType().Display()}.{changed.Name}";
     }
 
-    private Loss? Compare(Type type, Func<object?, object?> partOf, object value, object? copy)
+    private Loss? Compare(
+        Type type, Func<object?, object?> partOf, object value, object? copy, Func<Slot, bool> isOmitted)
     {
         try
         {
-            return ValueDiff.AfterAkka(partOf(value), partOf(copy), shapeOf(type), IsOmitted);
+            return ValueDiff.AfterAkka(partOf(value), partOf(copy), shapeOf(type), isOmitted);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {

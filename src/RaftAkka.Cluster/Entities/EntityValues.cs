@@ -53,7 +53,8 @@ internal sealed class EntityValues : IExtension
             ? plugin
             : JournalDefaults.Journal;
         _system = system;
-        _changes = new ChangedValues(system, ShapeCatalog.Foreign.Of);
+        Warnings = new EntityWarnings(Logging.GetLogger(system, typeof(EntityRequests)));
+        _changes = new ChangedValues(system, ShapeCatalog.Foreign.Of) { OnLeftOut = Warnings.OfLeftOut };
         _stateChanges = new ChangedValues(system, JsonStateMachineCodec.Default.ShapeOf);
         _typed = TypedValueSerializer.Of(system);
         _journal = JournalConnection.Of(system, journal);
@@ -61,7 +62,6 @@ internal sealed class EntityValues : IExtension
         _isOnInHocon = _journal.IsConfigured || string.IsNullOrEmpty(config.GetString(readBack))
             || config.GetBoolean(readBack);
         _bytesMax = (config.GetByteSize(FrameSetting, null) ?? FrameBytesDefault) - EnvelopeBytes;
-        Warnings = new EntityWarnings(Logging.GetLogger(system, typeof(EntityRequests)));
     }
 
     public IActorRefProvider Provider => _system.Provider;

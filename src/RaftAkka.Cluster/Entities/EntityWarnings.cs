@@ -67,6 +67,12 @@ internal sealed class EntityWarnings(ILoggingAdapter log)
         + "snapshots, and that handler does not get the events before the last one. Keep the fact in the "
         + "state, and read it in Recover<RecoveryCompleted>.");
 
+    public void OfLeftOut(Type message, string member) => Once(
+        LogId.MemberNotSent, message, member,
+        "A {0} has a value in {1}, which its serializer leaves out. A receiver on the same instance gets "
+        + "that value, and one on another instance does not. If the receiver needs it, use a public member "
+        + "that is not ignored, or a separate record for the message.");
+
     private void Once(LogId id, Type subject, string fact, string template)
     {
         if (_logged.TryAdd((subject, template), true)) log.Warning(id, template, subject.Display(), fact);
