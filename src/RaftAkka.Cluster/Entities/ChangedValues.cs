@@ -152,7 +152,8 @@ internal sealed class ChangedValues(ExtendedActorSystem system, Func<Type, Shape
     private static bool IsOmitted(Slot member) =>
         member.IsCache || IsMarked(member.Field) || IsMarked(member.Json?.AttributeProvider);
 
-    private static bool IsMarked(ICustomAttributeProvider? member) =>
+    /// <summary>Whether an attribute tells Json.NET to ignore it.</summary>
+    public static bool IsMarked(ICustomAttributeProvider? member) =>
         member is not null && member.GetCustomAttributes(inherit: true).Any(mark => mark
             is Newtonsoft.Json.JsonIgnoreAttribute or NonSerializedAttribute or IgnoreDataMemberAttribute);
 

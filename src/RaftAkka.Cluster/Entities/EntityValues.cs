@@ -35,6 +35,7 @@ internal sealed class EntityValues : IExtension
     private readonly ExtendedActorSystem _system;
     private readonly ChangedValues _changes;
     private readonly ChangedValues _stateChanges;
+    private readonly IgnoredMembers _ignored;
     private readonly TypedValueSerializer? _typed;
     private readonly JournalConnection _journal;
     private readonly bool _isOnInHocon;
@@ -56,6 +57,7 @@ internal sealed class EntityValues : IExtension
         Warnings = new EntityWarnings(Logging.GetLogger(system, typeof(EntityRequests)));
         _changes = new ChangedValues(system, ShapeCatalog.Foreign.Of) { OnLeftOut = Warnings.OfLeftOut };
         _stateChanges = new ChangedValues(system, JsonStateMachineCodec.Default.ShapeOf);
+        _ignored = new IgnoredMembers(system.Serialization, Warnings);
         _typed = TypedValueSerializer.Of(system);
         _journal = JournalConnection.Of(system, journal);
         var readBack = $"{journal}.{ReadBackCheck.Setting}";
@@ -90,6 +92,7 @@ internal sealed class EntityValues : IExtension
         var (serializer, bytes) = Serialize(command, EntityFailure.Rejected, "The command was not sent.");
         var change = FindChange(command, serializer, bytes);
         if (change is not null) Warnings.OfChangedMessage(ChangedValues.ContentOf(command).GetType(), change);
+        _ignored.Check(ChangedValues.ContentOf(command));
         return (new SerializedCommand(serializer, bytes), change);
     }
 

@@ -1,0 +1,78 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using System.Text.Json.Serialization;
+using Akka.Serialization;
+using RaftAkka.Cluster.Capturing;
+using RaftAkka.Typed.Shapes;
+
+namespace RaftAkka.Cluster.Entities;
+
+/// <summary>
+/// Warns of a command whose ignored member is set. A route often fills in such a member, and it then reaches
+/// only an entity on the same instance. Thread-safe.
+/// </summary>
+internal sealed class IgnoredMembers(Serialization serialization, EntityWarnings warnings)
+{
+    private const int PartsMax = 1_000;
+
+    private static readonly ConcurrentDictionary<Type, MemberInfo[]> ByType = new();
+
+    // False for a type without such members, and after its warning.
+    private readonly ConcurrentDictionary<Type, bool> _needsCheck = new();
+
+    public void Check(object command)
+    {
+        var type = command.GetType();
+        try
+        {
+            if (!_needsCheck.GetOrAdd(type, HasIgnoredParts) || FindLost(command) is not { } lost) return;
+
+            warnings.OfLeftOut(type, $"{lost.DeclaringType!.Display()}.{lost.Name}");
+            _needsCheck[type] = false;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            _needsCheck[type] = false;   // A getter that throws must not fail a request for a warning.
+        }
+    }
+
+    private static bool HasIgnoredParts(Type command) => MembersOf(command) is not []
+        || ShapeCatalog.Foreign.Of(command).Parts.Any(part => MembersOf(part.Type) is not []);
+
+    private static MemberInfo[] MembersOf(Type type) => ByType.GetOrAdd(type, static one =>
+        [.. one.GetMembers(BindingFlags.Public | BindingFlags.Instance).Where(IsIgnoredData)]);
+
+    private static bool IsIgnoredData(MemberInfo member) =>
+        (member.GetCustomAttribute<JsonIgnoreAttribute>() is { Condition: JsonIgnoreCondition.Always }
+            || ChangedValues.IsMarked(member))
+        && (member is PropertyInfo { CanRead: true, CanWrite: true }
+            || Immutability.FieldsOf(member.DeclaringType!).Select(MemberFinder.NameOf)
+                .Contains(member.Name));
+
+    private static IEnumerable<(MemberInfo Member, object Value)> SetMembersOf(object command) =>
+        from part in Types.Walk([command], PartsOf, Types.ByReference).Take(PartsMax)
+        from member in MembersOf(part.GetType())
+        let value = member is FieldInfo field ? field.GetValue(part) : ((PropertyInfo)member).GetValue(part)
+        where value is not null && !value.Equals(value.GetType().Zero())
+        select (member, value);
+
+    private static IEnumerable<object> PartsOf(object value) =>
+        ObjectParts.IsPlain(value) ? [] : ObjectParts.Of(value, PartsMax)?.OfType<object>() ?? [];
+
+    // Each serializer obeys other attributes, and an initializer may bring the value back.
+    private MemberInfo? FindLost(object command)
+    {
+        var sent = SetMembersOf(command).ToList();
+        if (sent is []) return null;
+
+        var serializer = serialization.FindSerializerFor(command);
+        var manifest = Serialization.ManifestFor(serializer, command) ?? "";
+        var copy = serialization
+            .Deserialize(serialization.Serialize(command), serializer.Identifier, manifest);
+        var arrived = SetMembersOf(copy).ToLookup(one => one.Member, one => one.Value);
+        return sent.Find(one => !arrived[one.Member].Any(value => AreSame(one.Value, value))).Member;
+
+        static bool AreSame(object value, object copy) => value.GetType() == copy.GetType()
+            && ValueDiff.AreSame(value, copy, ShapeCatalog.Foreign.Of(value.GetType()));
+    }
+}
