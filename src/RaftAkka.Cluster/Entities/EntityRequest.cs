@@ -1,4 +1,6 @@
+using System.Text;
 using Akka.Actor;
+using Akka.Cluster.Sharding;
 using RaftAkka.Cluster.AkkaInternals;
 using RaftAkka.Persistence.Entities;
 
@@ -49,6 +51,14 @@ internal sealed class EntityRequest(EntityValues values, IActorRef region, objec
     /// <returns>A task for <see cref="ReadAsync"/>. Such tasks end in the order of their replies.</returns>
     public Task<object> Attempt(object message, bool retries, CancellationToken token)
     {
+        if (message is ShardingEnvelope { Message: CommandWithId inner } envelope)
+        {
+            // The caller's own envelope was checked with its entity id.
+            var idBytes = Encoding.UTF8.GetByteCount(inner.Id)
+                + (command is ShardingEnvelope ? 0 : Encoding.UTF8.GetByteCount(envelope.EntityId));
+            values.CheckSizeWithIds(inner.Command, _check.Serialized.Bytes.Length, idBytes);
+        }
+
         var reply = new TaskCompletionSource<object>(TaskCreationOptions.RunContinuationsAsynchronously);
         var changed = Change is null ? null : Route.Delivered.GetType();
         var path = ReplyAddress.Create(values.Provider, changed, retries);

@@ -123,6 +123,16 @@ internal sealed class EntityValues : IExtension
         return new SerializedAnswer(serializer.Identifier, manifest ?? "", bytes);
     }
 
+    /// <summary>Only a warning, because the rest of the frame may be smaller than its allowance.</summary>
+    public void CheckSizeWithIds(object value, int bytes, int idBytes)
+    {
+        if (bytes + idBytes > _bytesMax)
+            Warnings.OfFullFrame(
+                value.GetType(),
+                $"It has {bytes} bytes, and travels with {idBytes} bytes of ids. Akka.Remote carries about "
+                + $"{_bytesMax}. Make it smaller, or raise {FrameSetting} on all nodes.");
+    }
+
     /// <exception cref="EntityException">This node cannot read it.</exception>
     public object Read(SerializedAnswer answer)
     {

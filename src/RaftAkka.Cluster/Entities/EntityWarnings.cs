@@ -73,6 +73,10 @@ internal sealed class EntityWarnings(ILoggingAdapter log)
         + "that value, and one on another instance does not. If the receiver needs it, use a public member "
         + "that is not ignored, or a separate record for the message.");
 
+    public void OfFullFrame(Type message, string sizes) => Once(
+        LogId.FrameNearlyFull, message, sizes,
+        "A {0} may not reach another instance, and its request then times out. {1}");
+
     private void Once(LogId id, Type subject, string fact, string template)
     {
         if (_logged.TryAdd((subject, template), true)) log.Warning(id, template, subject.Display(), fact);

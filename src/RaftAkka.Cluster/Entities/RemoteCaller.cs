@@ -16,22 +16,30 @@ internal sealed class RemoteCaller(IActorRef caller, EntityValues values) : Send
         ActorAccess.IsRemote(sender) ? new RemoteCaller(sender, values) : sender;
 
     protected override void TellInternal(object message, IActorRef sender) =>
-        Target.Tell(Checked(message), sender);
+        Target.Tell(Checked(message, sender), sender);
 
-    private object Checked(object answer)
+    private object Checked(object answer, IActorRef entity)
     {
         try
         {
             if (answer is AnswerAfterWrite { Answer: var marked })
-                return new AnswerAfterWrite(values.SerializeAnswer(marked));
+                return new AnswerAfterWrite(Serialize(marked, entity));
             if (answer is EntityMessage) return answer;
 
-            var serialized = values.SerializeAnswer(answer);
+            var serialized = Serialize(answer, entity);
             return ReplyAddress.IsOfRemoteRequest(Target) ? serialized : answer;
         }
         catch (EntityException e)
         {
             return new Status.Failure(e);
         }
+    }
+
+    // The frame has the entity's path, and so its id.
+    private SerializedAnswer Serialize(object answer, IActorRef entity)
+    {
+        var serialized = values.SerializeAnswer(answer);
+        values.CheckSizeWithIds(answer, serialized.Bytes.Length, entity.Path.Name.Length);
+        return serialized;
     }
 }

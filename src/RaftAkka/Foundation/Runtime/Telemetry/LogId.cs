@@ -121,6 +121,7 @@ internal enum LogId
     RecoverMissesEvents = 833, // An entity has a Recover handler for events that its snapshots bypass.
     SlowHandler = 834, // A handler has held its entity for 5 s.
     MemberNotSent = 835, // A command or an answer has a member that its serializer leaves out.
+    FrameNearlyFull = 836, // A command or an answer may not fit into a frame together with its ids.
 
     EtcdListening = 850, // The etcd endpoint listens.
     EtcdWaiting = 851, // Calls of the etcd endpoint wait for the cluster's first answer.
