@@ -99,7 +99,8 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
 
     /// <summary>
     /// Returns the state after an event, and changes nothing but that state. It runs before a new event is
-    /// written, so an event that makes it throw is never stored.
+    /// written, so an event that makes it throw is never stored. The write can still fail, so do not call
+    /// <c>Become</c> here.
     /// </summary>
     protected abstract TState Apply(TState state, object stored);
 
