@@ -74,9 +74,11 @@ internal sealed class EntityReplies(
     {
         if (handling.Caller is not { } caller) return;
 
-        // After a write, an actor often gets more through another reference, such as that of a subscriber.
-        // That would overtake an answer that waits in case of a second write.
-        var mustNotWait = handling.HasStored && !_order.AwaitsWrite && !ReplyAddress.IsOfAnyAsk(caller.Actor);
+        // An actor may get further messages through another reference, such as that of a subscriber. Programs
+        // rely on their order wherever the answer needs no confirmation, so such an answer is not held.
+        var mustNotWait = !ReplyAddress.IsOfAnyAsk(caller.Actor)
+            && !NeedsConfirmation(handling, dependsOnState: true);
+        _order.ReleaseHeld = () => Release(handling);
         caller.HasAnswer = true;
         _held.Add(CallerOf(handling), answer);
         if (mustNotWait || _isInterrupted) Release(handling);
@@ -148,6 +150,7 @@ internal sealed class EntityReplies(
     private void EndHolding(Handling handling)
     {
         Release(handling);
+        _order.ReleaseHeld = null;
         if (_order.AwaitsWrite) OnWriteFailed(handling, failures.OfStopDuringWrite());
     }
 

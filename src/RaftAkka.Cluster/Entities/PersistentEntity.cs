@@ -144,6 +144,7 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
     /// call, or after it without an <c>await</c> in between, the answer waits for that write, and becomes its
     /// failure if it fails. Otherwise the journal confirms the answer: see <see cref="ConfirmsAnswers"/>.
     /// </summary>
+    /// <remarks>An answer to an actor that needs no confirmation does not wait for a later Store.</remarks>
     protected void Answer(object answer)
     {
         if (_dispatcher.IsInHandler(Log)) _dispatcher.Answer(answer, writeMayFollow: true);

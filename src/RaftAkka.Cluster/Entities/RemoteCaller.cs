@@ -18,7 +18,7 @@ internal sealed class RemoteCaller(IActorRef caller, EntityValues values) : Send
     protected override void TellInternal(object message, IActorRef sender) =>
         Target.Tell(Checked(message, sender), sender);
 
-    private object Checked(object answer, IActorRef entity)
+    private object Checked(object answer, IActorRef? entity)
     {
         try
         {
@@ -35,11 +35,11 @@ internal sealed class RemoteCaller(IActorRef caller, EntityValues values) : Send
         }
     }
 
-    // The frame has the entity's path, and so its id.
-    private SerializedAnswer Serialize(object answer, IActorRef entity)
+    // The frame has the entity's path, and so its id, unless the answer comes from PipeTo.
+    private SerializedAnswer Serialize(object answer, IActorRef? entity)
     {
         var serialized = values.SerializeAnswer(answer);
-        values.CheckSizeWithIds(answer, serialized.Bytes.Length, entity.Path.Name.Length);
+        values.CheckSizeWithIds(answer, serialized.Bytes.Length, entity?.Path.Name.Length ?? 0);
         return serialized;
     }
 }

@@ -19,8 +19,11 @@ internal sealed class ReplyOrder(IActorRef entity)
     /// <summary>Ends when all replies up to now have left.</summary>
     public Task Sent { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Set during a write. Its handler's answers leave only after that handler has ended.</summary>
+    /// <summary>Set from a call of <c>Store</c> until its outcome, which comes after the handler.</summary>
     public bool AwaitsWrite { get; set; }
+
+    /// <summary>Lets the present handler's answers leave, unless they wait for a write.</summary>
+    public Action? ReleaseHeld { get; set; }
 
     public static ReplyOrder Of(IActorRef entity) => ByEntity.GetValue(entity, one => new ReplyOrder(one));
 
@@ -42,7 +45,15 @@ internal sealed class ReplyOrder(IActorRef entity)
     public IActorRef KeepOrderFor(IActorRef caller) =>
         ActorAccess.IsOfAkka(caller) ? new OrderedCaller(caller, this) : caller;
 
-    private async Task SendAsync(Task earlier, IActorRef caller, Task<object> reply, IActorRef from)
+    // A handler may wait for an Ask to its caller, so that must not wait for the handler's own held answer.
+    private bool MustWait(IActorRef caller, IActorRef? sender)
+    {
+        var isAsk = sender is not null && ReplyAddress.IsOfAnyAsk(sender);
+        if (isAsk && entity.Equals(CurrentActor.Self)) ReleaseHeld?.Invoke();
+        return !(isAsk && AwaitsWrite) && HasUnsentFor(caller);
+    }
+
+    private async Task SendAsync(Task earlier, IActorRef caller, Task<object> reply, IActorRef? from)
     {
         await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         try
@@ -56,7 +67,7 @@ internal sealed class ReplyOrder(IActorRef entity)
         }
     }
 
-    private void Enqueue(IActorRef caller, Task<object> reply, IActorRef from)
+    private void Enqueue(IActorRef caller, Task<object> reply, IActorRef? from)
     {
         lock (_sending)
         {
@@ -69,12 +80,10 @@ internal sealed class ReplyOrder(IActorRef entity)
     {
         private readonly IActorRef _caller = caller;
 
-        protected override void TellInternal(object message, IActorRef sender)
+        protected override void TellInternal(object message, IActorRef? sender)
         {
-            // The handler may await this Ask, while its own answer waits for the handler's end.
-            var mayBeAwaited = order.AwaitsWrite && ReplyAddress.IsOfAnyAsk(sender);
-            if (mayBeAwaited || !order.HasUnsentFor(_caller)) _caller.Tell(message, sender);
-            else order.Enqueue(_caller, Task.FromResult(message), sender);
+            if (order.MustWait(_caller, sender)) order.Enqueue(_caller, Task.FromResult(message), sender);
+            else _caller.Tell(message, sender);
         }
     }
 }

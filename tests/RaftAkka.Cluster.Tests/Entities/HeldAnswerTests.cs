@@ -81,15 +81,16 @@ public sealed class HeldAnswerTests(TwoNodes nodes)
         Assert.Single(nodes.Home.LinesWith("HastyBooking has answered a String"));
     }
 
-    [Fact]
-    public async Task A_handler_can_ask_its_caller_while_its_answer_is_held()
+    [Theory, InlineData("store answer ask"), InlineData("answer block"), InlineData("answer ask")]
+    public async Task A_handler_can_ask_its_caller_while_its_answer_is_held(string steps)
     {
         var heard = new Recorder(nodes.Home.System);
         var caller = nodes.Home.System.ActorOf(Props.Create(() => new Agreeing(heard)));
         var entity = nodes.Start<Booking>(Place.AsyncHandler, Fault.None, Task.CompletedTask);
 
-        entity.Tell("store answer ask", caller);
+        entity.Tell(steps, caller);
 
+        await entity.AskAsync(0);
         Assert.Equal("ok", await heard.FirstAsync());
     }
 
@@ -192,7 +193,8 @@ public sealed class HeldAnswerTests(TwoNodes nodes)
             {
                 if (step == "await") await Task.WhenAll(_service, CallServiceAsync());
                 else if (step == "ask") await caller.Ask(true, Patience.Limit);
-                else if (step == "tell") caller.Tell("told");
+                else if (step == "block") caller.Ask(true, Patience.Limit).Wait();
+                else if (step == "tell") caller.Tell("told", ActorRefs.NoSender);
                 else Run(step);
             }
         }

@@ -118,7 +118,7 @@ public sealed class RetryTests(TwoNodes nodes)
         private void Charge(string way)
         {
             _provider.Charges++;
-            if (way == "tell") StoreAll(["paid"], [], () => Sender.Tell($"receipt {State}"));
+            if (way == "tell") StoreAll(["paid"], [], () => Sender.Tell($"receipt {State}", sender: null));
             else Store("paid", count => $"receipt {count}");
         }
     }

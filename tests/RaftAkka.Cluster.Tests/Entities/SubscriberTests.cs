@@ -33,12 +33,12 @@ public sealed class SubscriberTests(TwoNodes nodes)
         Assert.Equal(0, await entity.AskAsync(1));
     }
 
-    [Fact]
-    public async Task An_answer_after_a_write_comes_before_a_message_through_another_reference()
+    [Theory, InlineData("subscribe"), InlineData(true)]
+    public async Task An_unconfirmed_answer_comes_before_a_message_through_another_reference(object command)
     {
         var subscriber = new Recorder(nodes.Home.System);
 
-        nodes.Start<Feed>().Tell("subscribe", subscriber);
+        nodes.Start<Feed>().Tell(command, subscriber);
 
         await subscriber.WaitForAsync(2);
         Assert.Equal(["subscribed", "news"], subscriber.Messages);
@@ -75,13 +75,11 @@ public sealed class SubscriberTests(TwoNodes nodes)
         {
             Command<int>(Post);
             Command<Terminated>(gone => Store($"{_subscribers.Remove(gone.ActorRef)}"));
-            Command<string>(_ => StoreAll([new Joined(Sender)], [], () =>
-            {
-                _subscribers.Add(Context.Watch(Sender));
-                Answer("subscribed");
-                Context.Sender.Tell("news");
-            }));
+            Command<string>(_ => StoreAll([new Joined(Sender)], [], Subscribe));
+            Command<bool>(_ => Subscribe());
         }
+
+        protected override bool ConfirmsAnswers => false;
 
         protected override Posts Apply(Posts state, object stored) => stored switch
         {
@@ -89,6 +87,13 @@ public sealed class SubscriberTests(TwoNodes nodes)
             int post => new([.. state.All, post]),
             _ => state,
         };
+
+        private void Subscribe()
+        {
+            _subscribers.Add(Context.Watch(Sender));
+            Answer("subscribed");
+            Context.Sender.Tell("news");
+        }
 
         private void Post(int post)
         {
