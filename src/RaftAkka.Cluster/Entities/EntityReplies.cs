@@ -54,9 +54,11 @@ internal sealed class EntityReplies(
         if (ReplyAddress.IsOfRemoteRequest(sender)) sender = RemoteCaller.For(sender, values);
         if (handling.Caller is null) return sender;
 
-        return SenderIdentity.MattersTo(entityClass) && !_order.HasUnsentFor(sender)
-            ? sender
-            : _order.KeepOrderFor(RetryingCaller.For(sender, handling.Request));
+        var retrying = RetryingCaller.For(sender, handling.Request);
+        if (retrying is SenderProxy) return _order.KeepOrderFor(retrying);
+
+        var needsProxy = _order.HasUnsentFor(sender) || !SenderIdentity.MattersTo(entityClass);
+        return needsProxy ? _order.LastingProxyOf(sender) : sender;
     }
 
     /// <summary>Sends an answer that no write follows.</summary>

@@ -15,6 +15,7 @@ internal sealed class ReplyOrder(IActorRef entity)
 
     private readonly Lock _sending = new();
     private readonly Dictionary<IActorRef, int> _unsentByCaller = [];
+    private ConditionalWeakTable<IActorRef, IActorRef>? _proxies;
 
     /// <summary>Ends when all replies up to now have left.</summary>
     public Task Sent { get; private set; } = Task.CompletedTask;
@@ -44,6 +45,9 @@ internal sealed class ReplyOrder(IActorRef entity)
     /// <summary>A handler may answer its caller, and then tell it more, which must not come first.</summary>
     public IActorRef KeepOrderFor(IActorRef caller) =>
         ActorAccess.IsOfAkka(caller) ? new OrderedCaller(caller, this) : caller;
+
+    /// <summary>The same, but one object for all messages of an actor, as Akka's reference is.</summary>
+    public IActorRef LastingProxyOf(IActorRef caller) => (_proxies ??= []).GetValue(caller, KeepOrderFor);
 
     // A handler may wait for an Ask to its caller, so that must not wait for the handler's own held answer.
     private bool MustWait(IActorRef caller, IActorRef? sender)

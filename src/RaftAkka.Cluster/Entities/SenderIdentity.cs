@@ -17,13 +17,24 @@ internal static class SenderIdentity
 
     public static bool MattersTo(Type entity) => ByEntityClass.GetOrAdd(entity, ComparesActors);
 
-    // The code of lambdas and of async methods is in nested types.
+    // Lambdas and async methods are in nested types. A helper or the state may do the comparison, too.
     private static bool ComparesActors(Type entity)
     {
-        var classes = entity.WithBases().TakeWhile(type => !type.IsMadeFrom(typeof(PersistentEntity<>)));
-        return Types.Walk(classes, type => type.GetNestedTypes(Declared))
-            .SelectMany(type => type.GetMembers(Declared).OfType<MethodBase>())
+        var classes = entity.WithBases().TakeWhile(type => !type.IsMadeFrom(typeof(PersistentEntity<>)))
+            .ToList();
+        var assemblies = classes.Concat(classes[^1].BaseType!.GenericTypeArguments)
+            .Where(type => !type.IsOfDotNet()).Select(type => type.Assembly).ToHashSet();
+        return Types.Walk(classes, type => UsedBy(type).Where(used => assemblies.Contains(used.Assembly)))
+            .SelectMany(MethodsOf)
             .SelectMany(MethodBodies.ComparedTypesOf)
             .Any(typeof(IActorRef).IsAssignableFrom);
     }
+
+    private static IEnumerable<Type> UsedBy(Type type) => MethodsOf(type)
+        .SelectMany(MethodBodies.UsesOf)
+        .Select(use => use.Member.DeclaringType?.Definition()).OfType<Type>()
+        .Concat(type.GetNestedTypes(Declared));
+
+    private static IEnumerable<MethodBase> MethodsOf(Type type) =>
+        [.. type.GetMethods(Declared), .. type.GetConstructors(Declared)];
 }

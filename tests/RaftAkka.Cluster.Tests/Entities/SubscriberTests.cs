@@ -19,6 +19,19 @@ public sealed class SubscriberTests(TwoNodes nodes)
     }
 
     [Fact]
+    public async Task An_actor_is_the_same_object_in_each_of_its_messages()
+    {
+        var caller = new Recorder(nodes.Home.System);
+        var entity = nodes.Start<Feed>();
+
+        entity.Tell('?', caller);
+        entity.Tell('?', caller);
+
+        await caller.WaitForAsync(2);
+        Assert.Same(caller.Messages.First(), caller.Messages.Last());
+    }
+
+    [Fact]
     public async Task A_sender_can_be_stored_and_watched()
     {
         var subscriber = nodes.Home.System.ActorOf(BlackHoleActor.Props);
@@ -57,12 +70,17 @@ public sealed class SubscriberTests(TwoNodes nodes)
 
     private sealed record Joined(IActorRef Subscriber);
 
+    private sealed record Owner(IActorRef Actor)
+    {
+        public bool Is(IActorRef other) => Actor == other;
+    }
+
     private sealed record Posts(IReadOnlyList<int> All);
 
     private sealed class Owned : PersistentEntity<int>
     {
         public Owned(string id, IActorRef owner) : base(id, 0) =>
-            Command<string>(_ => Answer(Sender == owner ? "owner" : "stranger"));
+            Command<string>(_ => Answer(new Owner(owner).Is(Sender) ? "owner" : "stranger"));
 
         protected override int Apply(int state, object stored) => state;
     }
@@ -74,6 +92,7 @@ public sealed class SubscriberTests(TwoNodes nodes)
         public Feed(string id) : base(id, new Posts([]))
         {
             Command<int>(Post);
+            Command<char>(_ => Answer(Sender));
             Command<Terminated>(gone => Store($"{_subscribers.Remove(gone.ActorRef)}"));
             Command<string>(_ => StoreAll([new Joined(Sender)], [], Subscribe));
             Command<bool>(_ => Subscribe());
