@@ -36,11 +36,9 @@ internal abstract class ObjectState(object? value)
 
     /// <param name="value">The object.</param>
     /// <param name="partsMax">Parts beyond this number count as hidden.</param>
-    public static ObjectState Of(object value, int partsMax) => new Reader(partsMax).Read(value, depth: 0);
-
-    /// <summary>The same, but this runs LINQ queries to see their items.</summary>
-    public static ObjectState WithQueries(object value, int partsMax) =>
-        new Reader(partsMax) { RunsQueries = true }.Read(value, depth: 0);
+    /// <param name="runsQueries">Whether to run LINQ queries, whose items are otherwise hidden.</param>
+    public static ObjectState Of(object value, int partsMax, bool runsQueries = false) =>
+        new Reader(partsMax) { RunsQueries = runsQueries }.Read(value, depth: 0);
 
     /// <summary>The states of its fields or items; null if it shows none.</summary>
     public virtual IReadOnlyList<ObjectState>? Parts => null;
@@ -133,8 +131,15 @@ internal abstract class ObjectState(object? value)
     {
         public override IReadOnlyList<ObjectState> Parts => items.Parts;
 
-        public override ObjectChange CompareWith(object? now) =>
-            items.CompareWith(now is IEnumerable all ? ObjectParts.ItemsOf(all, int.MaxValue) : null);
+        public override ObjectChange CompareWith(object? now)
+        {
+            var present = now is IEnumerable all ? ObjectParts.ItemsOf(all, int.MaxValue) : null;
+            var change = items.CompareWith(present);
+
+            // A query that numbers its items gives 1 for 0 in this second run, and its first run must count.
+            var hasOtherItems = change.HasFlag(ObjectChange.Filled) && present?.Length == Parts.Count;
+            return hasOtherItems ? ObjectChange.Overwritten : change;
+        }
     }
 
     private sealed class Reader(int partsMax)

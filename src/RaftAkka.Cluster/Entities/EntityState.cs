@@ -78,7 +78,8 @@ internal sealed class EntityState<TState>(TState initial, Func<TState, object, T
         {
             for (var index = 0; index < events.Length; index++)
             {
-                if (index > 0) events[index] = atCall.Restore(events[index]);
+                // What the earlier events have added to a shared list is a part of this event now.
+                if (index > 0) atCall.Add(events[index] = atCall.Restore(events[index]));
                 Apply(events[index] is Tagged tagged ? tagged.Payload : events[index], firstNumber + index);
                 events[index] = atCall.Restore(events[index]);
 

@@ -122,7 +122,7 @@ internal sealed class EntityWriter<TState>(
     // Apply, and only those of its messages exist now that the handler has made with Send.
     private ValuesAtCall Capture(Handling handling, object[] events, IEnumerable<ReminderChange> changes)
     {
-        var atCall = new ValuesAtCall(Warnings);
+        var atCall = new ValuesAtCall(Warnings, runsQueries: EntityState<TState>.HasWritableParts);
         foreach (var one in events) atCall.Add(one);
         var isLazy = ObjectParts.IsQuery(changes) || changes is not IReadOnlyCollection<ReminderChange>;
         foreach (var change in isLazy ? handling.Messages ?? [] : changes) atCall.Add(change?.Message);

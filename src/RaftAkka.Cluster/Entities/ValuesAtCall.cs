@@ -10,18 +10,20 @@ namespace RaftAkka.Cluster.Entities;
 /// with the state, and <c>Apply</c> runs before they are serialized. So a cart that clears its items would
 /// store an empty checkout.
 /// </summary>
-internal sealed class ValuesAtCall(EntityWarnings warnings)
+/// <param name="warnings">Gets each type that has lost a part.</param>
+/// <param name="runsQueries">Whether LINQ queries within them may read a state that changes in place.</param>
+internal sealed class ValuesAtCall(EntityWarnings warnings, bool runsQueries)
 {
     private readonly Dictionary<object, ObjectState> _states = new(ReferenceEqualityComparer.Instance);
     private RestoredObjects? _restored;
 
-    /// <summary>Call it before the first <c>Apply</c>.</summary>
+    /// <summary>Notes what a value holds now. Call it before <c>Apply</c>.</summary>
     public void Add(object? value)
     {
         // A stored part takes at least a byte, so the limit hides nothing that fits into a write.
         if (value is Tagged tagged) Add(tagged.Payload);
-        else if (!ObjectParts.IsPlain(value) && !_states.ContainsKey(value))
-            _states[value] = ObjectState.WithQueries(value, JournalLimits.WriteBytesMax);
+        else if (!ObjectParts.IsPlain(value))
+            _states[value] = ObjectState.Of(value, JournalLimits.WriteBytesMax, runsQueries);
     }
 
     /// <returns>The value itself, unless a part of it was overwritten or removed.</returns>

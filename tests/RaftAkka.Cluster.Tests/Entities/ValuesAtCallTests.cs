@@ -40,7 +40,7 @@ public sealed class ValuesAtCallTests(TwoNodes nodes)
     {
         var (value, change) = Changes[kind]();
         var before = JsonSerializer.Serialize(value);
-        var state = ObjectState.WithQueries(value, partsMax: 100);
+        var state = ObjectState.Of(value, partsMax: 100, runsQueries: true);
 
         change();
 
@@ -59,6 +59,16 @@ public sealed class ValuesAtCallTests(TwoNodes nodes)
 
         Assert.Equal(["mat", "strap"], (await CheckoutOfAsync(cart)).Items);
         Assert.Single(nodes.Home.LinesWith("A part of a CheckedOut"));
+    }
+
+    [Fact]
+    public async Task A_checkout_has_the_item_that_an_earlier_event_of_its_write_adds()
+    {
+        var cart = nodes.Start<Cart>();
+
+        Assert.Equal(3, await cart.AskAsync("after an addition"));
+
+        Assert.Equal(["mat", "strap", "block"], (await CheckoutOfAsync(cart)).Items);
     }
 
     [Theory]
@@ -133,7 +143,8 @@ public sealed class ValuesAtCallTests(TwoNodes nodes)
             var checkout = stored as CheckedOut;
             var bought = state.Bought + (checkout?.Items.Count ?? 0);
             checkout?.Number = LastSequenceNr;
-            state.Items.Clear();
+            if (stored is "block") state.Items.Add("block");
+            else state.Items.Clear();
             return state with { Bought = bought };
         }
 
@@ -146,6 +157,7 @@ public sealed class ValuesAtCallTests(TwoNodes nodes)
                 "tagged" => [new Tagged(checkout, ["sold"])],
                 "first of two" => [checkout, "cleared"],
                 "after a clearing" => ["cleared", checkout],
+                "after an addition" => ["block", checkout],
                 _ => [checkout],
             };
             var changes = way switch
