@@ -25,23 +25,23 @@ internal sealed class ReminderBackoff(Func<TimeSpan> now, TimeSpan minBackoff)
         return false;
     }
 
-    /// <summary>Call it when a handler has ended. Its run counts as failed until it is forgotten.</summary>
+    /// <summary>Call it when a handler has ended. It counts as failed until <c>Unblock</c>.</summary>
     public void OnRun(Reminder next, Reminder arrived, TimeSpan duration)
     {
         // A longer pause after a quick failure would miss the journal's next attempt.
         var pause = duration < minBackoff ? duration : minBackoff;
-        var blocked = Forget(arrived);
+        var blocked = Unblock(arrived);
         _lastRuns[Inbox.PrefixOf(next)] = new Run(next.Id, next.Attempts, now() + pause, blocked);
     }
 
     /// <returns>The last message of that sender that has arrived in the meantime, or this one.</returns>
-    public Reminder Forget(Reminder arrived) =>
+    public Reminder Unblock(Reminder arrived) =>
         _lastRuns.Remove(Inbox.PrefixOf(arrived), out var last) ? LaterOf(last.Blocked, arrived) : arrived;
 
     /// <summary>Call it for a reminder that the journal does not have.</summary>
     public void OnGone(Reminder reminder)
     {
-        if (_lastRuns.GetValueOrDefault(Inbox.PrefixOf(reminder))?.Id == reminder.Id) Forget(reminder);
+        if (_lastRuns.GetValueOrDefault(Inbox.PrefixOf(reminder))?.Id == reminder.Id) Unblock(reminder);
     }
 
     /// <summary>Whether this reminder, or an earlier message of its sender, has failed.</summary>

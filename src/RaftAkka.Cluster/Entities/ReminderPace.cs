@@ -26,7 +26,7 @@ internal sealed class ReminderPace
         ByEntity.GetValue(entity.Self, _ => new ReminderPace(RaftReminders.Get(entity.System)));
 
     /// <summary>
-    /// A passivation passes waiting reminders as a command does. The entity's successor gets them now,
+    /// A passivation overtakes waiting reminders as a command does. The entity's successor gets them now,
     /// because their next attempt may be minutes away.
     /// </summary>
     public static void OnStopped(IActorRef entity)

@@ -58,14 +58,17 @@ internal sealed class ReminderReceiver<TState>(
         }
         finally
         {
-            if (handling.IsStashed) _pace.Backoff.Forget(arrived);
+            if (handling.IsStashed) _pace.Backoff.Unblock(arrived);
             else _pace.Backoff.OnRun(next, arrived, _pace.Now() - began);
         }
 
         if (handling.Write is { } write)
         {
-            if (!handling.IsStashed)
-                handling.Write = write with { OnStored = OnAcknowledged + write.OnStored };
+            // On a slow disk, the write keeps the entity busy for longer than the handler does.
+            var sent = _pace.Now();
+            Action onStored = () => _pace.Turns.OnHandled(_pace.Now() - sent);
+            if (!handling.IsStashed) onStored += OnAcknowledged;
+            handling.Write = write with { OnStored = onStored + write.OnStored };
             writer.Persist(handling);
         }
         else if (!handling.IsStashed && await replies.TryConfirmAsync(handling).ConfigureAwait(true))
@@ -77,7 +80,7 @@ internal sealed class ReminderReceiver<TState>(
         // Later messages of the same sender may have arrived, and the last of them brings the others along.
         void OnAcknowledged()
         {
-            var last = _pace.Backoff.Forget(arrived);
+            var last = _pace.Backoff.Unblock(arrived);
             if (last.Id != next.Id) context.Self.Tell(last, ActorRefs.NoSender);
         }
     }

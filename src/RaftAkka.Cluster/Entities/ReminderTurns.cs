@@ -3,14 +3,17 @@ using RaftAkka.Cluster.Reminders;
 namespace RaftAkka.Cluster.Entities;
 
 /// <summary>
-/// Lets commands pass a backlog of reminders. Once reminders have kept an entity busy for a while, the next
-/// one goes to the back of the mailbox. All that arrive before it returns wait here, and keep their order.
+/// Lets commands overtake a backlog of reminders. Once reminders have kept an entity busy for a while, the
+/// next one goes to the back of the mailbox. All that arrive before it returns wait here, in their order.
 /// </summary>
 /// <param name="now">A monotonic clock.</param>
 internal sealed class ReminderTurns(Func<TimeSpan> now)
 {
     // After a pause for each reminder, a stream of commands would starve the reminders instead.
     public static readonly TimeSpan BusyMax = TimeSpan.FromMilliseconds(100);
+
+    // After this long without a reminder, there is no backlog, and the next one keeps its position.
+    public static readonly TimeSpan IdleMin = TimeSpan.FromMinutes(1);
 
     // A bounded mailbox or stash can drop the expected reminder, and the others must not wait for ever.
     public static readonly TimeSpan ReturnTimeout = TimeSpan.FromMinutes(1);
@@ -20,6 +23,7 @@ internal sealed class ReminderTurns(Func<TimeSpan> now)
     private Reminder? _expected;
     private TimeSpan _expectedSince;
     private TimeSpan _busy;
+    private TimeSpan _busyUntil;
 
     public enum Turn
     {
@@ -35,12 +39,13 @@ internal sealed class ReminderTurns(Func<TimeSpan> now)
 
     public Turn OnArrived(Reminder reminder)
     {
-        if (_expected is not null && _expected != reminder && now() - _expectedSince < ReturnTimeout)
+        if (_expected is not null && _expected.Id != reminder.Id && now() - _expectedSince < ReturnTimeout)
         {
-            if (reminder.Id != _expected.Id && _waitingIds.Add(reminder.Id)) _waiting.Enqueue(reminder);
+            if (_waitingIds.Add(reminder.Id)) _waiting.Enqueue(reminder);
             return Turn.Later;
         }
 
+        if (now() - _busyUntil >= IdleMin) _busy = TimeSpan.Zero;
         if (_busy < BusyMax) return Turn.Now;
 
         _busy = TimeSpan.Zero;
@@ -56,7 +61,11 @@ internal sealed class ReminderTurns(Func<TimeSpan> now)
         return next;
     }
 
-    public void OnHandled(TimeSpan duration) => _busy += duration;
+    public void OnHandled(TimeSpan duration)
+    {
+        _busy += duration;
+        _busyUntil = now();
+    }
 
     /// <summary>Those that have arrived, and have not had their turn.</summary>
     public IEnumerable<Reminder> Unhandled() => _expected is null ? [] : _waiting.Prepend(_expected);

@@ -68,7 +68,7 @@ public sealed class MessagePaceTests
         Persistence.RaftPersistence.Get(node.System);
         var region = Start(node);
         var queued = new TaskCompletionSource();
-        _mailer = () => Task.WhenAll(queued.Task, Task.Delay(1.5 * BusyMax));
+        _mailer = () => Task.WhenAll(queued.Task, Task.Delay(TimeSpan.FromMilliseconds(150)));
         foreach (var message in await ScheduleAsync(node, "abcd", TimeSpan.FromDays(1))) region.Tell(message);
 
         var read = ReadAsync(region);
@@ -89,8 +89,8 @@ public sealed class MessagePaceTests
         turns.OnHandled(BusyMax);
 
         Assert.Equal(
-            [Turn.AfterCommands, Turn.Later, Turn.Later, Turn.Later, Turn.Now],
-            new[] { first, second, Message(1), Message(2), first }.Select(turns.OnArrived).ToList());
+            [Turn.AfterCommands, Turn.Later, Turn.Later, Turn.Now],
+            new[] { first, second, Message(2), Message(1) }.Select(turns.OnArrived).ToList());
         Assert.Same(second, turns.TakeNext());
         Assert.Null(turns.TakeNext());
     }
@@ -105,6 +105,17 @@ public sealed class MessagePaceTests
         _now += ReturnTimeout;
 
         Assert.Equal(Turn.Now, turns.OnArrived(Message(2)));
+    }
+
+    [Fact]
+    public void A_reminder_after_a_quiet_time_keeps_its_position()
+    {
+        var turns = new ReminderTurns(() => _now);
+        turns.OnHandled(BusyMax);
+
+        _now += IdleMin;
+
+        Assert.Equal(Turn.Now, turns.OnArrived(Message(1)));
     }
 
     [Fact]
