@@ -13,17 +13,23 @@ namespace RaftAkka.Cluster.Entities;
 /// </summary>
 internal sealed class SlowHandlers : IExtension
 {
+    // One slow service makes all its callers slow, and must not flood the log.
+    private const int ReportsMax = 10;
+
+    private static readonly TimeSpan ReportPeriod = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(500);
 
     // For each run of the application's code, the time since the first check that has met it.
     private readonly ConcurrentDictionary<Run, TimeSpan> _running = new();
+    private readonly ConcurrentDictionary<Type, int> _reportsByMessage = new();
     private readonly ILoggingAdapter _log;
 
     private SlowHandlers(ExtendedActorSystem system)
     {
         _log = Logging.GetLogger(system, typeof(PersistentEntityBase));
         system.Scheduler.Advanced.ScheduleRepeatedly(CheckInterval, CheckInterval, Check);
+        system.Scheduler.Advanced.ScheduleRepeatedly(ReportPeriod, ReportPeriod, _reportsByMessage.Clear);
     }
 
     public static SlowHandlers Of(ActorSystem system) =>
@@ -59,11 +65,14 @@ internal sealed class SlowHandlers : IExtension
         if (!handling.MayBeReportedAsSlow) return;
 
         handling.MayBeReportedAsSlow = false;
+        var reports = _reportsByMessage.AddOrUpdate(handling.MessageType, 1, (_, count) => count + 1);
+        if (reports > ReportsMax) return;
+
         _log.Warning(
             LogId.SlowHandler,
             "The handler of a {0} has held the entity \"{1}\" for {2} s, and the entity's other messages "
-            + "wait. Give its calls a timeout. To leave work in the background, call PipeTo(Self) in a "
-            + "handler or callback that has braces and is not async.",
+            + "wait. Give its calls a timeout. To leave work in the background, call PipeTo(Self, Sender) "
+            + "in a handler or callback that has braces and is not async.",
             handling.MessageType.Display(), MessageText.Line(handling.Request.PersistenceId),
             Limit.TotalSeconds);
     }
