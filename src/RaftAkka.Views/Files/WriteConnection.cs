@@ -32,6 +32,7 @@ internal sealed class WriteConnection : IDisposable
         Connection.Run("PRAGMA cache_size = -16384");
         _handle = Connection.Handle!;
         file.Shared.Add(_handle);
+        Trace = new StatementTrace(_handle);
 
         // SQLite turns a refused commit into a rollback, and ends a statement whose look returns 1.
         raw.sqlite3_commit_hook(_handle, _ => _mayCommit ? 0 : 1, null);
@@ -43,6 +44,10 @@ internal sealed class WriteConnection : IDisposable
 
     /// <summary>The handler's context. The caller disposes it, after this connection.</summary>
     public DbContext Rows { get; }
+
+    public StatementTrace Trace { get; }
+
+    public bool IsFenced => _fencer is not null;
 
     /// <summary>Whether <see cref="Begin"/> was called since the last commit.</summary>
     public bool HasBegun => _transaction is not null;

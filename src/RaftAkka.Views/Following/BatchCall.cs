@@ -1,6 +1,5 @@
 using Akka.Persistence.Query;
-using Microsoft.EntityFrameworkCore;
-using SQLitePCL;
+using RaftAkka.Views.Files;
 
 namespace RaftAkka.Views.Following;
 
@@ -8,15 +7,16 @@ namespace RaftAkka.Views.Following;
 /// One call of a handler with several events, and its save. The call fails if its SQL breaks the rule of
 /// <see cref="SqlOrder"/>, and the caller then rolls it back.
 /// </summary>
-/// <param name="rows">The handler's context, within a transaction.</param>
-/// <param name="connection">Its connection.</param>
-internal sealed class BatchCall(DbContext rows, sqlite3 connection)
+/// <param name="writer">The handler's connection, within a transaction.</param>
+internal sealed class BatchCall(WriteConnection writer)
 {
     /// <exception cref="BatchOrderException">The events have to come one at a time.</exception>
     public async Task RunAsync(
         IReadOnlyList<EventEnvelope> envelopes, Func<IReadOnlyList<EventEnvelope>, Task> handle,
         CancellationToken token)
     {
+        var rows = writer.Rows;
+
         // A failed save ends the call, so it needs no savepoint. Within one, SQLite would write the former
         // pages of each statement to a temporary file.
         var hadSavepoints = rows.Database.AutoSavepointsEnabled;
@@ -35,8 +35,8 @@ internal sealed class BatchCall(DbContext rows, sqlite3 connection)
     private async Task HandleAsync(
         IReadOnlyList<EventEnvelope> envelopes, Func<IReadOnlyList<EventEnvelope>, Task> handle)
     {
-        using var order = new SqlOrder(rows, connection);
-        using var kinds = new TimeKinds(rows);
+        using var order = new SqlOrder(writer);
+        using var kinds = new TimeKinds(writer.Rows);
         var events = new BatchEvents(envelopes, betweenEvents: () =>
         {
             order.Require();

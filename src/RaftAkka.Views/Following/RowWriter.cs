@@ -90,7 +90,7 @@ internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(pl
     private Task HandleTogetherAsync(List<EventEnvelope> envelopes, CancellationToken token)
     {
         var (rows, handle) = (_parts!.Rows, _parts.Calls.HandleBatchAsync!);
-        var call = new BatchCall(rows, _parts.Writer.Connection.Handle!);
+        var call = new BatchCall(_parts.Writer);
         return WriteAsync(
             () => call.RunAsync(envelopes, events => handle(events, rows, token), token), token);
     }

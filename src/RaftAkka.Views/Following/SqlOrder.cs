@@ -1,4 +1,5 @@
 using Microsoft.EntityFrameworkCore;
+using RaftAkka.Views.Files;
 using SQLitePCL;
 
 namespace RaftAkka.Views.Following;
@@ -14,19 +15,21 @@ internal sealed class BatchOrderException(string message) : InvalidOperationExce
 /// <remarks>SQLite itself reports each statement, so it does not matter which library runs it.</remarks>
 internal sealed class SqlOrder : IDisposable
 {
+    private readonly WriteConnection _writer;
     private readonly DbContext _rows;
     private readonly sqlite3 _connection;
     private readonly int _changesAtStart;
     private int _statements;
     private string? _violation;
 
-    public SqlOrder(DbContext rows, sqlite3 connection)
+    public SqlOrder(WriteConnection writer)
     {
-        _rows = rows;
-        _connection = connection;
-        _changesAtStart = raw.sqlite3_total_changes(connection);
-        raw.sqlite3_trace(connection, OnStatement, null);
-        rows.SavingChanges += OnOwnSave;
+        _writer = writer;
+        _rows = writer.Rows;
+        _connection = writer.Connection.Handle!;
+        _changesAtStart = raw.sqlite3_total_changes(_connection);
+        writer.Trace.Start(OnStatement);
+        _rows.SavingChanges += OnOwnSave;
     }
 
     /// <exception cref="BatchOrderException">The events have to come one at a time.</exception>
@@ -41,11 +44,14 @@ internal sealed class SqlOrder : IDisposable
     public void Dispose()
     {
         _rows.SavingChanges -= OnOwnSave;
-        raw.sqlite3_trace(_connection, (delegate_trace?)null, null);
+        _writer.Trace.Stop();
     }
 
-    private void OnStatement(object state, utf8z sql)
+    private void OnStatement()
     {
+        // A fence runs its statements beside the abandoned handler, whose context is not thread-safe.
+        if (_writer.IsFenced) return;
+
         _statements++;
         NoteIfChanged("its handler runs SQL after its first change");
     }
