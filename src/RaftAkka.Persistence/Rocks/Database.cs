@@ -55,8 +55,9 @@ internal sealed unsafe class Database : IDisposable
     /// <summary>Creates an empty database.</summary>
     /// <param name="path">Its directory.</param>
     /// <param name="folder">Disposed after the database has closed.</param>
-    public static Database Create(string path, IDisposable folder) =>
-        Open(path, range: null, [RocksLibrary.Instance.Options], folder);
+    /// <param name="options">By default, those that all databases share.</param>
+    public static Database Create(string path, IDisposable folder, nint? options = null) =>
+        Open(path, range: null, [options ?? RocksLibrary.Instance.Options], folder);
 
     /// <summary>Opens a database for writing.</summary>
     /// <param name="path">Its directory.</param>
@@ -195,6 +196,16 @@ internal sealed unsafe class Database : IDisposable
         }
 
         return Property("rocksdb.background-errors") == errors;
+    }
+
+    /// <summary>Waits until the running compactions have ended. Writes and flushes continue.</summary>
+    public void WaitForCompactions()
+    {
+        using var usage = Handle.Use();
+        rocksdb_pause_background_work(Handle, out var error);
+        StorageErrors.Check(error, "compact", Location);
+        rocksdb_continue_background_work(Handle, out error);
+        StorageErrors.Check(error, "compact", Location);
     }
 
     /// <summary>Ends a running <see cref="TryCompact"/>, and all later ones.</summary>

@@ -159,6 +159,12 @@ internal static unsafe partial class RocksNative
     public static partial void rocksdb_disable_manual_compaction(RocksHandle db);
 
     [LibraryImport(Library)]
+    public static partial void rocksdb_pause_background_work(RocksHandle db, out nint error);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_continue_background_work(RocksHandle db, out nint error);
+
+    [LibraryImport(Library)]
     public static partial long rocksdb_get_latest_sequence_number(RocksHandle db);
 
     [LibraryImport(Library)]

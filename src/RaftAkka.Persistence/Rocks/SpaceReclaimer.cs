@@ -93,9 +93,7 @@ internal sealed class SpaceReclaimer : IDisposable
             if (!HasRoom(_database.FreeBytes, _database.TableBytes, deleted))
                 throw new StorageException("its disk has no room for a second copy of the state");
 
-            // Only a range, here from the lowest key on, also rewrites the last level.
-            if (!WaitForOlderViews() || !_database.TryCompact(from: [0]) || _stop.Task.IsCompleted)
-                throw new StorageException("RocksDB did not finish the compaction");
+            if (!TryRewriteTables()) throw new StorageException("RocksDB did not finish the compaction");
 
             OnDeleted(-Math.Min(deleted, DeletedBytes));
         },
@@ -106,6 +104,18 @@ internal sealed class SpaceReclaimer : IDisposable
         if (!_stop.TrySetResult()) return;
         _database.CancelCompactions();
         _thread.Join();
+    }
+
+    private bool TryRewriteTables()
+    {
+        if (!WaitForOlderViews()) return false;
+
+        // A compaction that began under an older view still keeps deleted data, and ours would skip its new
+        // tables. RocksDB's kForce includes them, but rewrites our own output too, which needs more space.
+        _database.WaitForCompactions();
+
+        // Only a range, here from the lowest key on, also rewrites the last level.
+        return _database.TryCompact(from: [0]) && !_stop.Task.IsCompleted;
     }
 
     private bool IsWorthwhile(long bytes, double share) =>
