@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
+using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Settings;
@@ -72,7 +73,7 @@ internal sealed class EntityRecovery<TState>(
                 Reload();
                 return null;
             case (Phase.Rebuilding, ReplayMessagesFailure { Cause: var cause })
-                when !FailureAnswers.IsTemporary(cause):
+                when cause is not RaftClientException && !FailureAnswers.IsTemporary(cause):
                 GiveUpUntilMended(FailureAnswers.Reason(cause));
                 Reload();
                 return null;
@@ -130,7 +131,7 @@ internal sealed class EntityRecovery<TState>(
             if (snapshot.Label == snapshots.Label)
                 return new(new SelectedSnapshot(metadata, AsState(snapshot.Read())), loaded.ToSequenceNr);
         }
-        catch (Exception e)
+        catch (Exception e) when (!MemoryLack.HasCaused(e))
         {
             reason = $"is unreadable: {FailureAnswers.Reason(e)}";
         }
@@ -159,7 +160,7 @@ internal sealed class EntityRecovery<TState>(
             state.Apply(stored, _eventNumber);
             return true;
         }
-        catch (Exception e) when (_phase == Phase.Rebuilding)
+        catch (Exception e) when (_phase == Phase.Rebuilding && !MemoryLack.HasCaused(e))
         {
             GiveUpUntilMended(
                 $"Apply throws {e.GetType().Name} for event {_eventNumber}: {FailureAnswers.Reason(e)}");
@@ -196,7 +197,7 @@ internal sealed class EntityRecovery<TState>(
         {
             offer(new SnapshotOffer(metadata, snapshot.Read()));
         }
-        catch (Exception e)
+        catch (Exception e) when (!MemoryLack.HasCaused(e))
         {
             return new(
                 $"Neither its events nor snapshot {metadata.SequenceNr} give the state. {_obstacle} The "

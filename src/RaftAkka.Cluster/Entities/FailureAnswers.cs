@@ -98,6 +98,7 @@ internal sealed class FailureAnswers(string persistenceId)
     /// <summary>Whether a recovery has failed for a cause that says nothing about the events.</summary>
     public static bool IsTemporary(Exception cause) => Unwrap(cause) switch
     {
+        _ when MemoryLack.HasCaused(cause) => true,
         NotPermittedException or QueryFailedException { IsFinal: true } => false,
         RaftClientException call => call.Kind != FailureKind.Permanent,
         { InnerException: IdErasedException } => true,

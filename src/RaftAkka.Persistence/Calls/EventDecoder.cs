@@ -67,7 +67,7 @@ internal sealed class EventDecoder(Payloads payloads)
                 ?? throw new SerializationException("The serializer returns null.");
             return new DecodedEvent(header.With(payload), IsMended: false, Failure: null);
         }
-        catch (Exception e) when (e.GetBaseException() is not OutOfMemoryException)
+        catch (Exception e) when (!MemoryLack.HasCaused(e))
         {
             var type = StoredType.Of((int)fields.SignedNumber(), fields.Text(), fields.Rest);
             var unreadable = new UnreadableEvent(
