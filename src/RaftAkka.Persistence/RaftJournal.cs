@@ -31,15 +31,27 @@ public sealed class RaftJournal : AsyncWriteJournal
         var payloads = Payloads.Of(system, Self.Path.Name, config, _connection.ReadsBack);
         var encoder = new EventEncoder(payloads, () => DateTimeOffset.UtcNow);
         _writer = new EventWriter(() => _connection.Client, encoder);
-        _replays = new EventReplays(() => _connection.Client, payloads, _writer, _connection.Skipped);
+        var eventTimeout = config.GetTimeSpan("recovery-event-timeout");
+        _replays = new EventReplays(() => _connection.Client, payloads, _writer, _connection.Skipped)
+        {
+            OpenWindow = () => ReplayWindow.Of(ActorHistory.Current, eventTimeout),
+        };
         _directWrites = DirectWrites.TryCreate(config, _writer, AdaptToJournal);
     }
 
     /// <inheritdoc/>
     public override Task ReplayMessagesAsync(
         IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max,
-        Action<IPersistentRepresentation> recoveryCallback) =>
-        _replays.ReplayAsync(persistenceId, fromSequenceNr, toSequenceNr, max, recoveryCallback);
+        Action<IPersistentRepresentation> recoveryCallback)
+    {
+        var replay = _replays.ReplayAsync(persistenceId, fromSequenceNr, toSequenceNr, max, recoveryCallback);
+        if (replay.IsCompleted || ActorHistory.Current is not { } recovery) return replay;
+
+        // Akka sends the replay's last message while this task completes.
+        var reported = new TaskCompletionSource();
+        recovery.Replay = replay.ContinueWith(reported.SetFromTask, TaskScheduler.Default);
+        return reported.Task;
+    }
 
     /// <inheritdoc/>
     public override async Task<long> ReadHighestSequenceNrAsync(

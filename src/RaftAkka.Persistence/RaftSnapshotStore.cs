@@ -38,6 +38,10 @@ public sealed class RaftSnapshotStore : SnapshotStore
     {
         try
         {
+            // An actor that has restarted during a replay would take the rest of that for its new one.
+            if (ActorHistory.Current is { } actor)
+                await actor.Replay.WaitAsync(cancellationToken).ConfigureAwait(false);
+
             var found =
                 await _snapshots.LoadAsync(persistenceId, criteria, cancellationToken).ConfigureAwait(false);
             _connection.Skipped.Remove(persistenceId);

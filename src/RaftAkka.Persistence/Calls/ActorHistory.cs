@@ -79,6 +79,9 @@ internal sealed class ActorHistory(string id)
     /// <summary>What writes its events; null until it asks the journal for them.</summary>
     public EventWriter? Writer { get; set; }
 
+    /// <summary>Ends when the actor's mailbox has all messages of its latest replay.</summary>
+    public Task Replay { get; set; } = Task.CompletedTask;
+
     public LocalErase LocalErase { get; set; }
 
     /// <summary>Runs on the actor's thread when one of its handlers calls the erase of its own id.</summary>
@@ -113,6 +116,7 @@ internal sealed class ActorHistory(string id)
             history = new ActorHistory(load.PersistenceId)
             {
                 IsFirstRecovery = isFirst,
+                Replay = history?.Replay ?? Task.CompletedTask,
                 _load = isBounded ? SnapshotLoad.Bounded : SnapshotLoad.Asked,
             };
             Loading.AddOrUpdate(actor, history);

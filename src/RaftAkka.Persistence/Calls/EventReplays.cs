@@ -18,6 +18,9 @@ internal sealed class EventReplays(
 
     private readonly Dictionary<string, (long After, Page Page)> _firstPages = new(StringComparer.Ordinal);
 
+    /// <summary>Makes the window of a replay that has more than one page.</summary>
+    public Func<ReplayWindow?>? OpenWindow { get; init; }
+
     public async Task<long> ReadHighestAsync(string id, long after, CancellationToken token)
     {
         var name = Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
@@ -74,6 +77,7 @@ internal sealed class EventReplays(
                 await RequireNoNewerSnapshotAsync(id, name, after, default).ConfigureAwait(false);
         }
 
+        using var window = page.Reached < Math.Min(to, page.Head) ? OpenWindow?.Invoke() : null;
         while (true)
         {
             // Akka lowers the bound to the highest number that the recovery has found.
@@ -93,7 +97,9 @@ internal sealed class EventReplays(
             after = page.Reached;
             if (max <= 0 || after >= Math.Min(to, page.Head)) return;
 
+            if (window is not null) await window.AdvanceAsync().ConfigureAwait(false);
             page = await ReadAsync().ConfigureAwait(false);
+            window?.RequireRecovery();
             if (page.DeletedTo > after)
                 throw new InvalidOperationException(
                     $"The events of \"{id}\" were deleted up to {page.DeletedTo} while its recovery was "
