@@ -5,6 +5,7 @@ using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Settings;
+using RaftAkka.Telemetry;
 using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Entities;
@@ -32,6 +33,11 @@ internal sealed class EntityRecovery<TState>(
 
     // Why the events cannot take the place of the snapshot.
     private string? _obstacle;
+
+    // Release 0.5.0 trusted its snapshots, so one without a label may hold what no event says. It waits here
+    // until the replay has passed its number.
+    private (long SequenceNr, UnreadSnapshot Snapshot)? _unlabeled;
+    private (long SequenceNr, string Reason)? _disagreement;
 
     private enum Phase
     {
@@ -72,6 +78,10 @@ internal sealed class EntityRecovery<TState>(
                 GiveUp(EventsAreDeleted);
                 Reload();
                 return null;
+            case (Phase.Rebuilding, RecoverySuccess):
+                CompareUnlabeled();
+                WarnOfDisagreement();
+                return message;
             case (Phase.Rebuilding, ReplayMessagesFailure { Cause: var cause })
                 when cause is not RaftClientException && !FailureAnswers.IsTemporary(cause):
                 GiveUpUntilMended(FailureAnswers.Reason(cause));
@@ -142,6 +152,12 @@ internal sealed class EntityRecovery<TState>(
         _phase = Phase.Rebuilding;
         snapshots.SequenceNr = metadata.SequenceNr;
         snapshots.Link.Recovery!.OnPassedOver();
+        if (snapshot.Label == SnapshotLabel.None && !snapshots.IsVersionRaised)
+        {
+            _unlabeled = (metadata.SequenceNr, snapshot);
+            snapshots.Keep();
+        }
+
         if (entity.Recovery.ReplayMax < long.MaxValue) GiveUp("Its Recovery limits the number of events.");
         return new LoadSnapshotResult(null, loaded.ToSequenceNr);
     }
@@ -151,6 +167,33 @@ internal sealed class EntityRecovery<TState>(
         _eventNumber = number;
         _hasFirstEvent |= number == 1;
         if (_phase == Phase.Rebuilding && LacksEvents) GiveUp(EventsAreDeleted);
+
+        // The snapshot's own number may have no event, or several from an adapter.
+        if (number > _unlabeled?.SequenceNr) CompareUnlabeled();
+    }
+
+    private void CompareUnlabeled()
+    {
+        if (_unlabeled is not var (number, snapshot)) return;
+
+        _unlabeled = null;
+        if (SnapshotComparison.FindDisagreement(snapshot, state.Value) is { } reason)
+            _disagreement = (number, reason);
+        else
+            snapshots.Release();
+    }
+
+    private void WarnOfDisagreement()
+    {
+        if (_disagreement is not var (number, reason)) return;
+
+        context.GetLogger().Warning(
+            LogId.SnapshotKept,
+            "The entity \"{0}\" has its state from its events, which do not confirm snapshot {1}. {2} The "
+            + "entity keeps that snapshot, saves no other, and replays all events at each start. If the "
+            + "events are right, raise StateVersion above 1. If the snapshot is right, first store its state "
+            + "as an event, as the manual's page Upgrading shows.",
+            MessageText.Line(entity.PersistenceId), number, reason);
     }
 
     private bool TryReplay(object stored)
@@ -171,6 +214,7 @@ internal sealed class EntityRecovery<TState>(
     private void GiveUp(string obstacle)
     {
         _obstacle = obstacle;
+        _unlabeled = null;
         _phase = Phase.Draining;
     }
 

@@ -11,7 +11,7 @@ namespace RaftAkka.Cluster.Entities;
 /// later recovery should prefer the events to it.
 /// </summary>
 internal sealed class SnapshotCache<TState>(
-    Eventsourced entity, IActorContext context, EntityValues values, Func<int> version)
+    PersistentEntityBase entity, IActorContext context, EntityValues values, Func<int> version)
     where TState : notnull
 {
     private static readonly ConcurrentDictionary<int, SnapshotLabel> LabelByVersion = new();
@@ -32,19 +32,38 @@ internal sealed class SnapshotCache<TState>(
     /// </summary>
     public bool AwaitsReplay { get; set; }
 
+    /// <summary>A snapshot without a label counts as one of the default version, which is 1.</summary>
+    public bool IsVersionRaised => version() > 1;
+
+    /// <summary>
+    /// Saves and deletes no snapshot until <see cref="Release"/> or the next load. The store enforces it,
+    /// too, because a program that was built with 0.5.0 calls Akka's <c>SaveSnapshot</c>.
+    /// </summary>
+    public void Keep() => Link.Recovery!.SnapshotRefusal =
+        $"The entity keeps snapshot {SequenceNr}, which its events have not confirmed. It saves no other "
+        + "until StateVersion is above 1.";
+
+    public void Release() => Link.Recovery!.SnapshotRefusal = null;
+
     /// <summary>Serializes the state before it returns. The outcome arrives as one of Akka's.</summary>
     public void Save(object state)
     {
         SequenceNr = entity.LastSequenceNr;
+        if (Link.Recovery?.SnapshotRefusal is { } refusal)
+        {
+            // The recovery has warned, so only a handler that waits for the outcome hears of it.
+            var refused = FailureOf(new InvalidOperationException(refusal));
+            if (entity.HasNamed(refused)) context.Self.Tell(refused, ActorRefs.NoSender);
+            return;
+        }
+
         try
         {
             entity.SaveSnapshot(Link.Store is { } store ? Serialize(store, state) : ForOtherStore(state));
         }
         catch (Exception e)
         {
-            var now = context.System.Scheduler.Now.UtcDateTime;
-            var metadata = new SnapshotMetadata(entity.PersistenceId, SequenceNr, now);
-            context.Self.Tell(new SaveSnapshotFailure(metadata, e), ActorRefs.NoSender);
+            context.Self.Tell(FailureOf(e), ActorRefs.NoSender);
         }
     }
 
@@ -54,7 +73,7 @@ internal sealed class SnapshotCache<TState>(
         var doubt = TakeDoubt(saved.Metadata);
 
         // If events are deleted, an older snapshot may be all that has their effect.
-        if (doubt is null || Link.Recovery?.DeletedTo == 0)
+        if (doubt is null || Link.Recovery is { DeletedTo: 0, SnapshotRefusal: null })
             entity.DeleteSnapshots(new SnapshotSelectionCriteria(saved.Metadata.SequenceNr - 1));
         return doubt is null
             ? saved
@@ -63,6 +82,10 @@ internal sealed class SnapshotCache<TState>(
     }
 
     public void OnSaveFailed(SaveSnapshotFailure failed) => TakeDoubt(failed.Metadata);
+
+    private SaveSnapshotFailure FailureOf(Exception cause) => new(
+        new SnapshotMetadata(entity.PersistenceId, SequenceNr, context.System.Scheduler.Now.UtcDateTime),
+        cause);
 
     private string? TakeDoubt(SnapshotMetadata snapshot)
     {

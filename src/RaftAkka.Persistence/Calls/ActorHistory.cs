@@ -73,6 +73,9 @@ internal sealed class ActorHistory(string id)
     /// <summary>Whether the actor wants an <see cref="UnreadSnapshot"/> in place of its state.</summary>
     public bool DeserializesSnapshot { get; set; }
 
+    /// <summary>Why the actor must not replace its snapshot; null if it may.</summary>
+    public string? SnapshotRefusal { get; set; }
+
     /// <summary>The number up to which its events may be deleted; null before the first page.</summary>
     public long? DeletedTo { get; private set; }
 

@@ -53,8 +53,9 @@ internal sealed class Payloads(
 
     /// <summary>What finds the classes for Akka's JSON; null if that goes by their full names.</summary>
     public ISerializationBinder? JsonBinder =>
-        (system.Serialization.FindSerializerForType(typeof(Payloads), "json") as NewtonSoftJsonSerializer)
-        ?.Settings.SerializationBinder;
+        (Json as NewtonSoftJsonSerializer)?.Settings.SerializationBinder;
+
+    private Serializer Json => system.Serialization.FindSerializerForType(typeof(Payloads), "json");
 
     public Serializer SerializerOf(Type type) =>
         system.Serialization.FindSerializerForType(type, defaultSerializer);
@@ -71,10 +72,7 @@ internal sealed class Payloads(
                 $"The plugin's setting is serializer = {defaultSerializer}, but akka.actor.serializers has "
                 + $"no such name, so the {payload?.GetType()} was not stored. Correct the setting.");
 
-        // References to actors need the system's address.
-        var (manifest, bytes) = Serialization.WithTransport(system, (serializer, payload), static state => (
-            Serialization.ManifestFor(state.serializer, state.payload),
-            state.serializer.ToBinary(state.payload)));
+        var (manifest, bytes) = Serialize(serializer, payload);
         head.Number(serializer.Identifier).Text(manifest ?? "");
         return bytes;
     }
@@ -105,8 +103,25 @@ internal sealed class Payloads(
         return system.Serialization.Deserialize(fields.Rest.ToArray(), serializer, name);
     }
 
+    /// <summary>Writes and reads a value with its own serializer, typed values or Akka's JSON.</summary>
+    /// <exception cref="SerializationException">None of them has that id.</exception>
+    public (Serializer Serializer, byte[] Bytes, object Copy) RoundTrip(object value, int serializerId)
+    {
+        Serializer?[] known = [SerializerFor(value), TypedValues, Json];
+        var serializer = Array.Find(known, one => one?.Identifier == serializerId)
+            ?? throw new SerializationException($"Serializer {serializerId} no longer writes such values.");
+        var (manifest, bytes) = Serialize(serializer, value);
+        return (serializer, bytes, system.Serialization.Deserialize(bytes, serializerId, manifest ?? ""));
+    }
+
     public Serializer SerializerFor(object? payload) =>
         system.Serialization.FindSerializerFor(payload, defaultSerializer);
+
+    // References to actors need the system's address.
+    private (string? Manifest, byte[] Bytes) Serialize(Serializer serializer, object? payload) =>
+        Serialization.WithTransport(system, (serializer, payload), static state => (
+            Serialization.ManifestFor(state.serializer, state.payload),
+            state.serializer.ToBinary(state.payload)));
 }
 
 /// <summary>Decodes a text that is usually the same as the one before, and then allocates nothing.</summary>

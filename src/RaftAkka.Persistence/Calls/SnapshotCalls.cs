@@ -50,6 +50,8 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
     {
         var name = NameOf(metadata.PersistenceId);
         var (actor, number) = (ActorHistory.Of(client, name), metadata.SequenceNr);
+        if (actor?.SnapshotRefusal is { } refusal) throw new InvalidOperationException(refusal);
+
         actor?.OnSnapshot(metadata.Timestamp.Ticks);
         var (upload, chunks) = (0L, (bytes.Length - 1) / ChunkBytes);
         for (var index = 0; index < chunks; index++)
@@ -233,8 +235,7 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
                 throw new InvalidDataException($"It has format {format}: upgrade RaftAkka.Persistence.");
 
             var (kind, label) = SnapshotLabel.Unpack(reader.Number());
-            var content = reader.RestOf(bytes);
-            var unread = new UnreadSnapshot(label, () => Deserialize(content.Span));
+            var unread = new UnreadSnapshot(label, reader.RestOf(bytes), payloads);
             return new SelectedSnapshot(
                 new SnapshotMetadata(id, header.SequenceNr, new DateTime(header.Ticks, kind)),
                 actor is { DeserializesSnapshot: true } ? unread : unread.Read());
@@ -246,11 +247,5 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
                 + "release that reads it. If the id has all its events, its actor can instead recover with "
                 + "SnapshotSelectionCriteria.None.", e);
         }
-    }
-
-    private object Deserialize(ReadOnlySpan<byte> content)
-    {
-        var manifest = default(RepeatedText);
-        return payloads.Read(new Unpacker(content), ref manifest);
     }
 }

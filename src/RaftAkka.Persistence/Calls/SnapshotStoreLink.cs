@@ -13,11 +13,6 @@ internal sealed record SerializedSnapshot(Serializer Serializer, byte[] Head, by
     public SnapshotLabel Label { get; init; }
 }
 
-/// <summary>A snapshot that is loaded, but not deserialized.</summary>
-/// <param name="Label">Its label.</param>
-/// <param name="Read">Deserializes it, and throws whatever the serializer throws.</param>
-internal sealed record UnreadSnapshot(SnapshotLabel Label, Func<object> Read);
-
 /// <summary>
 /// Lets an actor treat its snapshots as a cache, for which Akka's messages have no fields. The actor loads an
 /// <see cref="UnreadSnapshot"/>, and saves a <see cref="SerializedSnapshot"/>. So it can tell an unreadable

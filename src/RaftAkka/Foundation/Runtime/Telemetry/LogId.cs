@@ -114,6 +114,7 @@ internal enum LogId
     ClientFailed = 804, // The client met an unexpected error.
     ClientStopping = 805, // The client stops with open calls.
     RemindersKept = 806, // An erase has kept the reminders of an entity that did not tell its id.
+    SnapshotKept = 819, // An entity keeps a snapshot without a label, which its events do not confirm.
     WriteOfErasedState = 820, // An entity that has erased itself began a write before its restart.
     AnswerBeforeWrite = 830, // An entity's handler has stored events after its answer had left.
     ChangedByApply = 831, // An entity's Apply has changed an event or a message of its own write.
