@@ -10,8 +10,9 @@ namespace RaftAkka.Cluster.Entities;
 
 /// <summary>Finds out whether a replayed state has all that a snapshot stores.</summary>
 /// <remarks>
-/// The state first passes through the snapshot's own serializer, so both lack what that never stores. In
-/// JSON, the names show which members are new or gone. With another format, every difference counts.
+/// The state first passes through the snapshot's own serializer, so both lack what that never stores. In a
+/// typed value, the names show which members are new. With another format, every difference counts: Akka's
+/// JSON leaves out 0, false and null, so a balance of 0 looks like a member that did not exist yet.
 /// </remarks>
 internal static class SnapshotComparison
 {
@@ -54,7 +55,7 @@ internal static class SnapshotComparison
         bool IsNew(Slot member)
         {
             string[] names = [member.Name, member.StoredName, member.Json?.Name ?? member.Name];
-            return member.Field?.DeclaringType?.IsOfDotNet() != true
+            return serializer is TypedValueSerializer && member.Field?.DeclaringType?.IsOfDotNet() != true
                 && names.Any(replayedNames.ContainsKey) && !names.Any(storedNames.ContainsKey);
         }
     }

@@ -16,10 +16,19 @@ public sealed class SnapshotComparisonTests(SnapshotComparisonTests.Systems syst
     public static TheoryData<Format> Formats => [.. Enum.GetValues<Format>()];
 
     [Theory, MemberData(nameof(Formats))]
-    public void New_members_and_the_order_of_sets_and_keys_are_no_disagreement(Format format) =>
+    public void The_order_of_sets_and_keys_is_no_disagreement(Format format) =>
         Assert.Null(Compare(
             format, new CartBefore(["a", "b"], new() { ["x"] = new(1), ["y"] = new(2) }),
-            new Cart(["b", "a"], new() { ["y"] = new(2, Tax: 1), ["x"] = new(1) }, Total: 3)));
+            new Cart(["b", "a"], new() { ["y"] = new(2), ["x"] = new(1) })));
+
+    [Fact]
+    public void Neither_are_the_new_members_of_a_typed_value() => Assert.Null(Compare(
+        Format.Typed, new CartBefore([], new() { ["y"] = new(2) }),
+        new Cart([], new() { ["y"] = new(2, Tax: 1) }, Total: 3)));
+
+    [Theory, MemberData(nameof(Formats))]
+    public void A_zero_is_compared_even_if_the_format_leaves_it_out(Format format) =>
+        Assert.Contains("Fee.Amount", Compare(format, new Fee(0), new Fee(5)));
 
     [Theory, MemberData(nameof(Formats))]
     public void Another_value_or_key_is_one_and_its_member_is_named(Format format)
@@ -45,11 +54,8 @@ public sealed class SnapshotComparisonTests(SnapshotComparisonTests.Systems syst
 
     [Theory]
     [InlineData(Format.Json, false), InlineData(Format.JsonThenTyped, false), InlineData(Format.Typed, true)]
-    public void Only_typed_values_store_a_private_field_or_a_zero(Format format, bool isStored)
-    {
+    public void Only_typed_values_store_a_private_field(Format format, bool isStored) =>
         Assert.Equal(isStored, Compare(format, new Tally().Add(1), new Tally().Add(2)) is not null);
-        Assert.Equal(isStored, Compare(format, new Fee(0), new Fee(5)) is not null);
-    }
 
     private static string Renamed(string text) => text.Replace("Before", "", StringComparison.Ordinal);
 
