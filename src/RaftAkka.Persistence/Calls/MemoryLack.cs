@@ -1,6 +1,3 @@
-using RaftAkka.Client;
-using RaftAkka.Persistence.Wire;
-
 namespace RaftAkka.Persistence.Calls;
 
 /// <summary>A lack of memory passes, so it says nothing about the event or snapshot that was read.</summary>
@@ -12,7 +9,6 @@ internal static class MemoryLack
         null => false,
         OutOfMemoryException => true,
         AggregateException several => several.InnerExceptions.Any(HasCaused),
-        QueryFailedException query when OldServers.LackMemory(query) => true,
         _ => HasCaused(failure.InnerException),
     };
 }

@@ -11,8 +11,4 @@ internal static class OldServers
     /// <summary>Whether a query has failed because the server that got it is too old for it.</summary>
     public static bool DoNotKnow(QueryFailedException failure) =>
         failure.Message.Contains("the request has format ", StringComparison.Ordinal);
-
-    /// <summary>A server's exception has no code either, but its text begins with the type.</summary>
-    public static bool LackMemory(QueryFailedException failure) =>
-        failure.Message.Contains($"was asked: {nameof(OutOfMemoryException)}: ", StringComparison.Ordinal);
 }

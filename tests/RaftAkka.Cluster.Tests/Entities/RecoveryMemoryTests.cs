@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Persistence;
-using RaftAkka.Client;
 using RaftAkka.Cluster.Entities;
 
 namespace RaftAkka.Cluster.Tests.Entities;
@@ -31,16 +30,6 @@ public sealed class RecoveryMemoryTests(TwoNodes nodes)
         FailingStepById[entity.Id] = Step.None;
         entity.Passivate();
         Assert.Equal(version, await entity.AskAsync("read"));
-    }
-
-    [Fact]
-    public void A_server_without_memory_for_a_page_makes_the_entity_unavailable()
-    {
-        const string Text = "n1's state machine threw when it was asked: OutOfMemoryException: No room.";
-
-        var failure = new FailureAnswers("id").OfRecovery(new QueryFailedException(Text) { IsFinal = true });
-
-        Assert.Equal(EntityFailure.Unavailable, failure.Failure);
     }
 
     private static void Run(string id, Step step)
