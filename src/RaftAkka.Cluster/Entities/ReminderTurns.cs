@@ -39,9 +39,11 @@ internal sealed class ReminderTurns(Func<TimeSpan> now)
 
     public Turn OnArrived(Reminder reminder)
     {
-        if (_expected is not null && _expected.Id != reminder.Id && now() - _expectedSince < ReturnTimeout)
+        // The journal repeats a long backlog, and those attempts are still ahead of the waiting commands.
+        var isExpected = reminder.Id == _expected?.Id && reminder.Attempts == _expected.Attempts;
+        if (_expected is not null && !isExpected && now() - _expectedSince < ReturnTimeout)
         {
-            if (_waitingIds.Add(reminder.Id)) _waiting.Enqueue(reminder);
+            if (reminder.Id != _expected.Id && _waitingIds.Add(reminder.Id)) _waiting.Enqueue(reminder);
             return Turn.Later;
         }
 

@@ -85,12 +85,13 @@ public sealed class MessagePaceTests
     public void Reminders_wait_once_each_behind_the_one_that_lets_commands_pass()
     {
         var turns = new ReminderTurns(() => _now);
-        var (first, second) = (Message(1), Message(2));
+        var second = Message(2);
+        Reminder[] arrivals = [Message(1), second, Message(1, attempts: 2), Message(2), Message(1)];
         turns.OnHandled(BusyMax);
 
         Assert.Equal(
-            [Turn.AfterCommands, Turn.Later, Turn.Later, Turn.Now],
-            new[] { first, second, Message(2), Message(1) }.Select(turns.OnArrived).ToList());
+            [Turn.AfterCommands, Turn.Later, Turn.Later, Turn.Later, Turn.Now],
+            arrivals.Select(turns.OnArrived).ToList());
         Assert.Same(second, turns.TakeNext());
         Assert.Null(turns.TakeNext());
     }
