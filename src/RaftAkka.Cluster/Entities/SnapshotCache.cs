@@ -40,8 +40,8 @@ internal sealed class SnapshotCache<TState>(
     /// too, because a program that was built with 0.5.0 calls Akka's <c>SaveSnapshot</c>.
     /// </summary>
     public void Keep() => Link.Recovery!.SnapshotRefusal =
-        $"The entity keeps snapshot {SequenceNr}, which its events have not confirmed. It saves no other "
-        + "until StateVersion is above 1.";
+        $"The entity keeps snapshot {SequenceNr}, which its events have not confirmed. It saves no other, "
+        + "and deletes no snapshot or event, until StateVersion is above 1.";
 
     public void Release() => Link.Recovery!.SnapshotRefusal = null;
 

@@ -73,7 +73,7 @@ internal sealed class ActorHistory(string id)
     /// <summary>Whether the actor wants an <see cref="UnreadSnapshot"/> in place of its state.</summary>
     public bool DeserializesSnapshot { get; set; }
 
-    /// <summary>Why the actor must not replace its snapshot; null if it may.</summary>
+    /// <summary>Why the actor must not save a snapshot, or delete anything; null if it may.</summary>
     public string? SnapshotRefusal { get; set; }
 
     /// <summary>The number up to which its events may be deleted; null before the first page.</summary>
@@ -232,6 +232,9 @@ internal sealed class ActorHistory(string id)
     /// <exception cref="WriterConflictException">The actor knows of events that are lost.</exception>
     public async Task<JournalReply> ExecuteAsync(ActorCommand command, CancellationToken token)
     {
+        // An application that trims its history relies on the snapshots that the actor has not saved.
+        if (SnapshotRefusal is { } refusal && command is DeleteEvents or RemoveSnapshots)
+            throw new InvalidOperationException(refusal);
         if (command is DeleteEvents delete) DeletedTo = Math.Max(DeletedTo ?? 0, delete.To);
 
         var stamped = command with { KnownOffset = Offset!.Value };

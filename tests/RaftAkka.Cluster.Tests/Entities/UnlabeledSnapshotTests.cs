@@ -79,6 +79,23 @@ public sealed class UnlabeledSnapshotTests(TwoNodes nodes)
         Assert.Equal("51 at 2", await RollBackAsync(entity));
     }
 
+    [Theory]
+    [InlineData("trim events", typeof(DeleteMessagesFailure))]
+    [InlineData("trim snapshots", typeof(DeleteSnapshotsFailure))]
+    public async Task So_do_its_deletes_which_rely_on_a_newer_snapshot(string command, Type failure)
+    {
+        var entity = await UpgradeAsync("retired 1 =51 2");
+        var outcomes = new Recorder(nodes.Home.System);
+        entity.Deploy<Saver>(outcomes);
+
+        entity.Tell(command);
+
+        await outcomes.WaitForAsync(2);
+        Assert.Contains(outcomes.Messages, failure.IsInstanceOfType);
+        Assert.Equal(3, (await nodes.Home.EventsAsync(entity.Id)).Count);
+        Assert.Equal("51 at 2", await RollBackAsync(entity));
+    }
+
     [Fact]
     public async Task After_an_erase_the_entity_saves_snapshots_again()
     {
@@ -205,6 +222,9 @@ public sealed class UnlabeledSnapshotTests(TwoNodes nodes)
         public Saver(string id, IActorRef outcomes) : base(id, 1)
         {
             Command<ISnapshotResponse>(outcomes.Forward);
+            Command<object>(one => one is DeleteMessagesSuccess or DeleteMessagesFailure, outcomes.Forward);
+            Command<string>(text => text == "trim events", _ => DeleteMessages(LastSequenceNr));
+            Command<string>(text => text == "trim snapshots", _ => DeleteSnapshots(new(LastSequenceNr)));
             Command<string>(text => text == "save", _ => SaveSnapshot(State));
             Command<string>(_ => ((Eventsourced)this).SaveSnapshot(State));
         }
