@@ -191,8 +191,8 @@ internal sealed class EntityRecovery<TState>(
             LogId.SnapshotKept,
             "The entity \"{0}\" has its state from its events, which do not confirm snapshot {1}. {2} The "
             + "entity keeps that snapshot, saves no other, and replays all events at each start. If the "
-            + "events are right, raise StateVersion above 1. If the snapshot is right, first store its state "
-            + "as an event, as the manual's page Upgrading shows.",
+            + "events are right, or have the snapshot's state by now, raise StateVersion above 1. That "
+            + "cannot be undone, so first read \"Keep the state of an old snapshot\" in the page Upgrading.",
             MessageText.Line(entity.PersistenceId), number, reason);
     }
 

@@ -125,6 +125,17 @@ public sealed class UnlabeledSnapshotTests(TwoNodes nodes)
     }
 
     [Fact]
+    public async Task The_keeper_reports_a_state_that_is_too_large_for_an_event()
+    {
+        Func<string, object, string> apply = (state, _) => state;
+        var keeper = nodes.Home.System.ActorOf(
+            Props.Create<SnapshotKeeper<string>>("too-large", new string('x', 3_000_000), apply));
+
+        await Assert.ThrowsAsync<ArgumentException>(
+            () => keeper.Ask<StateKept<string>>(new KeepState(), Patience.Limit));
+    }
+
+    [Fact]
     public async Task The_comparison_follows_all_events_that_an_adapter_gives_for_the_snapshots_number()
     {
         await using var node = new EntityNode($$"""

@@ -23,4 +23,10 @@ public sealed class SnapshotKeeper<TState> : ReceivePersistentActor
     }
 
     public override string PersistenceId { get; }
+
+    protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
+    {
+        Sender.Tell(new Status.Failure(cause));
+        Context.Stop(Self);
+    }
 }
