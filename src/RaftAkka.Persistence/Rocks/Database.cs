@@ -184,19 +184,11 @@ internal sealed unsafe class Database : IDisposable
 
     /// <summary>Merges all levels into the last, which drops deleted data; by default for all keys.</summary>
     /// <returns>False if a flush or compaction has failed meanwhile.</returns>
-    public bool TryCompact(ReadOnlySpan<byte> from = default, ReadOnlySpan<byte> to = default)
-    {
-        var errors = Property("rocksdb.background-errors");
-        foreach (var family in _families.All)
-        {
-            // RocksDB never cleans the second family's last level by itself: see KeepMovedTables.
-            var onlyMerges = from.IsEmpty && family == _families.Default;
-            var options = onlyMerges ? _library.MergeLevels : _library.RewriteLastLevel;
-            rocksdb_compact_range_cf_opt(Handle, family, options, from, from.Length, to, to.Length);
-        }
+    public bool TryCompact(ReadOnlySpan<byte> from = default, ReadOnlySpan<byte> to = default) =>
+        TryCompact(_families.All, from, to);
 
-        return Property("rocksdb.background-errors") == errors;
-    }
+    /// <summary>The same for all keys of the default family. The second family keeps its tables.</summary>
+    public bool TryCompactDefaultFamily() => TryCompact([_families.Default], from: [], to: []);
 
     /// <summary>Waits until the running compactions have ended. Writes and flushes continue.</summary>
     public void WaitForCompactions()
@@ -208,7 +200,7 @@ internal sealed unsafe class Database : IDisposable
         StorageErrors.Check(error, "compact", Location);
     }
 
-    /// <summary>Ends a running <see cref="TryCompact"/>, and all later ones.</summary>
+    /// <summary>Ends a running <c>TryCompact</c>, and all later ones.</summary>
     public void CancelCompactions() => rocksdb_disable_manual_compaction(Handle);
 
     /// <summary>Moves a finished table into the database.</summary>
@@ -254,6 +246,20 @@ internal sealed unsafe class Database : IDisposable
             return db;
         });
         return new Database(path, opened, new ColumnFamilies(handles, range), folder);
+    }
+
+    private bool TryCompact(ReadOnlySpan<nint> families, ReadOnlySpan<byte> from, ReadOnlySpan<byte> to)
+    {
+        var errors = Property("rocksdb.background-errors");
+        foreach (var family in families)
+        {
+            // RocksDB never cleans the second family's last level by itself: see KeepMovedTables.
+            var onlyMerges = from.IsEmpty && family == _families.Default;
+            var options = onlyMerges ? _library.MergeLevels : _library.RewriteLastLevel;
+            rocksdb_compact_range_cf_opt(Handle, family, options, from, from.Length, to, to.Length);
+        }
+
+        return Property("rocksdb.background-errors") == errors;
     }
 
     private List<CheckpointFile> ListFiles()

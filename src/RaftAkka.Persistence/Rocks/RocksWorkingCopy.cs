@@ -81,7 +81,7 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath,
         var weight = ++_deletes <= MeasuredDeletesMax ? 1 : _deletes % SampleEvery == 0 ? SampleEvery : 0;
         var bytes = weight == 0 ? 0 : key.Length + _reader.FindLength(key) ?? 0;
         _database.Delete(key);
-        _reclaimer.OnDeleted((long)weight * bytes);
+        _reclaimer.OnDeleted((long)weight * bytes, _database.Families.Range?.Contains(key) == true);
         _backlog.OnWritten(key.Length);
     }
 
@@ -92,7 +92,7 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath,
         WritePuts();
         var bytes = _database.EstimateBytes(from, before);
         _database.DeleteRange(from, before);
-        _reclaimer.OnDeleted(bytes);
+        _reclaimer.OnDeleted(bytes, _database.Families.Range?.Overlaps(from, before) == true);
         _backlog.OnWritten(from.Length + before.Length + BytesOfDeletedRange);
     }
 

@@ -34,12 +34,16 @@ internal sealed class SpaceReclaimer : IDisposable
     // The sizes of the two newest checkpoints. A server deletes the older ones by itself.
     private (long Older, long Newer) _checkpointBytes;
     private long _tableBytes;
-    private long _deletedBytes;
+    private long _deletedInDefaultFamily;
+    private long _deletedInSecondFamily;
     private volatile bool _isDiskFilling;
 
     public SpaceReclaimer(Database database, long deletedBytes, IEnumerable<long> checkpointBytes)
     {
-        (_database, _deletedBytes, _tableBytes) = (database, deletedBytes, database.TableBytes);
+        (_database, _tableBytes) = (database, database.TableBytes);
+
+        // A checkpoint has one estimate for both families. A compaction of the second covers both.
+        OnDeleted(deletedBytes, isInSecondFamily: true);
         foreach (var bytes in checkpointBytes) _checkpointBytes = (_checkpointBytes.Newer, bytes);
         _thread = new Thread(Run) { IsBackground = true, Name = "raft-reclaim" };
         try
@@ -53,7 +57,8 @@ internal sealed class SpaceReclaimer : IDisposable
     }
 
     /// <summary>An estimate of the deleted data that the tables still hold.</summary>
-    public long DeletedBytes => Volatile.Read(ref _deletedBytes);
+    public long DeletedBytes =>
+        Volatile.Read(ref _deletedInDefaultFamily) + Volatile.Read(ref _deletedInSecondFamily);
 
     public bool WantsCheckpoint
     {
@@ -76,7 +81,8 @@ internal sealed class SpaceReclaimer : IDisposable
     }
 
     /// <summary>Counts data after its deletion is written.</summary>
-    public void OnDeleted(long bytes) => Interlocked.Add(ref _deletedBytes, bytes);
+    public void OnDeleted(long bytes, bool isInSecondFamily) => Interlocked.Add(
+        ref isInSecondFamily ? ref _deletedInSecondFamily : ref _deletedInDefaultFamily, bytes);
 
     public void OnCheckpoint(long tableBytes)
     {
@@ -89,13 +95,13 @@ internal sealed class SpaceReclaimer : IDisposable
         () =>
         {
             _database.Flush();
-            var deleted = DeletedBytes;
-            if (!HasRoom(_database.FreeBytes, _database.TableBytes, deleted))
+            var (inDefault, inSecond) = CountDeleted();
+            if (!HasRoom(_database.FreeBytes, _database.TableBytes, inDefault + inSecond))
                 throw new StorageException("its disk has no room for a second copy of the state");
 
             if (!TryRewriteTables()) throw new StorageException("RocksDB did not finish the compaction");
 
-            OnDeleted(-Math.Min(deleted, DeletedBytes));
+            OnCompacted(inDefault, inSecond);
         },
         CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
@@ -127,24 +133,40 @@ internal sealed class SpaceReclaimer : IDisposable
         var pauseMin = TimeSpan.Zero;
         while (!_stop.Task.Wait(Interval))
         {
-            var (deleted, tables, free) = (DeletedBytes, MeasureTables(), _database.FreeBytes);
+            var (inDefault, inSecond) = CountDeleted();
+            var (deleted, tables, free) = (inDefault + inSecond, MeasureTables(), _database.FreeBytes);
 
             // A little before the server refuses new data: see DiskReserve.
             _isDiskFilling = free < tables + (tables / 4) + (4 * Math.Min(tables, ReservedBytes));
-            var isAll = IsWorthwhile(deleted, tables * DeletedShareMin);
+            var isDue = IsWorthwhile(deleted, tables * DeletedShareMin);
             var range = _database.DeletedRanges.First();
-            if (pause.Elapsed < pauseMin || !(isAll || range is not null)) continue;
+            if (pause.Elapsed < pauseMin || !(isDue || range is not null)) continue;
             if (!HasRoom(free, tables, deleted)) continue;
             if (!WaitForOlderViews()) return;
 
+            // The second family has a journal's events, and its compaction rewrites all of them. Short-lived
+            // values such as reminders must not cause that, so it needs half of the threshold by itself.
+            var isAll = isDue && IsWorthwhile(2 * inSecond, tables * DeletedShareMin);
             pause.Restart();
-            if (isAll && _database.TryCompact()) OnDeleted(-deleted);
+            if (isAll && _database.TryCompact()) OnCompacted(inDefault, inSecond);
+            if (isDue && !isAll && _database.TryCompactDefaultFamily()) OnCompacted(inDefault, inSecond: 0);
             if (range is var (from, to) && (isAll || _database.TryCompact(from, to)))
                 _database.DeletedRanges.Remove(from, to);
             MeasureTables();
             pauseMin = pause.Elapsed * PauseFactor;
             pause.Restart();
         }
+    }
+
+    private (long InDefault, long InSecond) CountDeleted() =>
+        (Volatile.Read(ref _deletedInDefaultFamily), Volatile.Read(ref _deletedInSecondFamily));
+
+    // A purge and the thread may both have removed the same data.
+    private void OnCompacted(long inDefault, long inSecond)
+    {
+        var now = CountDeleted();
+        OnDeleted(-Math.Min(inDefault, now.InDefault), isInSecondFamily: false);
+        OnDeleted(-Math.Min(inSecond, now.InSecond), isInSecondFamily: true);
     }
 
     private long MeasureTables()

@@ -158,6 +158,31 @@ public sealed class EventFamilyTests : IDisposable
         await Within.Eventually("a checkpoint would free the space", () => Copy.WantsCheckpoint);
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    [Needs(Need.RealTime)]
+    public async Task Deletes_of_other_keys_free_their_space_without_a_rewrite_of_the_events(bool isRange)
+    {
+        _state.AllAreUpgraded();
+        Repeat.Times(2, offset => Copy.Put(EventAt(offset), NoiseOf(offset, MiB)));
+        _state.Checkpoint();
+        var ofEvents = NewestTables();
+        Repeat.Times(6, number => Copy.Put(Bytes($"R{number}"), NoiseOf(number, MiB)));
+        _state.Checkpoint();
+
+        using (Copy.OpenView())
+        {
+            if (isRange) Copy.DeleteRange("R"u8, "S"u8);
+            else Repeat.Times(6, number => Copy.Delete(Bytes($"R{number}")));
+        }
+
+        await Within.Eventually("a checkpoint would free the space", () => Copy.WantsCheckpoint);
+        _state.Checkpoint();
+        Assert.Superset(ofEvents, NewestTables());
+
+        HashSet<string?> NewestTables() =>
+            [.. Directory.GetFiles(_state.NewestPath, "*.sst").Select(Path.GetFileName)];
+    }
+
     [Fact]
     public void A_damaged_table_of_events_is_named_by_the_scrub_and_refused_in_a_transfer()
     {
