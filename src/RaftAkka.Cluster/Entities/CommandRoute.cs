@@ -1,5 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
+using RaftAkka.AkkaInternals;
+using RaftAkka.Cluster.AkkaInternals;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Entities;
 using RaftAkka.Settings;
@@ -16,6 +18,9 @@ internal sealed class CommandRoute
         "For a command with an id, let it compute the shard from the entity id alone, and let EntityMessage "
         + "pass unknown messages on as they are.";
 
+    private const string ShardRemedy =
+        "Use another entity id, or let ShardId handle this one without changing the shard of any other.";
+
     private readonly object _command;
     private readonly IMessageExtractor? _extractor;
 
@@ -28,11 +33,18 @@ internal sealed class CommandRoute
         _command = command;
         _extractor = EntityRoute.ExtractorOf(region);
         _entityId = (command as ShardingEnvelope)?.EntityId;
-        if (_entityId is not null || _extractor is null) return;
+        if (_extractor is null) return;
 
-        const string Remedy = "Correct the command or the extractor.";
-        _entityId = Try(() => _extractor.EntityId(command), Remedy);
-        if (string.IsNullOrEmpty(_entityId)) throw Unsent("gives no entity id", Remedy);
+        if (_entityId is null)
+        {
+            const string Remedy = "Correct the command or the extractor.";
+            _entityId = Try(() => _extractor.EntityId(command), Remedy);
+            if (string.IsNullOrEmpty(_entityId)) throw Unsent("gives no entity id", Remedy);
+        }
+
+        // A TestRegion has no shards, so its extractor need not compute any.
+        if (ActorTree.PropsOf(region)?.Type == ClusterTypes.Region)
+            Try(() => _extractor.ShardId(_entityId, command), ShardRemedy);
     }
 
     /// <summary>The command as its entity gets it.</summary>
