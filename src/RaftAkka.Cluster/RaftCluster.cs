@@ -75,8 +75,9 @@ public sealed class RaftCluster : IExtension
             _ = new GroupFounding(_store.Client, journal.Client, log).RunAsync(leases.Store, plan.ClusterId);
         if (plan.IsListed) _ = LoneLeases.RevokeAsync(leases.Store);
         IsServer = plan.IsEmbedded || plan.IsListed;
-        var departure = RaftFormation.Get(system).Departure;
-        if (IsServer) runtime.OnStop(StopSteps.AwaitStoppingNodes, departure.WaitForOthersAsync);
+        var formation = RaftFormation.Get(system);
+        formation.Node.HostsServer = IsServer;
+        if (IsServer) runtime.OnStop(StopSteps.AwaitStoppingNodes, formation.Departure.WaitForOthersAsync);
         EraseRelay.Start(system, JournalConnection.Of(system, RaftPersistence.JournalPluginId).Erases);
         RaftReminders.Get(system);
     }

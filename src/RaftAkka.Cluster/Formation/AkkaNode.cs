@@ -12,6 +12,12 @@ internal interface IAkkaNode
     /// <summary>The members of this node's Akka cluster, with itself; none before it has joined.</summary>
     IReadOnlyDictionary<string, MemberStatus> Members { get; }
 
+    /// <summary>The members that do not answer this node's own heartbeats.</summary>
+    IReadOnlySet<string> Missed { get; }
+
+    /// <summary>Whether Raft servers of <c>WithRaftCluster</c> end with this node.</summary>
+    bool HostsServer { get; }
+
     /// <summary>Whether this node has been downed. That is final.</summary>
     bool IsDowned { get; }
 
@@ -19,6 +25,9 @@ internal interface IAkkaNode
     void JoinSelf();
 
     void Join(IEnumerable<string> seeds);
+
+    /// <summary>Whether another node answers one message in time. This node need not have joined.</summary>
+    Task<bool> ReachesAsync(string node);
 
     void Down(string node);
 
@@ -32,6 +41,8 @@ internal interface IAkkaNode
 /// <inheritdoc/>
 internal sealed class AkkaNode(Akka.Cluster.Cluster cluster) : IAkkaNode
 {
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
+
     private readonly CoordinatedShutdown _shutdown = CoordinatedShutdown.Get(cluster.System);
     private bool _hasJoined;
     private volatile ClusterEvent.CurrentClusterState? _lastStateWithoutDown;
@@ -52,6 +63,13 @@ internal sealed class AkkaNode(Akka.Cluster.Cluster cluster) : IAkkaNode
         }
     }
 
+    // The state's unreachable members include those that only other nodes miss.
+    public IReadOnlySet<string> Missed => cluster.State.Members
+        .Where(member => !cluster.FailureDetector.IsAvailable(member.Address))
+        .Select(member => NameOf(member.UniqueAddress)).ToHashSet();
+
+    public bool HostsServer { get; set; }
+
     public bool IsDowned =>
         _shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason || IsDownIn(cluster.State);
 
@@ -62,6 +80,15 @@ internal sealed class AkkaNode(Akka.Cluster.Cluster cluster) : IAkkaNode
     {
         if (seeds.Select(AddressOf).Where(seed => seed != cluster.SelfAddress).ToList() is [_, ..] others)
             cluster.JoinSeedNodes(others);
+    }
+
+    // A join goes to the same actor, so untrusted-mode permits this path wherever a cluster works.
+    public async Task<bool> ReachesAsync(string node)
+    {
+        var daemon = new RootActorPath(AddressOf(node)) / "system" / "cluster" / "core" / "daemon";
+        Task answer = cluster.System.ActorSelection(daemon).ResolveOne(AnswerTimeout);
+        await answer.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return answer.IsCompletedSuccessfully;
     }
 
     // Akka downs an address, which a new node may have by now.

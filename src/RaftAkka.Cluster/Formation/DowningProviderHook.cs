@@ -13,7 +13,7 @@ namespace RaftAkka.Cluster.Formation;
 /// <summary>
 /// Puts a <see cref="TakeoverMargin"/> in the place of a downing provider of Akka. Each of Akka.Hosting's
 /// options for the resolver names Akka's provider, and so hides our default. A provider that the application
-/// has written stays.
+/// has written stays. The defaults of <see cref="LinkTimes"/> depend on the provider, and come with it.
 /// </summary>
 /// <remarks>
 /// Akka.Cluster reads the setting before any extension starts, and Akka.Hosting has no step after the
@@ -35,12 +35,16 @@ internal sealed class DowningProviderHook : Serializer
         // Until Akka.Cluster has added its defaults, the section is still the application's own object.
         var config = system.Settings.Config;
         if (!config.HasPath($"{Section}.failure-detector.implementation-class")) return;
-        if (ChosenIn(config) is not { } chosen || chosen.Assembly != AkkaCluster) return;
+
+        var chosen = ChosenIn(config);
+        LinkTimes.AddRemotingDefaults(system.Settings, chosen);
+        if (chosen?.Assembly != AkkaCluster) return;
 
         var ours = chosen == typeof(SplitBrainResolverProvider)
             ? typeof(TakeoverMargin)
             : typeof(TakeoverMargin<>).MakeGenericType(chosen);
-        config.GetValue(Section).GetObject().Items[Key] = HoconTree.FromText(ours.AssemblyQualifiedName);
+        system.Settings.Config.GetValue(Section).GetObject().Items[Key] =
+            HoconTree.FromText(ours.AssemblyQualifiedName);
     }
 
     // Far from the numbers that applications give their serializers.

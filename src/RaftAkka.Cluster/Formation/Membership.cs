@@ -12,6 +12,7 @@ internal sealed class Membership(
     IAkkaNode node, Roster roster, LeaseKeeper keeper, TimeSpan timeToLive, TimeProvider time,
     ILoggingAdapter log)
 {
+    private readonly JoinCheck _joinCheck = new(node, log);
     private readonly HashSet<string> _seen = [];
     private readonly HashSet<string> _markedDead = [];
     private HashSet<string> _seeds = [];
@@ -24,10 +25,13 @@ internal sealed class Membership(
     private volatile KeptLease? _confirmed;
     private volatile string? _ending;
 
+    /// <summary>Null leaves all broken links to Akka's downing provider.</summary>
+    public LinkMonitor? Links { get; init; }
+
     /// <summary>Why this node may not write now; null if it may. Thread-safe.</summary>
     public string? Obstacle => _ending ?? (node.IsDowned ? "This node has been downed." : _confirmed switch
     {
-        null => "This node has not joined its Akka cluster yet.",
+        null => _joinCheck.Obstacle ?? "This node has not joined its Akka cluster yet.",
         { IsHeld: false } => "This node could not renew its membership of the Akka cluster in time.",
         _ => null,
     });
@@ -37,6 +41,8 @@ internal sealed class Membership(
 
     public async Task StepAsync()
     {
+        Links?.Observe();
+
         // Before the read: a node registers before it joins, so a known node without a key has lost it.
         var known = node.Members;
         var lease = await HoldLeaseAsync().ConfigureAwait(false);
@@ -57,6 +63,7 @@ internal sealed class Membership(
             _confirmed = lease;
             await RemoveOthersAsync(known, view).ConfigureAwait(false);
             if (view.AwaitsAnswer) await roster.AnswerAsync().ConfigureAwait(false);
+            if (Links is not null && !node.IsDowned) await Links.StepAsync(view).ConfigureAwait(false);
         }
     }
 
@@ -89,6 +96,8 @@ internal sealed class Membership(
 
     private async Task EnterAsync(IReadOnlyDictionary<string, MemberStatus> known, RosterView view)
     {
+        if (known.Count == 0 && !await _joinCheck.PassesAsync(view).ConfigureAwait(false)) return;
+
         var active = view.ActiveMembers.ToHashSet();
         if (view.Members.Count == 0)
             await roster.FoundAsync().ConfigureAwait(false);

@@ -15,7 +15,7 @@ namespace RaftAkka.Cluster.Formation;
 /// </summary>
 public sealed class RaftFormation : IExtension
 {
-    private const string StableAfter = "akka.cluster.split-brain-resolver.stable-after";
+    private const string StableAfter = LinkTimes.StableAfter;
 
     private static readonly TimeSpan JoiningInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MemberInterval = TimeSpan.FromSeconds(1);
@@ -33,13 +33,18 @@ public sealed class RaftFormation : IExtension
         _cluster = CheckedCluster(system);
         _log = Logging.GetLogger(system, typeof(RaftFormation));
         RemovalMargins.WarnIfAllWait(_cluster, _log);
-        var (leases, node) = (RaftLeases.Get(system), new AkkaNode(_cluster));
+        var leases = RaftLeases.Get(system);
+        Node = new AkkaNode(_cluster);
 
         // No lease has such a key, because names that begin with # are hashed.
         var prefix = $"{leases.Store.Prefix}#cluster/{system.Name}/";
-        var roster = new Roster(leases.Store.Client, prefix, node.Name, leases.Store.Succession);
-        _membership = new Membership(
-            node, roster, leases.Store.Keeper, leases.HeartbeatTimeout, leases.Store.Time, _log);
+        var roster = new Roster(leases.Store.Client, prefix, Node.Name, leases.Store.Succession);
+        var time = leases.Store.Time;
+        var evictAfter = LinkTimes.EvictionDelay(system.Settings.Config, _cluster.DowningProvider.GetType());
+        _membership = new Membership(Node, roster, leases.Store.Keeper, leases.HeartbeatTimeout, time, _log)
+        {
+            Links = evictAfter is { } delay ? new LinkMonitor(Node, roster, delay, time, _log) : null,
+        };
         NodeRuntime.Of(system).Gate.CloseWhile(() => _membership.Obstacle, () => _membership.HasEnded);
         Departure = new Departure(_cluster.SelfAddress, leases.Store, leases.HeartbeatTimeout);
         Departure.AddToShutdown(_cluster, () => IsMember);
@@ -47,7 +52,7 @@ public sealed class RaftFormation : IExtension
 
         // An inspected node stays out of the roster. Its start may call entities, which need a cluster.
         if (!Inspection.IsRunning) _ = RunAsync(new RosterChanges(leases.Store.Client, prefix));
-        else if (Inspection.IsIsolated(system)) node.JoinSelf();
+        else if (Inspection.IsIsolated(system)) Node.JoinSelf();
     }
 
     /// <summary>
@@ -57,6 +62,8 @@ public sealed class RaftFormation : IExtension
     public bool IsMember => Obstacle is null;
 
     internal string? Obstacle => _membership.Obstacle;
+
+    internal AkkaNode Node { get; }
 
     internal Departure Departure { get; }
 

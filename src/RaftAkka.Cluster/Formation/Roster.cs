@@ -25,6 +25,12 @@ internal sealed record RosterView(
     /// <summary>The nodes whose successors have proved that their processes have ended.</summary>
     public required IReadOnlySet<string> Dead { get; init; }
 
+    /// <summary>The active members with their reports, in the order in which they became members.</summary>
+    public required IReadOnlyList<MemberLinks> Links { get; init; }
+
+    /// <summary>The members that have outlasted the other end of a broken link.</summary>
+    public required IReadOnlySet<string> Survivors { get; init; }
+
     /// <summary>Whether a node that wants to join has registered since this member wrote its key.</summary>
     public bool AwaitsAnswer { get; init; }
 }
@@ -39,7 +45,7 @@ internal sealed record RosterView(
 /// </remarks>
 internal sealed class Roster(IKeyValueClient store, string prefix, string self, Succession succession)
 {
-    // The value of every key. Nodes of 0.3.0 write none, and ignore it.
+    // The value of every key but the reports. Nodes of 0.3.0 write none, and ignore it.
     private const string Format = "2";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
@@ -48,6 +54,8 @@ internal sealed class Roster(IKeyValueClient store, string prefix, string self, 
     private readonly string _members = $"{prefix}members/";
     private readonly string _evicted = $"{prefix}evicted/";
     private readonly string _dead = $"{prefix}dead/";
+    private readonly string _links = $"{prefix}links/";
+    private readonly string _survivors = $"{prefix}survivors/";
     private Dictionary<string, KeyValueEntry> _entries = [];
 
     public async Task<RosterView> ReadAsync()
@@ -55,7 +63,9 @@ internal sealed class Roster(IKeyValueClient store, string prefix, string self, 
         _entries = await store.ListAsync(prefix, timeout: Timeout)
             .ToDictionaryAsync(entry => entry.KeyText).ConfigureAwait(false);
         var (nodes, members) = (Below(_nodes), Below(_members));
-        return new RosterView(nodes, members, Below(_evicted))
+        var evicted = Below(_evicted);
+        var oldestFirst = members.Except(evicted).OrderBy(one => _entries[_members + one].CreateRevision);
+        return new RosterView(nodes, members, evicted)
         {
             Answering =
                 members.Where(other => RevisionOf(_members + other) > RevisionOf(_nodes + self)).ToHashSet(),
@@ -63,6 +73,8 @@ internal sealed class Roster(IKeyValueClient store, string prefix, string self, 
             AwaitsAnswer =
                 nodes.Except(members).Any(other => RevisionOf(_nodes + other) > RevisionOf(_members + self)),
             Dead = Below(_dead),
+            Links = [.. oldestFirst.Select(member => new MemberLinks(member, ReportOf(member)))],
+            Survivors = Below(_survivors),
         };
     }
 
@@ -95,6 +107,42 @@ internal sealed class Roster(IKeyValueClient store, string prefix, string self, 
     /// <summary>Evicts nodes of the last read. Of two sides that evict each other, one succeeds.</summary>
     public Task EvictAsync(IEnumerable<string> nodes) =>
         PutIfAsync(IsActive(self), _evicted, nodes.Take(KeyValueLimits.OperationsMax / 2), LeaseOf);
+
+    public Task ReportAsync(LinkReport report)
+    {
+        var put = Operation.Put(_links + self, report.Text, LeaseOf(self));
+        return store.TransactAsync(new Transaction { Then = [put] }, Timeout);
+    }
+
+    public Task MarkSurvivorAsync() => PutIfAsync(IsActive(self), _survivors, [self], LeaseOf);
+
+    /// <summary>Evicts the other end of a broken link, and marks this node as its survivor.</summary>
+    /// <returns>False if a report has changed since the last read, or if there is a new member.</returns>
+    public async Task<bool> EvictPeerAsync(string peer)
+    {
+        var unread = _entries.Values.Max(entry => entry.ModRevision) + 1;
+        var eviction = new Transaction
+        {
+            If =
+            [
+                .. IsActive(self), .. IsActive(peer),
+                WasRead(_links, ConditionTarget.ModRevision),
+                WasRead(_members, ConditionTarget.CreateRevision),
+            ],
+            Then =
+            [
+                Operation.Put(_evicted + peer, Format, LeaseOf(peer)),
+                Operation.Put(_survivors + self, Format, LeaseOf(self)),
+            ],
+        };
+        return (await store.TransactAsync(eviction, Timeout).ConfigureAwait(false)).Succeeded;
+
+        Condition WasRead(string folder, ConditionTarget revision) =>
+            Condition.Compare(KeyRange.Prefix(folder), revision, Comparison.Less, unread);
+    }
+
+    private LinkReport? ReportOf(string member) =>
+        _entries.TryGetValue(_links + member, out var entry) ? LinkReport.Parse(entry.ValueText) : null;
 
     private HashSet<string> Below(string folder) =>
     [

@@ -15,6 +15,7 @@ namespace RaftAkka.Cluster.Tests.Formation;
 internal sealed class FormationWorld
 {
     public static readonly TimeSpan TimeToLive = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan EvictionDelay = TimeSpan.FromSeconds(14);
 
     private static readonly TimeSpan TickLength = TimeSpan.FromSeconds(1);
 
@@ -36,9 +37,10 @@ internal sealed class FormationWorld
     public IEnumerable<ModelNode> Writers => Nodes.Where(node => node.Membership.Obstacle is null);
 
     /// <param name="place">What its directory proves; null for nothing.</param>
-    public ModelNode Start(string? place = null)
+    /// <param name="reportsLinks">A node of 0.6.0 does not.</param>
+    public ModelNode Start(string? place = null, bool reportsLinks = true)
     {
-        Nodes.Add(new ModelNode(this, $"n{Nodes.Count + 1}", place));
+        Nodes.Add(new ModelNode(this, $"n{Nodes.Count + 1}", place, reportsLinks));
         return Nodes[^1];
     }
 
@@ -73,6 +75,17 @@ internal sealed class FormationWorld
         }
     }
 
+    /// <summary>Lets time pass, while the nodes step every second.</summary>
+    public void Run(int seconds)
+    {
+        Settle();
+        for (var second = 0; second < seconds; second++)
+        {
+            Pass(1);
+            Settle();
+        }
+    }
+
     public void Interleave()
     {
         if (!_isPassing) Meanwhile();
@@ -94,13 +107,16 @@ internal sealed class ModelNode : IAkkaNode, IRaftClient
     private (string Founder, Dictionary<string, MemberStatus> Members)? _welcome;
     private bool _isInStep;
 
-    public ModelNode(FormationWorld world, string name, string? place)
+    public ModelNode(FormationWorld world, string name, string? place, bool reportsLinks)
     {
         (_world, Name) = (world, name);
         Leases = new LeaseStore(new KeyValueClient(this), "c/", world.Clock, NoLogger.Instance, place);
-        Membership = new Membership(
-            this, new Roster(Leases.Client, "c/", name, Leases.Succession), Leases.Keeper,
-            FormationWorld.TimeToLive, world.Clock, NoLogger.Instance);
+        var roster = new Roster(Leases.Client, "c/", name, Leases.Succession);
+        var log = NoLogger.Instance;
+        Membership = new Membership(this, roster, Leases.Keeper, FormationWorld.TimeToLive, world.Clock, log)
+        {
+            Links = reportsLinks ? new(this, roster, FormationWorld.EvictionDelay, world.Clock, log) : null,
+        };
     }
 
     public string Name { get; }
@@ -120,6 +136,16 @@ internal sealed class ModelNode : IAkkaNode, IRaftClient
     /// <summary>The nodes that it has dialed last.</summary>
     public IReadOnlyList<string> Seeds => _seeds;
 
+    /// <summary>The nodes that do not answer it.</summary>
+    public HashSet<string> Silent { get; } = [];
+
+    /// <summary>The nodes that it has tried to reach before its join.</summary>
+    public List<string> Probed { get; } = [];
+
+    public IReadOnlySet<string> Missed => Silent.Intersect(_members.Keys).ToHashSet();
+
+    public bool HostsServer { get; set; } = true;
+
     public List<string> MarkedDead { get; } = [];
 
     public bool IsDowned => _members.GetValueOrDefault(Name) == MemberStatus.Down;
@@ -136,6 +162,12 @@ internal sealed class ModelNode : IAkkaNode, IRaftClient
     }
 
     public void Join(IEnumerable<string> seeds) => _seeds = [.. seeds];
+
+    public Task<bool> ReachesAsync(string node)
+    {
+        Probed.Add(node);
+        return Task.FromResult(!Silent.Contains(node));
+    }
 
     public void Down(string node)
     {

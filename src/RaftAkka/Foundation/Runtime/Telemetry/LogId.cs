@@ -124,6 +124,9 @@ internal enum LogId
     MemberNotSent = 835, // A command or an answer has a member that its serializer leaves out.
     FrameNearlyFull = 836, // A command or an answer may not fit into a frame together with its ids.
 
+    PeerEvicted = 840, // The link between two instances has stayed broken, and one has evicted the other.
+    JoinDelayed = 841, // An instance stays out of the Akka cluster until a member answers it.
+
     EtcdListening = 850, // The etcd endpoint listens.
     EtcdWaiting = 851, // Calls of the etcd endpoint wait for the cluster's first answer.
     EtcdCallFailed = 852, // A call of the etcd endpoint met an unexpected error.
