@@ -21,16 +21,9 @@ internal static class CounterRun
     public static async Task<int> RunInsideAsync(int seed, string[] words)
     {
         using var network = new CampaignNetwork(DeploySetup.Servers);
-        var hosts = Enumerable.Range(0, DeploySetup.Servers).Select(copy => new CopyHost(
-            Http: $"{CampaignNetwork.HostOf(copy)}:8080",
-            Cluster: $"{CampaignNetwork.HostOf(copy)}:4051",
-            Prefix: network.Enter(copy)));
-        var folder = Directory.CreateTempSubdirectory("raftakka-counters-").FullName;
-        Console.WriteLine($"seed {seed}; the copies' logs, failures.log and the histories stay in {folder}");
-
         var random = new Random(seed);
         var faults = words.SelectMany(word => FaultsOf(word, random)).ToList();
-        var setup = new DeploySetup(folder, [.. hosts]).WithTemplateRuntime();
+        var setup = SetUp(network, DeploySetup.Servers, seed);
         await using var campaign = new CounterCampaign(setup, network, !words.Contains(Unconfirmed));
         var verdicts = new List<CounterVerdict>();
         try
@@ -53,6 +46,17 @@ internal static class CounterRun
         var passed = verdicts.Count(verdict => verdict.HasPassed);
         Console.WriteLine($"{passed} of {faults.Count} faults passed");
         return passed == faults.Count ? 0 : 1;
+    }
+
+    public static DeploySetup SetUp(CampaignNetwork network, int copies, int seed)
+    {
+        var hosts = Enumerable.Range(0, copies).Select(copy => new CopyHost(
+            Http: $"{CampaignNetwork.HostOf(copy)}:8080",
+            Cluster: $"{CampaignNetwork.HostOf(copy)}:4051",
+            Prefix: network.Enter(copy)));
+        var folder = Directory.CreateTempSubdirectory("raftakka-counters-").FullName;
+        Console.WriteLine($"seed {seed}; the copies' logs, failures.log and the histories stay in {folder}");
+        return new DeploySetup(folder, [.. hosts]).WithTemplateRuntime();
     }
 
     private static int CountIn(string word) => int.TryParse(word, out var count) ? count : 0;

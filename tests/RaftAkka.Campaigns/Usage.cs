@@ -38,6 +38,8 @@ internal static class CampaignVerbs
           counters SEED [unconfirmed] FAULT...
                                     that service's entities, judged for linearizability; the faults are kill,
                                     pause, drop, reject, deploy, or a number of mixed ones
+          counters SEED links [NUMBER...]
+                                    the same entities under faults of single links (default: all 30)
           year BUILD DIR SEED [STEP...]
                                     a year of the template's application; start it with tests/year/run.sh
         """;

@@ -1,7 +1,6 @@
 using RaftAkka.Campaigns.Deploys;
 using RaftAkka.Campaigns.Shopping;
 using RaftAkka.Testing;
-using RaftAkka.Testing.Judging;
 
 namespace RaftAkka.Campaigns.Counting;
 
@@ -43,6 +42,7 @@ internal sealed class CounterCampaign(DeploySetup setup, CampaignNetwork network
         Say($"fault {number}: {fault}, copy {victim}");
         var load = new CounterLoad(clients, _balancer, busy, quiet, victim);
         load.Start(new Random(random.Next()));
+        CopyExit[] exits;
         try
         {
             await load.BeginBurstAsync();
@@ -69,13 +69,18 @@ internal sealed class CounterCampaign(DeploySetup setup, CampaignNetwork network
         finally
         {
             await load.StopAsync();
-            Save(number, clients);
+            exits = _copies.TakeExits();
+            foreach (var exit in exits) Say($"  copy {exit.Copy} had ended with {exit.Status}");
+            clients.Save(setup.Folder, number);
         }
 
         return new CounterVerdict(
             fault,
             [.. clients.Requests.Where(request => fault == CounterFault.Deploy || request.Copy != victim)],
-            CounterVerdict.ViolationsIn(clients.History));
+            CounterVerdict.ViolationsIn(clients.History),
+            SurvivorsEnded: fault == CounterFault.Deploy
+                ? exits.Length - DeploySetup.Servers
+                : exits.Count(exit => exit.Copy != victim));
     }
 
     public ValueTask DisposeAsync()
@@ -157,17 +162,6 @@ internal sealed class CounterCampaign(DeploySetup setup, CampaignNetwork network
         answers => answers.All(answer => answer is not null),
         RecoveryTimeout);
 
-    private void Save(int number, CounterClients clients)
-    {
-        foreach (var exit in _copies.TakeExits()) Say($"  copy {exit.Copy} had ended with {exit.Status}");
-        HistoryFile.Write(Path.Combine(setup.Folder, $"history-{number}.jsonl"), clients.History);
-        File.AppendAllLines(
-            Path.Combine(setup.Folder, "failures.log"),
-            clients.Requests.Where(request => request.Failure is not null).Select(request =>
-                $"{DeployClock.Show(request.Began)} {request.Line} through copy {request.Copy}, "
-                + $"after {request.Wait.TotalSeconds:0.0} s: {request.Failure}"));
-    }
-
     private async Task AwaitTakeoverAsync(CounterLoad load)
     {
         var began = DeployClock.Now;
@@ -178,8 +172,7 @@ internal sealed class CounterCampaign(DeploySetup setup, CampaignNetwork network
     private Task AwaitReadyAsync()
     {
         var since = DeployClock.Now;
-        return AwaitAsync("all copies are ready", () => _copies.Running.All(process =>
-            _balancer.IsReady(process.Copy, since > process.Began ? since : process.Began)));
+        return AwaitAsync("all copies are ready", () => _balancer.AreReady(_copies.Running, since));
     }
 
     private async Task AwaitAsync(string what, Func<bool> holds) => await Within.Eventually(

@@ -36,7 +36,8 @@ internal sealed class CounterClients(ReadinessBalancer balancer, bool readsHaveI
     private static long Nanoseconds => DeployClock.Now.Ticks * TimeSpan.NanosecondsPerTick;
 
     /// <summary>After a failure, it tries the next copy with the same key. That is one operation.</summary>
-    public async Task AddAsync(string counter, int copy, int attempts)
+    /// <returns>Whether an attempt was answered.</returns>
+    public async Task<bool> AddAsync(string counter, int copy, int attempts)
     {
         var client = Interlocked.Increment(ref _clients);
         var mark = $"({client})";
@@ -44,14 +45,15 @@ internal sealed class CounterClients(ReadinessBalancer balancer, bool readsHaveI
         var mayBeStored = false;
         for (var attempt = 0; attempt < attempts; attempt++)
         {
-            var (state, status) = await SendAsync<State>(
-                (copy + attempt) % DeploySetup.Servers, HttpMethod.Post, $"{counter}?mark={mark}", key: mark);
+            var through = attempt == 0 ? copy : (copy + attempt) % DeploySetup.Servers;
+            var (state, status) =
+                await SendAsync<State>(through, HttpMethod.Post, $"{counter}?mark={mark}", key: mark);
             if (state is not null)
             {
                 // A repetition is answered with a later state, so the answer is a read of its own.
                 _history.Enqueue(KeyOperation.Append(client, counter, mark, call, Nanoseconds));
                 _history.Enqueue(KeyOperation.Get(client, counter, state.Value, call, Nanoseconds));
-                return;
+                return true;
             }
 
             mayBeStored |= status != HttpStatusCode.ServiceUnavailable;
@@ -60,6 +62,7 @@ internal sealed class CounterClients(ReadinessBalancer balancer, bool readsHaveI
 
         var addition = KeyOperation.Append(client, counter, mark, call, Nanoseconds);
         _history.Enqueue(mayBeStored ? addition.WithoutAnswer() : addition.Refused());
+        return false;
     }
 
     /// <returns>The entity's marks; null after a failure.</returns>
@@ -72,6 +75,17 @@ internal sealed class CounterClients(ReadinessBalancer balancer, bool readsHaveI
     /// <returns>The id of the entity's process; null after a failure.</returns>
     public async Task<int?> LocateAsync(string counter, int copy) =>
         (await SendAsync<int?>(copy, HttpMethod.Get, $"{counter}/process", $"{Guid.NewGuid()}")).Body;
+
+    /// <summary>Writes the history of a fault, and appends its failed requests to their log.</summary>
+    public void Save(string folder, int number)
+    {
+        HistoryFile.Write(Path.Combine(folder, $"history-{number}.jsonl"), History);
+        File.AppendAllLines(
+            Path.Combine(folder, "failures.log"),
+            Requests.Where(request => request.Failure is not null).Select(request =>
+                $"{DeployClock.Show(request.Began)} {request.Line} through copy {request.Copy}, "
+                + $"after {request.Wait.TotalSeconds:0.0} s: {request.Failure}"));
+    }
 
     public void Dispose() => _http.Dispose();
 

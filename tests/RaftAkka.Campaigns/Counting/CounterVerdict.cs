@@ -8,11 +8,13 @@ internal enum CounterFault { Kill, Pause, Drop, Reject, Deploy }
 /// <param name="Fault">Its kind.</param>
 /// <param name="Requests">The requests to the survivors. In a deploy, those are all copies.</param>
 /// <param name="Violations">One for each counter with a wrong history.</param>
-internal sealed record CounterVerdict(CounterFault Fault, CounterRequest[] Requests, string[] Violations)
+/// <param name="SurvivorsEnded">The processes that have ended although the fault was not theirs.</param>
+internal sealed record CounterVerdict(
+    CounterFault Fault, CounterRequest[] Requests, string[] Violations, int SurvivorsEnded)
 {
     private const long StepsMax = 50_000_000;
 
-    public bool HasPassed => Violations is []
+    public bool HasPassed => Violations is [] && SurvivorsEnded == 0
         && (Fault is not (CounterFault.Kill or CounterFault.Deploy)
             || Requests.All(request => request.Failure is null));
 
@@ -27,6 +29,7 @@ internal sealed record CounterVerdict(CounterFault Fault, CounterRequest[] Reque
         var requests = verdicts.SelectMany(verdict => verdict.Requests).ToList();
         var longest = requests.Max(request => request.Wait);
         return $"{verdicts.Sum(verdict => verdict.Violations.Length)} violations; "
+            + $"{verdicts.Sum(verdict => verdict.SurvivorsEnded)} survivors ended; "
             + $"{requests.Count(request => request.Failure is not null)} of {requests.Count} requests to "
             + $"survivors failed; the longest took {longest.TotalSeconds:0.0} s";
     }

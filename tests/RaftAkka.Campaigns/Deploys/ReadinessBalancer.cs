@@ -37,6 +37,9 @@ internal sealed class ReadinessBalancer : IAsyncDisposable
 
     public bool IsReady(int copy, TimeSpan since) => _ready.TryGetValue(copy, out var at) && at >= since;
 
+    public bool AreReady(IEnumerable<CopyProcess> processes, TimeSpan since) =>
+        processes.All(process => IsReady(process.Copy, since > process.Began ? since : process.Began));
+
     /// <summary>The copy for the next request; null if none is ready.</summary>
     public int? Choose()
     {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net;
 
 namespace RaftAkka.Campaigns.Shopping;
 
@@ -12,6 +13,9 @@ internal sealed class CampaignNetwork : IDisposable
 
     /// <summary>The campaign's address on the bridge.</summary>
     public const string OwnHost = "192.0.2.100";
+
+    /// <summary>The end of a rule that resets connections. The resets themselves must pass.</summary>
+    public const string Rejection = "! --tcp-flags RST RST -j REJECT --reject-with tcp-reset";
 
     private const string AkkasPackets = "INPUT -i eth0 -p tcp ! --dport 4051 ! --sport 4051 -j DROP";
 
@@ -61,13 +65,31 @@ internal sealed class CampaignNetwork : IDisposable
     /// <summary>Drops or rejects a node's packets from and to the others. The campaign reaches it.</summary>
     public void CutFromNodes(int node, bool rejects)
     {
-        // The resets of a rejection must pass.
-        var action = rejects ? "! --tcp-flags RST RST -j REJECT --reject-with tcp-reset" : "-j DROP";
+        var action = rejects ? Rejection : "-j DROP";
         RunIn(node, $"iptables -w -A INPUT -i eth0 ! -s {OwnHost} -p tcp {action}; "
             + $"iptables -w -A OUTPUT -o eth0 ! -d {OwnHost} -p tcp {action}");
     }
 
-    /// <summary>Ends <see cref="CutFromNodes"/>.</summary>
+    /// <summary>Adds rules of iptables for the TCP packets that a node gets from one peer.</summary>
+    public void FilterInput(int node, int peer, string[] rules) => RunIn(
+        node,
+        string.Join(';', rules.Select(rule => $"iptables -w -A INPUT -s {HostOf(peer)} -p tcp {rule}")));
+
+    /// <summary>The two ports of each open connection between a node and a peer.</summary>
+    public (int Own, int Peers)[] ConnectionsOf(int node, int peer)
+    {
+        using var list = Start([.. Enter(node), "ss", "-Htn", "state", "established", "dst", HostOf(peer)]);
+        return
+        [
+            .. list.StandardOutput.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries)
+                .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+                .Select(columns => (PortOf(columns[2]), PortOf(columns[3]))),
+        ];
+
+        static int PortOf(string address) => IPEndPoint.Parse(address).Port;
+    }
+
+    /// <summary>Ends <see cref="CutFromNodes"/> and <see cref="FilterInput"/>.</summary>
     public void Reconnect(int node) => RunIn(node, "iptables -w -F");
 
     /// <summary>The words before a command that runs in a node's namespace.</summary>

@@ -1,0 +1,44 @@
+using RaftAkka.Campaigns.Links;
+using RaftAkka.Campaigns.Shopping;
+
+namespace RaftAkka.Campaigns;
+
+/// <summary>The counters of the service in <c>tests/wallets</c> under faults of single links.</summary>
+internal static class LinkRun
+{
+    public const string Word = "links";
+
+    public static bool Accepts(string[] numbers) =>
+        numbers.All(word => int.TryParse(word, out var at) && at > 0 && at <= LinkFault.All.Count);
+
+    public static async Task<int> RunInsideAsync(int seed, string[] numbers)
+    {
+        int[] chosen = numbers is []
+            ? [.. Enumerable.Range(1, LinkFault.All.Count)]
+            : [.. numbers.Select(int.Parse).Distinct()];
+        const int Copies = LinkFault.Client + 1;
+        using var network = new CampaignNetwork(Copies);
+        await using var campaign = new LinkCampaign(CounterRun.SetUp(network, Copies, seed), network);
+        var verdicts = new List<LinkVerdict>();
+        try
+        {
+            foreach (var number in chosen)
+            {
+                var cut = LinkCut.Choose(LinkFault.All[number - 1], seed + number);
+                verdicts.Add(await campaign.RunAsync(number, cut, new Random(seed + number)));
+                Console.WriteLine(verdicts[^1]);
+            }
+        }
+        catch (TimeoutException e)
+        {
+            Console.WriteLine(e.Message);
+        }
+
+        foreach (var same in verdicts.GroupBy(verdict => verdict.Cut.Fault.Kind))
+            Console.WriteLine($"{same.Count()} x {same.Key}: {LinkVerdict.Count([.. same])}");
+
+        var passed = verdicts.Count(verdict => verdict.HasPassed);
+        Console.WriteLine($"{passed} of {chosen.Length} faults passed");
+        return passed == chosen.Length ? 0 : 1;
+    }
+}

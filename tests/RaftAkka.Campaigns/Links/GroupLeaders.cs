@@ -1,0 +1,48 @@
+using Akka.Actor;
+using Akka.Configuration;
+using RaftAkka.Campaigns.Deploys;
+using RaftAkka.Campaigns.Shopping;
+using RaftAkka.Client;
+using RaftAkka.Protocol;
+using RaftAkka.Settings;
+using RaftAkka.Testing;
+
+namespace RaftAkka.Campaigns.Links;
+
+/// <summary>Chooses the leaders of the service's two groups, as an operator would.</summary>
+internal sealed class GroupLeaders(DeploySetup setup) : IDisposable
+{
+    public const string Store = "leases";
+    public const string Journal = "raft";
+
+    private readonly ActorSystem _system = ActorSystem.Create("admin", ConfigurationFactory.ParseString($$"""
+        akka { loglevel = OFF, actor.provider = remote }
+        akka.remote.dot-netty.tcp { hostname = {{CampaignNetwork.OwnHost}}, port = 0 }
+        """).WithFallback(ReferenceConfig.Default));
+
+    public async Task MoveAsync(string group, int copy)
+    {
+        await using var raft = RaftClient.Start(_system, new RaftClientSettings
+        {
+            Cluster = new ClusterId("wallets"),
+            Group = new GroupName(group),
+            Seeds = [.. setup.Hosts.Take(DeploySetup.Servers).Select(host => host.Cluster)],
+        });
+        await Within.Eventually(
+            $"copy {copy} leads the group {group}", () => TryMoveAsync(raft, copy), leads => leads);
+    }
+
+    public void Dispose() => _system.Dispose();
+
+    private async Task<bool> TryMoveAsync(RaftClient raft, int copy)
+    {
+        var status = await raft.StatusAsync();
+        var server = status.Servers.FirstOrDefault(one => one.Address == setup.Hosts[copy].Cluster)?.Server;
+        if (server is null) return false;
+        if (status.Leader == server) return true;
+
+        Task transfer = new RaftAdminClient(raft).TransferAsync(server);
+        await transfer.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return false;
+    }
+}

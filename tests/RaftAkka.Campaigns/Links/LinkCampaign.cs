@@ -1,0 +1,193 @@
+using RaftAkka.Campaigns.Counting;
+using RaftAkka.Campaigns.Deploys;
+using RaftAkka.Campaigns.Shopping;
+using RaftAkka.Testing;
+
+namespace RaftAkka.Campaigns.Links;
+
+/// <summary>Breaks one link at a time under a light load, and restarts each copy that ends.</summary>
+internal sealed class LinkCampaign(DeploySetup setup, CampaignNetwork network) : IAsyncDisposable
+{
+    private const int Counters = 12;
+
+    private static readonly TimeSpan RequestInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ShortLength = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan RecoveryTimeout = TimeSpan.FromMinutes(2);
+
+    // By then, the processes that Akka's resolver downs have ended.
+    private static readonly TimeSpan ResolverTime = TimeSpan.FromSeconds(35);
+
+    // By then, a process that has lost the store has ended.
+    private static readonly TimeSpan ExpiryTime = TimeSpan.FromSeconds(20);
+
+    private readonly ServiceCopies _copies = new(setup);
+    private readonly GroupLeaders _leaders = new(setup);
+    private readonly List<int> _ended = [];
+
+    private readonly ReadinessBalancer _balancer =
+        new([.. setup.Hosts.Select(host => host.Http)], setup.PollInterval);
+
+    /// <exception cref="TimeoutException">The service has not recovered.</exception>
+    public async Task<LinkVerdict> RunAsync(int number, LinkCut cut, Random random)
+    {
+        var counters = Enumerable.Range(0, Counters).Select(at => $"link-{number}-{at}").ToArray();
+        using var clients = new CounterClients(_balancer, readsHaveIds: true);
+        await PrepareAsync(cut);
+        await AwaitWritesAsync(clients, counters);
+
+        Say($"link-{number}: {cut}");
+        using var stop = new CancellationTokenSource();
+        cut.Begin(network);
+        var began = DeployClock.Now;
+        var load = SendAsync(clients, counters, random, stop.Token);
+        try
+        {
+            await (cut.Fault.Lasts ? EndureAsync(cut, clients, counters) : PassAsync(ShortLength));
+            cut.End(network);
+            Say($"  the link is back after {(DeployClock.Now - began).TotalSeconds:0.0} s");
+            if (!cut.Fault.Lasts) await PassAsync(ExpiryTime);
+            await AwaitReadyAsync();
+            await AwaitWritesAsync(clients, counters);
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await load;
+            await Task.WhenAll(counters.Select(counter => clients.ReadJournalAsync(counter, cut.Third)));
+            clients.Save(setup.Folder, number);
+        }
+
+        await RestartEndedAsync();
+        int[] ended = [.. _ended];
+        _ended.Clear();
+        var requests = clients.Requests.Where(request => request.Began >= began)
+            .Select(request => request with { Began = request.Began - began });
+        return new LinkVerdict(cut, ended, [.. requests], CounterVerdict.ViolationsIn(clients.History));
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _copies.Dispose();
+        _leaders.Dispose();
+        return _balancer.DisposeAsync();
+    }
+
+    private static void Say(string text) => Console.WriteLine($"{DeployClock.Show(DeployClock.Now)} {text}");
+
+    private async Task PrepareAsync(LinkCut cut)
+    {
+        var needed = Enumerable.Range(0, DeploySetup.Servers).Append(cut.Sender);
+        foreach (var copy in needed.Except(_copies.Running.Select(process => process.Copy)))
+            _copies.Start(copy, CounterCampaign.Release, CounterCampaign.Part);
+        await AwaitReadyAsync();
+        await _leaders.MoveAsync(GroupLeaders.Store, cut.CopyAt(cut.Fault.StoreLeader));
+        await _leaders.MoveAsync(GroupLeaders.Journal, cut.CopyAt(cut.Fault.JournalLeader));
+    }
+
+    private async Task EndureAsync(LinkCut cut, CounterClients clients, string[] counters)
+    {
+        await PassAsync(ResolverTime);
+        if (_ended is [var restarted])
+        {
+            await AwaitStayingOutAsync(cut, restarted);
+            if (cut.Fault.Election != StoreElection.None)
+            {
+                var winner =
+                    cut.Fault.Election == StoreElection.SparedWins ? cut.PeerOf(restarted) : restarted;
+                await _leaders.MoveAsync(GroupLeaders.Store, winner);
+                Say($"  copy {winner} leads the store");
+                await PassAsync(ResolverTime);
+            }
+        }
+
+        if (_ended.Count <= cut.Fault.ExitsMax) await AwaitWritesAsync(clients, counters);
+    }
+
+    // A copy that does not reach the store's leader cannot learn of its peer.
+    private async Task AwaitStayingOutAsync(LinkCut cut, int copy)
+    {
+        var readsStore = cut.Fault.SparesRaft || cut.Fault.StoreLeader == LinkEnd.Third;
+        var words = readsStore
+            ? $"no answer from akka.tcp://wallets@{CampaignNetwork.HostOf(cut.PeerOf(copy))}:"
+            : "has not joined";
+        var health = await Within.Eventually(
+            $"copy {copy} says \"{words}\"", () => HealthOfAsync(copy),
+            text => text.Contains(words, StringComparison.Ordinal), RecoveryTimeout);
+        Say($"  copy {copy} is {health}");
+    }
+
+    private async Task<string> HealthOfAsync(int copy)
+    {
+        try
+        {
+            using var response = await _balancer.Http.GetAsync(_balancer.UrlOf(copy, "/health"));
+            return await response.Content.ReadAsStringAsync();
+        }
+        catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
+        {
+            return e.Message;
+        }
+    }
+
+    private async Task SendAsync(
+        CounterClients clients, string[] counters, Random random, CancellationToken stop)
+    {
+        var sent = new List<Task>();
+        using var timer = new PeriodicTimer(RequestInterval);
+        while (await timer.WaitForNextTickAsync(CancellationToken.None) && !stop.IsCancellationRequested)
+        {
+            var counter = counters[random.Next(counters.Length)];
+            var copy = _balancer.Choose() ?? 0;
+            var adds = random.Next(4) == 0;
+            sent.Add(adds ? clients.AddAsync(counter, copy, attempts: 1) : clients.ReadAsync(counter, copy));
+        }
+
+        await Task.WhenAll(sent);
+    }
+
+    private Task<bool> AwaitWritesAsync(CounterClients clients, string[] counters) => Within.Eventually(
+        "all copies but one are ready, and each counter takes a write through each of those",
+        async () =>
+        {
+            await RestartEndedAsync();
+            var ready = _copies.Running.Where(one => _balancer.IsReady(one.Copy, one.Began)).ToList();
+            if (ready.Count < _copies.Running.Length - 1) return false;
+
+            var additions = ready.SelectMany(_ => counters, (one, id) => clients.AddAsync(id, one.Copy, 1));
+            return (await Task.WhenAll(additions)).All(isAnswered => isAnswered);
+        },
+        seen => seen,
+        RecoveryTimeout);
+
+    private Task<bool> PassAsync(TimeSpan time)
+    {
+        var end = DeployClock.Now + time;
+        return AwaitAsync("the time passes", () => DeployClock.Now >= end);
+    }
+
+    private Task<bool> AwaitReadyAsync()
+    {
+        var since = DeployClock.Now;
+        return AwaitAsync("all copies are ready", () => _balancer.AreReady(_copies.Running, since));
+    }
+
+    private Task<bool> AwaitAsync(string what, Func<bool> holds) => Within.Eventually(
+        what,
+        async () =>
+        {
+            await RestartEndedAsync();
+            return holds();
+        },
+        seen => seen,
+        RecoveryTimeout);
+
+    private async Task RestartEndedAsync()
+    {
+        await _copies.RestartEndedAsync();
+        foreach (var exit in _copies.TakeExits())
+        {
+            Say($"  copy {exit.Copy} has ended with {exit.Status}");
+            _ended.Add(exit.Copy);
+        }
+    }
+}

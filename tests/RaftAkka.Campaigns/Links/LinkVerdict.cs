@@ -1,0 +1,29 @@
+using RaftAkka.Campaigns.Counting;
+
+namespace RaftAkka.Campaigns.Links;
+
+/// <summary>What one broken link has cost.</summary>
+/// <param name="Cut">The fault.</param>
+/// <param name="Ended">The copy of each process that has ended.</param>
+/// <param name="Requests">All requests, each with its time since the fault began.</param>
+/// <param name="Violations">One for each counter with a wrong history.</param>
+internal sealed record LinkVerdict(LinkCut Cut, int[] Ended, CounterRequest[] Requests, string[] Violations)
+{
+    public bool HasPassed => Violations is [] && Ended.Length <= Cut.Fault.ExitsMax
+        && Ended.All(copy => copy == Cut.Sender || (copy == Cut.Receiver && !Cut.Fault.IsFromClient));
+
+    private IEnumerable<CounterRequest> Failed => Requests.Where(request => request.Failure is not null);
+
+    public static string Count(params LinkVerdict[] verdicts)
+    {
+        var times = verdicts.Select(verdict =>
+            verdict.Failed.Any() ? $"{verdict.Failed.Max(request => request.Began).TotalSeconds:0.0}" : "-");
+        return $"{verdicts.Sum(verdict => verdict.Ended.Length)} processes ended; "
+            + $"{verdicts.Sum(verdict => verdict.Failed.Count())} of "
+            + $"{verdicts.Sum(verdict => verdict.Requests.Length)} requests failed; "
+            + $"seconds until the last of those was sent: {string.Join(", ", times)}";
+    }
+
+    public override string ToString() =>
+        string.Join("\n  ", [$"  {(HasPassed ? "passed" : "FAILED")}: {Count(this)}", .. Violations]);
+}
