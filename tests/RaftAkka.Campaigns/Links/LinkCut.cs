@@ -38,7 +38,7 @@ internal sealed record LinkCut(LinkFault Fault, int Sender, int Receiver, int Th
 
     private void Block(CampaignNetwork network, int from, int to)
     {
-        var ports = Fault.SparesRaft ? $"! --dport {RaftPort} ! --sport {RaftPort}" : "";
+        var ports = Fault.SparesRaft ? CampaignNetwork.AkkasPorts : "";
         string[] rules = Fault.Damage switch
         {
             LinkDamage.Dropped => [$"{ports} -j DROP"],

@@ -17,7 +17,10 @@ internal sealed class CampaignNetwork : IDisposable
     /// <summary>The end of a rule that resets connections. The resets themselves must pass.</summary>
     public const string Rejection = "! --tcp-flags RST RST -j REJECT --reject-with tcp-reset";
 
-    private const string AkkasPackets = "INPUT -i eth0 -p tcp ! --dport 4051 ! --sport 4051 -j DROP";
+    /// <summary>All but Raft's. With two negated ports, a rule of iptables 1.8.9 matches that, too.</summary>
+    public const string AkkasPorts = "-m multiport ! --ports 4051";
+
+    private const string AkkasPackets = $"INPUT -i eth0 -p tcp {AkkasPorts} -j DROP";
 
     // Each holds a namespace until its input closes.
     private readonly List<Process> _holders = [];
