@@ -18,6 +18,9 @@ internal interface IAkkaNode
     /// <summary>Whether Raft servers of <c>WithRaftCluster</c> end with this node.</summary>
     bool HostsServer { get; }
 
+    /// <summary>Whether this node has begun its shutdown.</summary>
+    bool IsStopping { get; }
+
     /// <summary>Whether this node has been downed. That is final.</summary>
     bool IsDowned { get; }
 
@@ -69,6 +72,8 @@ internal sealed class AkkaNode(Akka.Cluster.Cluster cluster) : IAkkaNode
         .Select(member => NameOf(member.UniqueAddress)).ToHashSet();
 
     public bool HostsServer { get; set; }
+
+    public bool IsStopping => _shutdown.ShutdownReason is not null;
 
     public bool IsDowned =>
         _shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason || IsDownIn(cluster.State);

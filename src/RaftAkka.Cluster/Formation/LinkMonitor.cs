@@ -55,12 +55,16 @@ internal sealed class LinkMonitor(
 
     private async Task EvictAsync(string peer)
     {
-        if (!await roster.EvictPeerAsync(peer).ConfigureAwait(false)) return;
+        // A node cannot leave in order while a link is broken, but it ends anyway. So its peer must stay.
+        var link = node.IsStopping
+            ? new BrokenLink(Spared: peer, Evicted: node.Name)
+            : new BrokenLink(Spared: node.Name, Evicted: peer);
+        if (!await roster.EvictEndAsync(link).ConfigureAwait(false)) return;
 
         log.Warning(
             LogId.PeerEvicted,
             "Heartbeats between this node and {0} have failed for over {1} s, and no member reports another "
-            + "broken link. This node has evicted that one, so that Akka's resolver does not down both. "
-            + "Check the network between them.", peer, evictionDelay.TotalSeconds);
+            + "broken link. This node has evicted {2}, so that Akka's resolver does not down both. "
+            + "Check the network between them.", peer, evictionDelay.TotalSeconds, link.Evicted);
     }
 }

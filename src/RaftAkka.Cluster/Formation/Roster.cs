@@ -116,23 +116,23 @@ internal sealed class Roster(IKeyValueClient store, string prefix, string self, 
 
     public Task MarkSurvivorAsync() => PutIfAsync(IsActive(self), _survivors, [self], LeaseOf);
 
-    /// <summary>Evicts the other end of a broken link, and marks this node as its survivor.</summary>
+    /// <summary>Evicts one end of this node's broken link, and marks the other as its survivor.</summary>
     /// <returns>False if a report has changed since the last read, or if there is a new member.</returns>
-    public async Task<bool> EvictPeerAsync(string peer)
+    public async Task<bool> EvictEndAsync(BrokenLink link)
     {
         var unread = _entries.Values.Max(entry => entry.ModRevision) + 1;
         var eviction = new Transaction
         {
             If =
             [
-                .. IsActive(self), .. IsActive(peer),
+                .. IsActive(link.Spared), .. IsActive(link.Evicted),
                 WasRead(_links, ConditionTarget.ModRevision),
                 WasRead(_members, ConditionTarget.CreateRevision),
             ],
             Then =
             [
-                Operation.Put(_evicted + peer, Format, LeaseOf(peer)),
-                Operation.Put(_survivors + self, Format, LeaseOf(self)),
+                Operation.Put(_evicted + link.Evicted, Format, LeaseOf(link.Evicted)),
+                Operation.Put(_survivors + link.Spared, Format, LeaseOf(link.Spared)),
             ],
         };
         return (await store.TransactAsync(eviction, Timeout).ConfigureAwait(false)).Succeeded;

@@ -146,6 +146,8 @@ internal sealed class ModelNode : IAkkaNode, IRaftClient
 
     public bool HostsServer { get; set; } = true;
 
+    public bool IsStopping { get; set; }
+
     public List<string> MarkedDead { get; } = [];
 
     public bool IsDowned => _members.GetValueOrDefault(Name) == MemberStatus.Down;

@@ -38,6 +38,18 @@ public sealed class LinkEvictionTests
     }
 
     [Fact]
+    public void An_end_that_is_stopping_goes_in_place_of_its_peer()
+    {
+        _world.Run(10);
+        _older.IsStopping = true;
+
+        _world.Run(4);
+
+        Assert.Equal([_younger, _third], _world.Writers);
+        Assert.Empty(StartWithoutLinkTo(_younger).Seeds);
+    }
+
+    [Fact]
     public void Two_short_cuts_do_not_add_up()
     {
         _world.Run(10);
