@@ -11,10 +11,14 @@ namespace RaftAkka.Cluster.Formation;
 internal sealed class JoinCheck(IAkkaNode node, ILoggingAdapter log)
 {
     private readonly HashSet<string> _reached = [];
+    private readonly HashSet<string> _dialed = [];
     private volatile string? _obstacle;
 
     /// <summary>Names the member that has not answered; null if there is none. Thread-safe.</summary>
     public string? Obstacle => _obstacle;
+
+    /// <summary>Whether a member has never answered. After the join, that member has gone.</summary>
+    public bool HasMissedPeer => !_reached.IsSupersetOf(_dialed);
 
     public async Task<bool> PassesAsync(RosterView view)
     {
@@ -23,6 +27,7 @@ internal sealed class JoinCheck(IAkkaNode node, ILoggingAdapter log)
         // The others may be members of the cluster from which this store was copied.
         var dialed = open.FindAll(view.Answering.Contains);
         var answers = await Task.WhenAll(dialed.Select(node.ReachesAsync)).ConfigureAwait(false);
+        _dialed.UnionWith(dialed);
         _reached.UnionWith(dialed.Where((_, at) => answers[at]));
 
         var obstacle = ObstacleOf([.. dialed.Except(_reached)]);

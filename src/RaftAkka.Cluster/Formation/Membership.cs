@@ -63,6 +63,10 @@ internal sealed class Membership(
             _confirmed = lease;
             await RemoveOthersAsync(known, view).ConfigureAwait(false);
             if (view.AwaitsAnswer) await roster.AnswerAsync().ConfigureAwait(false);
+
+            // This node has joined in place of a peer that it never reached. Now that one must stay out.
+            if (_joinCheck.HasMissedPeer && !view.Survivors.Contains(node.Name))
+                await roster.MarkSurvivorAsync().ConfigureAwait(false);
             if (Links is not null && !node.IsDowned) await Links.StepAsync(view).ConfigureAwait(false);
         }
     }

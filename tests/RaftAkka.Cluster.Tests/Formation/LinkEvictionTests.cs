@@ -137,7 +137,7 @@ public sealed class LinkEvictionTests
     }
 
     [Fact]
-    public void A_restarted_end_joins_once_its_peer_is_gone()
+    public void A_restarted_end_joins_once_its_peer_is_gone_and_keeps_that_out_in_turn()
     {
         _world.Run(14);
         var restarted = StartWithoutLinkTo(_older);
@@ -146,6 +146,7 @@ public sealed class LinkEvictionTests
         _world.Run(12);
 
         Assert.Equal([_third, restarted], _world.Writers);
+        Assert.Empty(StartWithoutLinkTo(restarted).Seeds);
     }
 
     [Fact]
