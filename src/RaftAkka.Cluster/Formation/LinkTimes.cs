@@ -19,6 +19,9 @@ internal static class LinkTimes
     // The rest of stable-after is for the steps of the members, and an election in the store.
     private const double EvictionShare = 0.7;
 
+    // Two steps of a member, its write, and Akka's gossip.
+    private static readonly TimeSpan EvictionTime = TimeSpan.FromSeconds(4);
+
     // A system with Akka's defaults, such as a ClusterClient, sends a heartbeat every 4 s.
     private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(5);
 
@@ -28,10 +31,14 @@ internal static class LinkTimes
     {
         if (provider != typeof(TakeoverMargin) && provider != typeof(SplitBrainResolverProvider)) return null;
 
-        return new SplitBrainResolverSettings(config) is
-        { DowningStrategy: SplitBrainResolverSettings.KeepMajorityName, KeepMajorityRole: null } resolver
-            ? resolver.DowningStableAfter * EvictionShare
-            : null;
+        if (new SplitBrainResolverSettings(config) is not
+            { DowningStrategy: SplitBrainResolverSettings.KeepMajorityName, KeepMajorityRole: null } resolver)
+            return null;
+
+        // A long lease gets its time to expire, too, as far as the resolver leaves that.
+        var stableAfter = resolver.DowningStableAfter;
+        var expiry = Math.Min(LeaseOf(config).Ticks, (stableAfter - EvictionTime).Ticks);
+        return TimeSpan.FromTicks(Math.Max((stableAfter * EvictionShare).Ticks, expiry));
     }
 
     /// <summary>
@@ -54,10 +61,13 @@ internal static class LinkTimes
             """);
     }
 
+    private static TimeSpan LeaseOf(Config config) =>
+        config.GetTimeSpan($"{RaftLease.ConfigPath}.heartbeat-timeout");
+
     // Closing a connection loses its messages, so it stays for as long as its peer may keep the lease.
     private static TimeSpan PauseOf(Config config, Type? provider)
     {
-        var pause = config.GetTimeSpan($"{RaftLease.ConfigPath}.heartbeat-timeout");
+        var pause = LeaseOf(config);
         if (typeof(SplitBrainResolverProvider).IsAssignableFrom(provider))
             pause = TimeSpan.FromTicks(Math.Min(pause.Ticks, config.GetTimeSpan(StableAfter).Ticks / 2));
         return pause < PauseMin ? PauseMin : pause;

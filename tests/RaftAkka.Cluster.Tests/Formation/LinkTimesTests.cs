@@ -38,6 +38,7 @@ public sealed class LinkTimesTests
     [Theory]
     [InlineData("", typeof(TakeoverMargin), 14.0)]
     [InlineData($"{Resolver}.stable-after = 60 s", typeof(TakeoverMargin), 42.0)]
+    [InlineData($"{Lease} = 30 s\n{Resolver}.stable-after = 30 s", typeof(TakeoverMargin), 26.0)]
     [InlineData($"{Resolver}.keep-majority.role = core", typeof(TakeoverMargin), null)]
     [InlineData($"{Resolver}.active-strategy = keep-oldest", typeof(TakeoverMargin), null)]
     [InlineData("", typeof(TakeoverMargin<NoDowning>), null)]
