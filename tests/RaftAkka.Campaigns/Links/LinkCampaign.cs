@@ -40,11 +40,13 @@ internal sealed class LinkCampaign(DeploySetup setup, CampaignNetwork network) :
         cut.Begin(network);
         var began = DeployClock.Now;
         var load = SendAsync(clients, counters, random, stop.Token);
+        TimeSpan length;
         try
         {
             await (cut.Fault.Lasts ? EndureAsync(cut, clients, counters) : PassAsync(ShortLength));
             cut.End(network);
-            Say($"  the link is back after {(DeployClock.Now - began).TotalSeconds:0.0} s");
+            length = DeployClock.Now - began;
+            Say($"  the link is back after {length.TotalSeconds:0.0} s");
             if (!cut.Fault.Lasts) await PassAsync(ExpiryTime);
             await AwaitReadyAsync();
             await AwaitWritesAsync(clients, counters);
@@ -62,7 +64,7 @@ internal sealed class LinkCampaign(DeploySetup setup, CampaignNetwork network) :
         _ended.Clear();
         var requests = clients.Requests.Where(request => request.Began >= began)
             .Select(request => request with { Began = request.Began - began });
-        return new LinkVerdict(cut, ended, [.. requests], CounterVerdict.ViolationsIn(clients.History));
+        return new(cut, length, ended, [.. requests], CounterVerdict.ViolationsIn(clients.History));
     }
 
     public ValueTask DisposeAsync()
@@ -87,6 +89,9 @@ internal sealed class LinkCampaign(DeploySetup setup, CampaignNetwork network) :
     private async Task EndureAsync(LinkCut cut, CounterClients clients, string[] counters)
     {
         await PassAsync(ResolverTime);
+        if (cut.Fault.Election != StoreElection.None && _ended.Count != 1)
+            throw new TimeoutException($"{_ended.Count} processes have ended before the election, not one.");
+
         if (_ended is [var restarted])
         {
             await AwaitStayingOutAsync(cut, restarted);
@@ -146,12 +151,12 @@ internal sealed class LinkCampaign(DeploySetup setup, CampaignNetwork network) :
     }
 
     private Task<bool> AwaitWritesAsync(CounterClients clients, string[] counters) => Within.Eventually(
-        "all copies but one are ready, and each counter takes a write through each of those",
+        "all copies but a restarted one are ready, and each counter takes a write through each of those",
         async () =>
         {
             await RestartEndedAsync();
             var ready = _copies.Running.Where(one => _balancer.IsReady(one.Copy, one.Began)).ToList();
-            if (ready.Count < _copies.Running.Length - 1) return false;
+            if (ready.Count < _copies.Running.Length - Math.Min(_ended.Count, 1)) return false;
 
             var additions = ready.SelectMany(_ => counters, (one, id) => clients.AddAsync(id, one.Copy, 1));
             return (await Task.WhenAll(additions)).All(isAnswered => isAnswered);

@@ -4,15 +4,22 @@ namespace RaftAkka.Campaigns.Links;
 
 /// <summary>What one broken link has cost.</summary>
 /// <param name="Cut">The fault.</param>
+/// <param name="Length">The time until the link was back.</param>
 /// <param name="Ended">The copy of each process that has ended.</param>
 /// <param name="Requests">All requests, each with its time since the fault began.</param>
 /// <param name="Violations">One for each counter with a wrong history.</param>
-internal sealed record LinkVerdict(LinkCut Cut, int[] Ended, CounterRequest[] Requests, string[] Violations)
+internal sealed record LinkVerdict(
+    LinkCut Cut, TimeSpan Length, int[] Ended, CounterRequest[] Requests, string[] Violations)
 {
-    public bool HasPassed => Violations is [] && Ended.Length <= Cut.Fault.ExitsMax
+    private static readonly TimeSpan ReconnectTime = TimeSpan.FromSeconds(1);
+
+    public bool HasPassed => Violations is [] && !HasReconnectedLate && Ended.Length <= Cut.Fault.ExitsMax
         && Ended.All(copy => copy == Cut.Sender || (copy == Cut.Receiver && !Cut.Fault.IsFromClient));
 
     private IEnumerable<CounterRequest> Failed => Requests.Where(request => request.Failure is not null);
+
+    private bool HasReconnectedLate => Cut.Fault is { Damage: LinkDamage.Reset, Lasts: false }
+        && Failed.Any(request => request.Began > Length + ReconnectTime);
 
     public static string Count(params LinkVerdict[] verdicts)
     {
