@@ -279,11 +279,12 @@ public sealed partial class FolderTests
             Watch    :
             """,
         ["RaftAkka.Campaigns"] = """
-            .             : Year Counting Deploys Healing Sharding Shopping Stress Long Servers Fleet
+            .             : Year Links Counting Deploys Healing Sharding Shopping Stress Long Servers Fleet
             Year          : Year.Steps Year.Running Year.Checking
             Year.Steps    : Year.Running Year.Checking
             Year.Running  : Year.Checking Deploys Servers
             Year.Checking :
+            Links         : Counting Deploys Shopping
             Counting      : Deploys Shopping
             Deploys       : Servers
             Healing       : Load Servers
