@@ -14,9 +14,16 @@ internal sealed class ReminderPace
     private ReminderPace(RaftReminders reminders)
     {
         _reminders = reminders;
+        Clock = () => reminders.Store.HasTestClock ? TimeSpan.Zero : reminders.Store.Clock.GetElapsedTime(0);
         Turns = new ReminderTurns(Now);
         Backoff = new ReminderBackoff(Now, reminders.Settings.MinBackoff);
     }
+
+    /// <summary>
+    /// Handlers take no time under the test kit's clock. So a test's command comes after all reminders that
+    /// the test has made due, however slow its machine is. Only our own tests replace this.
+    /// </summary>
+    public Func<TimeSpan> Clock { private get; set; }
 
     public ReminderTurns Turns { get; }
 
@@ -37,10 +44,5 @@ internal sealed class ReminderPace
             pace._reminders.Recipients.SendAgain(reminder);
     }
 
-    /// <summary>
-    /// Handlers take no time under the test kit's clock. So a test's command comes after all reminders that
-    /// the test has made due, however slow its machine is.
-    /// </summary>
-    public TimeSpan Now() =>
-        _reminders.Store.HasTestClock ? TimeSpan.Zero : _reminders.Store.Clock.GetElapsedTime(0);
+    public TimeSpan Now() => Clock();
 }

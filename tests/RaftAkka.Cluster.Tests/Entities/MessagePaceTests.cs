@@ -2,8 +2,6 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using RaftAkka.Cluster.Entities;
 using RaftAkka.Cluster.Reminders;
-using RaftAkka.Cluster.Tests.Projections;
-using RaftAkka.Testing.Disks;
 using RaftAkka.TestKit;
 using static RaftAkka.Cluster.Entities.ReminderTurns;
 
@@ -53,22 +51,16 @@ public sealed class MessagePaceTests
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    [Needs(Need.RealTime)]
     public async Task A_read_or_a_passivation_passes_slow_messages_and_none_is_left_behind(bool passivates)
     {
-        using var folder = new TempFolder();
-        await using var node = new EntityNode(
-            $$"""
-            akka.persistence {
-              journal.plugin = akka.persistence.journal.raft
-              snapshot-store.plugin = akka.persistence.snapshot-store.raft
-              journal.raft { {{ProjectingApplication.At(folder.Path)}} }
-            }
-            """, hasJournal: false);
-        Persistence.RaftPersistence.Get(node.System);
+        await using var node = new EntityNode();
         var region = Start(node);
         var queued = new TaskCompletionSource();
-        _mailer = () => Task.WhenAll(queued.Task, Task.Delay(TimeSpan.FromMilliseconds(150)));
+        _mailer = () =>
+        {
+            _now += BusyMax;
+            return queued.Task;
+        };
         foreach (var message in await ScheduleAsync(node, "abcd", TimeSpan.FromDays(1))) region.Tell(message);
 
         var read = ReadAsync(region);
@@ -154,6 +146,7 @@ public sealed class MessagePaceTests
     {
         public Customer(string id, MessagePaceTests test) : base(id, "")
         {
+            ReminderPace.Of(Context).Clock = () => test._now;
             Command<string>(_ => Answer(State));
             Reminded<string>(async text =>
             {
