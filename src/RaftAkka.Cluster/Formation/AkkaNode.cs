@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Remote;
+using RaftAkka.Hosting.Runtime;
 
 namespace RaftAkka.Cluster.Formation;
 
@@ -18,7 +19,7 @@ internal interface IAkkaNode
     /// <summary>Whether Raft servers of <c>WithRaftCluster</c> end with this node.</summary>
     bool HostsServer { get; }
 
-    /// <summary>Whether this node has begun its shutdown.</summary>
+    /// <summary>Whether its stop has begun, which includes the delay for load balancers.</summary>
     bool IsStopping { get; }
 
     /// <summary>Whether this node has been downed. That is final.</summary>
@@ -73,7 +74,7 @@ internal sealed class AkkaNode(Akka.Cluster.Cluster cluster) : IAkkaNode
 
     public bool HostsServer { get; set; }
 
-    public bool IsStopping => _shutdown.ShutdownReason is not null;
+    public bool IsStopping => NodeRuntime.Of(cluster.System).IsStopping;
 
     public bool IsDowned =>
         _shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason || IsDownIn(cluster.State);
