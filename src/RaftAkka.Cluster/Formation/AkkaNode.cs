@@ -13,15 +13,6 @@ internal interface IAkkaNode
     /// <summary>The members of this node's Akka cluster, with itself; none before it has joined.</summary>
     IReadOnlyDictionary<string, MemberStatus> Members { get; }
 
-    /// <summary>The members that do not answer this node's own heartbeats.</summary>
-    IReadOnlySet<string> Missed { get; }
-
-    /// <summary>Whether Raft servers of <c>WithRaftCluster</c> end with this node.</summary>
-    bool HostsServer { get; }
-
-    /// <summary>Whether its stop has begun, which includes the delay for load balancers.</summary>
-    bool IsStopping { get; }
-
     /// <summary>Whether this node has been downed. That is final.</summary>
     bool IsDowned { get; }
 
@@ -29,9 +20,6 @@ internal interface IAkkaNode
     void JoinSelf();
 
     void Join(IEnumerable<string> seeds);
-
-    /// <summary>Whether another node answers one message in time. This node need not have joined.</summary>
-    Task<bool> ReachesAsync(string node);
 
     void Down(string node);
 
@@ -43,7 +31,7 @@ internal interface IAkkaNode
 }
 
 /// <inheritdoc/>
-internal sealed class AkkaNode(Akka.Cluster.Cluster cluster) : IAkkaNode
+internal sealed class AkkaNode(Akka.Cluster.Cluster cluster) : ILinkedNode
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
 

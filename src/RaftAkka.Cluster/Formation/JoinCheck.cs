@@ -8,7 +8,7 @@ namespace RaftAkka.Cluster.Formation;
 /// other end would bring the cut back into the cluster at each restart. Nothing shows which new node is that
 /// end, since its address may have changed, so all of them check.
 /// </summary>
-internal sealed class JoinCheck(IAkkaNode node, ILoggingAdapter log)
+internal sealed class JoinCheck(ILinkedNode node, ILoggingAdapter log)
 {
     private readonly HashSet<string> _reached = [];
     private readonly HashSet<string> _dialed = [];

@@ -12,7 +12,7 @@ namespace RaftAkka.Cluster.Formation;
 /// does not, its lease expires, and the other end stays.
 /// </remarks>
 internal sealed class LinkMonitor(
-    IAkkaNode node, Roster roster, TimeSpan evictionDelay, TimeProvider time, ILoggingAdapter log)
+    ILinkedNode node, Roster roster, TimeSpan evictionDelay, TimeProvider time, ILoggingAdapter log)
 {
     private Dictionary<string, long> _brokenSince = [];
 

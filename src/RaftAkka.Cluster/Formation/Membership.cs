@@ -12,7 +12,6 @@ internal sealed class Membership(
     IAkkaNode node, Roster roster, LeaseKeeper keeper, TimeSpan timeToLive, TimeProvider time,
     ILoggingAdapter log)
 {
-    private readonly JoinCheck _joinCheck = new(node, log);
     private readonly HashSet<string> _seen = [];
     private readonly HashSet<string> _markedDead = [];
     private HashSet<string> _seeds = [];
@@ -28,10 +27,13 @@ internal sealed class Membership(
     /// <summary>Null leaves all broken links to Akka's downing provider.</summary>
     public LinkMonitor? Links { get; init; }
 
+    /// <summary>Null lets the node join without regard to broken links.</summary>
+    public JoinCheck? JoinCheck { get; init; }
+
     /// <summary>Why this node may not write now; null if it may. Thread-safe.</summary>
     public string? Obstacle => _ending ?? (node.IsDowned ? "This node has been downed." : _confirmed switch
     {
-        null => _joinCheck.Obstacle ?? "This node has not joined its Akka cluster yet.",
+        null => JoinCheck?.Obstacle ?? "This node has not joined its Akka cluster yet.",
         { IsHeld: false } => "This node could not renew its membership of the Akka cluster in time.",
         _ => null,
     });
@@ -65,7 +67,7 @@ internal sealed class Membership(
             if (view.AwaitsAnswer) await roster.AnswerAsync().ConfigureAwait(false);
 
             // This node has joined in place of a peer that it never reached. Now that one must stay out.
-            if (_joinCheck.HasMissedPeer && !view.Survivors.Contains(node.Name))
+            if (JoinCheck is { HasMissedPeer: true } && !view.Survivors.Contains(node.Name))
                 await roster.MarkSurvivorAsync().ConfigureAwait(false);
             if (Links is not null && !node.IsDowned) await Links.StepAsync(view).ConfigureAwait(false);
         }
@@ -100,7 +102,8 @@ internal sealed class Membership(
 
     private async Task EnterAsync(IReadOnlyDictionary<string, MemberStatus> known, RosterView view)
     {
-        if (known.Count == 0 && !await _joinCheck.PassesAsync(view).ConfigureAwait(false)) return;
+        if (known.Count == 0 && JoinCheck is { } check && !await check.PassesAsync(view).ConfigureAwait(false))
+            return;
 
         var active = view.ActiveMembers.ToHashSet();
         if (view.Members.Count == 0)

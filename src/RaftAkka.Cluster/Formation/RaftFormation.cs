@@ -43,6 +43,7 @@ public sealed class RaftFormation : IExtension
         var evictAfter = LinkTimes.EvictionDelay(system.Settings.Config, _cluster.DowningProvider.GetType());
         _membership = new Membership(Node, roster, leases.Store.Keeper, leases.HeartbeatTimeout, time, _log)
         {
+            JoinCheck = new JoinCheck(Node, _log),
             Links = evictAfter is { } delay ? new LinkMonitor(Node, roster, delay, time, _log) : null,
         };
         NodeRuntime.Of(system).Gate.CloseWhile(() => _membership.Obstacle, () => _membership.HasEnded);

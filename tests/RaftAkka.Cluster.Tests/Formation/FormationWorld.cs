@@ -99,7 +99,7 @@ internal sealed class FormationWorld
 }
 
 /// <summary>A node of Akka.Cluster as the formation sees it, and its connection to the store.</summary>
-internal sealed class ModelNode : IAkkaNode, IRaftClient
+internal sealed class ModelNode : ILinkedNode, IRaftClient
 {
     private readonly FormationWorld _world;
     private Dictionary<string, MemberStatus> _members = [];
@@ -115,6 +115,7 @@ internal sealed class ModelNode : IAkkaNode, IRaftClient
         var log = NoLogger.Instance;
         Membership = new Membership(this, roster, Leases.Keeper, FormationWorld.TimeToLive, world.Clock, log)
         {
+            JoinCheck = reportsLinks ? new(this, log) : null,
             Links = reportsLinks ? new(this, roster, FormationWorld.EvictionDelay, world.Clock, log) : null,
         };
     }
