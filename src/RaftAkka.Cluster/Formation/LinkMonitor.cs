@@ -9,7 +9,7 @@ namespace RaftAkka.Cluster.Formation;
 /// </summary>
 /// <remarks>
 /// Only the spared end evicts, so the write proves that this end reaches the store despite the cut. If it
-/// does not, its lease expires, and the other end stays.
+/// does not, its lease expires, and the other end stays. If it is stopping, it evicts itself instead.
 /// </remarks>
 internal sealed class LinkMonitor(
     ILinkedNode node, Roster roster, TimeSpan evictionDelay, TimeProvider time, ILoggingAdapter log)

@@ -124,7 +124,7 @@ internal enum LogId
     MemberNotSent = 835, // A command or an answer has a member that its serializer leaves out.
     FrameNearlyFull = 836, // A command or an answer may not fit into a frame together with its ids.
 
-    PeerEvicted = 840, // The link between two instances has stayed broken, and one has evicted the other.
+    PeerEvicted = 840, // The link between two instances has stayed broken, and one of them is evicted.
     JoinDelayed = 841, // An instance stays out of the Akka cluster until a member answers it.
 
     EtcdListening = 850, // The etcd endpoint listens.
