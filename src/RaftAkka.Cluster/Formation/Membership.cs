@@ -102,7 +102,8 @@ internal sealed class Membership(
 
     private async Task EnterAsync(IReadOnlyDictionary<string, MemberStatus> known, RosterView view)
     {
-        if (known.Count == 0 && JoinCheck is { } check && !await check.PassesAsync(view).ConfigureAwait(false))
+        if (known.Count == 0 && JoinCheck is { } check
+            && !await check.PassesAsync(view).ConfigureAwait(false))
             return;
 
         var active = view.ActiveMembers.ToHashSet();
