@@ -27,6 +27,13 @@ internal static class EventReads
         var gaps = end with { ErasedAt = EraseMarks.OffsetOf(view, query.Id.Span) };
         if (IdRecord.Find(view, query.Id.Span) is not { } id) return new IdStatus(Highest: 0, default, gaps);
 
+        return new IdStatus(id.ReadHighest(view), StoredIdsOf(query, id, view, items), gaps);
+    }
+
+    /// <summary>Those of a query's command ids that the persistence id has.</summary>
+    public static ReadOnlyMemory<byte> StoredIdsOf(
+        ReadIdStatus query, IdRecord id, IStateReader view, Packer items)
+    {
         var count = 0;
         for (var asked = new Unpacker(query.CommandIds.Span); asked.HasMore;)
         {
@@ -38,7 +45,7 @@ internal static class EventReads
             if (CommandIdTable.Contains(view, id.Number, commandId)) items.Bytes(commandId);
         }
 
-        return new IdStatus(id.ReadHighest(view), items.WrittenMemory, gaps);
+        return items.WrittenMemory;
     }
 
     public static Page PageOf(

@@ -36,6 +36,8 @@ internal sealed class IdTable(
         NameComparer.NewTable<KnownId>();
     private int _youngBytes;
 
+    public bool IsCached(ReadOnlySpan<byte> id) => _young.ContainsKey(id) || _old.ContainsKey(id);
+
     public KnownId? Find(ReadOnlySpan<byte> id)
     {
         if (_young.TryGetValue(id, out var known)) return known;

@@ -93,7 +93,8 @@ public sealed class JournalMachine :
 
     // Other commands may scan or delete thousands of keys, however short they are.
     bool ILongRequests.IsLong(ReadOnlySpan<byte> request) =>
-        !RequestFrame.IsPlainWrite(request) && !RequestFrame.IsFromMemory(request);
+        !RequestFrame.IsPlainWrite(request) && !RequestFrame.IsFromMemory(request)
+        && !RequestFrame.IsIdStatus(request);
 
     Growth IGrowingMachine.GrowthOf(ReadOnlySpan<byte> command)
     {
@@ -149,7 +150,8 @@ public sealed class JournalMachine :
     public void EndBatch(EntryId last) => State.EndBatch();
 
     /// <inheritdoc/>
-    public bool NeedsView(ReadOnlySpan<byte> query) => !RequestFrame.IsFromMemory(query);
+    public bool NeedsView(ReadOnlySpan<byte> query) =>
+        !RequestFrame.IsFromMemory(query) && !IsCheapStatus(query);
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query, IStateReader view)
@@ -161,7 +163,13 @@ public sealed class JournalMachine :
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
     {
-        if (RequestDecoder.Decode(query) is PingJournal) return default;
+        var request = RequestDecoder.Decode(query);
+        if (request is PingJournal) return default;
+        if (request is ReadIdStatus status)
+        {
+            using var items = new Packer();
+            return AnswerCodec.Encode(State.Statuses.Read(status, items));
+        }
 
         using var poll = BeginPoll(query, static () => { })
             ?? throw new InvalidDataException("the query needs a view of the state");
@@ -185,6 +193,22 @@ public sealed class JournalMachine :
                 return _polls.Begin(poll, PageReader.Instance, wake);
             default:
                 return null;
+        }
+    }
+
+    private bool IsCheapStatus(ReadOnlySpan<byte> query)
+    {
+        if (_state is null || !RequestFrame.IsIdStatus(query)) return false;
+
+        try
+        {
+            using var copy = Packer.CopyOf(query);
+            return RequestDecoder.Decode(copy.WrittenMemory) is ReadIdStatus status
+                && _state.Statuses.IsCheap(status);
+        }
+        catch (InvalidDataException)
+        {
+            return false;   // An exception here would stop the server. On a view, only the query fails.
         }
     }
 

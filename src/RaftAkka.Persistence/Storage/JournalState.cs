@@ -39,6 +39,7 @@ internal sealed class JournalState
         _importLock = new ImportLock(state);
         var ids = new IdTable(state, Counters);
         var commandIds = new CommandIdTable(state, Counters);
+        Statuses = new CachedStatuses(state, Counters, ids, _importLock);
         _events = new EventCommands(state, Counters, ids, commandIds, polls);
         _losses = new Losses(state, Counters, ids, _events);
         _snapshots = new SnapshotCommands(state, Counters, ids);
@@ -69,6 +70,8 @@ internal sealed class JournalState
     public ProjectionTable ProjectionTable { get; }
 
     public HoldTable Holds { get; }
+
+    public CachedStatuses Statuses { get; }
 
     /// <param name="command">A valid command.</param>
     /// <param name="now">Its time in the log, in ticks.</param>

@@ -116,6 +116,10 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
             is FrameKind.Poll or FrameKind.Ping or FrameKind.PollReminders or FrameKind.PollSlices
                 or FrameKind.PollErases;
 
+    /// <summary>Whether bytes claim to be a query for the status of an id.</summary>
+    public static bool IsIdStatus(ReadOnlySpan<byte> bytes) =>
+        bytes is [Mark, _, (byte)FrameKind.ReadIdStatus, ..];
+
     /// <summary>Whether bytes claim to be a write of events without reminders.</summary>
     public static bool IsPlainWrite(ReadOnlySpan<byte> bytes) =>
         bytes is [Mark, _, (byte)FrameKind.Write, ..];

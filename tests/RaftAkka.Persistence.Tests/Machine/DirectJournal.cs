@@ -139,6 +139,8 @@ internal sealed class DirectJournal : IRaftClient, IDisposable
         return JournalInvariants.BrokenIn(_state);
     }
 
+    public IStateView OpenView() => _state.OpenView();
+
     /// <summary>Damages the state behind the machine's back.</summary>
     public void Delete(ReadOnlySpan<byte> key) => _state.Delete(key);
 
