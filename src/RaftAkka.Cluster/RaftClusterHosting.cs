@@ -124,6 +124,7 @@ public static class RaftClusterHosting
         if (location.IsEmbedded) builder.AddHocon(LoneNode.BreakerSettings, HoconAddMode.Append);
         if (location.HasOnlyIPv6())
             builder.AddHocon("akka.remote.dot-netty.tcp.dns-use-ipv6 = true", HoconAddMode.Append);
+        if (options.UseRaftTransport == true) ApplicationTransport.AddTo(builder);
         DeclareServers(builder, location);
         var (bound, reached) = location.RemotingHosts();
         var published = bound == reached ? "" : $", public-hostname = \"{reached}\"";

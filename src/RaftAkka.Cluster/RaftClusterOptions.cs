@@ -27,6 +27,7 @@ public sealed class RaftClusterOptions
         .Text("backup.target", o => o.BackupTarget, (o, x) => o.BackupTarget = x)
         .Text("backup.restore", o => o.BackupRestore, (o, x) => o.BackupRestore = x)
         .Switch("auto-initialize", o => o.AutoInitialize, (o, x) => o.AutoInitialize = x)
+        .Switch(key: null, o => o.UseRaftTransport, (o, x) => o.UseRaftTransport = x)
         .Switch(SettingKeys.ReadBack, o => o.ReadBack, (o, x) => o.ReadBack = x);
 
     private readonly SectionValues _configured = new();
@@ -70,6 +71,13 @@ public sealed class RaftClusterOptions
     /// Whether the journal refuses a value that Akka's JSON writes, but cannot read back. Default true.
     /// </summary>
     public bool? ReadBack { get; set; }
+
+    /// <summary>
+    /// Whether the application's Akka.Remote uses RaftAkka's transport, which takes less CPU time than
+    /// DotNetty. Instances with and without it work together. With Akka's <c>enable-ssl</c>, the start fails.
+    /// Default false.
+    /// </summary>
+    public bool? UseRaftTransport { get; set; }
 
     /// <summary>Adds event adapters and a health check to the journal. Default: none.</summary>
     public Action<AkkaPersistenceJournalBuilder>? Journal { get; set; }

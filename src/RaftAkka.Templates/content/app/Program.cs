@@ -29,6 +29,8 @@ builder.Services.AddAkka("shop", akka => akka
     .WithTypedValues(typeof(Order).Assembly)   // Each stored value reaches its member, or is refused by name.
     .WithRaftCluster(builder.Configuration, "RaftCluster", options =>
     {
+        options.UseRaftTransport ??= true;   // It is faster than Akka's, but excludes Akka's enable-ssl.
+
         // Without a directory, this instance would only be a client of the others.
         if (options.DataDirectory is "")
             throw new InvalidOperationException("The setting RaftCluster:DataDirectory is missing.");

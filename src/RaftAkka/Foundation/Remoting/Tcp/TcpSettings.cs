@@ -136,7 +136,8 @@ internal sealed record TcpSettings
         if (tcp.Boolean("enable-ssl", false))
             tcp.Refuse(
                 "enable-ssl",
-                "is on, but this transport does not use Akka's TLS settings. Configure raft.tls instead.");
+                "is on, but this transport does not use Akka's TLS settings. Configure raft.tls instead. "
+                    + "With WithRaftCluster, set UseRaftTransport to false, which keeps Akka's TLS.");
 
         // An empty variable must not select the default, which accepts more than a node does.
         if (tcp.Find("inbound-messages") is not null) tcp.RequiredText("inbound-messages", "raft");
