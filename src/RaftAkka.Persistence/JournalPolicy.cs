@@ -1,4 +1,5 @@
 using System.Text;
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
@@ -31,6 +32,8 @@ public sealed class JournalPolicy : IKeyPolicy
                 ChangeReminders change => CoversRecipients(prefixes, change.Edits.Span),
                 WriteWithReminders write =>
                     Covers(prefixes, write.Id.Span) && CoversRecipients(prefixes, write.Edits.Span),
+                StoreDecisions write => Covers(prefixes, write.Id.Span)
+                    && StoredDecision.ReadAll(write.Decisions).TrueForAll(one => Covers(prefixes, one)),
                 var other => Covers(prefixes, other.Scope.Span),
             };
         }
@@ -39,6 +42,11 @@ public sealed class JournalPolicy : IKeyPolicy
             return false;
         }
     }
+
+    private static bool Covers(IReadOnlyList<byte[]> prefixes, StoredDecision decision) =>
+        CoversRecipients(prefixes, decision.Edits.Span)
+        && (decision.Cause is not HandledMessage handled
+            || Covers(prefixes, Encoding.UTF8.GetBytes(handled.Reminder.Recipient)));
 
     private static bool CoversRecipients(IReadOnlyList<byte[]> prefixes, ReadOnlySpan<byte> edits) =>
         ReminderEdit.ReadAll(edits)

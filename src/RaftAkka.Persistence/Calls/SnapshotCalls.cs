@@ -46,7 +46,8 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
     }
 
     public static async Task SaveBytesAsync(
-        JournalClient client, SnapshotMetadata metadata, byte[] bytes, CancellationToken token)
+        JournalClient client, SnapshotMetadata metadata, byte[] bytes, CancellationToken token,
+        long? knownOffset = null)
     {
         var name = NameOf(metadata.PersistenceId);
         var (actor, number) = (ActorHistory.Of(client, name), metadata.SequenceNr);
@@ -70,6 +71,7 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         {
             Upload = upload,
             Chunks = chunks,
+            KnownOffset = knownOffset,
         };
         var known = actor?.Known ?? number;
         var saving = actor?.LoneSnapshot?.SaveAsync(store, token)
@@ -205,7 +207,8 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         + $"clock more than {JournalLimits.UploadTimeout.TotalMinutes} minutes passed between two of its "
         + "chunks.");
 
-    private static async Task<ReadOnlyMemory<byte>?> ReadAsync(
+    /// <returns>All bytes of a snapshot; null if it is deleted meanwhile.</returns>
+    public static async Task<ReadOnlyMemory<byte>?> ReadAsync(
         JournalClient client, byte[] name, SnapshotHeader header, ReadOnlyMemory<byte> last,
         CancellationToken token)
     {

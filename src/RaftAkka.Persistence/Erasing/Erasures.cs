@@ -1,3 +1,4 @@
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
@@ -17,7 +18,7 @@ namespace RaftAkka.Persistence.Erasing;
 internal sealed class Erasures(
     IStateWriter state, Counters counters, IdTable ids, EventCommands events, Polls polls,
     SnapshotCommands snapshots, ReminderTable reminders, ProjectionTable projections, KeptEvents kept,
-    EraseNotices notices, ErasePolls erasePolls)
+    EraseNotices notices, ErasePolls erasePolls, OutcomeTable outcomes)
 {
     private const int KeysMax = JournalLimits.DeleteKeysMax;
 
@@ -81,7 +82,7 @@ internal sealed class Erasures(
         if (ids.Remove(name) is not { } id) return false;
 
         // Without events, another journal may count.
-        if (id.Highest > 0)
+        if (id.Highest > 0 || outcomes.RevisionOf(id) > 0)
         {
             EraseMarks.Put(state, name, ++counters.LastOffset);
             notices.Add(name, counters.LastOffset);
@@ -130,6 +131,7 @@ internal sealed class Erasures(
     {
         var deletedTo = id.DeletedTo;
         var keys = reminders.DeleteOf(id.Number, ref remindersFrom);
+        keys += outcomes.DeleteOf(id.Number, KeysMax - keys);
         using (var index = id.ScanEvents(state, 0, long.MaxValue))
             for (; keys < KeysMax && index.MoveNext(); deletedTo = Keys.Position(index.Key))
                 keys += events.DeleteEvent(index.Key, index.Value, missed);

@@ -17,6 +17,18 @@ internal static class JournalLimits
     /// <summary>The maximum number of command ids that one query looks up.</summary>
     public const int CommandIdsMax = 256;
 
+    /// <summary>The maximum number of an aggregate's decisions in one command.</summary>
+    public const int DecisionsMax = 128;
+
+    /// <summary>The maximum size of the answer or refusal that is stored with a key.</summary>
+    public const int OutcomeBytesMax = 128 * 1024;
+
+    /// <summary>The maximum size of the fingerprint that is stored with a key.</summary>
+    public const int FingerprintBytesMax = 64;
+
+    /// <summary>The maximum size of the trace context that is stored with a message.</summary>
+    public const int TraceBytesMax = 1024;
+
     /// <summary>The maximum number of tags of one event.</summary>
     public const int TagsMax = 256;
 

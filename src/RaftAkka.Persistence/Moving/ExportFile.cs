@@ -23,6 +23,9 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
     // Releases up to 0.5.0 cannot read it, so only an export with command ids has it.
     private const int VersionWithIds = 2;
 
+    // Likewise for releases up to 0.6.0, and the keys of aggregates.
+    private const int VersionWithAggregates = 3;
+
     private readonly string _partial = !Path.Exists(path) ? $"{path}.{Guid.NewGuid():N}.partial"
         : throw new InvalidOperationException($"{path} exists. Nothing was copied. Choose another name.");
 
@@ -41,8 +44,10 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
         using var lines = JsonSerializer.DeserializeAsyncEnumerable<JsonElement>(file, topLevelValues: true)
             .ToBlockingEnumerable().GetEnumerator();
         var number = 0L;
-        if (Next() is not RawHeader { Format: Kind, Version: FirstVersion or VersionWithIds } header)
-            throw Invalid($"expected the header of version {FirstVersion} or {VersionWithIds} of the format");
+        if (Next() is not RawHeader { Format: Kind, Version: >= FirstVersion } header
+            || header.Version > VersionWithAggregates)
+            throw Invalid(
+                $"expected the header of version {FirstVersion} to {VersionWithAggregates} of the format");
 
         while (true)
         {
@@ -51,7 +56,9 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
             var record = Next() ?? throw Invalid("the file ends before its closing record");
             if (record is RawEnd) break;
             if (VersionFor(record) > header.Version)
-                throw Invalid($"version {header.Version} of the format has no command ids");
+                throw Invalid(
+                    $"version {header.Version} of the format has no "
+                    + (record is RawAggregate ? "aggregates" : "command ids"));
 
             yield return record;
         }
@@ -112,8 +119,12 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
         if (File.Exists(_partial)) File.Delete(_partial);
     }
 
-    private static int VersionFor(RawRecord record) =>
-        record is RawEvent { CommandId: not null } ? VersionWithIds : FirstVersion;
+    private static int VersionFor(RawRecord record) => record switch
+    {
+        RawAggregate => VersionWithAggregates,
+        RawEvent { CommandId: not null } => VersionWithIds,
+        _ => FirstVersion,
+    };
 
     // Through .NET, so that callers get its exceptions, and the folder need not be readable.
     private static FileStream CreatePrivate(string path)

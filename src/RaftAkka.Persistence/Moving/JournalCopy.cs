@@ -142,6 +142,7 @@ internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget targ
                     && next is { SequenceNr: > 0, Timestamp.Kind: DateTimeKind.Utc }
                     && next.Tags.All(tag => tag is not null),
                 RawLastOffset last => lastOffset < 0 && (lastOffset = last.Offset) <= Gaps.OffsetMax,
+                RawAggregate aggregate => aggregate.Keys.All(key => key is not null),
                 RawGap gap => gap.Survived >= resumed && (resumed = gap.Resumed) > gap.Survived,
                 _ => record is RawId { HighestSequenceNr: > 0 } or RawSnapshot { SequenceNr: >= 0 }
                     or RawReminder or RawProjection or RawView,

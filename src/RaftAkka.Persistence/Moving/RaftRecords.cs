@@ -33,6 +33,9 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         foreach (var (id, page) in ForIds(isImport, id => ReadAsync(isImport, Source.Id, id, 0, 0)))
             if (page.Head > 0) yield return new RawId(id, page.Head);
 
+        for (var keys = KeysFrom(new(0, default)); !keys.Groups.IsEmpty; keys = KeysFrom(keys.Next))
+            foreach (var group in KeyGroup.ReadAll(keys.Groups.Span)) yield return RawAggregate.Of(group);
+
         var reminders = client.ListRemindersAsync([], long.MaxValue, default, isImport);
         foreach (var reminder in reminders.ToBlockingEnumerable()) yield return RawReminder.Of(reminder);
 
@@ -67,7 +70,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
     public void Write(IEnumerable<RawRecord> records)
     {
         using Packer items = new(), reminders = new(), projections = new(), views = new();
-        using var commandIds = new Packer();
+        using Packer commandIds = new(), keys = new();
         var (saves, edits) = (new List<Task>(), 0);
         var (isLocked, offset, bytes) = (false, 0L, 0L);
         foreach (var record in records)
@@ -98,6 +101,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
             RawReminder => reminders,
             RawProjection => projections,
             RawView => views,
+            RawAggregate => keys,
             _ => items,
         };
 
@@ -115,6 +119,8 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
             if (views.Length > 0)
                 Execute(new ImportViews(new PairPage(views.ToArray()), Random.Shared.NextInt64()));
             views.Clear();
+            if (keys.Length > 0) Execute(new ImportKeys(keys.ToArray()));
+            keys.Clear();
             (saves, items.Length, reminders.Length, projections.Length, edits, bytes) = ([], 0, 0, 0, 0, 0);
         }
     }
@@ -140,6 +146,11 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         else if (record is RawProjection pair)
         {
             ProjectionPairs.Check(new PairPage(item.Bytes(pair.Key).Bytes(pair.Value).WrittenMemory));
+            limit -= BatchBytes;
+        }
+        else if (record is RawAggregate aggregate)
+        {
+            aggregate.WriteTo(item);
             limit -= BatchBytes;
         }
         else if (record is RawView view)
@@ -206,6 +217,9 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
 
     private List<(byte[] Key, byte[] Value)> ProjectionsAfter(byte[] key) =>
         Wait(client.QueryNewAsync(new ExportProjections(key), new PairPage(default), default)).ReadPairs();
+
+    private KeyPage KeysFrom(ExportKeys query) =>
+        Wait(client.QueryNewAsync(query, new KeyPage(query, Groups: default), default));
 
     private List<(byte[] Key, byte[] Value)> ViewsAfter(byte[] key) =>
         Wait(client.QueryNewAsync(new ExportViews(key), new PairPage(default), default)).ReadPairs();

@@ -40,6 +40,10 @@ internal sealed class SqlTarget(SqlLayout journal, SqlLayout snapshots, bool dro
             return DropsProjections ? null : throw new InvalidDataException(
                 "SQL has no table for the journal's views, and the deleted events that it keeps for them. "
                 + "Set DropProjections; 'raftakka-journal views list' shows them.");
+        if (record is RawAggregate)
+            return dropsMetadata ? null : throw new InvalidDataException(
+                "SQL has no table for the idempotency keys and answers of aggregates, so a retried command "
+                + "would run again. Let the callers finish their retries, and set DropMetadata.");
         if (record is not RawEvent stored) return record;
 
         if (!_writesTagTable

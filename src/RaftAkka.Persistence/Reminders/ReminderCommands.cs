@@ -44,6 +44,11 @@ internal sealed class ReminderCommands(
         foreach (var edit in edits) Apply(edit, writer, now);
     }
 
+    /// <summary>Whether a reminder still has this token and due time.</summary>
+    public bool IsPending(StoredReminder reminder) =>
+        ReminderTable.Find(state, reminder.Name()) is { } row && IsSame(row.Reminder, reminder)
+        && (row.Writer == 0 || IsId(row.Writer));
+
     public RemindersClaimed Claim(ClaimReminders claim, long leaderTime)
     {
         // With the earlier clock, one that jumps ahead neither fires a reminder nor strands its retry.

@@ -77,7 +77,9 @@ internal sealed class ReminderTable(IStateWriter state, Counters counters, Remin
     {
         var fields = new Unpacker(stored);
         var (serial, writer) = (fields.Number(), fields.Number());
-        return new ReminderRow(StoredReminder.OfName(name).WithBody(ref fields), serial, writer);
+        var reminder = StoredReminder.OfName(name).WithBody(ref fields);
+        if (fields.HasMore) reminder = reminder with { Trace = fields.Bytes().ToArray() };
+        return new ReminderRow(reminder, serial, writer);
     }
 
     /// <summary>Finds or adds a queue, which <see cref="EndCommand"/> writes.</summary>
@@ -104,7 +106,9 @@ internal sealed class ReminderTable(IStateWriter state, Counters counters, Remin
         var place = (reminder.Next, ++queue.LastSerial);
         if (place.CompareTo(queue.First) < 0) queue.First = place;
         using var value = new Packer();
-        state.Put(KeyOf(name), reminder.WriteBody(value.Number(queue.LastSerial).Number(writer)).Written);
+        reminder.WriteBody(value.Number(queue.LastSerial).Number(writer));
+        if (reminder.Trace is not []) value.Bytes(reminder.Trace);
+        state.Put(KeyOf(name), value.Written);
         state.Put(DueKey(queue.Name, place), name);
     }
 

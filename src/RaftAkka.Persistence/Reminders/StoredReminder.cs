@@ -37,6 +37,12 @@ internal sealed record StoredReminder(string Recipient, string Key)
     /// <summary>The persistence id whose write has scheduled it; null if there is none.</summary>
     public string? Writer { get; init; }
 
+    /// <summary>
+    /// The trace context of the aggregate's decision that has scheduled it; usually empty. It is no part of
+    /// the body, so only the state and the aggregates' own query have it.
+    /// </summary>
+    public byte[] Trace { get; init; } = [];
+
     /// <summary>The recipient without an entity's id. Its nodes claim the reminders of that name.</summary>
     public string Queue => Recipient.IndexOf('/', StringComparison.Ordinal) is >= 0 and var slash
         ? Recipient[..(slash + 1)]

@@ -11,6 +11,7 @@ namespace RaftAkka.Persistence.State;
 /// <code>
 /// !                   nothing, while an import is unfinished
 /// #                   format, last offset, last id number, last upload, gaps (Counters)
+/// $ A B F G           what it stores for aggregates                       (DecisionKeys)
 /// C upload index      a chunk of a snapshot
 /// D queue time serial the name of a reminder                              (ReminderTable)
 /// E number sequence   the event's offset, then its tags
@@ -24,7 +25,7 @@ namespace RaftAkka.Persistence.State;
 /// Ps length name length id sequence  an event that it has skipped         (SkipDetails)
 /// Pt length name key  one of its totals                                   (Amounts)
 /// Q queue             its reminders' count, last serial and first place   (ReminderTable)
-/// R name              a reminder's serial, its writer's number, its body  (StoredReminder)
+/// R name              a reminder's serial, writer's number, body, trace   (StoredReminder)
 /// S number sequence   a snapshot                                          (SnapshotHeader)
 /// T length tag offset nothing
 /// U upload            the time of its last chunk, their count, the id

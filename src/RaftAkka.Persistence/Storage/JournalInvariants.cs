@@ -1,4 +1,5 @@
 using System.Text;
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Reminders;
@@ -38,6 +39,7 @@ internal sealed class JournalInvariants
         check.CheckIds();
         check.CheckEvents();
         check.CheckCommandIds();
+        check.CheckOutcomes();
         check.CheckSnapshots();
         check.CheckReminders();
         check.CheckProjections();
@@ -120,6 +122,35 @@ internal sealed class JournalInvariants
 
         Require(All("K"u8).Count == count && All("L"u8).Count == count, "each command id has one event");
         Require(count == 0 || _counters.MayHaveCommandIds, "a state with command ids has their level");
+    }
+
+    private void CheckOutcomes()
+    {
+        var (expired, undeleted) = OutcomeTable.ReadExpired(_state);
+        var count = 0;
+        foreach (var (key, value) in All("B"u8))
+        {
+            var record = KeyRecord.Decode(value);
+            var hasOutcome = _state.Find(DecisionKeys.Outcome(record.Expiry, key)) is not null;
+            if (hasOutcome) count++;
+            Require(OutcomeTable.ReadRevision(_state, OwnerOf(key)) > 0, "a key's id has a revision");
+            Require(
+                hasOutcome || (record.IsPermanent && record.Expiry <= expired),
+                "only a permanent key outlasts its outcome, and only after its expiry");
+        }
+
+        var outcomes = All("A"u8);
+        var start = undeleted is [] ? DecisionKeys.FirstOutcomeAfter(expired) : undeleted;
+        Require(outcomes.Count == count, "each outcome has its key");
+        Require(
+            outcomes.TrueForAll(pair => pair.Key.AsSpan().SequenceCompareTo(start) >= 0),
+            "no outcome lies before the start of their deletion");
+        Require(
+            All("F"u8).TrueForAll(pair => IsInUse(OwnerOf(pair.Key)) && _counters.MayHaveDecisions),
+            "a revision belongs to an id or an unfinished erase, in a state of its level");
+        Require(
+            All("G"u8).TrueForAll(pair => _erasing.Contains(OwnerOf(pair.Key))),
+            "only an unfinished erase has progress among keys");
     }
 
     private void CheckSnapshots()

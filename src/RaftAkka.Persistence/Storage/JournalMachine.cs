@@ -1,4 +1,5 @@
 using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
@@ -103,6 +104,7 @@ public sealed class JournalMachine :
         {
             WriteWithReminders write => new(GrowthOfWrite(write) + GrowthOfEdits(write.Edits.Span)),
             WriteEvents write => new(GrowthOfWrite(write)),
+            StoreDecisions or ImportKeys => new(command.Length),
             ChangeReminders change => new(GrowthOfEdits(change.Edits.Span)),
 
             // An actor needs a snapshot before it can delete its events.

@@ -1,4 +1,5 @@
 using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
@@ -19,7 +20,7 @@ internal static class JournalReads
     {
         var end = Counters.Read(view).Gaps;
         RequireNoLoss(request, end);
-        if (request is ReadPage or ReadIdStatus) ImportLock.RequireOpen(view);
+        if (request is ReadPage or ReadIdStatus or ReadOutcomes) ImportLock.RequireOpen(view);
 
         using var items = new Packer(Page.BytesMax);
         return request switch
@@ -32,6 +33,10 @@ internal static class JournalReads
             ReadIdStatus query => AnswerCodec.Encode(EventReads.StatusOf(query, view, end, items)),
             ExportCommandIds query =>
                 AnswerCodec.Encode(CommandIdTable.Read(view, query.After, end.LastOffset, items)),
+            ReadOutcomes query => DecisionAnswers.Encode(DecisionReads.StatusOf(query, view, end)),
+            ReadMessages query => DecisionAnswers.Encode(
+                ReminderReads.List(new ListReminders(query.Prefix, query.CountMax), view)),
+            ExportKeys query => DecisionAnswers.Encode(KeyCopies.Read(query, view, items)),
             FindSnapshot query => AnswerCodec.Encode(SnapshotReads.Find(query, view, end.LastOffset, items)),
             ReadChunk query => SnapshotReads.Chunk(query, view),
             ListReminders query => AnswerCodec.Encode(ReminderReads.List(query, view)),

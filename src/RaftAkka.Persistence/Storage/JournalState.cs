@@ -1,4 +1,5 @@
 using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
@@ -30,6 +31,8 @@ internal sealed class JournalState
     private readonly KeptEvents _kept;
     private readonly ViewCommands _views;
     private readonly ViewPairs _viewPairs;
+    private readonly DecisionCommands _decisions;
+    private readonly KeyCopies _keyCopies;
 
     public JournalState(IStateWriter state, Polls polls, ReminderPolls reminderPolls, ErasePolls erasePolls)
     {
@@ -45,6 +48,9 @@ internal sealed class JournalState
         _snapshots = new SnapshotCommands(state, Counters, ids);
         _reminderTable = new ReminderTable(state, Counters, reminderPolls);
         _reminders = new ReminderCommands(state, Counters, _reminderTable, ids, _events);
+        var outcomes = new OutcomeTable(state, Counters);
+        _decisions = new DecisionCommands(Counters, ids, commandIds, outcomes, _events, _losses, _reminders);
+        _keyCopies = new KeyCopies(ids, outcomes);
         ProjectionTable = new ProjectionTable(state, Counters, polls);
         var effects = new EffectWriter(state, Counters, ids, _events, _losses, _reminders);
         _projections = new ProjectionCommands(state, Counters, ProjectionTable, effects);
@@ -55,7 +61,7 @@ internal sealed class JournalState
         _viewPairs = new ViewPairs(state, Counters, _importLock, holds, _kept);
         _erasures = new Erasures(
             state, Counters, ids, _events, polls, _snapshots, _reminderTable, ProjectionTable, _kept,
-            notices, erasePolls);
+            notices, erasePolls, outcomes);
         _import = new ImportCommands(
             state, Counters, _importLock, ids, commandIds, _events, polls, ProjectionTable);
 
@@ -116,7 +122,8 @@ internal sealed class JournalState
             WriteEvents or ChangeReminders or ClaimReminders or ViewCommand when _importLock.IsHeld =>
                 new ImportUnfinished(),
             ProjectionCommand when _importLock.IsHeld => new UnknownProjection(),
-            ImportReminders when !_importLock.IsHeld => new NotImporting(),
+            StoreDecisions when _importLock.IsHeld => new ImportUnfinished(),
+            ImportReminders or ImportKeys when !_importLock.IsHeld => new NotImporting(),
             _ => null,
         };
     }
@@ -125,6 +132,7 @@ internal sealed class JournalState
     {
         WriteWithReminders write => _reminders.Write(write, now),
         WriteEvents write => _events.Write(write),
+        StoreDecisions write => _decisions.Store(write, now),
         DeleteEvents delete => Delete(delete),
         AdvanceId advance => _events.Advance(advance.Id.Span, advance.To),
         StageChunk stage => _snapshots.Stage(stage, now),
@@ -141,6 +149,7 @@ internal sealed class JournalState
         ImportReminders import => _reminders.Change(import.Edits.Span, now),
         ImportProjections import => _import.Import(import),
         ImportViews import => _viewPairs.Import(import),
+        ImportKeys import => _keyCopies.Import(import),
         EndImport end => _import.End(end),
         AdoptRules => Done.Instance,
 

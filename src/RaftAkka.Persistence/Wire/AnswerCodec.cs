@@ -1,3 +1,5 @@
+using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
@@ -24,6 +26,9 @@ internal static class AnswerCodec
             Rewind => RewoundOf(ReplyFrame.Decode(bytes)),
             ReadGaps => DecodeGaps(bytes.Span),
             ReadIdStatus => DecodeStatus(bytes),
+            ReadOutcomes => DecisionAnswers.DecodeStatus(bytes.Span),
+            ReadMessages => DecisionAnswers.DecodeMessages(bytes.Span),
+            ExportKeys => DecisionAnswers.DecodeKeyPage(bytes),
             ReadProgress => bytes.IsEmpty ? null : DecodeProgress(bytes.Span),
             JournalQuery<PairPage> => new PairPage(bytes),
             JournalQuery<List<StoredReminder>> => StoredReminder.ReadAll(bytes.Span),
@@ -190,7 +195,7 @@ internal static class AnswerCodec
         return new IdStatus(fields.Number(), fields.BytesOf(bytes), DecodeGaps(fields.Rest));
     }
 
-    private static Gaps DecodeGaps(ReadOnlySpan<byte> bytes)
+    public static Gaps DecodeGaps(ReadOnlySpan<byte> bytes)
     {
         var fields = new Unpacker(bytes);
         var erasedAt = fields.Number();

@@ -1,4 +1,5 @@
 using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
@@ -29,6 +30,8 @@ internal static class CommandCheck
 
         if (command is WriteEvents write) CheckEvents(write);
         if (command is WriteEvents { CommandId: { } commandId }) CommandIdText.Check(commandId.Span);
+        if (command is StoreDecisions decided) DecisionFrames.Check(decided);
+        if (command is ImportKeys keys) KeyGroup.ReadAll(keys.Groups.Span);
         if (command is ImportEvents import) CheckItems(import);
         if (command is ImportEvents { CommandIds: { } commandIds }) CheckCommandIds(commandIds);
         if (command is ImportProjections projections) ProjectionPairs.Check(projections.Pairs);
@@ -43,7 +46,7 @@ internal static class CommandCheck
     private static int DataBytesMax(JournalCommand command) => command switch
     {
         WriteWithReminders write => JournalLimits.WriteBytesMax - write.Edits.Length,
-        WriteEvents or ImportProjections => JournalLimits.WriteBytesMax,
+        WriteEvents or ImportProjections or StoreDecisions or ImportKeys => JournalLimits.WriteBytesMax,
         RegisterProjection or ClaimSlices => JournalLimits.TagBytesMax,
         ImportEvents or ImportViews or StoreOffset =>
             JournalLimits.WriteBytesMax + JournalLimits.ChunkBytesMax,

@@ -1,5 +1,6 @@
 using System.Text;
 using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
@@ -26,6 +27,7 @@ internal enum ReplyCode
     TooManyViews = 20,
     ViewInUse = 21,
     CommandAlreadyStored = 22,
+    MessageNotPending = 23,
 }
 
 /// <summary>
@@ -82,6 +84,8 @@ internal static class ReplyCodec
             (ReplyCode.More, ReleaseEvents) => new ReleaseContinues(After: frame.N1),
             (ReplyCode.Conflict, WriteEvents or StoreSnapshotAhead) => new WriterConflict(Highest: frame.N1),
             (ReplyCode.Conflict, ChangeReminders or ClaimReminders or ViewCommand) => new ImportUnfinished(),
+            (ReplyCode.Conflict, StoreDecisions) => new WriterConflict(Highest: frame.N1),
+            (ReplyCode.Conflict, ImportKeys) => new NotImporting(),
             (ReplyCode.Conflict, RegisterProjection) => new TooManyProjections(),
             (ReplyCode.Conflict, StoreOffset) when !data.IsEmpty => new NumbersUsedUp(data),
             (ReplyCode.Conflict, StoreOffset or ResetProjection) => new UnknownOffset(),
@@ -103,6 +107,7 @@ internal static class ReplyCodec
             (ReplyCode.TooManyViews, _) => new TooManyViews(),
             (ReplyCode.ViewInUse, _) => new ViewInUse(),
             (ReplyCode.CommandAlreadyStored, _) => new CommandAlreadyStored(),
+            (ReplyCode.MessageNotPending, _) => new MessageNotPending(),
             _ => throw new InvalidDataException(
                 $"The reply to {command.GetType().Name} has the unknown code {(int)frame.Code}."),
         };
@@ -140,6 +145,7 @@ internal static class ReplyCodec
         TooManyViews => new(ReplyCode.TooManyViews),
         ViewInUse => new(ReplyCode.ViewInUse),
         CommandAlreadyStored => new(ReplyCode.CommandAlreadyStored),
+        MessageNotPending => new(ReplyCode.MessageNotPending),
         _ => throw new ArgumentException($"{reply.GetType().Name} has no bytes.", nameof(reply)),
     };
 }

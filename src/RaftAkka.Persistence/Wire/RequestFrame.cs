@@ -65,6 +65,12 @@ internal enum FrameKind
 
     ReadIdStatus = 80,
     ExportCommandIds = 81,
+
+    StoreDecisions = 96,
+    ReadOutcomes = 97,
+    ReadMessages = 98,
+    ExportKeys = 99,
+    ImportKeys = 100,
 }
 
 /// <summary>
@@ -79,9 +85,10 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
     /// The highest feature level of a request. No request has level 3, which servers report for the layout
     /// of their files.
     /// </summary>
-    public const byte FeatureLevelMax = 4;
+    public const byte FeatureLevelMax = 5;
 
     private const byte LevelOfCommandIds = 4;
+    private const byte LevelOfDecisions = 5;
     private const byte Mark = (byte)'J';
 
     // The format's version at feature level 0. Each level adds 1, so older servers ask for an upgrade.
@@ -120,9 +127,9 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
     public static bool IsIdStatus(ReadOnlySpan<byte> bytes) =>
         bytes is [Mark, _, (byte)FrameKind.ReadIdStatus, ..];
 
-    /// <summary>Whether bytes claim to be a write of events without reminders.</summary>
+    /// <summary>Whether bytes claim to be a write whose work is bounded by their length.</summary>
     public static bool IsPlainWrite(ReadOnlySpan<byte> bytes) =>
-        bytes is [Mark, _, (byte)FrameKind.Write, ..];
+        bytes is [Mark, _, (byte)FrameKind.Write or (byte)FrameKind.StoreDecisions, ..];
 
     /// <summary>The feature level of a request; 0 for other bytes.</summary>
     public static byte FeatureLevelOf(ReadOnlySpan<byte> bytes) =>
@@ -193,7 +200,8 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
         <= FrameKind.RemoveSnapshots or (>= FrameKind.Read and <= FrameKind.Ping) => 0,
         <= FrameKind.PollSlices => 1,
         <= FrameKind.ExportViews => 2,
-        _ => LevelOfCommandIds,
+        <= FrameKind.ExportCommandIds => LevelOfCommandIds,
+        _ => LevelOfDecisions,
     };
 
     private static bool Fits(FrameKind kind, Source source) => kind switch
@@ -201,7 +209,7 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
         FrameKind.Read or FrameKind.ReadImported or FrameKind.Poll => true,
         FrameKind.ImportEvents or FrameKind.EndImport or FrameKind.SkipEvent => source == Source.All,
         FrameKind.ImportProjections or FrameKind.ExportProjections => source == Source.All,
-        FrameKind.ExportCommandIds => source == Source.All,
+        FrameKind.ExportCommandIds or FrameKind.ExportKeys or FrameKind.ImportKeys => source == Source.All,
         FrameKind.ChangeReminders => source is Source.Id or Source.All,
         >= FrameKind.RegisterProjection and <= FrameKind.PollSlices => source == Source.All,
         >= FrameKind.RegisterView and <= FrameKind.ExportViews => source == Source.All,

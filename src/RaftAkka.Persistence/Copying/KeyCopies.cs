@@ -1,0 +1,85 @@
+using System.Text;
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Copying;
+
+/// <summary>Reads a page of <see cref="KeyGroup"/>s, from the number of an id and a key on.</summary>
+internal sealed record ExportKeys(long Owner, ReadOnlyMemory<byte> From) : JournalQuery<KeyPage>;
+
+/// <summary>Some <see cref="KeyGroup"/>s, and the query for the next. The last page is empty.</summary>
+internal sealed record KeyPage(ExportKeys Next, ReadOnlyMemory<byte> Groups);
+
+/// <summary>Stores the groups that <see cref="ExportKeys"/> has read.</summary>
+internal sealed record ImportKeys(ReadOnlyMemory<byte> Groups) : JournalCommand;
+
+/// <summary>
+/// Copies the revisions and keys of aggregates. Generated keys stay behind: their calls have ended with the
+/// application.
+/// </summary>
+internal sealed class KeyCopies(IdTable ids, OutcomeTable outcomes)
+{
+    // A copy compares whole groups, also those of an earlier release's file. So these two never change.
+    private const int GroupKeysMax = 500;
+    private const int GroupOutcomeBytes = 64 * 1024;
+
+    /// <summary>Answers the query. The page refers to the buffer <paramref name="items"/>.</summary>
+    public static KeyPage Read(ExportKeys query, IStateReader view, Packer items)
+    {
+        var (next, expired) = (query, OutcomeTable.ReadExpired(view).Through);
+        using var revisions = view.Scan(
+            DecisionKeys.Revision(query.Owner), DecisionKeys.Revision(long.MaxValue));
+        while (items.Length < Page.BytesMax && revisions.MoveNext())
+        {
+            var owner = Keys.Owner(revisions.Key);
+            if (view.Find(new Keys(new byte[Keys.ShortBytes]).Number(owner)) is not { } id) continue;
+
+            var group = new KeyGroup(id, new Unpacker(revisions.Value).Number(), []);
+            next = Fill(group, owner == query.Owner ? query : new(owner, default), view, expired);
+            group.WriteTo(items);
+            if (next.Owner == owner) break;
+        }
+
+        return new KeyPage(next, items.WrittenMemory);
+    }
+
+    public Done Import(ImportKeys import)
+    {
+        foreach (var group in KeyGroup.ReadAll(import.Groups.Span))
+        {
+            var id = ids.FindOrAdd(group.Id);
+            outcomes.SetRevision(id, group.Revision);
+            foreach (var (text, record, outcome) in group.Keys)
+                if (Encoding.UTF8.GetBytes(text) is var name && outcomes.TryFree(id.Record.Number, name))
+                    outcomes.Add(id.Record.Number, name, record, outcome);
+        }
+
+        return Done.Instance;
+    }
+
+    private static ExportKeys Fill(KeyGroup group, ExportKeys start, IStateReader view, long expired)
+    {
+        using var keys = view.Scan(
+            DecisionKeys.Key(start.Owner, start.From.Span),
+            DecisionKeys.Key(start.Owner, [CommandKey.GeneratedMark]));
+        for (var bytes = 0; keys.MoveNext();)
+        {
+            var record = KeyRecord.Decode(keys.Value);
+            if (!record.Counts(expired)) continue;
+
+            var name = keys.Key[DecisionKeys.HeadBytes..];
+            if (group.Keys.Count == GroupKeysMax || bytes >= GroupOutcomeBytes)
+                return start with { From = name.ToArray() };
+
+            var outcome = record.FindOutcome(view, keys.Key, expired);
+            group.Keys.Add(new CopiedKey(
+                Encoding.UTF8.GetString(name), outcome is null ? record with { Expiry = 0 } : record,
+                outcome ?? []));
+            bytes += outcome?.Length ?? 0;
+        }
+
+        return new ExportKeys(start.Owner + 1, From: default);
+    }
+}

@@ -1,0 +1,43 @@
+using System.Text;
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Persistence.Copying;
+
+/// <summary>A caller's key in a copy. If its outcome has expired, that is empty, and its expiry 0.</summary>
+internal sealed record CopiedKey(string Text, KeyRecord Record, byte[] Outcome);
+
+/// <summary>An aggregate's revision and some of its callers' keys, in a copy.</summary>
+internal sealed record KeyGroup(byte[] Id, long Revision, List<CopiedKey> Keys)
+{
+    /// <exception cref="InvalidDataException">The bytes are no groups.</exception>
+    public static List<KeyGroup> ReadAll(ReadOnlySpan<byte> bytes)
+    {
+        var all = new List<KeyGroup>();
+        for (var fields = new Unpacker(bytes); fields.HasMore;)
+        {
+            var group = new KeyGroup(
+                fields.Bytes(JournalLimits.IdBytesMax).ToArray(), fields.Number(Gaps.Limit), []);
+            if (group.Revision == 0) throw new InvalidDataException("an aggregate has the revision 0");
+            for (var count = fields.Number(); count > 0; count--)
+            {
+                var text = fields.Bytes();
+                CommandIdText.Check(text);
+                group.Keys.Add(new CopiedKey(
+                    Encoding.UTF8.GetString(text), KeyRecord.Read(ref fields),
+                    fields.Bytes(JournalLimits.OutcomeBytesMax).ToArray()));
+            }
+
+            all.Add(group);
+        }
+
+        return all;
+    }
+
+    public Packer WriteTo(Packer fields)
+    {
+        fields.Bytes(Id).Number(Revision).Number(Keys.Count);
+        foreach (var key in Keys) key.Record.WriteTo(fields.Text(key.Text)).Bytes(key.Outcome);
+        return fields;
+    }
+}

@@ -1,0 +1,113 @@
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.State;
+
+namespace RaftAkka.Persistence.Decisions;
+
+/// <summary>
+/// Applies the aggregates' write. Its conditions alone keep rival copies of an aggregate correct, so all of
+/// them are checked before anything is stored.
+/// </summary>
+internal sealed class DecisionCommands(
+    Counters counters, IdTable ids, CommandIdTable commandIds, OutcomeTable outcomes, EventCommands events,
+    Losses losses, ReminderCommands reminders)
+{
+    /// <param name="write">A valid write.</param>
+    /// <param name="now">Its time in the log, in ticks.</param>
+    public JournalReply Store(StoreDecisions write, long now)
+    {
+        outcomes.Expire(Math.Min(now, write.WriterTime));
+        var decisions = StoredDecision.ReadAll(write.Decisions);
+        var edits = decisions.ConvertAll(EditsOf);
+        var found = ids.Find(write.Id.Span);
+        if ((FindConflict(write, found) ?? FindUsedKey(decisions, found) ?? CheckEdits(edits)) is { } refusal)
+            return refusal;
+
+        var id = found ?? ids.FindOrAdd(write.Id.Span);
+        var start = Math.Max(Math.Max(now, write.WriterTime), outcomes.ExpiredThrough);
+        var expiry = Math.Min(start + write.Retention, StoredReminder.TicksMax);
+        losses.BeforeWrite(id);
+        foreach (var decision in decisions)
+        {
+            for (var stored = new Unpacker(decision.Events.Span); stored.HasMore;)
+                events.Store(write.Id.Span, id, EventFields.Read(ref stored), counters.LastOffset + 1);
+            if (decision.Cause is DecidedCommand command) AddKey(id.Record.Number, command, decision, expiry);
+        }
+
+        foreach (var some in edits)
+            if (some.Count > 0) reminders.ApplyFor(write.Id.Span, some, now);
+        outcomes.SetRevision(id, write.Revision + decisions.Count);
+        return Done.Instance;
+    }
+
+    // The acknowledgement comes first, because a handler may schedule its own reminder again.
+    private static List<ReminderEdit> EditsOf(StoredDecision decision)
+    {
+        var edits = ReminderEdit.ReadAll(decision.Edits.Span);
+        for (var at = 0; at < edits.Count && !decision.Trace.IsEmpty; at++)
+            edits[at] = edits[at] with
+            {
+                Reminder = edits[at].Reminder with { Trace = decision.Trace.ToArray() },
+            };
+        if (decision.Cause is HandledMessage handled)
+            edits.Insert(0, new ReminderEdit(ReminderAction.Acknowledge, handled.Reminder));
+        return edits;
+    }
+
+    private WriterConflict? FindConflict(StoreDecisions write, KnownId? id)
+    {
+        if (id is null) return write is { Revision: 0, Highest: 0 } ? null : new WriterConflict(0);
+
+        // An entity can leave a snapshot that is ahead of its events, and would hide new ones.
+        if (ids.LastUsed(id) is var used && used > id.Highest) events.Advance(write.Id.Span, used);
+        var isCurrent = outcomes.RevisionOf(id) == write.Revision && id.Highest == write.Highest;
+        return isCurrent ? null : new WriterConflict(id.Highest);
+    }
+
+    private CommandAlreadyStored? FindUsedKey(List<StoredDecision> decisions, KnownId? id)
+    {
+        foreach (var decision in decisions)
+        {
+            if (decision.Cause is not DecidedCommand { Key: var key }) continue;
+            if (key.Expiry <= outcomes.ExpiredThrough) return new CommandAlreadyStored();
+            if (id is null) continue;
+
+            var (owner, name) = (id.Record.Number, key.Name());
+            if (!outcomes.TryFree(owner, name) || (key.Expiry is null && commandIds.Contains(owner, name)))
+                return new CommandAlreadyStored();
+        }
+
+        return null;
+    }
+
+    private JournalRefusal? CheckEdits(List<List<ReminderEdit>> ofEach)
+    {
+        if (ofEach.TrueForAll(edits => edits.Count == 0)) return null;
+
+        // An earlier decision of the same write may cancel or replace a reminder, too.
+        var all = ofEach.SelectMany(edits => edits).ToList();
+        var edited = new HashSet<(string Recipient, string Key)>();
+        foreach (var (action, reminder, _, _) in all)
+        {
+            var isFirst = edited.Add((reminder.Recipient, reminder.Key));
+            if (action == ReminderAction.Acknowledge && !(isFirst && reminders.IsPending(reminder)))
+                return new MessageNotPending();
+        }
+
+        return reminders.Refusal(all);
+    }
+
+    private void AddKey(long owner, DecidedCommand command, StoredDecision decision, long expiry)
+    {
+        var (name, isOfCaller) = (command.Key.Name(), command.Key.Expiry is null);
+        var hasChanges = !decision.Events.IsEmpty || !decision.Edits.IsEmpty;
+        var record = new KeyRecord(
+            command.Key.Expiry ?? expiry, IsPermanent: isOfCaller && hasChanges,
+            command.Fingerprint.ToArray());
+        outcomes.Add(owner, name, record, command.Outcome.Span);
+
+        // Tools show the key with its event, and an entity that gets the id back knows it.
+        if (isOfCaller && !decision.Events.IsEmpty) commandIds.Add(owner, name, counters.LastOffset);
+    }
+}

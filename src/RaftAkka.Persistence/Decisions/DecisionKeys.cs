@@ -1,0 +1,46 @@
+using System.Buffers.Binary;
+using RaftAkka.Persistence.State;
+
+namespace RaftAkka.Persistence.Decisions;
+
+/// <summary>The part of the state's layout that belongs to aggregates: see <see cref="Keys"/>.</summary>
+/// <remarks>
+/// <code>
+/// $                   the time up to which outcomes have expired, and where their deletion continues
+/// A expiry number key whether the key outlasts its outcome, and the outcome
+/// B number key        the expiry, whether the key outlasts that, and the fingerprint (KeyRecord)
+/// F number            the id's revision
+/// G number            the last of an erased id's keys that is deleted
+/// </code>
+/// Outcomes lie in the order of their expiry, so compactions move only the small records of keys.
+/// </remarks>
+internal static class DecisionKeys
+{
+    /// <summary>The length of a letter and a number.</summary>
+    public const int HeadBytes = 1 + sizeof(long);
+
+    public static ReadOnlySpan<byte> Expiry => "$"u8;
+
+    public static byte[] Key(long owner, ReadOnlySpan<byte> name = default) => Of('B', owner, name);
+
+    /// <param name="expiry">The outcome's expiry.</param>
+    /// <param name="key">The result of <see cref="Key"/>.</param>
+    public static byte[] Outcome(long expiry, ReadOnlySpan<byte> key) => Of('A', expiry, key[1..]);
+
+    public static byte[] FirstOutcomeAfter(long time) => Of('A', time + 1, []);
+
+    public static byte[] KeyOfOutcome(ReadOnlySpan<byte> outcome) => [(byte)'B', .. outcome[HeadBytes..]];
+
+    public static byte[] Revision(long owner) => Of('F', owner, []);
+
+    public static byte[] ErasedThrough(long owner) => Of('G', owner, []);
+
+    private static byte[] Of(char letter, long number, ReadOnlySpan<byte> rest)
+    {
+        var key = new byte[HeadBytes + rest.Length];
+        key[0] = (byte)letter;
+        BinaryPrimitives.WriteInt64BigEndian(key.AsSpan(1), number);
+        rest.CopyTo(key.AsSpan(HeadBytes));
+        return key;
+    }
+}

@@ -1,0 +1,38 @@
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Decisions;
+
+/// <summary>Answers <see cref="ReadOutcomes"/> from a view of the state.</summary>
+internal static class DecisionReads
+{
+    public static DecisionStatus StatusOf(ReadOutcomes query, IStateReader view, Gaps end)
+    {
+        var gaps = end with { ErasedAt = EraseMarks.OffsetOf(view, query.Id.Span) };
+        var expired = OutcomeTable.ReadExpired(view).Through;
+        if (IdRecord.Find(view, query.Id.Span) is not { } id)
+            return new DecisionStatus(Revision: 0, Highest: 0, expired, new UsedKey?[query.Keys.Count], gaps);
+
+        var (keys, bytes) = (new List<UsedKey?>(query.Keys.Count), 0);
+        while (keys.Count < query.Keys.Count && bytes < Page.BytesMax)
+        {
+            keys.Add(Find(view, id.Number, query.Keys[keys.Count], expired));
+            bytes += keys[^1]?.Outcome?.Length ?? 0;
+        }
+
+        var revision = OutcomeTable.ReadRevision(view, id.Number);
+        return new DecisionStatus(revision, id.ReadHighest(view), expired, keys, gaps);
+    }
+
+    private static UsedKey? Find(IStateReader view, long owner, CommandKey wanted, long expired)
+    {
+        var name = wanted.Name();
+        var key = DecisionKeys.Key(owner, name);
+        if (KeyRecord.Find(view, key) is { } record && record.Counts(expired))
+            return new UsedKey(record.Fingerprint, record.FindOutcome(view, key, expired));
+
+        var isOfEntity = wanted.Expiry is null && CommandIdTable.Contains(view, owner, name);
+        return isOfEntity ? new UsedKey(Fingerprint: null, Outcome: null) : null;
+    }
+}

@@ -1,0 +1,50 @@
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
+
+namespace RaftAkka.Persistence.Decisions;
+
+/// <summary>Stores decisions of one aggregate: all, or none. Each advances its revision by 1.</summary>
+/// <param name="Id">The persistence id.</param>
+/// <param name="Revision">The number of decisions that the id must have.</param>
+/// <param name="Highest">The highest sequence number that it must have. Actors may write it, too.</param>
+/// <param name="Decisions">One or more <see cref="StoredDecision"/>s.</param>
+internal sealed record StoreDecisions(
+    ReadOnlyMemory<byte> Id, long Revision, long Highest, ReadOnlyMemory<byte> Decisions) : ActorCommand(Id)
+{
+    /// <summary>The writer's clock in ticks. An outcome only expires by both that and the log's.</summary>
+    public required long WriterTime { get; init; }
+
+    /// <summary>How long the outcomes for callers' keys are kept, in ticks.</summary>
+    public required long Retention { get; init; }
+}
+
+/// <summary>A decision is about a message that is acknowledged, canceled or replaced.</summary>
+internal sealed record MessageNotPending : JournalRefusal;
+
+/// <summary>Reads what a <see cref="StoreDecisions"/> requires, and looks up keys.</summary>
+internal sealed record ReadOutcomes(ReadOnlyMemory<byte> Id, IReadOnlyList<CommandKey> Keys)
+    : JournalQuery<DecisionStatus>
+{
+    public override ReadOnlyMemory<byte> Scope => Id;
+}
+
+/// <summary>The answer to <see cref="ReadOutcomes"/>.</summary>
+/// <param name="Revision">The id's number of decisions.</param>
+/// <param name="Highest">Its highest sequence number.</param>
+/// <param name="ExpiredThrough">Generated keys that expire up to this time are rejected.</param>
+/// <param name="Keys">The first keys of the query, as many as fit; null for an unused one.</param>
+/// <param name="Gaps">The journal's gaps, with the id's last erase.</param>
+internal sealed record DecisionStatus(
+    long Revision, long Highest, long ExpiredThrough, IReadOnlyList<UsedKey?> Keys, Gaps Gaps);
+
+/// <summary>What the journal has of a used key.</summary>
+/// <param name="Fingerprint">Null if an entity has used the key.</param>
+/// <param name="Outcome">Null if it has expired, or an entity has used the key.</param>
+internal sealed record UsedKey(byte[]? Fingerprint, byte[]? Outcome);
+
+/// <summary>Reads the first reminders whose names have a prefix, with their traces.</summary>
+internal sealed record ReadMessages(ReadOnlyMemory<byte> Prefix, long CountMax)
+    : JournalQuery<IReadOnlyList<StoredReminder>>
+{
+    public override ReadOnlyMemory<byte> Scope => Prefix;
+}

@@ -1,0 +1,80 @@
+using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
+
+namespace RaftAkka.Persistence.Wire;
+
+/// <summary>Converts the answers to the aggregates' queries to and from their frozen bytes.</summary>
+internal static class DecisionAnswers
+{
+    private enum KeyCode
+    {
+        Unused = 0,
+        OfEntity = 1,
+        WithoutOutcome = 2,
+        WithOutcome = 3,
+    }
+
+    public static byte[] Encode(DecisionStatus status)
+    {
+        using var fields = new Packer();
+        fields.Number(status.Revision).Number(status.Highest).Number(status.ExpiredThrough);
+        fields.Number(status.Keys.Count);
+        foreach (var key in status.Keys) Write(fields, key);
+        return fields.Raw(AnswerCodec.Encode(status.Gaps)).ToArray();
+    }
+
+    public static DecisionStatus DecodeStatus(ReadOnlySpan<byte> bytes)
+    {
+        var fields = new Unpacker(bytes);
+        var (revision, highest, expired) = (fields.Number(), fields.Number(), fields.Number());
+        var keys = new UsedKey?[fields.Number(JournalLimits.DecisionsMax)];
+        for (var at = 0; at < keys.Length; at++) keys[at] = ReadKey(ref fields);
+        return new DecisionStatus(revision, highest, expired, keys, AnswerCodec.DecodeGaps(fields.Rest));
+    }
+
+    public static byte[] Encode(List<StoredReminder> messages)
+    {
+        using var fields = new Packer();
+        foreach (var message in messages) message.WriteTo(fields).Bytes(message.Trace);
+        return fields.ToArray();
+    }
+
+    public static List<StoredReminder> DecodeMessages(ReadOnlySpan<byte> bytes)
+    {
+        var all = new List<StoredReminder>();
+        for (var fields = new Unpacker(bytes); fields.HasMore;)
+            all.Add(StoredReminder.Read(ref fields) with { Trace = fields.Bytes().ToArray() });
+        return all;
+    }
+
+    public static byte[] Encode(KeyPage page)
+    {
+        using var fields = new Packer();
+        return [.. fields.Number(page.Next.Owner).Bytes(page.Next.From.Span).Written, .. page.Groups.Span];
+    }
+
+    public static KeyPage DecodeKeyPage(ReadOnlyMemory<byte> bytes)
+    {
+        var fields = new Unpacker(bytes.Span);
+        return new KeyPage(new ExportKeys(fields.Number(), fields.BytesOf(bytes)), fields.RestOf(bytes));
+    }
+
+    private static Packer Write(Packer fields, UsedKey? key) => key switch
+    {
+        null => fields.Number((long)KeyCode.Unused),
+        { Fingerprint: null } => fields.Number((long)KeyCode.OfEntity),
+        { Outcome: null } => fields.Number((long)KeyCode.WithoutOutcome).Bytes(key.Fingerprint),
+        _ => fields.Number((long)KeyCode.WithOutcome).Bytes(key.Fingerprint).Bytes(key.Outcome),
+    };
+
+    private static UsedKey? ReadKey(ref Unpacker fields) =>
+        (KeyCode)fields.Number((long)KeyCode.WithOutcome) switch
+        {
+            KeyCode.Unused => null,
+            KeyCode.OfEntity => new UsedKey(Fingerprint: null, Outcome: null),
+            KeyCode.WithoutOutcome => new UsedKey(fields.Bytes().ToArray(), Outcome: null),
+            _ => new UsedKey(fields.Bytes().ToArray(), fields.Bytes().ToArray()),
+        };
+}

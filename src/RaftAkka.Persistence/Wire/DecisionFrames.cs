@@ -1,0 +1,110 @@
+using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
+
+namespace RaftAkka.Persistence.Wire;
+
+/// <summary>The frozen bytes of the aggregates' requests, and the rules for a valid write.</summary>
+internal static class DecisionFrames
+{
+    public static RequestFrame? Encode(JournalRequest request) => request switch
+    {
+        StoreDecisions write => new(FrameKind.StoreDecisions, Source.Id, write.Id)
+        {
+            N1 = write.Revision,
+            N2 = write.Highest,
+            N3 = write.KnownOffset ?? 0,
+            N4 = write.WriterTime,
+            N5 = write.Retention,
+            Data = write.Decisions,
+        },
+        ReadOutcomes read => new(FrameKind.ReadOutcomes, Source.Id, read.Id) { Data = EncodeKeys(read.Keys) },
+        ReadMessages read => new(FrameKind.ReadMessages, Source.Id, read.Prefix) { N1 = read.CountMax },
+        ExportKeys export =>
+            new(FrameKind.ExportKeys, Source.All, default) { N1 = export.Owner, Data = export.From },
+        ImportKeys import => new(FrameKind.ImportKeys, Source.All, default) { Data = import.Groups },
+        _ => null,
+    };
+
+    public static JournalRequest? Decode(in RequestFrame frame) => frame.Kind switch
+    {
+        FrameKind.StoreDecisions => new StoreDecisions(frame.Name, frame.N1, frame.N2, frame.Data)
+        {
+            KnownOffset = frame.N3,
+            WriterTime = frame.N4,
+            Retention = frame.N5,
+        },
+        FrameKind.ReadOutcomes => new ReadOutcomes(frame.Name, DecodeKeys(frame.Data.Span)),
+        FrameKind.ReadMessages => new ReadMessages(frame.Name, CountMax: frame.N1),
+        FrameKind.ExportKeys => new ExportKeys(Owner: frame.N1, From: frame.Data),
+        FrameKind.ImportKeys => new ImportKeys(frame.Data),
+        _ => null,
+    };
+
+    /// <exception cref="InvalidDataException">The write is invalid.</exception>
+    public static void Check(StoreDecisions write)
+    {
+        if (write.Retention == 0 || Math.Max(write.Retention, write.WriterTime) > StoredReminder.TicksMax)
+            throw new InvalidDataException("a time of a write is out of range");
+
+        var decisions = StoredDecision.ReadAll(write.Decisions);
+        if (decisions is []) throw new InvalidDataException("a write has no decision");
+
+        var keys = decisions.Count > 1 ? new HashSet<CommandKey>() : null;
+        var (last, edits) = (write.Highest, 0);
+        foreach (var decision in decisions)
+        {
+            if (decision.Cause is DecidedCommand command && keys?.Add(command.Key) == false)
+                throw new InvalidDataException("two decisions of a write have the same key");
+            last = CheckEvents(decision.Events.Span, last);
+            edits += CheckEdits(decision.Edits.Span);
+        }
+
+        if (last - write.Highest > JournalLimits.WriteEventsMax || edits > JournalLimits.ReminderEditsMax)
+            throw new InvalidDataException(
+                $"a write has at most {JournalLimits.WriteEventsMax} events, and changes at most "
+                + $"{JournalLimits.ReminderEditsMax} reminders");
+    }
+
+    private static long CheckEvents(ReadOnlySpan<byte> bytes, long last)
+    {
+        for (var events = new Unpacker(bytes); events.HasMore; last++)
+        {
+            var next = EventFields.Read(ref events);
+            if (next.SequenceNr - 1 != last)
+                throw new InvalidDataException($"sequence number {next.SequenceNr} follows {last}");
+            next.CheckTags();
+        }
+
+        return last;
+    }
+
+    private static int CheckEdits(ReadOnlySpan<byte> bytes)
+    {
+        var edits = ReminderEdit.ReadAll(bytes);
+        return edits.Find(edit => !edit.Schedules && edit.Action != ReminderAction.Cancel) is { } other
+            ? throw new InvalidDataException($"the action {other.Action} does not fit the request")
+            : edits.Count;
+    }
+
+    private static byte[] EncodeKeys(IReadOnlyList<CommandKey> keys)
+    {
+        using var fields = new Packer();
+        foreach (var key in keys) key.WriteTo(fields);
+        return fields.ToArray();
+    }
+
+    private static List<CommandKey> DecodeKeys(ReadOnlySpan<byte> bytes)
+    {
+        var keys = new List<CommandKey>();
+        for (var fields = new Unpacker(bytes); fields.HasMore;)
+        {
+            if (keys.Count == JournalLimits.DecisionsMax)
+                throw new InvalidDataException($"a query has at most {keys.Count} keys");
+            keys.Add(CommandKey.Read(ref fields));
+        }
+
+        return keys;
+    }
+}
