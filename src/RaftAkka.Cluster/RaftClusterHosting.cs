@@ -136,6 +136,7 @@ public static class RaftClusterHosting
             .WithExtension<RaftClusterProvider>()   // Afterwards, so that the servers' start holds SIGTERM.
             .WithRaftPersistence(journal => journal.Journal = options.Journal)
             .WithReminders()
+            .WithAggregates()
             .WithStart((system, _) =>
             {
                 if (location.IsEmbedded && !RaftCluster.Get(system).IsEmbedded)

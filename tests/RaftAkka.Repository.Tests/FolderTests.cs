@@ -93,13 +93,25 @@ public sealed partial class FolderTests
             """,
         ["RaftAkka.Cluster"] = """
             .           : Lifetime Formation Groups Reminders Erasing
+                          Aggregates.Sharding Aggregates
+            Aggregates.Sharding  : Aggregates.Calling Aggregates.Deciding Aggregates.Storing Aggregates.Diagnosis
+                                   Aggregates.Requests Aggregates.Values Aggregates Reminders Rollout
+            Aggregates.Calling   : Aggregates.Deciding Aggregates.Diagnosis Aggregates.Requests Aggregates.Values
+                                   Aggregates
+            Aggregates.Deciding  : Aggregates.Storing Aggregates.Diagnosis Aggregates.Requests Aggregates.Values
+                                   Aggregates Reminders
+            Aggregates.Storing   : Aggregates.Diagnosis Aggregates.Requests Aggregates
+            Aggregates.Diagnosis : Aggregates.Requests Aggregates
+            Aggregates.Requests  : Aggregates.Values Aggregates
+            Aggregates.Values    : Aggregates Entities
+            Aggregates  : Entities Reminders
             Lifetime    : Formation Rollout
             Formation   : HandOver AkkaInternals
             HandOver    :
             Groups      :
             Entities    : Reminders Capturing AkkaInternals
             Projections : Reminders Capturing Rollout
-            Reminders   : Capturing Erasing AkkaInternals
+            Reminders   : Capturing Erasing Rollout AkkaInternals
             Erasing     :
             Capturing   :
             Rollout     : AkkaInternals
@@ -119,21 +131,22 @@ public sealed partial class FolderTests
             Configuration :
             """,
         ["RaftAkka.Persistence"] = """
-            .           : Connections Inspecting Entities Moving Queries Calls Wire Erasing Reminders Formats Mending
+            .           : Connections Inspecting Entities Moving Queries Calls Wire Erasing Decisions Reminders Formats Mending
             Handling    : Calls Views Projections Formats
             Connections : Entities Calls Storage Wire Views Formats
             Inspecting  : Entities
             Entities    : Calls Erasing Formats AkkaInternals
-            Moving      : Calls Copying Views Projections Reminders Events Formats
+            Moving      : Calls Copying Decisions Views Projections Reminders Events Formats
             Queries     : Calls Wire Projections Events Formats
             Calls       : Wire Copying Erasing Views Projections Reminders Snapshots Events Formats Json Mending
                           AkkaInternals
-            Storage     : Wire Copying Erasing Views Projections Reminders Snapshots Events State Formats Rocks
-            Wire        : Copying Erasing Views Projections Reminders Snapshots Events Formats
-            Copying     : Views Projections Reminders Events State Formats
-            Erasing     : Views Projections Reminders Snapshots Events State Formats
+            Storage     : Wire Copying Decisions Erasing Views Projections Reminders Snapshots Events State Formats Rocks
+            Wire        : Copying Decisions Erasing Views Projections Reminders Snapshots Events Formats
+            Copying     : Views Decisions Projections Reminders Events State Formats
+            Erasing     : Views Decisions Projections Reminders Snapshots Events State Formats
             Views       : Projections Events State Formats
             Projections : Reminders Events State Formats
+            Decisions   : Reminders Events State Formats
             Reminders   : Events State Formats
             Snapshots   : Events State Formats
             Events      : State Formats

@@ -25,7 +25,8 @@ internal sealed class IgnoredMembers(Serialization serialization, EntityWarnings
         var type = command.GetType();
         try
         {
-            if (!_needsCheck.GetOrAdd(type, HasIgnoredParts) || FindLost(command) is not { } lost) return;
+            if (!_needsCheck.GetOrAdd(type, HasIgnoredParts) || FindLost(command, serialization) is not { } lost)
+                return;
 
             warnings.OfLeftOut(type, $"{lost.DeclaringType!.Display()}.{lost.Name}");
             _needsCheck[type] = false;
@@ -36,7 +37,7 @@ internal sealed class IgnoredMembers(Serialization serialization, EntityWarnings
         }
     }
 
-    private static bool HasIgnoredParts(Type command) => MembersOf(command) is not []
+    public static bool HasIgnoredParts(Type command) => MembersOf(command) is not []
         || ShapeCatalog.Foreign.Of(command).Parts.Any(part => MembersOf(part.Type) is not []);
 
     private static MemberInfo[] MembersOf(Type type) => ByType.GetOrAdd(type, static one =>
@@ -60,7 +61,7 @@ internal sealed class IgnoredMembers(Serialization serialization, EntityWarnings
         ObjectParts.IsPlain(value) ? [] : ObjectParts.Of(value, PartsMax)?.OfType<object>() ?? [];
 
     // Each serializer obeys other attributes, and an initializer may bring the value back.
-    private MemberInfo? FindLost(object command)
+    public static MemberInfo? FindLost(object command, Serialization serialization)
     {
         var sent = SetMembersOf(command).ToList();
         if (sent is []) return null;

@@ -11,20 +11,13 @@ namespace RaftAkka.Cluster.Entities;
 /// order, so the journal decides: an entity acknowledges each reminder before it handles anything else, and
 /// therefore exactly those that are still pending have not been handled.
 /// </summary>
-/// <remarks>
-/// The key of a message is <c>$from/SENDER/EVENT.COUNT</c>. The journal lists keys in their order, so the
-/// first with a sender's prefix is that sender's oldest message.
-/// </remarks>
 internal sealed class Inbox(ActorSystem system, ILoggingAdapter log)
 {
-    private const string MessagePrefix = "$from/";
-
     public static string KeyOfMessage(string sender, long sequenceNr, long count) =>
-        $"{MessagePrefix}{Uri.EscapeDataString(sender)}/{sequenceNr:x16}.{count:x16}";
+        MessageKeys.OfEntity(sender, sequenceNr, count);
 
-    /// <summary>The same for all messages of one sender. For another reminder, its whole key.</summary>
-    public static string PrefixOf(Reminder reminder) =>
-        IsMessage(reminder) ? reminder.Key[..(reminder.Key.LastIndexOf('/') + 1)] : reminder.Key;
+    /// <inheritdoc cref="MessageKeys.PrefixOf"/>
+    public static string PrefixOf(Reminder reminder) => MessageKeys.PrefixOf(reminder.Key);
 
     public void WarnOfMissingHandler(Reminder reminder) => log.Warning(
         "The entity has no handler for the {0} in {1}, which stays pending. Add one with Reminded.",
@@ -66,8 +59,7 @@ internal sealed class Inbox(ActorSystem system, ILoggingAdapter log)
         }
     }
 
-    private static bool IsMessage(Reminder reminder) =>
-        reminder.Key.StartsWith(MessagePrefix, StringComparison.Ordinal);
+    private static bool IsMessage(Reminder reminder) => MessageKeys.IsMessage(reminder.Key);
 
     private void WarnOfRepetition(Reminder reminder, RaftClientException cause) => log.Warning(
         "The entity has not finished {0}, which may come again: {1}", ReminderText.Of(reminder.Stored),

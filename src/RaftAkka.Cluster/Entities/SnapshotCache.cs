@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using Akka.Actor;
 using Akka.Persistence;
 using RaftAkka.Persistence.Calls;
@@ -97,8 +96,7 @@ internal sealed class SnapshotCache<TState>(
         return doubt;
     }
 
-    private static SnapshotLabel LabelOf(int version) => SnapshotLabel.Of(
-        string.Create(CultureInfo.InvariantCulture, $"{version}\n{StateShape.Describe(typeof(TState))}"));
+    private static SnapshotLabel LabelOf(int version) => StateShape.LabelOf(typeof(TState), version);
 
     private SerializedSnapshot Serialize(SnapshotCalls store, object state)
     {

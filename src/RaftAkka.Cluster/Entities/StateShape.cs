@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Reflection;
 using System.Text;
 using Akka.Actor;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Entities;
@@ -16,6 +17,9 @@ namespace RaftAkka.Cluster.Entities;
 /// </remarks>
 internal static class StateShape
 {
+    public static SnapshotLabel LabelOf(Type state, int version) =>
+        SnapshotLabel.Of(string.Create(CultureInfo.InvariantCulture, $"{version}\n{Describe(state)}"));
+
     public static string Describe(Type state)
     {
         var declarations = Types.Walk(DeclarationsIn(state), PartsOf).Select(DescribeDeclaration);

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Event;
+using RaftAkka.Cluster.Rollout;
 using RaftAkka.Hosting.Runtime;
 
 namespace RaftAkka.Cluster.Reminders;
@@ -21,10 +22,11 @@ internal sealed class LocalRecipients(
     private readonly ConcurrentDictionary<IActorRef, EntityRoute> _routes = new();
     private volatile bool _isStopped;
 
-    // The workers of projections get no reminders.
+    // The workers of projections get no reminders, and aggregates add their own queues.
     private IEnumerable<string> ShardTypes => system.HasExtension<ClusterSharding>()
         ? ClusterSharding.Get(system).ShardTypeNames
             .Where(type => !type.StartsWith("raft-projection-", StringComparison.Ordinal))
+            .Where(type => !type.StartsWith(ClusterPart.AggregatePrefix, StringComparison.Ordinal))
         : [];
 
     /// <summary>The queues whose recipients this node has had.</summary>
@@ -106,7 +108,7 @@ internal sealed class LocalRecipients(
             IsProxy = !ShardTypes.Contains(type),
         });
 
-    private void Add(string queue, IActorRef actor, Action<Reminder> send)
+    public void Add(string queue, IActorRef actor, Action<Reminder> send)
     {
         Running? old;
         Running added;

@@ -18,6 +18,9 @@ internal sealed record ClusterPart(string Name, string Manager, string Role)
     /// <summary>Begins the name of a projection's region.</summary>
     public const string ProjectionPrefix = "raft-projection-";
 
+    /// <summary>Begins the name of an aggregate's region.</summary>
+    public const string AggregatePrefix = "raft-aggregate-";
+
     private const string DaemonPrefix = "sharded-daemon-process-";
 
     /// <summary>Its region or proxy on this copy; null for a singleton.</summary>
@@ -76,5 +79,7 @@ internal sealed record ClusterPart(string Name, string Manager, string Role)
         type.StartsWith(ProjectionPrefix, StringComparison.Ordinal)
             ? $"projection '{type[ProjectionPrefix.Length..]}'"
         : type.StartsWith(DaemonPrefix, StringComparison.Ordinal) ? $"daemon '{type[DaemonPrefix.Length..]}'"
+        : type.StartsWith(AggregatePrefix, StringComparison.Ordinal)
+            ? $"aggregate '{type[AggregatePrefix.Length..]}'"
         : $"shard region '{type}'";
 }

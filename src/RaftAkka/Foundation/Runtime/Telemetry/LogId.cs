@@ -131,6 +131,14 @@ internal enum LogId
     EtcdWaiting = 851, // Calls of the etcd endpoint wait for the cluster's first answer.
     EtcdCallFailed = 852, // A call of the etcd endpoint met an unexpected error.
 
+    AggregateHandlerFailed = 860, // A handler of an aggregate has thrown, or its decision cannot be stored.
+    AggregateHandlerHangs = 861, // A handler of an aggregate has passed its time limit.
+    AggregateMessageFailed = 862, // An aggregate cannot handle a message or a reminder, which comes again.
+    AggregateNotLoaded = 863, // An aggregate cannot read or apply its stored events.
+    AggregatesOverloaded = 864, // Too many requests to aggregates wait, so further ones are refused.
+    AggregateSnapshotProblem = 865, // An aggregate cannot save or read a snapshot, or must use an old one.
+    AggregatesMismatched = 866, // An instance has another number of shards, or still has the entity's region.
+
     TlsReloaded = 900, // New connections use new TLS files.
     TlsFilesUnusable = 901, // The TLS files are unusable, or others will probably refuse them.
     CertificateExpiry = 902, // The certificate or a CA expires soon, or has expired.

@@ -1,0 +1,20 @@
+using RaftAkka.Cluster.Aggregates;
+using Xunit;
+
+namespace Wallets;
+
+public sealed class BankAccountTests
+{
+    [Fact]
+    public async Task A_transfer_books_its_amount_and_sends_the_credit()
+    {
+        var ann = new AggregateTest<Funds>(() => new BankAccount(), "ann")
+            .Given(new AccountOpened(), new Booked(100));
+
+        await ann.ExecuteAsync(new Transfer("bob", 30));
+
+        Assert.Equal([new Booked(-30)], ann.Events);
+        Assert.Equal([("bob", new Credit("ann", 30))], ann.Messages);
+        Assert.Equal(70, ann.State.Value);
+    }
+}

@@ -1,0 +1,57 @@
+using Akka.Actor;
+using Akka.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Cluster.Aggregates.Sharding;
+using RaftAkka.Hosting.Systems;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Cluster;
+
+/// <summary>Adds aggregates to an application.</summary>
+public static class AggregateHosting
+{
+    /// <summary>
+    /// Adds a class of aggregates, its <see cref="IAggregateClient{TAggregate}"/>, and the health check
+    /// <c>raft-aggregates</c>. <c>AddAkka</c> must call <c>WithRaftCluster</c> and <c>WithTypedValues</c>.
+    /// </summary>
+    /// <param name="services">The application's services.</param>
+    /// <param name="name">Such as <c>wallet</c>. Its events are stored under it, so never change it.</param>
+    /// <param name="configure">Changes the options; null for the defaults.</param>
+    /// <returns>The same services.</returns>
+    /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
+    public static IServiceCollection AddAggregate<TAggregate>(
+        this IServiceCollection services, string name, Action<AggregateOptions>? configure = null)
+        where TAggregate : Aggregate
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentNullException.ThrowIfNull(name);
+        var added = new AggregateRegistration(typeof(TAggregate), name, new AggregateOptions(name));
+        configure?.Invoke(added.Options);
+        var earlier = services.Where(service => service.ServiceType == typeof(AggregateRegistration))
+            .Select(service => (AggregateRegistration)service.ImplementationInstance!).ToList();
+        added.Check(earlier);
+        if (earlier is [])
+            services.AddSingleton<AggregateHost>()
+                .AddHealthChecks().AddCheck<AggregateHealth>(AggregateHealth.Name);
+
+        return services.AddSingleton(added).AddSingleton<IAggregateClient<TAggregate>>(provider =>
+            new AggregateClient<TAggregate>(
+                provider.GetRequiredService<AggregateHost>(), added.Options.CallTimeout));
+    }
+
+    // After the application's own regions, because only the first one can make Akka's replicator durable.
+    internal static AkkaConfigurationBuilder WithAggregates(this AkkaConfigurationBuilder builder) =>
+        builder.AddStartup((system, _) =>
+        {
+            try
+            {
+                ApplicationSystem.ServicesOf(system).GetService<AggregateHost>()
+                    ?.Start((ExtendedActorSystem)system);
+            }
+            catch (Exception) when (CoordinatedShutdown.Get(system).ShutdownReason is not null)
+            {
+                // After a signal, the shutdown runs beside the start, which must not turn it into a crash.
+            }
+        });
+}

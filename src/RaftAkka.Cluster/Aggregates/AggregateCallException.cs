@@ -1,0 +1,47 @@
+namespace RaftAkka.Cluster.Aggregates;
+
+/// <summary>Why a call to an aggregate has no answer.</summary>
+public enum AggregateFailure
+{
+    /// <summary>The command may have taken effect, or may still do so. Retry it with the same key.</summary>
+    OutcomeUnknown = 0,
+
+    /// <summary>The handler has returned <c>Refuse</c>. A retry with the same key gets the same.</summary>
+    Refused = 1,
+
+    /// <summary>Another command has used the idempotency key. This one has stored nothing.</summary>
+    KeyReused = 2,
+
+    /// <summary>A command with this key has succeeded, but its answer has expired or is unreadable.</summary>
+    DoneWithoutAnswer = 3,
+
+    /// <summary>The id, key, command or query cannot be used. This call has stored nothing.</summary>
+    Invalid = 4,
+
+    /// <summary>The aggregate's code or data has failed. This call has stored nothing.</summary>
+    Faulted = 5,
+
+    /// <summary>Too many requests wait. This call has stored nothing; retry it after a pause.</summary>
+    Overloaded = 6,
+
+    /// <summary>The aggregate cannot serve now. This call has stored nothing, and may be retried.</summary>
+    Unavailable = 7,
+}
+
+/// <summary>A command or a query to an aggregate has no answer.</summary>
+public sealed class AggregateCallException : Exception
+{
+    /// <summary>Makes a refusal, with the arguments of <c>Refuse</c>. The reason is its message.</summary>
+    public AggregateCallException(string code, string reason)
+        : this(AggregateFailure.Refused, reason) => Code = code;
+
+    /// <summary>Makes any other failure.</summary>
+    public AggregateCallException(AggregateFailure failure, string message)
+        : base(message) => Failure = failure;
+
+    /// <summary>What became of the call.</summary>
+    public AggregateFailure Failure { get; }
+
+    /// <summary>The code that the handler has given to <c>Refuse</c>; null for other failures.</summary>
+    public string? Code { get; }
+}

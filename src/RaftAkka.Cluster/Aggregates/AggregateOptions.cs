@@ -1,0 +1,36 @@
+namespace RaftAkka.Cluster.Aggregates;
+
+/// <summary>The settings of one class of aggregates.</summary>
+public sealed class AggregateOptions
+{
+    internal AggregateOptions(string name) => (Region, IdPrefix) = (name, $"{name}-");
+
+    /// <summary>
+    /// Precedes an id to make its persistence id, by which views and tools know it. Default: the name and a
+    /// dash. The events are stored under it, so never change it.
+    /// </summary>
+    public string IdPrefix { get; set; }
+
+    /// <summary>
+    /// The type name in the <c>Recipient</c> of its messages and reminders. Default: the name. To take over a
+    /// <c>PersistentEntity</c>, set the name of its shard region.
+    /// </summary>
+    public string Region { get; set; }
+
+    /// <summary>The number of shards, from 1 to 1,000, and the same on all instances. Default 30.</summary>
+    public int Shards { get; set; } = 30;
+
+    /// <summary>
+    /// How long a call waits and retries, up to 10 minutes. The default of 30 s outlasts the crash of an
+    /// instance, and a disturbed move of a shard.
+    /// </summary>
+    public TimeSpan CallTimeout { get; set; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>How long one run of a handler may take, up to 10 minutes. Default 10 s.</summary>
+    public TimeSpan HandlerTimeout { get; set; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// How long the answer or refusal for a caller's key is kept, from 15 minutes to 10 years. Default 1 day.
+    /// </summary>
+    public TimeSpan AnswerRetention { get; set; } = TimeSpan.FromDays(1);
+}

@@ -1,0 +1,101 @@
+using System.Collections.Frozen;
+using Microsoft.Extensions.DependencyInjection;
+using RaftAkka.Cluster.Entities;
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Cluster.Aggregates;
+
+/// <summary>An object of the user's class, with the scope of its services if it has any.</summary>
+internal readonly record struct ScopedAggregate(Aggregate Aggregate, AsyncServiceScope? Scope)
+{
+    public ValueTask DisposeAsync() => Scope?.DisposeAsync() ?? default;
+}
+
+/// <summary>One class of aggregates, as the application has added it. Thread-safe.</summary>
+internal sealed class AggregateType
+{
+    /// <summary>With the longest prefix, the key of a message still fits when all is escaped.</summary>
+    public const int IdBytesMax = 256;
+
+    public const int NameBytesMax = 64;
+
+    private readonly ObjectFactory _factory;
+    private readonly IServiceProvider _services;
+
+    /// <summary>Creates one object, so that a mistake in the class fails the application's start.</summary>
+    public AggregateType(Type type, string name, AggregateOptions options, IServiceProvider services)
+    {
+        (Class, Name, Options, _services) = (type, name, options, services);
+        _factory = ActivatorUtilities.CreateFactory(type, []);
+        HasServices = type.GetConstructors().Any(constructor => constructor.GetParameters() is not []);
+
+        var sample = CreateAsync().AsTask().GetAwaiter().GetResult();
+        sample.DisposeAsync().AsTask().GetAwaiter().GetResult();
+        ImmutableState.Require(sample.Aggregate);
+        (State, InitialState) = (sample.Aggregate.StateType, sample.Aggregate.InitialState);
+        Label = StateShape.LabelOf(State, sample.Aggregate.Version);
+        IsAsyncByInput =
+            sample.Aggregate.Handlers.All.ToFrozenDictionary(one => one.Key, one => one.Value.IsAsync);
+    }
+
+    public Type Class { get; }
+
+    public string Name { get; }
+
+    public AggregateOptions Options { get; }
+
+    public Type State { get; }
+
+    public object InitialState { get; }
+
+    public SnapshotLabel Label { get; }
+
+    /// <summary>Whether even a handler that awaits nothing may call a service.</summary>
+    public bool HasServices { get; }
+
+    /// <summary>Has an entry for each handler.</summary>
+    public FrozenDictionary<(InputKind Kind, Type Input), bool> IsAsyncByInput { get; }
+
+    /// <exception cref="ArgumentException">The id is empty, too long, or no valid Unicode.</exception>
+    public static void RequireId(string id)
+    {
+        if (Packer.Name(id, "id", IdBytesMax) is [])
+            throw new ArgumentException("The id is empty. Give it a text.");
+    }
+
+    public string PersistenceIdOf(string id) => Options.IdPrefix + id;
+
+    public Recipient RecipientOf(string id) => Recipient.Entity(Options.Region, id);
+
+    /// <summary>Names one aggregate in a message, as <c>wallet "ann"</c>.</summary>
+    public string Describe(string id) => $"{Name} \"{MessageText.Line(id)}\"";
+
+    public bool IsAsync(InputKind kind, Type? input) =>
+        input is not null && IsAsyncByInput.GetValueOrDefault((kind, input));
+
+    /// <exception cref="ArgumentException">The class has no such handler.</exception>
+    public void RequireHandler(InputKind kind, Type input)
+    {
+        if (!IsAsyncByInput.ContainsKey((kind, input)))
+            throw new ArgumentException(Handlers.DescribeMissing(Class, kind, input));
+    }
+
+    public async ValueTask<ScopedAggregate> CreateAsync()
+    {
+        if (!HasServices) return new((Aggregate)_factory(_services, null), Scope: null);
+
+        var scope = _services.CreateAsyncScope();
+        try
+        {
+            return new((Aggregate)_factory(scope.ServiceProvider, null), scope);
+        }
+        catch
+        {
+            await scope.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+}

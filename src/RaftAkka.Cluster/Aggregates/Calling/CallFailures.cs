@@ -1,0 +1,49 @@
+using RaftAkka.Cluster.Aggregates.Requests;
+
+namespace RaftAkka.Cluster.Aggregates.Calling;
+
+/// <summary>Words the failures of one call: what it was, what has happened, and what it has stored.</summary>
+internal readonly struct CallFailures(AggregateType type, InputKind kind, string id, object input, bool hasKey)
+{
+    private string Subject => $"The {input.GetType().Name} for the {type.Describe(id)}";
+
+    /// <param name="failure">That of the last attempt.</param>
+    /// <param name="reason">Whole sentences.</param>
+    /// <param name="mayCount">Whether another attempt may be stored.</param>
+    public AggregateCallException Of(AggregateFailure failure, string reason, bool mayCount = false)
+    {
+        if (kind == InputKind.Query) return new(failure, $"{Subject} has failed. {reason}");
+        if (failure == AggregateFailure.DoneWithoutAnswer)
+            return new(failure, $"{Subject} is done, without an answer. {reason} Query the state.");
+
+        // While another command has the key, no attempt of this one can be stored.
+        if (!mayCount || failure == AggregateFailure.KeyReused)
+            return new(failure, $"{Subject} has failed. {reason} This call has stored nothing.");
+
+        var cure = hasKey ? "Retry with the same key." : "Only an idempotency key makes a retry safe.";
+        return new(
+            AggregateFailure.OutcomeUnknown,
+            $"{Subject} has an unknown outcome, and may still take effect. {reason} {cure}");
+    }
+
+    public AggregateCallException Of(Outcome? outcome, OpenCall call, bool hasStopped) => outcome switch
+    {
+        Refused(var code, var reason) => new(code, reason),
+        AnswerExpired => Of(AggregateFailure.DoneWithoutAnswer, "Its answer has expired."),
+        Failed(var failure, var reason) => Of(failure, reason, call.MayCount),
+        KeyExpired => Of(
+            AggregateFailure.Unavailable,
+            "By the journal's time, its generated key has expired. Check the instances' clocks.",
+            call.MayCount),
+        _ when hasStopped => Of(AggregateFailure.Unavailable, "This instance has stopped.", call.MayCount),
+        _ => Of(
+            AggregateFailure.Unavailable,
+            FormattableString.Invariant($"It had no answer within {type.Options.CallTimeout.TotalSeconds} s. ")
+            + (call.LastReason ?? "See the health checks of all instances."),
+            call.MayCount),
+    };
+
+    public AggregateCallException OfUnreadableAnswer(Exception cause) => Of(
+        kind == InputKind.Query ? AggregateFailure.Faulted : AggregateFailure.DoneWithoutAnswer,
+        $"This instance cannot read its answer: {Outcome.ReasonOf(cause)}");
+}

@@ -1,0 +1,50 @@
+using System.Collections.Concurrent;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Persistence.Decisions;
+
+namespace RaftAkka.Cluster.Aggregates.Calling;
+
+/// <summary>The open calls of one instance to all aggregates. Thread-safe.</summary>
+internal sealed class CallTable(WorkScheduler scheduler)
+{
+    // A generated key outlasts its call by so much, for clocks that differ.
+    private static readonly TimeSpan KeyMargin = TimeSpan.FromMinutes(5);
+
+    private readonly ConcurrentDictionary<long, OpenCall> _open = new();
+
+    // An aggregate tells the calls of all instances apart by their ids.
+    private long _lastId = scheduler.Random.NextInt64(long.MaxValue / 2);
+    private long _journalAhead;
+    private volatile bool _isClosed;
+
+    public RequestBudget Budget { get; } = new();
+
+    public bool IsClosed => _isClosed;
+
+    public long NextId() => Interlocked.Increment(ref _lastId);
+
+    public CommandKey NewKey(long callId, TimeSpan timeout) => new(
+        $"{callId:x}",
+        (scheduler.Clock.GetUtcNow() + timeout + KeyMargin).UtcTicks + Volatile.Read(ref _journalAhead));
+
+    /// <summary>Lets later keys follow the journal's time, which this instance's clock is behind.</summary>
+    public void OnKeyExpired(KeyExpired expired) =>
+        Volatile.Write(ref _journalAhead, Math.Max(expired.Through - scheduler.Clock.GetUtcNow().UtcTicks, 0));
+
+    public void Add(long callId, OpenCall call)
+    {
+        _open[callId] = call;
+        if (_isClosed) call.Dispose();
+    }
+
+    public void Remove(long callId) => _open.TryRemove(callId, out _);
+
+    public void OnReply(AggregateReply reply) => _open.GetValueOrDefault(reply.CallId)?.OnReply(reply);
+
+    /// <summary>Ends all calls. The web server of a downed instance would wait for their timeouts.</summary>
+    public void Close()
+    {
+        _isClosed = true;
+        foreach (var call in _open.Values) call.Dispose();
+    }
+}

@@ -1,0 +1,98 @@
+using RaftAkka.Cluster.Aggregates.Requests;
+
+namespace RaftAkka.Cluster.Aggregates.Calling;
+
+/// <summary>
+/// Sends one request until it has a final outcome, or its time is over. Sharding drops messages without a
+/// word, so a silence leads to another attempt, too. Thread-safe.
+/// </summary>
+internal sealed class OpenCall(AggregateRequest request, Action<AggregateRequest> send, WorkScheduler scheduler)
+    : IDisposable
+{
+    private static readonly TimeSpan FirstSilence = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LaterSilence = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(20);
+
+    private readonly Lock _gate = new();
+    private readonly TaskCompletionSource<Outcome?> _ended = new();
+    private ITimer? _timer;
+    private TimeSpan _pause = FirstPause;
+    private int _unanswered;
+    private bool _hasDoubtfulWrite;
+    private bool _isOver;
+
+    /// <summary>Whether an attempt may be stored, now or later. It is final once the call has ended.</summary>
+    public bool MayCount => request.Kind == InputKind.Command && (_unanswered > 0 || _hasDoubtfulWrite);
+
+    /// <summary>Why the last attempt with a reply has not succeeded; null if none had a reply.</summary>
+    public string? LastReason { get; private set; }
+
+    /// <returns>Null if the time is over, or the call was given up.</returns>
+    public Task<Outcome?> RunAsync()
+    {
+        Attempt();
+        return _ended.Task;
+    }
+
+    public void OnReply(AggregateReply reply)
+    {
+        lock (_gate)
+        {
+            if (_isOver) return;
+
+            _unanswered -= reply.Attempts;
+            _hasDoubtfulWrite |= reply.Outcome is InDoubt;
+            if (((reply.Outcome as InDoubt)?.Reason ?? (reply.Outcome as Postponed)?.Reason) is { } reason)
+                RetrySoon(reason);
+            else
+                End(reply.Outcome);
+        }
+    }
+
+    /// <summary>Gives the call up, unless it has ended.</summary>
+    public void Dispose()
+    {
+        lock (_gate) End(null);
+    }
+
+    private void Attempt()
+    {
+        lock (_gate)
+        {
+            if (scheduler.Now >= request.Deadline) End(null);
+            if (_isOver) return;
+
+            WakeAfter(++_unanswered == 1 ? FirstSilence : LaterSilence);
+        }
+
+        send(request);
+    }
+
+    private void RetrySoon(string reason)
+    {
+        LastReason = reason;
+        WakeAfter(_pause);
+        if (2 * _pause < FirstSilence) _pause *= 2;
+    }
+
+    // An attempt just before the deadline would only turn a known failure into an unknown outcome.
+    private void WakeAfter(TimeSpan wait)
+    {
+        var left = TimeSpan.FromTicks(Math.Max((request.Deadline - scheduler.Now).Ticks, 0));
+        var isLast = left < 1.5 * wait;
+        _timer?.Dispose();
+        _timer = scheduler.Clock.CreateTimer(
+            isLast ? static call => ((OpenCall)call!).Dispose() : static call => ((OpenCall)call!).Attempt(),
+            this, isLast ? left : wait, Timeout.InfiniteTimeSpan);
+    }
+
+    private void End(Outcome? outcome)
+    {
+        if (_isOver) return;
+
+        _isOver = true;
+        _timer?.Dispose();
+        request.Body = null;
+        scheduler.Post(() => _ended.SetResult(outcome));
+    }
+}

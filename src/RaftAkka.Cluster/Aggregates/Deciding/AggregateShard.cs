@@ -1,0 +1,130 @@
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Storing;
+
+namespace RaftAkka.Cluster.Aggregates.Deciding;
+
+/// <summary>
+/// The aggregates of one shard. It stays correct beside a rival with the same ids, so sharding only saves
+/// conflicts. No member runs the application's code, or waits. Thread-safe.
+/// </summary>
+internal sealed class AggregateShard(EngineServices services)
+{
+    /// <summary>An idle aggregate stays in memory for once to twice this time.</summary>
+    public static readonly TimeSpan Generation = TimeSpan.FromMinutes(1);
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, Busy> _busy = new(StringComparer.Ordinal);
+
+    // An idle aggregate is only its state, so dropping it needs no protocol, and loses no request.
+    private Dictionary<string, CommittedState> _young = new(StringComparer.Ordinal);
+    private Dictionary<string, CommittedState> _old = new(StringComparer.Ordinal);
+    private TimeSpan _generationStart = services.Scheduler.Now;
+    private TaskCompletionSource? _drained;
+
+    /// <summary>The number of aggregates in memory.</summary>
+    public int Count
+    {
+        get
+        {
+            lock (_gate) return _busy.Count + _young.Count + _old.Count;
+        }
+    }
+
+    private List<RoundLoop> Loops => [.. _busy.Values.SelectMany(busy => busy.Loops)];
+
+    /// <param name="request">One attempt.</param>
+    /// <param name="reply">Is called under the shard's lock, so it must return at once.</param>
+    public void Receive(AggregateRequest request, Action<AggregateReply> reply)
+    {
+        if (request.Body is not { } body) return;
+
+        lock (_gate)
+        {
+            if (_drained is not null) reply(new(request.CallId, Attempts: 1, RoundLoop.Moving));
+            else if (request.Kind == InputKind.Query) Wake(request.Id).Queries.Add(request, body, reply);
+            else Wake(request.Id).Commands.Add(request, body, reply);
+        }
+    }
+
+    public void Receive(DueNotice notice)
+    {
+        lock (_gate)
+            if (_drained is null) Wake(notice.Id).Commands.Add(notice);
+    }
+
+    /// <summary>Call it several times a second.</summary>
+    /// <param name="isShortOfMemory">Whether to drop the older idle aggregates now.</param>
+    public void Tick(bool isShortOfMemory)
+    {
+        lock (_gate)
+        {
+            if (_busy.Count > 0) Loops.ForEach(loop => loop.Tick());
+            if (!isShortOfMemory && services.Scheduler.Now - _generationStart < Generation) return;
+
+            _old = _young;
+            _young = new(StringComparer.Ordinal);
+            _generationStart = services.Scheduler.Now;
+        }
+    }
+
+    public HandlerRun? FindSlowestHandler()
+    {
+        lock (_gate) return Loops.Select(loop => loop.Handler).MaxBy(handler => handler?.Duration);
+    }
+
+    /// <summary>Takes no more requests, and ends when the open rounds have ended.</summary>
+    public Task DrainAsync()
+    {
+        lock (_gate)
+        {
+            _drained ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            Loops.ForEach(loop => loop.Drain());
+            return _busy.Count == 0 ? Task.CompletedTask : _drained.Task;
+        }
+    }
+
+    /// <summary>Replies to all requests now. A write that has begun may still be stored.</summary>
+    public void Stop()
+    {
+        lock (_gate)
+        {
+            _ = DrainAsync();
+            Loops.ForEach(loop => loop.Stop());
+            _busy.Clear();
+        }
+    }
+
+    private Busy Wake(string id)
+    {
+        if (_busy.TryGetValue(id, out var busy)) return busy;
+
+        if (!_young.Remove(id, out var cached)) _old.Remove(id, out cached);
+        return _busy[id] = new Busy(this, new StateCache(id, cached, services), services);
+    }
+
+    // An id without events loads with one read, so crawlers of unknown ids leave nothing here.
+    private void OnIdle(StateCache cache)
+    {
+        _busy.Remove(cache.Id);
+        if (cache.Current is { Highest: > 0 } state) _young[cache.Id] = state;
+        if (_busy.Count == 0) _drained?.TrySetResult();
+    }
+
+    /// <summary>An aggregate with open requests or messages.</summary>
+    private sealed class Busy(AggregateShard shard, StateCache cache, EngineServices services)
+    {
+        private CommandLoop? _commands;
+        private QueryLoop? _queries;
+
+        public CommandLoop Commands => _commands ??= new(cache, services, shard._gate, OnLoopIdle);
+
+        public QueryLoop Queries => _queries ??= new(cache, services, shard._gate, OnLoopIdle);
+
+        public IEnumerable<RoundLoop> Loops => new RoundLoop?[] { _commands, _queries }.OfType<RoundLoop>();
+
+        private void OnLoopIdle()
+        {
+            if (_commands?.IsIdle != false && _queries?.IsIdle != false) shard.OnIdle(cache);
+        }
+    }
+}

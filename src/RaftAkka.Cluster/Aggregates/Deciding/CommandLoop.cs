@@ -1,0 +1,47 @@
+using RaftAkka.Cluster.Aggregates.Requests;
+
+namespace RaftAkka.Cluster.Aggregates.Deciding;
+
+/// <summary>Decides the commands and messages of one aggregate. The two take turns.</summary>
+internal sealed class CommandLoop(StateCache cache, EngineServices services, Lock gate, Action onIdle)
+    : RoundLoop(cache, services, gate, onIdle)
+{
+    private SenderQueue? _senders;
+    private Decider? _decider;
+    private MessageRound? _messages;
+    private bool _isTurnOfMessages;
+    private bool _wasAsync;
+
+    protected override bool HasWork => base.HasWork || _senders is { IsEmpty: false };
+
+    public void Add(DueNotice notice)
+    {
+        (_senders ??= new SenderQueue()).Add(notice, Services.Scheduler.Now);
+        StartIfIdle();
+    }
+
+    protected override Func<ValueTask>? TakeRound(Progress progress)
+    {
+        var decider = _decider ??= new Decider(Cache, progress, Services);
+        _isTurnOfMessages = _senders is { IsEmpty: false } && (!_isTurnOfMessages || Requests.IsEmpty);
+        if (!_isTurnOfMessages)
+            return Requests.Take(decider.RoundMax) is [_, ..] works ? () => decider.RunAsync(works) : null;
+
+        // After an asynchronous handler, the next probably is one, too. More messages would be read in vain.
+        var countMax = _wasAsync ? 1 : decider.RoundMax;
+        var senders = _senders!.Take(Math.Min(countMax, MessageRound.SendersMax));
+        var round = _messages = new MessageRound(Cache, senders, Services);
+        return () => new ValueTask(round.RunAsync(decider, countMax));
+    }
+
+    protected override void Settle(Func<Work, Outcome?> outcomeOf)
+    {
+        base.Settle(outcomeOf);
+        if (_messages is null) return;
+
+        _messages.Settle(_senders!, outcomeOf);
+        (_wasAsync, _messages) = (_messages.IsAsync, null);
+    }
+
+    protected override void OnAbandoned() => _decider = null;
+}

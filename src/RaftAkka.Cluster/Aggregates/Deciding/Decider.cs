@@ -1,0 +1,146 @@
+using RaftAkka.Client;
+using RaftAkka.Cluster.Aggregates.Diagnosis;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Storing;
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
+
+namespace RaftAkka.Cluster.Aggregates.Deciding;
+
+/// <summary>
+/// Runs the rounds of one aggregate, one at a time. A round decides some commands or messages in turn, and
+/// stores their decisions with one conditional write. Whatever has no outcome afterwards is decided again.
+/// </summary>
+internal sealed class Decider(StateCache cache, Progress progress, EngineServices services)
+{
+    // Slow handlers must not hold back the answers of those before them.
+    private static readonly TimeSpan DecidingMax = TimeSpan.FromMilliseconds(50);
+
+    private bool _hasMetUsedKey;
+    private int _singleRounds;
+
+    /// <summary>The most commands or messages that the next round may have.</summary>
+    public int RoundMax => _singleRounds > 0 ? 1 : JournalLimits.DecisionsMax;
+
+    /// <summary>Never throws. Call it from a work item that may block.</summary>
+    public async ValueTask RunAsync(List<Work> works)
+    {
+        _singleRounds = Math.Max(_singleRounds - 1, 0);
+        try
+        {
+            // A handler without services has no effects, so the write's own check of its key is enough.
+            var looksUp = _hasMetUsedKey || services.Type.HasServices || works[0].IsAsync;
+            var state = !looksUp && cache.Current is { } cached
+                ? cached
+                : await PrepareAsync(works, looksUp).ConfigureAwait(false);
+            if (state is null) return;
+
+            var batch = await DecideAsync(works, state).ConfigureAwait(false);
+
+            // An exception counts only if its command is no retry, and its state was not outdated.
+            if (batch.HasFailures && !looksUp
+                && (!await LookUpAsync(works, state).ConfigureAwait(false) || batch.Works.Any(HasOutcome)))
+                return;
+
+            if (batch.NeedsWrite) await WriteAsync(batch).ConfigureAwait(false);
+            else batch.Confirm();
+        }
+        catch (Exception e)
+        {
+            var outcome = services.OutcomeOf(e);
+            foreach (var work in works) work.Outcome ??= outcome;
+        }
+    }
+
+    private static bool HasOutcome(Work work) => work.Outcome is not null;
+
+    // Returns null if the state was outdated.
+    private async Task<CommittedState?> PrepareAsync(List<Work> works, bool looksUp)
+    {
+        using var spans = Spans.Start("read", works, static work => work.Trace);
+        try
+        {
+            var (state, _) = await cache.ReplaceAsync(outdated: null).ConfigureAwait(false);
+            if (looksUp && !await LookUpAsync(works, state).ConfigureAwait(false)) return null;
+
+            await services.Scheduler.Switch();
+            return state;
+        }
+        catch (UnusableHistoryException)
+        {
+            // A retry needs no state to get its stored outcome.
+            await KeyLookup.RunAsync(services.Journal, cache.Name, works).ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    // Returns whether the state is current.
+    private async Task<bool> LookUpAsync(List<Work> works, CommittedState state)
+    {
+        progress.Enter(Phase.Reading);
+        var status = await KeyLookup.RunAsync(services.Journal, cache.Name, works).ConfigureAwait(false);
+        if (works[0].Kind == InputKind.Command) _hasMetUsedKey = false;
+        if (state.Matches(status)) return true;
+
+        await cache.ReplaceAsync(state).ConfigureAwait(false);
+        return false;
+    }
+
+    private async ValueTask<DecisionBatch> DecideAsync(List<Work> works, CommittedState state)
+    {
+        var (batch, start) = (new DecisionBatch(state), services.Scheduler.Now);
+        foreach (var work in works)
+        {
+            // A request past its deadline gets no outcome here, because a later attempt may still join it.
+            var now = services.Scheduler.Now;
+            if (batch.Count > 0 && now - start > DecidingMax) break;
+            if (HasOutcome(work) || (work as WaitingRequest)?.Deadline <= now) continue;
+            if (work is PendingMessage message && batch.Excludes(message)) continue;
+
+            var run = new HandlerRun(cache.Id, work, services);
+            progress.Enter(Phase.Deciding, run);
+            if (!batch.TryAdd(work, await run.RunAsync(batch.State).ConfigureAwait(false))) break;
+        }
+
+        return batch;
+    }
+
+    private async ValueTask WriteAsync(DecisionBatch batch)
+    {
+        var write = batch.ToWrite(
+            cache.Name, services.Scheduler.Clock.GetUtcNow(), services.Type.Options.AnswerRetention);
+        progress.Enter(Phase.Writing);
+        using var spans = Spans.Start("write", batch.Works, static work => work.Trace);
+        try
+        {
+            OnReply(batch, await cache.WriteAsync(write, batch.State).ConfigureAwait(false));
+        }
+        catch (Exception e)
+        {
+            spans?.Fail(e);
+            var isNotApplied = e is CommandNotAppliedException or NotPermittedException;
+            if (e is NotPermittedException) FailOrSplit(batch, services.OutcomeOf(e));
+            else batch.Fail(isNotApplied ? services.OutcomeOf(e) : new InDoubt(Outcome.ReasonOf(e)));
+        }
+    }
+
+    // After any other reply, the next round begins with a new state or new messages.
+    private void OnReply(DecisionBatch batch, JournalReply reply)
+    {
+        if (reply is Done) batch.Confirm();
+        if (reply is CommandAlreadyStored) _hasMetUsedKey = true;
+        if (reply is not (UnknownRecipient or TooManyReminders)) return;
+
+        var cause = ReminderRefusedException.Of((JournalRefusal)reply);
+        FailOrSplit(batch, new Failed(AggregateFailure.Faulted, Outcome.ReasonOf(cause)) { Cause = cause });
+    }
+
+    // The journal refuses a whole write for one decision's recipient. The others must not fail with it.
+    private void FailOrSplit(DecisionBatch batch, Outcome failure)
+    {
+        if (batch.Count > 1) _singleRounds = batch.Count;
+        else batch.Fail(failure);
+    }
+}

@@ -1,0 +1,72 @@
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Storing;
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Cluster.Aggregates.Deciding;
+
+/// <summary>The proposals that share one write. Each has got the state after the one before.</summary>
+internal sealed class DecisionBatch(CommittedState before)
+{
+    private readonly List<(Work Work, Proposal Proposal)> _all = new(1);
+    private int _bytes;
+    private int _changes;
+
+    public CommittedState State => _all is [.., var last] ? last.Proposal.After : before;
+
+    public int Count => _all.Count;
+
+    public bool NeedsWrite => _bytes > 0;
+
+    public bool HasFailures { get; private set; }
+
+    public IEnumerable<Work> Works => _all.Select(one => one.Work);
+
+    /// <summary>
+    /// Whether a message must stay out, because an earlier one of its sender has failed, or because an
+    /// earlier decision cancels or replaces it.
+    /// </summary>
+    public bool Excludes(PendingMessage message) => _all.Exists(earlier => earlier.Proposal.Bytes is []
+        ? (earlier.Work as PendingMessage)?.Sender == message.Sender
+        : earlier.Proposal.Changes.Any(change =>
+            change.Key == message.Stored.Key && change.Target.Recipient == message.Stored.Recipient));
+
+    /// <returns>False if the write is full. The first proposal always fits.</returns>
+    public bool TryAdd(Work work, Proposal proposal)
+    {
+        var (bytes, changes) = (_bytes + proposal.Bytes.Length, _changes + proposal.Changes.Count);
+        if (bytes > JournalLimits.WriteBytesMax || changes > JournalLimits.ReminderEditsMax
+            || proposal.After.Highest - before.Highest > JournalLimits.WriteEventsMax)
+            return false;
+
+        _all.Add((work, proposal));
+        (_bytes, _changes) = (bytes, changes);
+        HasFailures |= proposal.Bytes is [];
+        return true;
+    }
+
+    public StoreDecisions ToWrite(byte[] name, DateTimeOffset now, TimeSpan retention) =>
+        new(name, before.Revision, before.Highest, _all is [var only] ? only.Proposal.Bytes : Concatenate())
+        {
+            KnownOffset = before.KnownOffset,
+            WriterTime = now.UtcTicks,
+            Retention = retention.Ticks,
+        };
+
+    /// <summary>Call it when the journal has the decisions, and has confirmed the state before them.</summary>
+    public void Confirm() => _all.ForEach(static one => one.Work.Outcome = one.Proposal.Outcome);
+
+    /// <summary>A handler that has thrown has no part in the write, and is left for the next round.</summary>
+    public void Fail(Outcome outcome)
+    {
+        foreach (var (work, proposal) in _all)
+            if (proposal.Bytes is not []) work.Outcome = outcome;
+    }
+
+    private byte[] Concatenate()
+    {
+        using var bytes = new Packer(_bytes);
+        foreach (var (_, proposal) in _all) bytes.Raw(proposal.Bytes);
+        return bytes.ToArray();
+    }
+}

@@ -1,0 +1,112 @@
+using System.Diagnostics;
+using System.Text;
+using RaftAkka.Cluster.Aggregates.Diagnosis;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Storing;
+using RaftAkka.Cluster.Aggregates.Values;
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Cluster.Aggregates.Deciding;
+
+/// <summary>What a run of a handler would lead to, if the journal confirms the state that it got.</summary>
+/// <param name="Outcome">What its callers would hear.</param>
+/// <param name="After">The state for the next handler.</param>
+internal sealed record Proposal(Outcome Outcome, CommittedState After)
+{
+    /// <summary>Its <see cref="StoredDecision"/>; empty for a query, and after a failure.</summary>
+    public byte[] Bytes { get; init; } = [];
+
+    public IReadOnlyList<ReminderChange> Changes { get; init; } = [];
+}
+
+/// <summary>
+/// Turns the steps that a handler has returned into bytes. All that can be wrong with them throws here, where
+/// it fails only this decision.
+/// </summary>
+internal readonly struct DecisionEncoder(string id, Aggregate aggregate, EngineServices services)
+{
+    private readonly string _persistenceId = services.Type.PersistenceIdOf(id);
+
+    public Proposal Encode(Work work, List<Step> steps, CommittedState before, ActivityContext trace)
+    {
+        if (work.Kind == InputKind.Query) return new Proposal(OutcomeOf(steps, before.Value), before);
+
+        var (events, changes) = (new List<object>(1), new List<ReminderChange>());
+        foreach (var step in steps)
+        {
+            if (step is StoreStep store) events.AddRange(store.Events);
+            if (step is SendStep send) changes.Add(MessageOf(send, before.Revision + 1, changes.Count));
+            if (step is ReminderStep reminder) changes.Add(ReminderOf(reminder));
+        }
+
+        var (encoded, state) =
+            services.Instance.Events.EncodeAndApply(aggregate, _persistenceId, before, events);
+        var outcome = OutcomeOf(steps, state);
+        var isTraced = changes.Count > 0 && trace.TraceFlags.HasFlag(ActivityTraceFlags.Recorded);
+        var decision = new StoredDecision(
+            work.CauseWith(outcome), encoded, EncodeChanges(changes), isTraced ? Spans.Encode(trace) : []);
+        var after = before with
+        {
+            Value = state,
+            Revision = before.Revision + 1,
+            Highest = before.Highest + events.Count,
+        };
+        return new Proposal(outcome, after) { Bytes = BytesOf(decision, events.Count), Changes = changes };
+    }
+
+    private static byte[] BytesOf(StoredDecision decision, int events)
+    {
+        using var fields = new Packer();
+        decision.WriteTo(fields);
+        return fields.Length <= JournalLimits.WriteBytesMax && events <= JournalLimits.WriteEventsMax
+            ? fields.ToArray()
+            : throw new ArgumentException(
+                $"The decision has {events} events, and {fields.Length} bytes with its messages and answer; "
+                + $"the limits are {JournalLimits.WriteEventsMax} and 2 MiB. Split the command.");
+    }
+
+    private static Refused RefusalOf(RefuseStep step) =>
+        Encoding.UTF8.GetByteCount(step.Code + step.Reason) is var bytes && bytes <= TypedBytes.BytesMax
+            ? new Refused(step.Code, step.Reason)
+            : throw new ArgumentException(
+                $"The refusal has {bytes} bytes; the limit is {TypedBytes.BytesMax}. Shorten its reason.");
+
+    private Outcome OutcomeOf(List<Step> steps, object state) => steps switch
+    {
+        [RefuseStep refusal] => RefusalOf(refusal),
+        [.., AnswerStep answer] =>
+            new Answered(TypedBytes.Of(answer.From(state), services.Instance.Values.Serializer)),
+        _ => new Answered(TypedBytes.Null),
+    };
+
+    private byte[] EncodeChanges(List<ReminderChange> changes)
+    {
+        foreach (var change in changes)
+            if (change.Message is { } message) services.Instance.Values.RequireNoIgnoredValue(message);
+        return changes is [] ? [] : services.Instance.EncodeReminders(changes);
+    }
+
+    private ReminderChange MessageOf(SendStep send, long revision, int index) => ReminderChange.Schedule(
+        send is SendToAggregateStep typed ? RecipientOf(typed) : ((SendToRecipientStep)send).Recipient,
+        MessageKeys.OfAggregate(_persistenceId, revision, index), send.Message, TimeSpan.Zero);
+
+    private Recipient RecipientOf(SendToAggregateStep send)
+    {
+        var target = services.Instance.Types.GetValueOrDefault(send.Aggregate)
+            ?? throw new InvalidOperationException(
+                $"It sends a message to {send.Aggregate.Name}, which this instance lacks. Call "
+                + $"AddAggregate<{send.Aggregate.Name}>.");
+        AggregateType.RequireId(send.Id);
+        target.RequireHandler(InputKind.Message, send.Message.GetType());
+        return target.RecipientOf(send.Id);
+    }
+
+    private ReminderChange ReminderOf(ReminderStep step)
+    {
+        var change = step.For(services.Type.RecipientOf(id));
+        return !MessageKeys.IsMessage(change.Key) ? change : throw new ArgumentException(
+            $"A reminder's name begins with {MessageKeys.Prefix}, which is for messages. Choose another.");
+    }
+}

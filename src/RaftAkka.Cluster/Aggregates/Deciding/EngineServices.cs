@@ -1,0 +1,72 @@
+using Akka.Event;
+using RaftAkka.Client;
+using RaftAkka.Cluster.Aggregates.Diagnosis;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Storing;
+using RaftAkka.Cluster.Aggregates.Values;
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Calls;
+
+namespace RaftAkka.Cluster.Aggregates.Deciding;
+
+/// <summary>What all aggregates of one instance share. The simulator gives each copy its own.</summary>
+internal sealed record InstanceServices(
+    string SystemName, JournalClient Journal, InputValues Values, EventCodec Events, WorkScheduler Scheduler,
+    ILoggingAdapter Log)
+{
+    public RequestBudget Waiting { get; } = new();
+
+    public required IReadOnlyDictionary<Type, AggregateType> Types { get; init; }
+
+    /// <summary>The time of handlers and reminders, which the test kit can set.</summary>
+    public required Func<DateTimeOffset> Now { get; init; }
+
+    public required Func<IEnumerable<ReminderChange>, byte[]> EncodeReminders { get; init; }
+
+    public required Func<bool> IsStopping { get; init; }
+}
+
+/// <summary>What the aggregates of one class share at one instance.</summary>
+internal sealed class EngineServices
+{
+    public EngineServices(AggregateType type, InstanceServices instance)
+    {
+        (Type, Instance) = (type, instance);
+        Warnings = new Warnings(instance.Log, Scheduler);
+        Metrics = new AggregateMetrics(instance.SystemName, type.Name);
+        FailingMessages = new FailingMessages(Journal);
+        Loader = new StateLoader(type, Journal, instance.Events, Scheduler, Warnings);
+        Snapshots = new SnapshotWriter(type, Journal, instance.Events.Payloads, Scheduler, Warnings);
+    }
+
+    public AggregateType Type { get; }
+
+    public InstanceServices Instance { get; }
+
+    public Warnings Warnings { get; }
+
+    public AggregateMetrics Metrics { get; }
+
+    public FailingMessages FailingMessages { get; }
+
+    public StateLoader Loader { get; }
+
+    public SnapshotWriter Snapshots { get; }
+
+    public JournalClient Journal => Instance.Journal;
+
+    public WorkScheduler Scheduler => Instance.Scheduler;
+
+    /// <summary>Judges the failure of a load, a read, or a write that is surely not applied.</summary>
+    public Outcome OutcomeOf(Exception failure)
+    {
+        var isLasting = failure is UnusableHistoryException or NotPermittedException
+            or QueryFailedException { IsFinal: true } or RaftClientException { Kind: FailureKind.Permanent };
+        var reason = Outcome.ReasonOf(failure);
+
+        // The client of an instance that stops refuses all calls for good, but another instance takes over.
+        return isLasting && !Instance.IsStopping()
+            ? new Failed(AggregateFailure.Faulted, reason)
+            : new Postponed(reason);
+    }
+}

@@ -1,0 +1,101 @@
+using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
+using RaftAkka.Cluster.Aggregates.Diagnosis;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Storing;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Cluster.Aggregates.Deciding;
+
+/// <summary>One run of the application's code: its constructor, a handler, and <c>Apply</c>.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and handlers may outlast it.")]
+internal sealed class HandlerRun(string id, Work work, EngineServices services)
+{
+    private readonly TimeSpan _start = services.Scheduler.Now;
+    private readonly CancellationTokenSource _limit = new();
+
+    public Work Work => work;
+
+    public TimeSpan Duration => services.Scheduler.Now - _start;
+
+    public bool IsOverdue => Duration >= services.Type.Options.HandlerTimeout;
+
+    public string Subject => $"The handler of {work.Name} at the {services.Type.Describe(id)}";
+
+    /// <summary>Never throws. Nothing is stored yet, and the state that it got is unchanged.</summary>
+    public async ValueTask<Proposal> RunAsync(CommittedState state)
+    {
+        RecordWait();
+        using var span = Traces.IsListening ? StartSpan() : null;
+        object? input = null;
+        try
+        {
+            input = work.ReadInput();
+            await using var scoped = await services.Type.CreateAsync().ConfigureAwait(false);
+            var context = new HandlerContext(id, services.Instance.Now(), MakeKey, _limit.Token);
+            var steps = await scoped.Aggregate.Handlers.RunAsync(work.Kind, state.Value, input, context)
+                .ConfigureAwait(false);
+            return new DecisionEncoder(id, scoped.Aggregate, services)
+                .Encode(work, steps, state, span?.Context ?? default);
+        }
+        catch (Exception e)
+        {
+            span?.Fail(e);
+            return new Proposal(FailureOf(e, isRead: input is not null), state);
+        }
+    }
+
+    /// <summary>Cancels the token. Its callbacks are the application's, so they run elsewhere.</summary>
+    public void Cancel() => services.Scheduler.Post(() =>
+    {
+        try
+        {
+            _limit.Cancel();
+        }
+        catch (AggregateException)
+        {
+            // The run's result is ignored anyway.
+        }
+    });
+
+    /// <summary>Gives up on an overdue run.</summary>
+    public Failed TimeOut()
+    {
+        Cancel();
+        var reason = FormattableString.Invariant(
+            $"{Subject} has not ended within {services.Type.Options.HandlerTimeout.TotalSeconds} s, ")
+            + "so its result is ignored. Pass its CancellationToken to its calls, or raise HandlerTimeout.";
+        services.Warnings.Add(LogId.AggregateHandlerHangs, reason);
+        return new Failed(AggregateFailure.Faulted, reason);
+    }
+
+    private string MakeKey() => work.KeyFor(services.Type.PersistenceIdOf(id));
+
+    private Outcome FailureOf(Exception cause, bool isRead)
+    {
+        // An instance that stops disposes the services of its handlers.
+        var reason = Outcome.ReasonOf(cause);
+        if (services.Instance.IsStopping()) return new Postponed(reason);
+
+        var (failure, fact) = isRead
+            ? (AggregateFailure.Faulted, $"Its handling has thrown {cause.GetType().Name}")
+            : (AggregateFailure.Invalid, "The instance with the aggregate cannot read it");
+        return new Failed(failure, $"{fact}: {reason}") { Cause = cause };
+    }
+
+    private Spans? StartSpan() => Spans.Start(
+        $"handle {services.Type.Name} {work.Name}", [work], static one => one.Trace,
+        work.Kind == InputKind.Message ? ActivityKind.Consumer : ActivityKind.Server);
+
+    private void RecordWait()
+    {
+        if (work.WaitsSince is not { } since) return;
+
+        work.WaitsSince = null;
+        services.Metrics.OnWait(work.Kind, _start - since);
+        if (work.Trace == default) return;
+
+        var now = services.Scheduler.Clock.GetUtcNow();
+        Traces.Record("wait", work.Trace, now - (_start - since), now);
+    }
+}

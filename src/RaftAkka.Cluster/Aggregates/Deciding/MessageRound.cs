@@ -1,0 +1,100 @@
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Settings;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Cluster.Aggregates.Deciding;
+
+/// <summary>
+/// Reads the oldest pending messages of some senders for one round. Later messages have higher keys, so those
+/// stay the oldest for as long as they are pending, and the write checks that.
+/// </summary>
+internal sealed class MessageRound(StateCache cache, List<DueSender> senders, EngineServices services)
+{
+    /// <summary>Each sender takes a query, whose answer may have 128 KiB.</summary>
+    public const int SendersMax = 32;
+
+    private readonly List<(DueSender Sender, List<PendingMessage> Messages)> _pending = [];
+
+    /// <summary>Whether its first message has an asynchronous handler, which leaves no room.</summary>
+    public bool IsAsync { get; private set; }
+
+    /// <summary>Never throws. If the journal fails, the notices come again after their back-off.</summary>
+    public async Task RunAsync(Decider decider, int countMax)
+    {
+        // The state is older than the list, so its confirmation shows that no rival has handled a message.
+        await ((Task)cache.ReplaceAsync(outdated: null).AsTask())
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var reads = senders.ConvertAll(sender => ReadAsync(sender, countMax / senders.Count));
+        var lists = await Task.WhenAll(reads).ConfigureAwait(false);
+        await services.Scheduler.Switch();
+        foreach (var (sender, list) in senders.Zip(lists).Where(one => one.Second.Count > 0))
+            _pending.Add((sender, [.. list.Select(one => new PendingMessage(one, sender.Since, services))]));
+        if (_pending is not [(_, [var first, ..]), ..]) return;
+
+        IsAsync = first.IsAsync;
+        List<Work> works = IsAsync
+            ? [first]
+            : [.. _pending.SelectMany(one => one.Messages.TakeWhile(message => !message.IsAsync))];
+        await decider.RunAsync(works).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the senders that have more to the queue. Call it under the shard's lock.</summary>
+    public void Settle(SenderQueue queue, Func<Work, Outcome?> outcomeOf)
+    {
+        foreach (var (sender, messages) in Enumerable.Reverse(_pending))
+        {
+            var handled = messages.TakeWhile(message => outcomeOf(message) is Answered).ToList();
+            foreach (var message in handled)
+            {
+                services.FailingMessages.Remove(message.Stored);
+                services.Metrics.OnMessage(failure: null);
+            }
+
+            var next = messages.ElementAtOrDefault(handled.Count);
+            var outcome = next is null ? null : outcomeOf(next);
+            if (outcome is Failed failed)
+                OnFailed(next!, failed, queue);
+            else if (outcome is null && (next is not null || HasLater(sender, handled[^1])))
+                queue.Return(sender, wasServed: handled.Count > 0);
+        }
+    }
+
+    private static bool HasLater(DueSender sender, PendingMessage last) =>
+        string.CompareOrdinal(sender.LastKey, last.Stored.Key) > 0;
+
+    private async Task<IReadOnlyList<StoredReminder>> ReadAsync(DueSender sender, int countMax)
+    {
+        var isMessage = MessageKeys.IsMessage(sender.Prefix);
+        var prefix = new StoredReminder(services.Type.RecipientOf(cache.Id).ToString(), sender.Prefix).Name();
+        try
+        {
+            var query = new ReadMessages(prefix, isMessage ? countMax : 1);
+            var list = await services.Journal.QueryAsync(query, default).ConfigureAwait(false);
+            if (list is not [var first, ..]) return [];
+
+            // Only its own notice shows that a reminder is due, or that a failed message's back-off is over.
+            var isNoticed = (first.Token, first.Due) == (sender.First.Token, sender.First.Due);
+            return isNoticed || (isMessage && !services.FailingMessages.Contains(first)) ? list : [];
+        }
+        catch (Exception)
+        {
+            return [];
+        }
+    }
+
+    // A notice that came during the failed run would repeat it without a pause.
+    private void OnFailed(PendingMessage message, Failed failed, SenderQueue queue)
+    {
+        queue.Remove(message.Sender);
+        var text = $"The {services.Type.Describe(cache.Id)} cannot handle the {message.Name} with the key "
+            + $"\"{MessageText.Line(message.Stored.Key)}\". {failed.Reason} It comes again after a pause, "
+            + "and its sender's later messages wait. Mend the cause, or drop it with 'raftakka-journal "
+            + $"reminders cancel' for the recipient \"{MessageText.Line(message.Stored.Recipient)}\".";
+        services.FailingMessages.Add(message.Stored, text);
+        services.Metrics.OnMessage(failed.Failure);
+        services.Warnings.Add(LogId.AggregateMessageFailed, text, failed.Cause);
+    }
+}

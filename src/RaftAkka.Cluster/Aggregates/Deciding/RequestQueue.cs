@@ -1,0 +1,138 @@
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Values;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Cluster.Aggregates.Deciding;
+
+/// <summary>
+/// The commands or the queries of one aggregate, from their arrival to their reply. The shard's lock guards
+/// it.
+/// </summary>
+internal sealed class RequestQueue(string id, EngineServices services)
+{
+    public const int WaitingMax = 1_000;
+
+    /// <summary>Each command whose handler awaits needs a write of its own, so fewer may wait.</summary>
+    public const int AwaitingMax = 100;
+
+    private static readonly Postponed TooLate = new("It has waited at its aggregate past its caller's time.");
+
+    private readonly List<WaitingRequest> _all = new(1);
+
+    public bool IsEmpty => _all.Count == 0;
+
+    /// <summary>Adds an attempt, lets it join an equal request, or refuses it as overload.</summary>
+    public void Add(AggregateRequest request, TypedBytes body, Action<AggregateReply> reply)
+    {
+        var equal = FindEqual(request);
+        if (equal?.Callers.FindIndex(caller => caller.CallId == request.CallId) is >= 0 and var at)
+        {
+            equal.Callers[at] = equal.Callers[at] with { Attempts = equal.Callers[at].Attempts + 1 };
+            return;
+        }
+
+        var waiting = equal ?? new WaitingRequest(request, body, services);
+        var bytes = equal is null ? body.Bytes.Length : 0;
+        if ((equal is null ? FindOwnLimit(waiting) : null) is { } limit)
+            Refuse(request, reply, $"{limit} wait at the {services.Type.Describe(id)}.");
+        else if (!services.Instance.Waiting.TryTake(bytes))
+            Refuse(request, reply, $"{RequestBudget.Limits} wait at the instance that has the aggregate.");
+        else
+            Admit(waiting, new Caller(request.CallId, reply, bytes, Attempts: 1), request.Deadline);
+    }
+
+    /// <summary>
+    /// Takes the first requests that can share a round. A handler that awaits gets a round of its own: it
+    /// must not hold back earlier commands, nor act on a state that may never be stored.
+    /// </summary>
+    public List<Work> Take(int countMax)
+    {
+        DropExpired();
+        var taken = new List<Work>(Math.Min(_all.Count, countMax));
+        foreach (var next in _all)
+        {
+            if (taken.Count == countMax || (taken.Count > 0 && next.IsAsync) || HasTakenKeyOf(next)) break;
+
+            next.IsTaken = true;
+            taken.Add(next);
+            if (next.IsAsync) break;
+        }
+
+        return taken;
+    }
+
+    /// <summary>Ends a round. Its requests without an outcome stay first in the queue.</summary>
+    public void Settle(Func<Work, Outcome?> outcomeOf)
+    {
+        Finish(request => request.IsTaken ? outcomeOf(request) : null);
+        _all.ForEach(static request => request.IsTaken = false);
+    }
+
+    public void DropExpired()
+    {
+        var now = services.Scheduler.Now;
+        Finish(request => !request.IsTaken && request.Deadline <= now ? TooLate : null);
+    }
+
+    /// <summary>Replies to the requests for which a function has an outcome, and removes them.</summary>
+    public void Finish(Func<WaitingRequest, Outcome?> outcomeOf)
+    {
+        var kept = 0;
+        for (var at = 0; at < _all.Count; at++)
+        {
+            if (outcomeOf(_all[at]) is { } outcome) Reply(_all[at], outcome);
+            else _all[kept++] = _all[at];
+        }
+
+        _all.RemoveRange(kept, _all.Count - kept);
+    }
+
+    private WaitingRequest? FindEqual(AggregateRequest request)
+    {
+        foreach (var one in _all)
+            if (one.Key == request.Key && one.Fingerprint.SequenceEqual(request.Fingerprint)) return one;
+        return null;
+    }
+
+    private bool HasTakenKeyOf(WaitingRequest next)
+    {
+        for (var at = 0; _all[at] != next; at++)
+            if (_all[at].Key == next.Key) return true;
+        return false;
+    }
+
+    private string? FindOwnLimit(WaitingRequest added)
+    {
+        if (_all.Count >= WaitingMax) return $"{WaitingMax} requests";
+
+        return added.IsAsync && _all.Count(one => one.IsAsync) >= AwaitingMax
+            ? $"{AwaitingMax} commands with asynchronous handlers"
+            : null;
+    }
+
+    private void Admit(WaitingRequest waiting, Caller caller, TimeSpan deadline)
+    {
+        if (waiting.Callers is []) _all.Add(waiting);
+        waiting.Callers.Add(caller);
+        if (deadline > waiting.Deadline) waiting.Deadline = deadline;
+    }
+
+    private void Refuse(AggregateRequest request, Action<AggregateReply> reply, string reason)
+    {
+        services.Warnings.Add(LogId.AggregatesOverloaded, $"A request was refused as overload: {reason}");
+        reply(new(request.CallId, Attempts: 1, new Failed(AggregateFailure.Overloaded, reason)));
+    }
+
+    private void Reply(WaitingRequest request, Outcome outcome)
+    {
+        if (outcome is Failed { Cause: { } cause } failed)
+            services.Warnings.Add(
+                LogId.AggregateHandlerFailed,
+                $"The {request.Name} for the {services.Type.Describe(id)} has failed. {failed.Reason}", cause);
+        foreach (var caller in request.Callers)
+        {
+            services.Instance.Waiting.Return(caller.Bytes);
+            caller.Reply(new AggregateReply(caller.CallId, caller.Attempts, outcome));
+        }
+    }
+}

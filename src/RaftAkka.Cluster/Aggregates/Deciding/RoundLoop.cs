@@ -1,0 +1,122 @@
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Values;
+
+namespace RaftAkka.Cluster.Aggregates.Deciding;
+
+/// <summary>
+/// Runs rounds, one at a time, while requests wait. Call its members under the shard's lock; the rounds run
+/// outside it. A handler cannot be ended, so the loop abandons an overdue round, and goes on without it.
+/// </summary>
+internal abstract class RoundLoop(StateCache cache, EngineServices services, Lock gate, Action onIdle)
+{
+    public static readonly Postponed Moving = new("The aggregate moves to another instance.");
+
+    private static readonly Postponed BesideHang = new("A handler of the same round has hung.");
+    private static readonly InDoubt Stopped = new("The aggregate has stopped during its write.");
+
+    private Progress _progress = new(gate);
+    private bool _isDraining;
+
+    public bool IsIdle => _progress.Phase == Phase.Idle;
+
+    public HandlerRun? Handler => _progress.Handler;
+
+    protected StateCache Cache => cache;
+
+    protected EngineServices Services => services;
+
+    protected RequestQueue Requests { get; } = new(cache.Id, services);
+
+    protected virtual bool HasWork => !Requests.IsEmpty;
+
+    public void Add(AggregateRequest request, TypedBytes body, Action<AggregateReply> reply)
+    {
+        Requests.Add(request, body, reply);
+        StartIfIdle();
+    }
+
+    /// <summary>Drops the requests whose callers are gone, and gives up on an overdue handler.</summary>
+    public void Tick()
+    {
+        Requests.DropExpired();
+        if (Handler is not { IsOverdue: true } overdue) return;
+
+        // The abandoned round still has the other requests, so their callers send them again.
+        var failure = overdue.TimeOut();
+        Abandon();
+        Settle(work => work == overdue.Work ? failure : work is WaitingRequest ? BesideHang : null);
+        StartIfIdle();
+    }
+
+    /// <summary>Lets the open round end, and sends all other requests back to their callers.</summary>
+    public void Drain()
+    {
+        _isDraining = true;
+        Requests.Finish(static request => request.IsTaken ? null : Moving);
+    }
+
+    /// <summary>Replies to all requests now.</summary>
+    public void Stop()
+    {
+        Drain();
+        Outcome outcome = _progress.Phase == Phase.Writing ? Stopped : Moving;
+        Handler?.Cancel();
+        Abandon();
+        Requests.Finish(_ => outcome);
+    }
+
+    /// <returns>The round, which never throws; null if all that waited has expired.</returns>
+    protected abstract Func<ValueTask>? TakeRound(Progress progress);
+
+    protected virtual void Settle(Func<Work, Outcome?> outcomeOf) => Requests.Settle(outcomeOf);
+
+    protected virtual void OnAbandoned()
+    {
+    }
+
+    protected void StartIfIdle()
+    {
+        if (!IsIdle) return;
+
+        if (HasWork && !_isDraining)
+        {
+            var progress = _progress;
+            progress.Enter(Phase.Reading);
+            services.Scheduler.Post(() => _ = RunRoundAsync(progress));
+        }
+        else
+        {
+            Requests.Finish(static _ => Moving);
+            onIdle();
+        }
+    }
+
+    private void Abandon()
+    {
+        _progress.Enter(Phase.Abandoned);
+        _progress = new Progress(gate);
+        OnAbandoned();
+    }
+
+    private async Task RunRoundAsync(Progress progress)
+    {
+        try
+        {
+            Func<ValueTask>? round;
+            lock (gate) round = _isDraining ? null : TakeRound(progress);
+            if (round is not null) await round().ConfigureAwait(false);
+        }
+        finally
+        {
+            lock (gate)
+                if (progress.Phase != Phase.Abandoned) EndRound();
+        }
+    }
+
+    private void EndRound()
+    {
+        _progress.Enter(Phase.Idle);
+        Settle(static work => work.Outcome);
+        StartIfIdle();
+    }
+}

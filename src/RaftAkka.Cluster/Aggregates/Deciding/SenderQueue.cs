@@ -1,0 +1,61 @@
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Reminders;
+
+namespace RaftAkka.Cluster.Aggregates.Deciding;
+
+/// <summary>One sender with due messages, or one due reminder.</summary>
+/// <param name="Prefix">Begins the keys of its messages.</param>
+/// <param name="First">The notice with the lowest key, which may be that of a failed message.</param>
+/// <param name="LastKey">The highest key among its notices.</param>
+/// <param name="Since">When the first notice arrived.</param>
+internal sealed record DueSender(string Prefix, DueNotice First, string LastKey, TimeSpan Since);
+
+/// <summary>
+/// The senders whose messages wait for one aggregate. The messages themselves wait in the journal. The
+/// shard's lock guards it.
+/// </summary>
+internal sealed class SenderQueue
+{
+    /// <summary>A notice beyond this is dropped, and comes again after its back-off.</summary>
+    public const int SendersMax = 5_000;
+
+    private readonly LinkedList<DueSender> _order = [];
+    private readonly Dictionary<string, LinkedListNode<DueSender>> _byPrefix = new(StringComparer.Ordinal);
+
+    public bool IsEmpty => _order.Count == 0;
+
+    public void Add(DueNotice notice, TimeSpan now)
+    {
+        var sender = new DueSender(MessageKeys.PrefixOf(notice.Key), notice, notice.Key, now);
+        if (_byPrefix.TryGetValue(sender.Prefix, out var node)) node.Value = Join(node.Value, sender);
+        else if (_order.Count < SendersMax) _byPrefix[sender.Prefix] = _order.AddLast(sender);
+    }
+
+    /// <summary>Returns a sender after a round: to the end if it has had its turn.</summary>
+    public void Return(DueSender sender, bool wasServed)
+    {
+        if (Remove(sender.Prefix) is { } later) sender = Join(sender, later);
+        _byPrefix[sender.Prefix] = wasServed ? _order.AddLast(sender) : _order.AddFirst(sender);
+    }
+
+    public DueSender? Remove(string prefix)
+    {
+        if (!_byPrefix.Remove(prefix, out var node)) return null;
+
+        _order.Remove(node);
+        return node.Value;
+    }
+
+    public List<DueSender> Take(int countMax)
+    {
+        var taken = _order.Take(countMax).ToList();
+        taken.ForEach(sender => Remove(sender.Prefix));
+        return taken;
+    }
+
+    private static DueSender Join(DueSender earlier, DueSender later) => earlier with
+    {
+        First = string.CompareOrdinal(later.First.Key, earlier.First.Key) <= 0 ? later.First : earlier.First,
+        LastKey = string.CompareOrdinal(later.LastKey, earlier.LastKey) > 0 ? later.LastKey : earlier.LastKey,
+    };
+}

@@ -1,0 +1,109 @@
+using System.Text;
+using RaftAkka.Cluster.Aggregates.Storing;
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Cluster.Aggregates.Deciding;
+
+/// <summary>
+/// The last committed state of one aggregate, which its commands and its queries share. Only a load or a
+/// write changes it, and those run one at a time. Thread-safe.
+/// </summary>
+internal sealed class StateCache(string id, CommittedState? cached, EngineServices services)
+{
+    // A semaphore would continue on the thread pool, which the simulator does not control.
+    private readonly Queue<TaskCompletionSource> _waiting = new();
+    private volatile CommittedState? _current = cached;
+    private bool _isChanging;
+
+    public string Id => id;
+
+    /// <summary>The persistence id in UTF-8.</summary>
+    public byte[] Name { get; } = Encoding.UTF8.GetBytes(services.Type.PersistenceIdOf(id));
+
+    /// <summary>Null before a load, and after a write has found it outdated.</summary>
+    public CommittedState? Current => _current;
+
+    /// <summary>Returns a state with all events that were stored before the call.</summary>
+    public async ValueTask<CommittedState> ReadConfirmedAsync()
+    {
+        IdStatus? status = null;
+        for (var state = _current; ;)
+        {
+            if (state is not null)
+            {
+                status ??= await services.Journal.QueryAsync(new ReadIdStatus(Name, default), default)
+                    .ConfigureAwait(false);
+                if (state.HasAllEventsOf(status)) return state;
+            }
+
+            // The missing events are usually those of this aggregate's open write.
+            var (newer, isLoaded) = await ReplaceAsync(state).ConfigureAwait(false);
+            if (isLoaded) return newer;
+            if (newer.KnownOffset != state?.KnownOffset) status = null;
+            state = newer;
+        }
+    }
+
+    /// <summary>Returns another state than an outdated one, and whether this call has loaded it.</summary>
+    public async ValueTask<(CommittedState State, bool IsLoaded)> ReplaceAsync(CommittedState? outdated)
+    {
+        if (FindOtherThan(outdated) is { } ready) return (ready, false);
+
+        await BeginChangeAsync().ConfigureAwait(false);
+        try
+        {
+            if (FindOtherThan(outdated) is { } written) return (written, false);
+
+            _current = null;
+            services.Metrics.OnLoad();
+            var loaded = await services.Loader.LoadAsync(id).ConfigureAwait(false);
+            return (_current = services.Snapshots.SaveIfDue(id, loaded), true);
+        }
+        finally
+        {
+            EndChange();
+        }
+    }
+
+    public async ValueTask<JournalReply> WriteAsync(StoreDecisions write, CommittedState after)
+    {
+        await BeginChangeAsync().ConfigureAwait(false);
+        try
+        {
+            var reply = await services.Journal.SendAsync(write, actor: null, default).ConfigureAwait(false);
+            if (reply is Done) _current = services.Snapshots.SaveIfDue(id, after);
+            if (reply is WriterConflict or HistoryChanged) _current = null;
+            return reply;
+        }
+        finally
+        {
+            EndChange();
+        }
+    }
+
+    private CommittedState? FindOtherThan(CommittedState? outdated) =>
+        _current is var current && !ReferenceEquals(current, outdated) ? current : null;
+
+    private Task BeginChangeAsync()
+    {
+        lock (_waiting)
+        {
+            if (!Interlocked.Exchange(ref _isChanging, true)) return Task.CompletedTask;
+
+            var turn = new TaskCompletionSource();
+            _waiting.Enqueue(turn);
+            return turn.Task;
+        }
+    }
+
+    private void EndChange()
+    {
+        lock (_waiting)
+        {
+            if (_waiting.TryDequeue(out var next)) services.Scheduler.Post(next.SetResult);
+            else _isChanging = false;
+        }
+    }
+}

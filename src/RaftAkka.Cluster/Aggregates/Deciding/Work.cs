@@ -1,0 +1,125 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+using RaftAkka.Cluster.Aggregates.Diagnosis;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Values;
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
+
+namespace RaftAkka.Cluster.Aggregates.Deciding;
+
+/// <summary>A command, query or message that waits for its handler.</summary>
+internal abstract class Work(InputKind kind, ActivityContext trace, TimeSpan arrival)
+{
+    public InputKind Kind => kind;
+
+    public ActivityContext Trace => trace;
+
+    /// <summary>Null once its handler has begun for the first time.</summary>
+    public TimeSpan? WaitsSince { get; set; } = arrival;
+
+    /// <summary>Null until the journal has confirmed an outcome, or has failed.</summary>
+    public Outcome? Outcome { get; set; }
+
+    /// <summary>The name of its type.</summary>
+    public abstract string Name { get; }
+
+    /// <summary>Whether its handler awaits.</summary>
+    public abstract bool IsAsync { get; }
+
+    /// <summary>The handler's argument. A handler may change it, so no two runs share one.</summary>
+    public abstract object ReadInput();
+
+    public abstract DecisionCause CauseWith(Outcome outcome);
+
+    /// <summary>The key to pass on. Other services store it, so its bytes are a format.</summary>
+    public string KeyFor(string persistenceId)
+    {
+        using var fields = new Packer();
+        WriteIdentity(fields.Text(persistenceId).Number((long)kind));
+        return Convert.ToHexStringLower(SHA256.HashData(fields.Written), 0, 16);
+    }
+
+    protected abstract void WriteIdentity(Packer fields);
+}
+
+/// <summary>A request, with the attempts of all callers that have joined it.</summary>
+internal sealed class WaitingRequest(AggregateRequest first, TypedBytes body, EngineServices services)
+    : Work(first.Kind, first.Trace, services.Scheduler.Now)
+{
+    public override string Name => body.Name;
+
+    public override bool IsAsync { get; } =
+        services.Type.IsAsync(first.Kind, services.Instance.Values.Serializer.Names.Find(body.Name));
+
+    public CommandKey Key => first.Key;
+
+    public byte[] Fingerprint => first.Fingerprint;
+
+    /// <summary>The latest deadline of its callers.</summary>
+    public TimeSpan Deadline { get; set; } = first.Deadline;
+
+    /// <summary>Whether a round has it now.</summary>
+    public bool IsTaken { get; set; }
+
+    public List<Caller> Callers { get; } = new(1);
+
+    public override object ReadInput() => services.Instance.Values.Serializer.FromBinary(body.Bytes, Name);
+
+    public override DecisionCause CauseWith(Outcome outcome) =>
+        new DecidedCommand(Key, Fingerprint, outcome.Encode());
+
+    protected override void WriteIdentity(Packer fields) => Key.WriteTo(fields);
+}
+
+/// <summary>One call that waits for a request's outcome.</summary>
+/// <param name="CallId">The call's id.</param>
+/// <param name="Reply">Returns at once.</param>
+/// <param name="Bytes">What it has taken from the <see cref="RequestBudget"/>.</param>
+/// <param name="Attempts">How many of its attempts have arrived.</param>
+internal readonly record struct Caller(long CallId, Action<AggregateReply> Reply, int Bytes, int Attempts);
+
+/// <summary>A message or a reminder, as the journal has listed it for one round.</summary>
+internal sealed class PendingMessage : Work
+{
+    private readonly Lazy<object> _input;
+
+    public PendingMessage(StoredReminder stored, TimeSpan noticed, EngineServices services)
+        : base(InputKind.Message, Spans.Decode(stored.Trace), noticed)
+    {
+        Stored = stored;
+        _input = new(() =>
+        {
+            var manifest = default(RepeatedText);
+            return services.Instance.Events.Payloads.Read(new Unpacker(stored.Message), ref manifest);
+        });
+        try
+        {
+            var type = _input.Value.GetType();
+            (Name, IsAsync) = (type.Name, services.Type.IsAsync(Kind, type));
+        }
+        catch (Exception)
+        {
+            Name = "message";   // ReadInput throws the same again, which fails only this message.
+        }
+    }
+
+    public StoredReminder Stored { get; }
+
+    /// <summary>The same for the messages that must keep their order.</summary>
+    public string Sender => field ??= MessageKeys.PrefixOf(Stored.Key);
+
+    public override string Name { get; }
+
+    public override bool IsAsync { get; }
+
+    public override object ReadInput() => _input.Value;
+
+    public override DecisionCause CauseWith(Outcome outcome) =>
+        new HandledMessage(new(Stored.Recipient, Stored.Key) { Token = Stored.Token, Due = Stored.Due });
+
+    protected override void WriteIdentity(Packer fields) => fields.Number(Stored.Token).Number(Stored.Due);
+}

@@ -1,0 +1,84 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Cluster.Aggregates.Diagnosis;
+
+/// <summary>The metrics of one class of aggregates at one instance. No id becomes an attribute.</summary>
+internal sealed class AggregateMetrics(string system, string name)
+{
+    private const string KindTag = "raft.request.type";
+
+    private static readonly ConcurrentDictionary<AggregateMetrics, Func<int>> Live = new();
+
+    private static readonly Meter Meter = CreateMeter();
+
+    private static readonly InstrumentAdvice<double> Seconds = new()
+    {
+        HistogramBucketBoundaries = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10, 30],
+    };
+
+    private static readonly Histogram<double> Calls = Meter.CreateHistogram(
+        "raft.aggregate.call.duration", "s", "The time of a command or query at its caller.",
+        advice: Seconds);
+
+    private static readonly Histogram<double> Waits = Meter.CreateHistogram(
+        "raft.aggregate.wait.duration", "s", "The time from a request's arrival until its handler begins.",
+        advice: Seconds);
+
+    private static readonly Counter<long> Loads = Meter.CreateCounter<long>(
+        "raft.aggregate.loads", "{load}", "The states that were read from the journal.");
+
+    private static readonly Counter<long> Messages = Meter.CreateCounter<long>(
+        "raft.aggregate.messages", "{message}", "The messages and reminders that were handled, or failed.");
+
+    private readonly KeyValuePair<string, object?> _system = new("akka.system", system);
+    private readonly KeyValuePair<string, object?> _name = new("raft.aggregate", name);
+
+    public static string NameOf(AggregateFailure? failure) => failure switch
+    {
+        null => "done",
+        AggregateFailure.Refused => "refused",
+        AggregateFailure.KeyReused => "key_reused",
+        AggregateFailure.DoneWithoutAnswer => "done_without_answer",
+        AggregateFailure.Invalid => "invalid",
+        AggregateFailure.Faulted => "faulted",
+        AggregateFailure.Overloaded => "overloaded",
+        AggregateFailure.Unavailable => "unavailable",
+        _ => "unknown",
+    };
+
+    public void ObserveLive(Func<int> count) => Live[this] = count;
+
+    public void StopObserving() => Live.TryRemove(this, out _);
+
+    public void OnCall(InputKind kind, AggregateFailure? failure, TimeSpan duration) =>
+        Calls.Record(duration.TotalSeconds, _system, _name, KindOf(kind), OutcomeOf(failure));
+
+    public void OnWait(InputKind kind, TimeSpan duration) =>
+        Waits.Record(duration.TotalSeconds, _system, _name, KindOf(kind));
+
+    public void OnLoad() => Loads.Add(1, _system, _name);
+
+    public void OnMessage(AggregateFailure? failure) => Messages.Add(1, _system, _name, OutcomeOf(failure));
+
+    private static KeyValuePair<string, object?> OutcomeOf(AggregateFailure? failure) =>
+        new("raft.outcome", NameOf(failure));
+
+    private static KeyValuePair<string, object?> KindOf(InputKind kind) => new(KindTag, kind switch
+    {
+        InputKind.Command => "command",
+        InputKind.Query => "query",
+        _ => "message",
+    });
+
+    private static Meter CreateMeter()
+    {
+        var meter = new Meter(RaftTelemetry.MeterName);
+        meter.CreateObservableGauge(
+            "raft.aggregate.live",
+            () => Live.Select(one => new Measurement<int>(one.Value(), one.Key._system, one.Key._name)),
+            "{aggregate}", "The aggregates whose state is in this instance's memory.");
+        return meter;
+    }
+}

@@ -1,0 +1,40 @@
+using System.Collections.Concurrent;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Reminders;
+
+namespace RaftAkka.Cluster.Aggregates.Diagnosis;
+
+/// <summary>The messages and reminders whose last attempt at this instance has failed. Thread-safe.</summary>
+internal sealed class FailingMessages(JournalClient journal)
+{
+    // Forgetting one only lets it run before its back-off has ended.
+    private const int CountMax = 2_000;
+    private const int ChecksMax = 20;
+
+    private readonly ConcurrentDictionary<(long Token, long Due), (byte[] Name, string Text)> _all = new();
+
+    public bool Contains(StoredReminder message) => _all.ContainsKey((message.Token, message.Due));
+
+    public void Add(StoredReminder message, string text)
+    {
+        if (_all.Count >= CountMax) _all.Clear();
+        _all[(message.Token, message.Due)] = (message.Name(), text);
+    }
+
+    public void Remove(StoredReminder message) => _all.TryRemove((message.Token, message.Due), out _);
+
+    /// <summary>Describes the oldest that is still pending. It may be canceled, or handled elsewhere.</summary>
+    public async Task<string?> FindPendingAsync(CancellationToken token)
+    {
+        foreach (var (id, (name, text)) in _all.ToArray().OrderBy(one => one.Key.Due).Take(ChecksMax))
+        {
+            var found = await journal.QueryAsync(new ReadMessages(name, 1), token).ConfigureAwait(false);
+            if (found is [var pending] && (pending.Token, pending.Due) == id) return text;
+
+            _all.TryRemove(id, out _);
+        }
+
+        return null;
+    }
+}

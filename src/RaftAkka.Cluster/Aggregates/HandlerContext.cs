@@ -1,0 +1,25 @@
+namespace RaftAkka.Cluster.Aggregates;
+
+/// <summary>What a handler knows besides the state and its command or message.</summary>
+public sealed class HandlerContext
+{
+    private readonly Func<string> _key;
+
+    internal HandlerContext(string id, DateTimeOffset now, Func<string> key, CancellationToken token) =>
+        (Id, Now, _key, CancellationToken) = (id, now, key, token);
+
+    /// <summary>The aggregate's id, as its callers name it.</summary>
+    public string Id { get; }
+
+    /// <summary>This instance's time in UTC when the handler began. The test kit can move it.</summary>
+    public DateTimeOffset Now { get; }
+
+    /// <summary>
+    /// A key of 32 hexadecimal digits to pass on to another service. It is the same in each run for one
+    /// command or message, and differs between aggregates even if their callers use the same key.
+    /// </summary>
+    public string IdempotencyKey => field ??= _key();
+
+    /// <summary>Is canceled at the handler's time limit, after which its result is ignored.</summary>
+    public CancellationToken CancellationToken { get; }
+}

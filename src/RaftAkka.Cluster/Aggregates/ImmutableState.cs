@@ -1,0 +1,93 @@
+using System.Collections;
+using System.Collections.ObjectModel;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text;
+using System.Text.Json.Nodes;
+using RaftAkka.Typed.Shapes;
+
+namespace RaftAkka.Cluster.Aggregates;
+
+/// <summary>
+/// Refuses a state that a handler could change, judged by its declared types. Queries and snapshots read the
+/// state beside handlers, and a decision that is not stored must leave no trace in it.
+/// </summary>
+internal sealed class ImmutableState(Assembly[] own)
+{
+    private const int DepthMax = 100;
+
+    private readonly HashSet<Type> _seen = [];
+
+    /// <exception cref="InvalidOperationException">The message names the member and the cure.</exception>
+    public static void Require(Aggregate aggregate)
+    {
+        var state = aggregate.StateType;
+        var check = new ImmutableState([state.Assembly, aggregate.GetType().Assembly]);
+        if (check.FindFault(state, state.Display(), depth: 0) is { } fault)
+            throw new InvalidOperationException(
+                $"The state of {aggregate.GetType().Name} must be immutable, but {fault}.");
+    }
+
+    private static bool IsMutableOfDotNet(Type type)
+    {
+        if (type == typeof(StringBuilder) || type.IsAssignableTo(typeof(JsonNode))
+            || type.IsMadeFrom(typeof(Memory<>)))
+            return true;
+
+        var isReadOnly = type == typeof(string)
+            || type is { Namespace: "System.Collections.Immutable" or "System.Collections.Frozen" }
+                and { IsNested: false, IsArray: false }
+            || type.IsMadeFrom(
+                typeof(IReadOnlyList<>), typeof(IReadOnlyCollection<>), typeof(IReadOnlySet<>),
+                typeof(IReadOnlyDictionary<,>), typeof(ReadOnlyCollection<>), typeof(ReadOnlyDictionary<,>));
+        return type.IsAssignableTo(typeof(IEnumerable)) && !isReadOnly;
+    }
+
+    private static bool HasSetter(PropertyInfo property) => property.SetMethod is { IsPublic: true } setter
+        && !setter.ReturnParameter.GetRequiredCustomModifiers().Contains(typeof(IsExternalInit));
+
+    private string? FindFault(Type type, string path, int depth)
+    {
+        if (type.IsEnum || depth > DepthMax || !_seen.Add(type)) return null;
+
+        if (type == typeof(object) || type.WithBases().Any(one => one.IsOfDotNet() && IsMutableOfDotNet(one)))
+            return $"{path} is a {type.Display()}. Use a record, an immutable collection such as "
+                + "ImmutableList, or a read-only interface such as IReadOnlyList";
+
+        var parts = type.GenericTypeArguments.Select(argument => (Type: argument, Path: $"{path}[]"));
+        if (!type.IsOfDotNet())
+        {
+            if (FindOwnFault(type, path) is { } fault) return fault;
+
+            parts = MembersOf(type).Select(member => (member.Type, $"{path}.{member.Name}"))
+                .Concat(DerivedTypes.Of(type).Select(subtype => (subtype.Type, subtype.Type.Display())))
+                .Concat(type.IsAssignableTo(typeof(IEnumerable)) ? parts : []);
+        }
+
+        return parts.Select(part => FindFault(part.Type, part.Path, depth + 1))
+            .FirstOrDefault(fault => fault is not null);
+    }
+
+    // The fields of a struct change only in a copy.
+    private string? FindOwnFault(Type type, string path)
+    {
+        var (members, ignored) = (MembersOf(type).ToList(), StoredNames.Ignored(type));
+        if (!type.IsValueType && members.Find(member => member.IsWritable).Name is { } writable)
+            return $"{path}.{writable} can be set. Use init in place of set, or make the field readonly";
+
+        return members.Find(member => ignored.Contains(member.Name)).Name is { } lost
+            ? $"{path}.{lost} has [JsonIgnore], so a snapshot would change it. Remove the attribute"
+            : null;
+    }
+
+    // An immutable type of a library may have private caches, so only its public surface counts.
+    private IEnumerable<(string Name, Type Type, bool IsWritable)> MembersOf(Type type) =>
+        from field in Immutability.FieldsOf(type)
+        let name = MemberFinder.NameOf(field)
+        let property = Array.Find(type.GetProperties(), one => Construction.AreAlike(one.Name, name))
+        let isVisible = field.IsPublic || own.Contains(field.DeclaringType!.Assembly)
+        where isVisible || property is not null
+        select isVisible
+            ? (name, field.FieldType, !field.IsInitOnly)
+            : (property.Name, property.PropertyType, HasSetter(property));
+}

@@ -1,0 +1,85 @@
+using RaftAkka.Cluster.Aggregates.Values;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Cluster.Aggregates.Requests;
+
+/// <summary>
+/// How an attempt has ended. Its bytes travel between instances, and the journal stores those of
+/// <see cref="Answered"/> and <see cref="Refused"/> with a key.
+/// </summary>
+internal abstract record Outcome
+{
+    private enum Kind
+    {
+        Answered = 0,
+        Refused = 1,
+        AnswerExpired = 2,
+        Failed = 3,
+        Postponed = 4,
+        InDoubt = 5,
+        KeyExpired = 6,
+    }
+
+    /// <summary>An exception's message as one line of valid Unicode, which ends with a full stop.</summary>
+    public static string ReasonOf(Exception cause) =>
+        $"{MessageText.Line(cause.Message.ReplaceLineEndings(" ")).TrimEnd('.')}.";
+
+    public static Outcome Decode(ReadOnlySpan<byte> bytes)
+    {
+        var fields = new Unpacker(bytes);
+        return (Kind)fields.Number() switch
+        {
+            Kind.Answered => new Answered(TypedBytes.Read(ref fields)),
+            Kind.Refused => new Refused(fields.Text(), fields.Text()),
+            Kind.AnswerExpired => new AnswerExpired(),
+            Kind.Failed => new Failed((AggregateFailure)fields.Number(), fields.Text()),
+            Kind.Postponed => new Postponed(fields.Text()),
+            Kind.InDoubt => new InDoubt(fields.Text()),
+            Kind.KeyExpired => new KeyExpired(fields.Number()),
+            _ => new InDoubt("Its outcome has a later format: upgrade RaftAkka.Cluster."),
+        };
+    }
+
+    public byte[] Encode()
+    {
+        using var fields = new Packer();
+        return (this switch
+        {
+            Answered(var answer) => answer.WriteTo(Begin(Kind.Answered)),
+            Refused(var code, var reason) => Begin(Kind.Refused).Text(code).Text(reason),
+            AnswerExpired => Begin(Kind.AnswerExpired),
+            Failed(var failure, var reason) => Begin(Kind.Failed).Number((long)failure).Text(reason),
+            Postponed(var reason) => Begin(Kind.Postponed).Text(reason),
+            InDoubt(var reason) => Begin(Kind.InDoubt).Text(reason),
+            _ => Begin(Kind.KeyExpired).Number(((KeyExpired)this).Through),
+        }).ToArray();
+
+        Packer Begin(Kind kind) => fields.Number((long)kind);
+    }
+}
+
+/// <summary>The decision is stored, or the query is answered.</summary>
+internal sealed record Answered(TypedBytes Answer) : Outcome;
+
+/// <summary>The handler's refusal is stored.</summary>
+internal sealed record Refused(string Code, string Reason) : Outcome;
+
+/// <summary>The same command has changed something, longer ago than its answer was kept.</summary>
+internal sealed record AnswerExpired : Outcome;
+
+/// <summary>This attempt has stored nothing, and the library makes no other.</summary>
+internal sealed record Failed(AggregateFailure Failure, string Reason) : Outcome
+{
+    /// <summary>For the log of the aggregate's instance.</summary>
+    public Exception? Cause { get; init; }
+}
+
+/// <summary>This attempt has stored nothing, and another may succeed.</summary>
+internal sealed record Postponed(string Reason) : Outcome;
+
+/// <summary>This attempt may be stored, now or later. Another can find out.</summary>
+internal sealed record InDoubt(string Reason) : Outcome;
+
+/// <summary>The journal has forgotten all generated keys up to a time, this one among them.</summary>
+internal sealed record KeyExpired(long Through) : Outcome;

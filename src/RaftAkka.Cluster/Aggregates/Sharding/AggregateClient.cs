@@ -1,0 +1,80 @@
+using RaftAkka.Client;
+using RaftAkka.Cluster.Aggregates.Calling;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence;
+using RaftAkka.Typed;
+
+namespace RaftAkka.Cluster.Aggregates.Sharding;
+
+/// <summary>The injected client. Services can get it before the actor system has started.</summary>
+internal sealed class AggregateClient<TAggregate>(AggregateHost host, TimeSpan timeout)
+    : IAggregateClient<TAggregate>
+    where TAggregate : Aggregate
+{
+    private volatile AggregateRegion? _region;
+
+    public Task<TAnswer> ExecuteAsync<TAnswer>(
+        string id, ICommand<TAnswer> command, string? idempotencyKey = null,
+        CancellationToken cancellationToken = default) =>
+        CallAsync<TAnswer>(InputKind.Command, id, command, idempotencyKey, cancellationToken);
+
+    public Task ExecuteAsync(
+        string id, ICommand command, string? idempotencyKey = null,
+        CancellationToken cancellationToken = default) =>
+        CallAsync<NoAnswer>(InputKind.Command, id, command, idempotencyKey, cancellationToken);
+
+    public Task<TAnswer> QueryAsync<TAnswer>(
+        string id, IQuery<TAnswer> query, CancellationToken cancellationToken = default) =>
+        CallAsync<TAnswer>(InputKind.Query, id, query, key: null, cancellationToken);
+
+    public async Task EraseAsync(string id, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(id);
+        var region = await FindRegionAsync(cancellationToken).ConfigureAwait(false);
+        var (type, plugin) = (region.Services.Type, RaftReminders.Get(region.System).Settings.Journal);
+        try
+        {
+            AggregateType.RequireId(id);
+            await RaftPersistence.Get(region.System)
+                .EraseAsync(type.PersistenceIdOf(id), type.RecipientOf(id), plugin, cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is ArgumentException or RaftClientException)
+        {
+            throw new AggregateCallException(
+                e is ArgumentException ? AggregateFailure.Invalid : AggregateFailure.OutcomeUnknown,
+                $"The erase of the {type.Describe(id)} is not finished. {Outcome.ReasonOf(e)}");
+        }
+    }
+
+    private Task<TAnswer> CallAsync<TAnswer>(
+        InputKind kind, string id, object input, string? key, CancellationToken token)
+    {
+        ArgumentNullException.ThrowIfNull(id);
+        ArgumentNullException.ThrowIfNull(input, kind == InputKind.Query ? "query" : "command");
+        return _region?.Caller.CallAsync<TAnswer>(kind, id, input, key, token) ?? CallAfterStartAsync();
+
+        async Task<TAnswer> CallAfterStartAsync()
+        {
+            var region = await FindRegionAsync(token).ConfigureAwait(false);
+            return await region.Caller.CallAsync<TAnswer>(kind, id, input, key, token).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<AggregateRegion> FindRegionAsync(CancellationToken token)
+    {
+        try
+        {
+            var regions = await host.Regions.WaitAsync(timeout, token).ConfigureAwait(false);
+            return _region = regions[typeof(TAggregate)];
+        }
+        catch (TimeoutException)
+        {
+            throw new AggregateCallException(
+                AggregateFailure.Unavailable,
+                $"The aggregates of {typeof(TAggregate).Name} have not started, so this call has stored "
+                + "nothing. They start with the host, if AddAkka calls WithRaftCluster.");
+        }
+    }
+}

@@ -1,0 +1,57 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Cluster.Aggregates.Sharding;
+
+/// <summary>Names what is stuck at this instance. Never unhealthy: other aggregates still serve.</summary>
+internal sealed class AggregateHealth(AggregateHost host) : IHealthCheck
+{
+    public const string Name = "raft-aggregates";
+
+    private static readonly TimeSpan SlowHandler = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan JournalTimeout = TimeSpan.FromSeconds(2);
+
+    private static readonly LogId[] Degrading =
+        [LogId.AggregateHandlerHangs, LogId.AggregateNotLoaded, LogId.AggregatesOverloaded];
+
+    public async Task<HealthCheckResult> CheckHealthAsync(
+        HealthCheckContext context, CancellationToken cancellationToken = default)
+    {
+        if (!host.Regions.IsCompleted)
+            return HealthCheckResult.Degraded(
+                "The aggregates have not started. They start with the host, and need WithRaftCluster.");
+
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(JournalTimeout);
+        var problems = new List<string?>();
+        foreach (var region in (await host.Regions.ConfigureAwait(false)).Values)
+        {
+            problems.AddRange(region.Peers.Obstacle, FindSlowHandler(region));
+            problems.AddRange(Degrading.Select(region.Services.Warnings.FindRecent));
+            problems.Add(await FindFailingMessageAsync(region, limit.Token).ConfigureAwait(false));
+        }
+
+        return string.Join(' ', problems.OfType<string>()) is not "" and var text
+            ? HealthCheckResult.Degraded(text)
+            : HealthCheckResult.Healthy("No aggregate of this instance hangs, fails or is overloaded.");
+    }
+
+    private static string? FindSlowHandler(AggregateRegion region) =>
+        region.Shards.Select(shard => shard.FindSlowestHandler()).MaxBy(run => run?.Duration) is { } slowest
+        && slowest.Duration >= SlowHandler
+            ? $"{slowest.Subject} has run for {(int)slowest.Duration.TotalSeconds} s."
+            : null;
+
+    private static async Task<string?> FindFailingMessageAsync(AggregateRegion region, CancellationToken token)
+    {
+        try
+        {
+            return await region.Services.FailingMessages.FindPendingAsync(token).ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            return $"The journal did not tell whether a failed message is pending: {Outcome.ReasonOf(e)}";
+        }
+    }
+}

@@ -1,0 +1,90 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using RaftAkka.Cluster.Aggregates.Calling;
+using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Storing;
+using RaftAkka.Cluster.Aggregates.Values;
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Connections;
+
+namespace RaftAkka.Cluster.Aggregates.Sharding;
+
+/// <summary>Starts the aggregates of an application with its actor system, and keeps their time.</summary>
+internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IServiceProvider services)
+{
+    private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
+
+    private static readonly Config Defaults = ConfigurationFactory.FromResource(
+        "RaftAkka.Cluster.Aggregates.reference.conf", typeof(AggregateHost).Assembly);
+
+    private readonly TaskCompletionSource<Dictionary<Type, AggregateRegion>> _regions =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>The region of each class, once the actor system has started.</summary>
+    public Task<Dictionary<Type, AggregateRegion>> Regions => _regions.Task;
+
+    public void Start(ExtendedActorSystem system)
+    {
+        if (Regions.IsCompleted) return;
+
+        system.Settings.InjectTopLevelFallback(Defaults);
+        var instance = ServicesOf(system);
+        var types = instance.Types.Values.ToList();
+        types.ForEach(instance.Values.RequireTypesOf);
+
+        var calls = new CallTable(instance.Scheduler);
+        var shards = types.ToDictionary(type => type.Name, type => type.Options.Shards);
+        var replies = system.SystemActorOf(
+            Props.Create<InstanceActor>(calls, shards).WithDeploy(Deploy.Local), InstanceActor.Name);
+        var regions = types.ToDictionary(
+            type => type.Class, type => new AggregateRegion(system, new(type, instance), calls, replies));
+        _regions.SetResult(regions);
+        _ = TickAsync([.. regions.Values], calls);
+    }
+
+    private static async Task TickAsync(List<AggregateRegion> regions, CallTable calls)
+    {
+        var heap = new HeapWatch();
+        using var timer = new PeriodicTimer(TickInterval);
+        do
+        {
+            try
+            {
+                var isShortOfMemory = heap.HasNewShortage();
+                foreach (var shard in regions.SelectMany(region => region.Shards)) shard.Tick(isShortOfMemory);
+                regions.ForEach(region => region.Peers.Tick());
+            }
+            catch (OutOfMemoryException)
+            {
+                // The next tick makes room, so this loop must outlast the shortage.
+            }
+        }
+        while (await timer.WaitForNextTickAsync().ConfigureAwait(false) && !calls.IsClosed);
+
+        regions.ForEach(region => region.Services.Metrics.StopObserving());
+    }
+
+    // One write has the events and the messages, so aggregates use the journal of the reminders.
+    private InstanceServices ServicesOf(ExtendedActorSystem system)
+    {
+        var (reminders, shutdown) = (RaftReminders.Get(system), CoordinatedShutdown.Get(system));
+        var (plugin, scheduler) = (reminders.Settings.Journal, WorkScheduler.OfThreadPool);
+        var connection = JournalConnection.Of(system, plugin);
+        var events = new EventCodec(
+            Payloads.Of(system, plugin, system.Settings.Config.GetConfig(plugin), connection.ReadsBack),
+            Akka.Persistence.Persistence.Instance.Apply(system).AdaptersFor(plugin), scheduler.Clock);
+        return new InstanceServices(
+            system.Name, connection.Client, new InputValues(system), events, scheduler,
+            Logging.GetLogger(system, typeof(Aggregate)))
+        {
+            Types = added.ToDictionary(
+                one => one.Class, one => new AggregateType(one.Class, one.Name, one.Options, services)),
+            Now = () => reminders.Store.Now,
+            EncodeReminders = reminders.Encode,
+            IsStopping = () => shutdown.ShutdownReason is not null,
+        };
+    }
+}

@@ -1,0 +1,75 @@
+using System.Runtime.Serialization;
+using Akka.Actor;
+using Akka.Serialization;
+using RaftAkka.Cluster.Aggregates.Diagnosis;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Values;
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Cluster.Aggregates.Sharding;
+
+/// <summary>
+/// Carries the messages of aggregates between instances. It leaves the application's values as bytes, because
+/// Akka.Remote would drop an unreadable message without a reply. A later release may append fields.
+/// </summary>
+internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : SerializerWithStringManifest(owner)
+{
+    public const int Id = 4715;
+
+    public override int Identifier => Id;
+
+    private static TimeSpan Now => WorkScheduler.OfThreadPool.Now;
+
+    public override string Manifest(object o) => o switch
+    {
+        RequestEnvelope => "Q",
+        NoticeEnvelope => "N",
+        _ => "R",
+    };
+
+    public override byte[] ToBinary(object obj)
+    {
+        using var fields = new Packer();
+        return (obj switch
+        {
+            RequestEnvelope(var shard, var request) => Write(fields.Text(shard), request),
+            NoticeEnvelope(var shard, var notice) =>
+                fields.Text(shard).Text(notice.Id).Text(notice.Key).Number(notice.Token).Number(notice.Due),
+            AggregateReply reply =>
+                fields.Number(reply.CallId).Number(reply.Attempts).Bytes(reply.Outcome.Encode()),
+            _ => throw new SerializationException($"A {obj.GetType()} is no message of aggregates."),
+        }).ToArray();
+    }
+
+    public override object FromBinary(byte[] bytes, string manifest)
+    {
+        var fields = new Unpacker(bytes);
+        return manifest switch
+        {
+            "Q" => new RequestEnvelope(fields.Text(), ReadRequest(ref fields)),
+            "N" => new NoticeEnvelope(
+                fields.Text(), new DueNotice(fields.Text(), fields.Text(), fields.Number(), fields.Number())),
+            "R" => new AggregateReply(
+                fields.Number(), (int)fields.Number(int.MaxValue), Outcome.Decode(fields.Bytes())),
+            _ => throw new SerializationException($"The message of aggregates has the kind '{manifest}'."),
+        };
+    }
+
+    // The remaining time is computed here, so it has shrunk by the wait in this instance's buffers.
+    private static Packer Write(Packer fields, AggregateRequest request)
+    {
+        fields.Number(request.CallId).Number((long)request.Kind).Text(request.Id);
+        request.Key.WriteTo(fields).Bytes(request.Fingerprint);
+        fields.Number(Math.Max((request.Deadline - Now).Ticks, 0)).Bytes(Spans.Encode(request.Trace));
+        return request.Body is { } body ? body.WriteTo(fields.Number(1)) : fields.Number(0);
+    }
+
+    private static AggregateRequest ReadRequest(ref Unpacker fields) => new(
+        fields.Number(), (InputKind)fields.Number((long)InputKind.Query), fields.Text(),
+        CommandKey.Read(ref fields), fields.Bytes(JournalLimits.FingerprintBytesMax).ToArray(),
+        Now + new TimeSpan(fields.Number(TimeSpan.TicksPerDay)), Spans.Decode(fields.Bytes()))
+    {
+        Body = fields.Number(1) == 1 ? TypedBytes.Read(ref fields) : null,
+    };
+}

@@ -1,0 +1,27 @@
+using System.Globalization;
+using Akka.Actor;
+using RaftAkka.Cluster.Aggregates.Calling;
+using RaftAkka.Cluster.Aggregates.Requests;
+
+namespace RaftAkka.Cluster.Aggregates.Sharding;
+
+/// <summary>
+/// Takes the replies of other instances, and tells them the number of shards for an aggregate's name. That
+/// question and its answer are strings, and 0 means that this instance lacks the aggregate.
+/// </summary>
+internal sealed class InstanceActor(CallTable calls, Dictionary<string, int> shardsByName) : UntypedActor
+{
+    public const string Name = "raft-aggregates";
+
+    protected override void OnReceive(object message)
+    {
+        if (message is AggregateReply reply)
+            calls.OnReply(reply);
+        else if (message is string name)
+            Sender.Tell(shardsByName.GetValueOrDefault(name).ToString(CultureInfo.InvariantCulture));
+        else
+            Unhandled(message);
+    }
+
+    protected override void PostStop() => calls.Close();
+}

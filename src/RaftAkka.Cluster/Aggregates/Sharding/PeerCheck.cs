@@ -1,0 +1,104 @@
+using System.Globalization;
+using Akka.Actor;
+using Akka.Cluster;
+using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Cluster.Aggregates.Sharding;
+
+/// <summary>
+/// Finds an instance that would run second copies of a class's aggregates: one with the region of the entity
+/// that they take over, or with another number of shards. The journal keeps such copies correct, but their
+/// handlers would run twice. A member that does not answer proves nothing.
+/// </summary>
+internal sealed class PeerCheck(ActorSystem system, EngineServices services)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
+
+    // A member can be up before it starts its regions, and Akka tells nobody of that.
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+
+    private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(system);
+    private readonly TaskCompletionSource _first = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly string _guardian = system.Settings.Config.GetString("akka.cluster.sharding.guardian-name");
+    private Dictionary<UniqueAddress, Peer> _peers = [];
+    private Task _running = Task.CompletedTask;
+    private TimeSpan _next;
+    private volatile string? _obstacle;
+
+    /// <summary>Ends when this instance is a member, and has asked the others once.</summary>
+    public Task First => _first.Task;
+
+    /// <summary>Why this instance makes no calls; null if it may.</summary>
+    public string? Obstacle => _obstacle;
+
+    private AggregateType Type => services.Type;
+
+    /// <summary>Call it several times a second, from one thread at a time.</summary>
+    public void Tick()
+    {
+        if (!_running.IsCompleted) return;
+
+        var members = _cluster.State.Members.Where(member => member.Status != MemberStatus.Down).ToList();
+        var areKnown = members.Count == _peers.Count
+            && members.TrueForAll(member => _peers.ContainsKey(member.UniqueAddress));
+        if (members is [] || (areKnown && services.Scheduler.Now < _next)) return;
+
+        _next = services.Scheduler.Now + Interval;
+        _running = CheckAsync(members);
+    }
+
+    private async Task CheckAsync(List<Member> members)
+    {
+        var peers = await Task.WhenAll(members.Order(Member.AgeOrdering).Select(AskAsync))
+            .ConfigureAwait(false);
+        _peers = peers.ToDictionary(peer => peer.Node);
+        var obstacle = FindObstacle(peers);
+        if (obstacle is not null && obstacle != _obstacle)
+            services.Warnings.Add(LogId.AggregatesMismatched, obstacle);
+        _obstacle = obstacle;
+        _first.TrySetResult();
+    }
+
+    // The oldest instance decides, so one with a wrong number does not stop the others.
+    private string? FindObstacle(Peer[] oldestFirst)
+    {
+        if (Array.Find(oldestFirst, peer => peer.HasEntities) is { } mixed)
+            return $"The aggregate '{Type.Name}' takes no calls, because the instance at "
+                + $"{mixed.Node.Address} has the shard region '{Type.Options.Region}'. To take its entities "
+                + "over, stop all instances with that region. Otherwise give the aggregate another Region.";
+
+        return Array.Find(oldestFirst, peer => peer.Shards > 0) is { } oldest
+            && oldest.Shards != Type.Options.Shards
+            ? $"The aggregate '{Type.Name}' takes no calls at this instance, which has {Type.Options.Shards} "
+                + $"shards for it, while the one at {oldest.Node.Address} has {oldest.Shards}. Give all "
+                + "instances the same Shards."
+            : null;
+    }
+
+    private async Task<Peer> AskAsync(Member member)
+    {
+        var peer = _peers.GetValueOrDefault(member.UniqueAddress) ?? new Peer(member.UniqueAddress, false, 0);
+        var root = new RootActorPath(member.Address) / "system";
+        try
+        {
+            var region = root / _guardian / Uri.EscapeDataString(Type.Options.Region);
+            peer = peer with { HasEntities = await FindAsync(region).ConfigureAwait(false) is not null };
+            if (peer.Shards > 0 || await FindAsync(root / InstanceActor.Name).ConfigureAwait(false) is not { } it)
+                return peer;
+
+            var shards = await it.Ask<string>(Type.Name, Timeout).ConfigureAwait(false);
+            return peer with { Shards = int.Parse(shards, CultureInfo.InvariantCulture) };
+        }
+        catch (AskTimeoutException)
+        {
+            return peer;
+        }
+    }
+
+    private async Task<IActorRef?> FindAsync(ActorPath path) =>
+        (await system.ActorSelection(path).Ask<ActorIdentity>(new Identify(null), Timeout)
+            .ConfigureAwait(false)).Subject;
+
+    private sealed record Peer(UniqueAddress Node, bool HasEntities, int Shards);
+}

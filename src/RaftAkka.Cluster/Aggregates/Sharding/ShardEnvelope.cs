@@ -1,0 +1,23 @@
+using Akka.Cluster.Sharding;
+using Akka.Event;
+using RaftAkka.Cluster.Aggregates.Requests;
+
+namespace RaftAkka.Cluster.Aggregates.Sharding;
+
+/// <summary>
+/// A message to an aggregate. Its sender computes the shard, so instances with different numbers of shards
+/// cannot pass it in a circle. Senders repeat what is lost, so a dead letter needs no log line.
+/// </summary>
+internal abstract record ShardEnvelope(string Shard) : IDeadLetterSuppression;
+
+internal sealed record RequestEnvelope(string Shard, AggregateRequest Request) : ShardEnvelope(Shard);
+
+internal sealed record NoticeEnvelope(string Shard, DueNotice Notice) : ShardEnvelope(Shard);
+
+/// <summary>Each shard has one actor with its name, so no application's id becomes an actor's name.</summary>
+internal sealed class ActorPerShard() : HashCodeMessageExtractor(1)
+{
+    public override string? EntityId(object message) => (message as ShardEnvelope)?.Shard;
+
+    public override string ShardId(string entityId, object? messageHint = null) => entityId;
+}

@@ -1,0 +1,108 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using System.Runtime.InteropServices;
+using System.Runtime.Serialization;
+using System.Security.Cryptography;
+using System.Text.Json;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Typed;
+using RaftAkka.Typed.Shapes;
+
+namespace RaftAkka.Cluster.Aggregates.Values;
+
+/// <summary>
+/// Tells a retry from another command with the same key. It covers the stored names and the values other than
+/// defaults, so it survives a new member, and a rename that keeps its stored name. The journal keeps
+/// fingerprints for good, so these bytes are a format.
+/// </summary>
+internal static class Fingerprint
+{
+    private const int Bytes = 16;
+    private const int DepthMax = 256;
+
+    private static readonly ConcurrentDictionary<Slot, bool> IsExempt = new();
+
+    /// <exception cref="SerializationException">The command has a cycle.</exception>
+    public static byte[] Of(object command, TypedValueSerializer serializer)
+    {
+        using var fields = new Packer();
+        Write(fields.Text(serializer.Manifest(command)), command, serializer.ShapeOf(command), depth: 0);
+        return SHA256.HashData(fields.Written)[..Bytes];
+    }
+
+    private static void Write(Packer fields, object? value, Shape declared, int depth)
+    {
+        if (depth > DepthMax)
+            throw new SerializationException(
+                $"A command with a key has a cycle, or more than {DepthMax} levels. Refer to parts by ids.");
+
+        value = declared.Normalize(value);
+        fields.Number(value is null ? 0 : 1);
+        if (value is null) return;
+
+        var shape = declared.IsCollectionInterface ? declared : declared.Of(value);
+        if (TextOf(value, shape) is { } text)
+        {
+            // In UTF-16, because a text may have half of a surrogate pair.
+            fields.Bytes(MemoryMarshal.AsBytes(text.AsSpan()));
+            return;
+        }
+
+        fields.Text(declared.NameOf(shape) ?? "");
+        WriteMembers(fields, value, shape, depth);
+        if (shape.Container is not null) WriteItems(fields, value, shape, depth);
+    }
+
+    // Null for a value with members or items.
+    private static string? TextOf(object value, Shape shape) => value switch
+    {
+        _ when shape.Converter is not null || shape.HasListedWriter || shape.Kind == ShapeKind.Opaque =>
+            JsonSerializer.Serialize(value, shape.WritingContract),
+        Enum => JsonSerializer.Serialize(value, shape.LenientContract),
+
+        // Each instance shows a local time in its own zone.
+        DateTime { Kind: DateTimeKind.Local } local => shape.Scalar!.Format(local.ToUniversalTime()),
+        _ => shape.Scalar?.Format(value),
+    };
+
+    private static void WriteMembers(Packer fields, object value, Shape shape, int depth)
+    {
+        foreach (var member in shape.Members.OrderBy(member => member.StoredName, StringComparer.Ordinal))
+        {
+            if (member.IsCache || IsExempt.GetOrAdd(member, HasAttribute)) continue;
+
+            var part = member.GetFilled(value);
+            if (!shape.Construction.IsDefault(member, part))
+                Write(fields.Number(1).Text(member.StoredName), part, member.Shape, depth + 1);
+        }
+
+        fields.Number(0);
+    }
+
+    private static void WriteItems(Packer fields, object value, Shape shape, int depth)
+    {
+        var items = new List<byte[]>();
+        using var one = new Packer();
+        foreach (var item in shape.ItemsOf(value))
+        {
+            Write(one.Clear(), item, shape.Item, depth + 1);
+            items.Add(one.ToArray());
+        }
+
+        // A member of an interface type may hold a set, whose order differs between processes.
+        if (!shape.Container!.IsOrdered || shape.Of(value).Container is { IsOrdered: false })
+            items.Sort((left, right) => left.AsSpan().SequenceCompareTo(right));
+        fields.Number(items.Count);
+        foreach (var item in items) fields.Bytes(item);
+    }
+
+    private static bool HasAttribute(Slot member)
+    {
+        ICustomAttributeProvider?[] places =
+        [
+            member.Field, member.Json?.AttributeProvider,
+            member.Field?.DeclaringType!.GetProperty(member.Name, Types.Own),
+        ];
+        return places.Any(place => place?.IsDefined(typeof(MayDifferOnRetryAttribute), true) == true);
+    }
+}

@@ -1,0 +1,38 @@
+using System.Runtime.Serialization;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Typed;
+
+namespace RaftAkka.Cluster.Aggregates.Values;
+
+/// <summary>A command, query or answer as a typed value. Null has no name.</summary>
+internal sealed record TypedBytes(string Name, byte[] Bytes)
+{
+    /// <summary>Such a value fits Akka.Remote's frame together with its id, key and addresses.</summary>
+    public const int BytesMax = 120_000;
+
+    public static readonly TypedBytes Null = new("", []);
+
+    /// <exception cref="SerializationException">The value would not come back, or is too large.</exception>
+    public static TypedBytes Of(object? value, TypedValueSerializer serializer)
+    {
+        if (value is null) return Null;
+
+        var typed = new TypedBytes(serializer.Manifest(value), serializer.ToBinary(value));
+        return typed.Bytes.Length <= BytesMax ? typed : throw new SerializationException(
+            $"The {typed.Name} has {typed.Bytes.Length} bytes; the limit is {BytesMax}. Make it smaller.");
+    }
+
+    public static TypedBytes Read(ref Unpacker fields) => new(fields.Text(), fields.Bytes().ToArray());
+
+    public Packer WriteTo(Packer fields) => fields.Text(Name).Bytes(Bytes);
+
+    /// <exception cref="SerializationException">This release cannot read it as that type.</exception>
+    public TAnswer ToAnswer<TAnswer>(TypedValueSerializer serializer) =>
+        (Name is "" ? null : serializer.ReadAnswer(Bytes, Name)) switch
+        {
+            TAnswer answer => answer,
+            null when default(TAnswer) is null => default!,
+            _ => throw new SerializationException(
+                $"It is {(Name is "" ? "null" : $"a {Name}")}, and no {typeof(TAnswer).Name}."),
+        };
+}
