@@ -19,9 +19,6 @@ internal sealed class RestorableJournal(Func<JournalModel> model, PlantedFault f
 {
     public static readonly byte[] Backup = [(byte)'b'], Restore = [(byte)'r'];
 
-    // The journal's own keys sort before these.
-    private static readonly byte[] CountKey = [0xF0], BackupPrefix = [0xF1], End = [0xF2];
-
     private readonly JournalMachine _machine = new();
     private IStateWriter _state = null!;
 
@@ -46,21 +43,18 @@ internal sealed class RestorableJournal(Func<JournalModel> model, PlantedFault f
 
     public ReadOnlyMemory<byte> Apply(in CommittedCommand command)
     {
-        var count = (_state.Find(CountKey) is { } stored ? BitConverter.ToInt64(stored) : 0) + 1;
-        _state.Put(CountKey, BitConverter.GetBytes(count));
+        var backup = new StateBackup(_machine, _state);
+        var count = backup.Add('c', 1);
         Action<JournalModel> tell;
         ReadOnlyMemory<byte> result = default;
         if (command.Body.Span.SequenceEqual(Backup))
         {
-            Replace(
-                BackupPrefix, End, [.. Pairs([], CountKey).Select(pair => (Prefixed(pair.Key), pair.Value))]);
+            backup.Take();
             tell = judge => judge.OnBackup();
         }
         else if (command.Body.Span.SequenceEqual(Restore))
         {
-            Replace([0], CountKey, [.. Pairs(BackupPrefix, End).Select(pair => (pair.Key[1..], pair.Value))]);
-            _machine.Open(_state);
-            _machine.Apply(new CommittedCommand { LossTime = (1L << 51) + (count * 1000) });
+            backup.Restore(count);
             tell = judge => judge.OnRestore();
         }
         else
@@ -78,8 +72,6 @@ internal sealed class RestorableJournal(Func<JournalModel> model, PlantedFault f
         tell(model());
         model().Check(count, _state);
         return result;
-
-        static byte[] Prefixed(byte[] key) => [.. BackupPrefix, .. key];
     }
 
     private JournalCommand WithFault(JournalCommand command) => (fault, command) switch
@@ -94,20 +86,6 @@ internal sealed class RestorableJournal(Func<JournalModel> model, PlantedFault f
             { KnownOffset = save.KnownOffset },
         _ => command,
     };
-
-    private List<(byte[] Key, byte[] Value)> Pairs(byte[] from, byte[] before)
-    {
-        var pairs = new List<(byte[] Key, byte[] Value)>();
-        using var cursor = _state.Scan(from, before);
-        while (cursor.MoveNext()) pairs.Add((cursor.Key.ToArray(), cursor.Value.ToArray()));
-        return pairs;
-    }
-
-    private void Replace(byte[] from, byte[] before, List<(byte[] Key, byte[] Value)> pairs)
-    {
-        _state.DeleteRange(from, before);
-        foreach (var (key, value) in pairs) _state.Put(key, value);
-    }
 }
 
 /// <summary>A fault of the servers that the workload must find.</summary>

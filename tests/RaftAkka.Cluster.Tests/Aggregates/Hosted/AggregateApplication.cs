@@ -1,0 +1,73 @@
+using Akka.Actor;
+using Akka.Hosting;
+using Akka.Persistence.Hosting;
+using Akka.Persistence.Query;
+using Akka.Streams;
+using Akka.Streams.Dsl;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Hosting;
+using RaftAkka.Persistence;
+using RaftAkka.TestKit;
+using RaftAkka.Typed;
+
+namespace RaftAkka.Cluster.Tests.Aggregates.Hosted;
+
+/// <summary>An application of one instance, with real sharding and the test kit's time.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
+internal sealed class AggregateApplication(IHost host) : IAsyncDisposable
+{
+    public IServiceProvider Services => host.Services;
+
+    public ActorSystem System => Services.GetRequiredService<ActorSystem>();
+
+    public JournalTestKit Kit => JournalTestKit.Get(System);
+
+    public RaftReadJournal Queries => System.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier);
+
+    public static async Task<AggregateApplication> StartAsync(
+        string directory, Action<IServiceCollection> add, Action<AkkaConfigurationBuilder>? configure = null)
+    {
+        var typed = new TypedValueOptions(typeof(Course).Assembly)
+        {
+            Includes = type => type.Namespace == typeof(Course).Namespace,
+        };
+        var host = new HostBuilder().ConfigureServices(services =>
+        {
+            add(services);
+            services.AddPatientAkka("studio", akka =>
+            {
+                akka.AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Prepend)
+                    .WithExtension<JournalTestKitProvider>().WithTypedValues(typed)
+                    .WithRaftCluster(options => (options.DataDirectory, options.Journal) = (directory, Tag));
+                configure?.Invoke(akka);
+            });
+        }).Build();
+        await host.StartAsync();
+        return new AggregateApplication(host);
+
+        static void Tag(AkkaPersistenceJournalBuilder journal) =>
+            journal.AddWriteEventAdapter<SeatTagger>("seats", [typeof(SeatBooked)]);
+    }
+
+    public IAggregateClient<TAggregate> ClientOf<TAggregate>()
+        where TAggregate : Aggregate => Services.GetRequiredService<IAggregateClient<TAggregate>>();
+
+    public async Task<IReadOnlyList<object>> ReadAsync(Source<EventEnvelope, Akka.NotUsed> events) =>
+        await events.Select(one => one.Event).RunWith(Sink.Seq<object>(), System.Materializer());
+
+    public Task<IReadOnlyList<object>> EventsAsync(string persistenceId) =>
+        ReadAsync(Queries.CurrentEventsByPersistenceId(persistenceId, 0, long.MaxValue));
+
+    public async Task<HealthReportEntry> HealthAsync() =>
+        (await Services.GetRequiredService<HealthCheckService>()
+            .CheckHealthAsync(check => check.Name == "raft-aggregates")).Entries.Single().Value;
+
+    public async ValueTask DisposeAsync()
+    {
+        await host.StopAsync();
+        host.Dispose();
+    }
+}

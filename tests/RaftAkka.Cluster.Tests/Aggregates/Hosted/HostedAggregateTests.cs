@@ -1,0 +1,127 @@
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Cluster.Sharding;
+using Akka.Hosting;
+using Akka.Persistence.Query;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Cluster.Entities;
+
+namespace RaftAkka.Cluster.Tests.Aggregates.Hosted;
+
+[Needs(Need.RealTime | Need.Sockets)]
+public sealed class HostedAggregateTests : IDisposable
+{
+    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("raftakka-");
+    private readonly Turnstile _turnstile = new();
+
+    [Fact]
+    public async Task Events_are_ordinary_ones_and_an_erase_frees_the_keys()
+    {
+        await using var application = await StartAsync();
+        var courses = application.ClientOf<Course>();
+
+        Assert.Equal(1, await courses.ExecuteAsync("yoga", new Book("ann"), "key-1"));
+        Assert.Equal(2, await courses.ExecuteAsync("yoga", new Book("bea")));
+        Assert.Equal(1, await courses.ExecuteAsync("yoga", new Book("ann"), "key-1"));
+        Assert.Equal([new SeatBooked("ann"), new SeatBooked("bea")], await application.EventsAsync("course-yoga"));
+        var tagged = application.Queries.CurrentEventsByTag("guest-bea", Offset.NoOffset());
+        Assert.Equal([new SeatBooked("bea")], await application.ReadAsync(tagged));
+
+        await courses.ExecuteAsync("yoga", new BookLater("cy"));
+        await courses.EraseAsync("yoga");
+        await application.Kit.RunRemindersAsync(TimeSpan.FromDays(2));
+
+        Assert.Empty(await courses.QueryAsync("yoga", new GetGuests()));
+        Assert.Equal(1, await courses.ExecuteAsync("yoga", new Book("di"), "key-1"));
+        Assert.Equal(HealthStatus.Healthy, (await application.HealthAsync()).Status);
+    }
+
+    [Fact]
+    public async Task No_id_and_no_blocked_thread_disturbs_a_neighbour_or_a_query()
+    {
+        await using var application = await StartAsync(options => options.Shards = 1);
+        var courses = application.ClientOf<Course>();
+        await courses.ExecuteAsync("yoga", new Book("ann"));
+        var blocked = courses.ExecuteAsync("yoga", new Block());
+        await _turnstile.Entered.Task.WaitAsync(Patience.Limit);
+
+        string[] ids = ["HandOffStopper", "aonmlqaqcy", "a/b", "$x", ".", "\0", new('ä', 128)];
+        foreach (var id in ids) await courses.ExecuteAsync(id, new Pass("course", id, "bea"));
+        await application.Kit.RunRemindersAsync();
+
+        foreach (var id in ids) Assert.Equal(["bea"], await courses.QueryAsync(id, new GetGuests()));
+        Assert.Equal(["ann"], await courses.QueryAsync("yoga", new GetGuests()));
+        _turnstile.Released.SetResult();
+        await blocked;
+    }
+
+    [Fact]
+    public async Task It_exchanges_messages_with_an_entity()
+    {
+        await using var application = await StartAsync(configure: AddLessons);
+        var courses = application.ClientOf<Course>();
+
+        await courses.ExecuteAsync("yoga", new Pass(Lesson.Region, "yoga", "ann"));
+        await courses.ExecuteAsync("yoga", new Pass(Lesson.Region, "yoga", "bea"));
+        await application.Kit.RunRemindersAsync();
+
+        Assert.Equal(["ann", "bea"], await courses.QueryAsync("yoga", new GetGuests()));
+    }
+
+    [Fact]
+    public async Task It_takes_over_an_entitys_events_keys_and_reminders_once_that_has_stopped()
+    {
+        await using (var mixed = await StartAsync(TakeOver, AddLessons))
+        {
+            var lessons = ActorRegistry.For(mixed.System).Get<Lesson>();
+            await lessons.AskEntityAsync<Seats>(To(new Book("ann")), Patience.Limit);
+            await lessons.Ask<string>(To(new Trim()), Patience.Limit);
+            await lessons.AskEntityAsync<Seats>(To(new Book("bea")), new EntityCommandId("k"), Patience.Limit);
+            await lessons.AskEntityAsync<Seats>(To(new BookLater("di")), Patience.Limit);
+
+            var refusal = await Assert.ThrowsAsync<AggregateCallException>(
+                () => mixed.ClientOf<Course>().ExecuteAsync("yoga", new Book("cy")));
+            Assert.Equal(AggregateFailure.Unavailable, refusal.Failure);
+            Assert.Contains("has the shard region 'lessons'", refusal.Message, StringComparison.Ordinal);
+            Assert.Equal(HealthStatus.Degraded, (await mixed.HealthAsync()).Status);
+        }
+
+        await using var application = await StartAsync(TakeOver);
+        var courses = application.ClientOf<Course>();
+        var retry = await Assert.ThrowsAsync<AggregateCallException>(
+            () => courses.ExecuteAsync("yoga", new Book("bea"), "k"));
+        await courses.ExecuteAsync("yoga", new Book("cy"));
+        await application.Kit.RunRemindersAsync(TimeSpan.FromDays(2));
+
+        Assert.Equal(AggregateFailure.DoneWithoutAnswer, retry.Failure);
+        Assert.Equal(["ann", "bea", "waiting", "cy", "di"], await courses.QueryAsync("yoga", new GetGuests()));
+
+        static void TakeOver(AggregateOptions options) =>
+            (options.Region, options.IdPrefix) = (Lesson.Region, "lesson-");
+
+        static ShardingEnvelope To(object command) => new("yoga", command);
+    }
+
+    public void Dispose()
+    {
+        _turnstile.Released.TrySetResult();
+        _directory.Delete(recursive: true);
+    }
+
+    private static void AddLessons(AkkaConfigurationBuilder akka) => akka.WithShardRegion<Lesson>(
+        Lesson.Region, id => Props.Create(() => new Lesson(id)), HashCodeMessageExtractor.Create(3, _ => null),
+        new ShardOptions());
+
+    private Task<AggregateApplication> StartAsync(
+        Action<AggregateOptions>? change = null, Action<AkkaConfigurationBuilder>? configure = null) =>
+        AggregateApplication.StartAsync(
+            _directory.FullName,
+            services => services.AddSingleton(_turnstile).AddAggregate<Course>("course", options =>
+            {
+                options.CallTimeout = options.HandlerTimeout = Patience.Limit;
+                change?.Invoke(options);
+            }),
+            configure);
+}

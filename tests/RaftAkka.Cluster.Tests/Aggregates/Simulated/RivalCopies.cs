@@ -1,0 +1,122 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using Akka.Persistence.Journal;
+using Microsoft.Extensions.DependencyInjection;
+using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Cluster.Aggregates.Calling;
+using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Storing;
+using RaftAkka.Cluster.Aggregates.Values;
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.TestKit;
+
+namespace RaftAkka.Cluster.Tests.Aggregates.Simulated;
+
+/// <summary>
+/// Takes the place of sharding, at its worst: two copies have the same shard all the time, and any message
+/// goes to either, late or never.
+/// </summary>
+internal sealed class RivalCopies(ExtendedActorSystem system, Payloads payloads)
+{
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
+
+    private static readonly AggregateType Type = new(
+        typeof(Diary), "diary",
+        new AggregateOptions("diary") { CallTimeout = 40 * Tick, HandlerTimeout = 3 * Tick },
+        new ServiceCollection().BuildServiceProvider());
+
+    private readonly InputValues _values = new(system);
+    private readonly EventAdapters _adapters = EventAdapters.Create(system, Config.Empty);
+    private readonly List<AggregateShard> _running = [];
+    private readonly HashSet<AggregateShard> _crashed = [];
+
+    /// <summary>One life of a copy, until it crashes or hands its shard over.</summary>
+    public async Task RunAsync(SimulatedUser user)
+    {
+        var shard = new AggregateShard(ServicesOf(user));
+        _running.Add(shard);
+        for (var ticks = user.Random.Next(1, 40); ticks > 0; ticks--)
+        {
+            await user.DelayAsync(Tick);
+            shard.Tick(isShortOfMemory: user.Random.Next(8) == 0);
+        }
+
+        if (user.Random.Next(2) == 0) _crashed.Add(shard);
+        shard.Stop();
+        _running.Remove(shard);
+    }
+
+    /// <summary>Claims the due messages, as the reminders of an instance do.</summary>
+    public async Task DeliverAsync(SimulatedUser user)
+    {
+        await user.DelayAsync(Tick);
+        var (journal, queue) = (new JournalClient(user.Client), "diary/"u8.ToArray());
+        var claim = new ClaimReminders(queue, user.Clock.GetUtcNow().UtcTicks, 20, Tick.Ticks, 4 * Tick.Ticks);
+        var claimed = (RemindersClaimed)await journal.ExecuteAsync(claim, default);
+        if (claimed.Positions is []) return;
+
+        foreach (var due in await journal.QueryAsync(new ReadClaimed(queue, claimed.Positions), default))
+            ToEither(user, shard => shard.Receive(new(due.Recipient[^1..], due.Key, due.Token, due.Due)));
+    }
+
+    public AggregateCaller NewCaller(SimulatedUser user)
+    {
+        var services = ServicesOf(user);
+        var calls = new CallTable(services.Scheduler);
+        return new AggregateCaller(services, calls, request =>
+        {
+            // The remaining time does not shrink on the wire, so an attempt can run after its call's end.
+            var (sent, left) = (request with { }, request.Deadline - services.Scheduler.Now);
+            ToEither(user, shard => shard.Receive(
+                sent with { Deadline = services.Scheduler.Now + left },
+                reply => Carry(user, () => calls.OnReply(reply), isLost: _crashed.Contains(shard))));
+        });
+    }
+
+    private static void After(SimulatedUser user, TimeSpan delay, Action action) =>
+        user.Clock.CreateTimer(_ => action(), null, delay, Timeout.InfiniteTimeSpan);
+
+    private static void Carry(SimulatedUser user, Action arrive, bool isLost = false)
+    {
+        var luck = user.Random.Next(40);
+        if (luck > 0 && !isLost) After(user, (luck == 1 ? 30 : 0.02) * user.Random.NextDouble() * Tick, arrive);
+    }
+
+    private void ToEither(SimulatedUser user, Action<AggregateShard> arrive) => Carry(user, () =>
+    {
+        if (_running.Count > 0) arrive(user.Pick(_running));
+    });
+
+    private EngineServices ServicesOf(SimulatedUser user)
+    {
+        var scheduler = new WorkScheduler(user.Clock, action => After(user, default, action), user.Random);
+        var instance = new InstanceServices(
+            user.Name, new JournalClient(user.Client), _values, new EventCodec(payloads, _adapters, user.Clock),
+            scheduler, NoLogger.Instance)
+        {
+            Types = new Dictionary<Type, AggregateType> { [Type.Class] = Type },
+            Now = user.Clock.GetUtcNow,
+            EncodeReminders = changes => ReminderEdit.Encode(changes.Select(change => EditOf(change, user))),
+            IsStopping = () => false,
+        };
+        return new EngineServices(Type, instance) { Snapshots = { Interval = 3 } };
+    }
+
+    private ReminderEdit EditOf(ReminderChange change, SimulatedUser user)
+    {
+        if (change.Message is null) return new ReminderEdit(change.Action, change.Target);
+
+        using var message = new Packer();
+        return new ReminderEdit(ReminderAction.ScheduleKnown, change.Target with
+        {
+            Token = user.Random.NextInt64(),
+            Due = (user.Clock.GetUtcNow() + change.Delay).UtcTicks,
+            Message = message.Raw(payloads.Write(message, change.Message)).ToArray(),
+        });
+    }
+}
