@@ -25,7 +25,8 @@ internal sealed class IgnoredMembers(Serialization serialization, EntityWarnings
         var type = command.GetType();
         try
         {
-            if (!_needsCheck.GetOrAdd(type, HasIgnoredParts) || FindLost(command, serialization) is not { } lost)
+            if (!_needsCheck.GetOrAdd(type, HasIgnoredParts)
+                || FindLost(command, serialization) is not { } lost)
                 return;
 
             warnings.OfLeftOut(type, $"{lost.DeclaringType!.Display()}.{lost.Name}");

@@ -40,7 +40,9 @@ internal sealed class OutcomeTable(IStateWriter state, Counters counters)
         id.Revision = revision;
     }
 
-    /// <summary>Whether a key is unused. It deletes an expired use, whose expiry would hit the next.</summary>
+    /// <summary>
+    /// Whether a key is unused. It deletes an expired use, whose expiry would hit the next.
+    /// </summary>
     public bool TryFree(long owner, ReadOnlySpan<byte> name)
     {
         var key = DecisionKeys.Key(owner, name);

@@ -4,7 +4,9 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Cluster.Tests.Together;
 
-/// <summary>Keeps a backup of a simulated journal, and a test's counters, within that journal's state.</summary>
+/// <summary>
+/// Keeps a backup of a simulated journal, and a test's counters, within that journal's state.
+/// </summary>
 internal sealed class StateBackup(JournalMachine machine, IStateWriter state)
 {
     // The journal's own keys sort before these.

@@ -3,7 +3,8 @@ using RaftAkka.Cluster.Aggregates.Requests;
 namespace RaftAkka.Cluster.Aggregates.Calling;
 
 /// <summary>Words the failures of one call: what it was, what has happened, and what it has stored.</summary>
-internal readonly struct CallFailures(AggregateType type, InputKind kind, string id, object input, bool hasKey)
+internal readonly struct CallFailures(
+    AggregateType type, InputKind kind, string id, object input, bool hasKey)
 {
     private string Subject => $"The {input.GetType().Name} for the {type.Describe(id)}";
 
@@ -38,7 +39,8 @@ internal readonly struct CallFailures(AggregateType type, InputKind kind, string
         _ when hasStopped => Of(AggregateFailure.Unavailable, "This instance has stopped.", call.MayCount),
         _ => Of(
             AggregateFailure.Unavailable,
-            FormattableString.Invariant($"It had no answer within {type.Options.CallTimeout.TotalSeconds} s. ")
+            FormattableString.Invariant(
+                $"It had no answer within {type.Options.CallTimeout.TotalSeconds} s. ")
             + (call.LastReason ?? "See the health checks of all instances."),
             call.MayCount),
     };

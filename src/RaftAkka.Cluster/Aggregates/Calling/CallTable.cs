@@ -29,7 +29,8 @@ internal sealed class CallTable(WorkScheduler scheduler)
 
     /// <summary>Lets later keys follow the journal's time, which this instance's clock is behind.</summary>
     public void OnKeyExpired(KeyExpired expired) =>
-        Volatile.Write(ref _journalAhead, Math.Max(expired.Through - scheduler.Clock.GetUtcNow().UtcTicks, 0));
+        Volatile.Write(
+            ref _journalAhead, Math.Max(expired.Through - scheduler.Clock.GetUtcNow().UtcTicks, 0));
 
     public void Add(long callId, OpenCall call)
     {

@@ -6,7 +6,8 @@ namespace RaftAkka.Cluster.Aggregates.Calling;
 /// Sends one request until it has a final outcome, or its time is over. Sharding drops messages without a
 /// word, so a silence leads to another attempt, too. Thread-safe.
 /// </summary>
-internal sealed class OpenCall(AggregateRequest request, Action<AggregateRequest> send, WorkScheduler scheduler)
+internal sealed class OpenCall(
+    AggregateRequest request, Action<AggregateRequest> send, WorkScheduler scheduler)
     : IDisposable
 {
     private static readonly TimeSpan FirstSilence = TimeSpan.FromSeconds(1);
@@ -21,7 +22,9 @@ internal sealed class OpenCall(AggregateRequest request, Action<AggregateRequest
     private bool _hasDoubtfulWrite;
     private bool _isOver;
 
-    /// <summary>Whether an attempt may be stored, now or later. It is final once the call has ended.</summary>
+    /// <summary>
+    /// Whether an attempt may be stored, now or later. It is final once the call has ended.
+    /// </summary>
     public bool MayCount => request.Kind == InputKind.Command && (_unanswered > 0 || _hasDoubtfulWrite);
 
     /// <summary>Why the last attempt with a reply has not succeeded; null if none had a reply.</summary>

@@ -53,7 +53,9 @@ internal sealed class DecisionBatch(CommittedState before)
             Retention = retention.Ticks,
         };
 
-    /// <summary>Call it when the journal has the decisions, and has confirmed the state before them.</summary>
+    /// <summary>
+    /// Call it when the journal has the decisions, and has confirmed the state before them.
+    /// </summary>
     public void Confirm() => _all.ForEach(static one => one.Work.Outcome = one.Proposal.Outcome);
 
     /// <summary>A handler that has thrown has no part in the write, and is left for the next round.</summary>

@@ -19,7 +19,9 @@ internal enum Phase
     Abandoned,
 }
 
-/// <summary>The phase of one loop of rounds, which checks each transition. The shard's lock guards it.</summary>
+/// <summary>
+/// The phase of one loop of rounds, which checks each transition. The shard's lock guards it.
+/// </summary>
 internal sealed class Progress(Lock gate)
 {
     public Phase Phase { get; private set; }

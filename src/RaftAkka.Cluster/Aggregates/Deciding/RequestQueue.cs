@@ -128,7 +128,8 @@ internal sealed class RequestQueue(string id, EngineServices services)
         if (outcome is Failed { Cause: { } cause } failed)
             services.Warnings.Add(
                 LogId.AggregateHandlerFailed,
-                $"The {request.Name} for the {services.Type.Describe(id)} has failed. {failed.Reason}", cause);
+                $"The {request.Name} for the {services.Type.Describe(id)} has failed. {failed.Reason}",
+                cause);
         foreach (var caller in request.Callers)
         {
             services.Instance.Waiting.Return(caller.Bytes);

@@ -24,7 +24,9 @@ internal sealed class FailingMessages(JournalClient journal)
 
     public void Remove(StoredReminder message) => _all.TryRemove((message.Token, message.Due), out _);
 
-    /// <summary>Describes the oldest that is still pending. It may be canceled, or handled elsewhere.</summary>
+    /// <summary>
+    /// Describes the oldest that is still pending. It may be canceled, or handled elsewhere.
+    /// </summary>
     public async Task<string?> FindPendingAsync(CancellationToken token)
     {
         foreach (var (id, (name, text)) in _all.ToArray().OrderBy(one => one.Key.Due).Take(ChecksMax))

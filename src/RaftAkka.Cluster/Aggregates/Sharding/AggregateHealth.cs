@@ -43,7 +43,8 @@ internal sealed class AggregateHealth(AggregateHost host) : IHealthCheck
             ? $"{slowest.Subject} has run for {(int)slowest.Duration.TotalSeconds} s."
             : null;
 
-    private static async Task<string?> FindFailingMessageAsync(AggregateRegion region, CancellationToken token)
+    private static async Task<string?> FindFailingMessageAsync(
+        AggregateRegion region, CancellationToken token)
     {
         try
         {

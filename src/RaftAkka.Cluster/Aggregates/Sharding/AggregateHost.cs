@@ -54,7 +54,8 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
             try
             {
                 var isShortOfMemory = heap.HasNewShortage();
-                foreach (var shard in regions.SelectMany(region => region.Shards)) shard.Tick(isShortOfMemory);
+                foreach (var shard in regions.SelectMany(region => region.Shards))
+                    shard.Tick(isShortOfMemory);
                 regions.ForEach(region => region.Peers.Tick());
             }
             catch (OutOfMemoryException)

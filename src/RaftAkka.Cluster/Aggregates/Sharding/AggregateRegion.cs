@@ -92,7 +92,8 @@ internal sealed class AggregateRegion
     }
 
     private void Notify(Reminder reminder) => _ = NotifyAsync(
-        new DueNotice(reminder.Recipient.EntityId!, reminder.Key, reminder.Stored.Token, reminder.Stored.Due));
+        new DueNotice(
+            reminder.Recipient.EntityId!, reminder.Key, reminder.Stored.Token, reminder.Stored.Due));
 
     private async Task NotifyAsync(DueNotice notice)
     {

@@ -19,7 +19,8 @@ internal sealed record AggregateRegistration(Type Class, string Name, AggregateO
 
     private IEnumerable<string> FindMistakes()
     {
-        if (Name is "" || !Fits(Name) || !Name.All(one => char.IsAsciiLetterOrDigit(one) || one is '-' or '_'))
+        if (Name is "" || !Fits(Name)
+            || !Name.All(one => char.IsAsciiLetterOrDigit(one) || one is '-' or '_'))
             yield return $"The name is '{Name}'; expected 1 to 64 ASCII letters, digits, '-' or '_'.";
         if (Options.Region is "" || !Fits(Options.Region) || Options.Region.Contains('/'))
             yield return $"Region is '{Options.Region}'; expected 1 to 64 bytes without a slash.";

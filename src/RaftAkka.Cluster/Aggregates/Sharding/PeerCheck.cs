@@ -20,7 +20,8 @@ internal sealed class PeerCheck(ActorSystem system, EngineServices services)
 
     private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(system);
     private readonly TaskCompletionSource _first = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly string _guardian = system.Settings.Config.GetString("akka.cluster.sharding.guardian-name");
+    private readonly string _guardian =
+        system.Settings.Config.GetString("akka.cluster.sharding.guardian-name");
     private Dictionary<UniqueAddress, Peer> _peers = [];
     private Task _running = Task.CompletedTask;
     private TimeSpan _next;
@@ -84,7 +85,8 @@ internal sealed class PeerCheck(ActorSystem system, EngineServices services)
         {
             var region = root / _guardian / Uri.EscapeDataString(Type.Options.Region);
             peer = peer with { HasEntities = await FindAsync(region).ConfigureAwait(false) is not null };
-            if (peer.Shards > 0 || await FindAsync(root / InstanceActor.Name).ConfigureAwait(false) is not { } it)
+            if (peer.Shards > 0
+                || await FindAsync(root / InstanceActor.Name).ConfigureAwait(false) is not { } it)
                 return peer;
 
             var shards = await it.Ask<string>(Type.Name, Timeout).ConfigureAwait(false);

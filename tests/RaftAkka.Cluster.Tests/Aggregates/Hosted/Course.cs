@@ -52,7 +52,8 @@ internal sealed class Course : Aggregate<Seats>
         Handle<Book, int>((seats, book) => seats.Guests.Contains(book.Guest)
             ? Refuse("booked", $"{book.Guest} has a seat.")
             : Store(new SeatBooked(book.Guest)).ThenAnswer(after => after.Guests.Count));
-        Handle<BookLater>((_, book) => ScheduleReminder("later", new Arrival(book.Guest), TimeSpan.FromDays(1)));
+        Handle<BookLater>(
+            (_, book) => ScheduleReminder("later", new Arrival(book.Guest), TimeSpan.FromDays(1)));
         Handle<Pass>((_, pass) => Send(Recipient.Entity(pass.Region, pass.Id), new Arrival(pass.Guest)));
         Handle<Block>((_, _) =>
         {

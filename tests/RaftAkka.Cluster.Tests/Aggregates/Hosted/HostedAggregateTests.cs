@@ -25,7 +25,8 @@ public sealed class HostedAggregateTests : IDisposable
         Assert.Equal(1, await courses.ExecuteAsync("yoga", new Book("ann"), "key-1"));
         Assert.Equal(2, await courses.ExecuteAsync("yoga", new Book("bea")));
         Assert.Equal(1, await courses.ExecuteAsync("yoga", new Book("ann"), "key-1"));
-        Assert.Equal([new SeatBooked("ann"), new SeatBooked("bea")], await application.EventsAsync("course-yoga"));
+        Assert.Equal(
+            [new SeatBooked("ann"), new SeatBooked("bea")], await application.EventsAsync("course-yoga"));
         var tagged = application.Queries.CurrentEventsByTag("guest-bea", Offset.NoOffset());
         Assert.Equal([new SeatBooked("bea")], await application.ReadAsync(tagged));
 
@@ -78,7 +79,8 @@ public sealed class HostedAggregateTests : IDisposable
             var lessons = ActorRegistry.For(mixed.System).Get<Lesson>();
             await lessons.AskEntityAsync<Seats>(To(new Book("ann")), Patience.Limit);
             await lessons.Ask<string>(To(new Trim()), Patience.Limit);
-            await lessons.AskEntityAsync<Seats>(To(new Book("bea")), new EntityCommandId("k"), Patience.Limit);
+            await lessons.AskEntityAsync<Seats>(
+                To(new Book("bea")), new EntityCommandId("k"), Patience.Limit);
             await lessons.AskEntityAsync<Seats>(To(new BookLater("di")), Patience.Limit);
 
             var refusal = await Assert.ThrowsAsync<AggregateCallException>(
@@ -96,7 +98,8 @@ public sealed class HostedAggregateTests : IDisposable
         await application.Kit.RunRemindersAsync(TimeSpan.FromDays(2));
 
         Assert.Equal(AggregateFailure.DoneWithoutAnswer, retry.Failure);
-        Assert.Equal(["ann", "bea", "waiting", "cy", "di"], await courses.QueryAsync("yoga", new GetGuests()));
+        Assert.Equal(
+            ["ann", "bea", "waiting", "cy", "di"], await courses.QueryAsync("yoga", new GetGuests()));
 
         static void TakeOver(AggregateOptions options) =>
             (options.Region, options.IdPrefix) = (Lesson.Region, "lesson-");
@@ -111,7 +114,8 @@ public sealed class HostedAggregateTests : IDisposable
     }
 
     private static void AddLessons(AkkaConfigurationBuilder akka) => akka.WithShardRegion<Lesson>(
-        Lesson.Region, id => Props.Create(() => new Lesson(id)), HashCodeMessageExtractor.Create(3, _ => null),
+        Lesson.Region, id => Props.Create(() => new Lesson(id)),
+        HashCodeMessageExtractor.Create(3, _ => null),
         new ShardOptions());
 
     private Task<AggregateApplication> StartAsync(

@@ -9,7 +9,9 @@ using Xunit.Abstractions;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Simulated;
 
-/// <summary>The real engine and caller, as two rival copies, under all faults of the journal's servers.</summary>
+/// <summary>
+/// The real engine and caller, as two rival copies, under all faults of the journal's servers.
+/// </summary>
 public sealed class AggregateSimulationTests(ITestOutputHelper output) : IDisposable
 {
     private readonly ExtendedActorSystem _system = TimerlessSystem.Create(
@@ -48,7 +50,8 @@ public sealed class AggregateSimulationTests(ITestOutputHelper output) : IDispos
     [InlineData(PlantedBug.LooksUpNoKey, 13, DiaryJudge.SkipsStoredKeys)]
     [InlineData(PlantedBug.ListsNewestFirst, 1, DiaryJudge.KeepsOrder)]
     [InlineData(PlantedBug.IgnoresRevisions, 8, DiaryJudge.IsTransaction, DiaryJudge.KeepsOrder)]
-    public void The_judge_finds_a_bug_against_each_rule(PlantedBug bug, int firstSeed, params string[] promises)
+    public void The_judge_finds_a_bug_against_each_rule(
+        PlantedBug bug, int firstSeed, params string[] promises)
     {
         var broken = Assert.Throws<BrokenPromiseException>(() => Run(firstSeed, seeds: 60, bug));
 

@@ -16,7 +16,9 @@ internal enum Act
     Throw,
 }
 
-/// <summary>Each command has a word of its own, by which the judge knows its answer and its messages.</summary>
+/// <summary>
+/// Each command has a word of its own, by which the judge knows its answer and its messages.
+/// </summary>
 internal abstract record Order(string Word, Act Act, string To) : ICommand<string>
 {
     /// <summary>Set in a retry whose caller has the outcome already.</summary>
@@ -74,7 +76,8 @@ internal sealed class Diary : Aggregate<Pages>
 
     private Decision<string> Decide(Pages pages, Order order)
     {
-        if (order.Act == Act.NoteIfEven && pages.Count % 2 == 1) return Refuse("odd", $"{order.Word} {pages}");
+        if (order.Act == Act.NoteIfEven && pages.Count % 2 == 1)
+            return Refuse("odd", $"{order.Word} {pages}");
 
         var noted = new Noted(order.Word);
         var changes = order.Act switch

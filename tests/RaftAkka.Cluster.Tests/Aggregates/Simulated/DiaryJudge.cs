@@ -98,8 +98,10 @@ internal sealed class DiaryJudge(Action<string, bool, string> require, Payloads 
         require("the journal keeps its invariants", broken is [], string.Join("; ", broken));
         foreach (var (id, book) in _books)
         {
-            var highest = IdRecord.Find(state, Encoding.UTF8.GetBytes($"diary-{id}"))?.ReadHighest(state) ?? 0;
-            require(IsTransaction, highest == book.Pages.Count, $"{id} has {highest} events for {book.Pages}");
+            var highest =
+                IdRecord.Find(state, Encoding.UTF8.GetBytes($"diary-{id}"))?.ReadHighest(state) ?? 0;
+            require(
+                IsTransaction, highest == book.Pages.Count, $"{id} has {highest} events for {book.Pages}");
         }
 
         var pending = ReminderReads.List(new ListReminders(default, long.MaxValue), state).Count;

@@ -8,7 +8,8 @@ using RaftAkka.TestKit;
 namespace RaftAkka.Cluster.Tests.Aggregates.Simulated;
 
 /// <summary>The callers of the diaries, their outside service, and an operator.</summary>
-internal sealed class DiaryUsers(SimulatedCluster<JudgedJournal> cluster, DiaryJudge judge, RivalCopies copies)
+internal sealed class DiaryUsers(
+    SimulatedCluster<JudgedJournal> cluster, DiaryJudge judge, RivalCopies copies)
 {
     private readonly Dictionary<string, AggregateCaller> _callers = [];
 
@@ -75,7 +76,8 @@ internal sealed class DiaryUsers(SimulatedCluster<JudgedJournal> cluster, DiaryJ
 
         var again = await SendAsync(caller, id, order with { AnsweredInEra = era }, order.Word);
         cluster.Require(
-            DiaryJudge.HasOneOutcome, again is null || again == first || judge.Era != era, $"{first}; {again}");
+            DiaryJudge.HasOneOutcome, again is null || again == first || judge.Era != era,
+            $"{first}; {again}");
     }
 
     // Returns the answer, or the reason of a refusal.
@@ -91,7 +93,8 @@ internal sealed class DiaryUsers(SimulatedCluster<JudgedJournal> cluster, DiaryJ
         {
             judge.Seen.Add($"{e.Failure}");
             var mayFault = order is SlowOrder || order.Act == Act.Throw;
-            cluster.Require("none fails with another", mayFault || e.Failure != AggregateFailure.Faulted, $"{e}");
+            cluster.Require(
+                "none fails with another", mayFault || e.Failure != AggregateFailure.Faulted, $"{e}");
             if (e.Failure == AggregateFailure.DoneWithoutAnswer) judge.OnHeardDone(order);
             if (isOnlyCall && e.Failure is not (AggregateFailure.OutcomeUnknown or AggregateFailure.Refused))
                 judge.OnHeardUnstored(order);

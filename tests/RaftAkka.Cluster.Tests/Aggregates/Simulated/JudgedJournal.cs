@@ -29,7 +29,8 @@ internal sealed class JudgedJournal(Func<DiaryJudge> judge, PlantedBug bug) : ID
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query, IStateReader view) =>
         bug.InAnswer(query, _machine.Query(query, view));
 
-    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => bug.InAnswer(query, _machine.Query(query));
+    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) =>
+        bug.InAnswer(query, _machine.Query(query));
 
     public ReadOnlyMemory<byte> Apply(in CommittedCommand command)
     {
@@ -56,7 +57,8 @@ internal sealed class JudgedJournal(Func<DiaryJudge> judge, PlantedBug bug) : ID
     private ReadOnlyMemory<byte> ApplyRequest(CommittedCommand command, long count, TimeSpan skew)
     {
         var request = bug.InCommand(CommandCheck.Decode(command.Body), count, _state);
-        if (request is StoreDecisions write) request = write with { WriterTime = write.WriterTime + skew.Ticks };
+        if (request is StoreDecisions write)
+            request = write with { WriterTime = write.WriterTime + skew.Ticks };
         return _machine.Apply(command with { Body = request.Encode(), Time = command.Time + skew });
     }
 }

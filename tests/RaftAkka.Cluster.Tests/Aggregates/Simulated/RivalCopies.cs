@@ -56,7 +56,8 @@ internal sealed class RivalCopies(ExtendedActorSystem system, Payloads payloads)
     {
         await user.DelayAsync(Tick);
         var (journal, queue) = (new JournalClient(user.Client), "diary/"u8.ToArray());
-        var claim = new ClaimReminders(queue, user.Clock.GetUtcNow().UtcTicks, 20, Tick.Ticks, 4 * Tick.Ticks);
+        var claim =
+            new ClaimReminders(queue, user.Clock.GetUtcNow().UtcTicks, 20, Tick.Ticks, 4 * Tick.Ticks);
         var claimed = (RemindersClaimed)await journal.ExecuteAsync(claim, default);
         if (claimed.Positions is []) return;
 
@@ -84,7 +85,8 @@ internal sealed class RivalCopies(ExtendedActorSystem system, Payloads payloads)
     private static void Carry(SimulatedUser user, Action arrive, bool isLost = false)
     {
         var luck = user.Random.Next(40);
-        if (luck > 0 && !isLost) After(user, (luck == 1 ? 30 : 0.02) * user.Random.NextDouble() * Tick, arrive);
+        if (luck > 0 && !isLost)
+            After(user, (luck == 1 ? 30 : 0.02) * user.Random.NextDouble() * Tick, arrive);
     }
 
     private void ToEither(SimulatedUser user, Action<AggregateShard> arrive) => Carry(user, () =>
@@ -96,7 +98,8 @@ internal sealed class RivalCopies(ExtendedActorSystem system, Payloads payloads)
     {
         var scheduler = new WorkScheduler(user.Clock, action => After(user, default, action), user.Random);
         var instance = new InstanceServices(
-            user.Name, new JournalClient(user.Client), _values, new EventCodec(payloads, _adapters, user.Clock),
+            user.Name, new JournalClient(user.Client), _values,
+            new EventCodec(payloads, _adapters, user.Clock),
             scheduler, NoLogger.Instance)
         {
             Types = new Dictionary<Type, AggregateType> { [Type.Class] = Type },
