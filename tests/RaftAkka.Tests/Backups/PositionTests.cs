@@ -29,6 +29,13 @@ public sealed class PositionTests
         Assert.Equal(12, EndOf(History));
     }
 
+    [Fact]
+    public void A_position_may_keep_the_full_stop_of_its_sentence_but_no_ellipsis()
+    {
+        Assert.Equal((5, 12), (EndOf($"{History}@5."), EndOf($"{History}. ")));
+        Assert.Null(RestoreTimes.GoalOf($"{History}@5..."));
+    }
+
     [Theory]
     [InlineData(History + "@"), InlineData(History + "@-1"), InlineData(History + "/5"), InlineData("raft@5")]
     [InlineData(History + "@5,"), InlineData(History + "@5," + History + "@6"), InlineData("5")]

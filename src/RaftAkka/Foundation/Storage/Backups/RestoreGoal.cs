@@ -17,6 +17,8 @@ internal abstract record RestoreGoal
         /// <summary>The reverse of <see cref="BackupPosition.Join"/>; null for any other text.</summary>
         public static Position? Parse(string text)
         {
+            // Messages end their sentences with a position, and people copy the full stop with it.
+            if (text.TrimEnd() is [.. var position, '.']) text = position;
             var texts = text.Split(',', StringSplitOptions.TrimEntries);
             var parts = texts.Select(BackupPosition.Parse).OfType<BackupPosition>()
                 .DistinctBy(part => part.Group).ToList();
