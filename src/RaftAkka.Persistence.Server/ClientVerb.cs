@@ -7,7 +7,6 @@ using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Server.Groups;
 using RaftAkka.Protocol;
 using RaftAkka.Tool.Cli;
-using RaftAkka.Tool.Cluster;
 using RaftAkka.Tool.Output;
 using RaftAkka.Tool.Verbs;
 
@@ -29,14 +28,27 @@ internal sealed record VerbRun(
 /// <summary>Gives a verb the options that name a journal, and the exit statuses of raftakka.</summary>
 internal static class ClientVerb
 {
+    public const string AnyCluster =
+        "The name that the cluster must have. Without it or a name in the file, any name is accepted.";
+
     public static readonly ClusterId Cluster = new(JournalDefaults.ClusterId);
+
+    /// <summary>For a verb that changes nothing, and so accepts a cluster of any name.</summary>
+    public static Verb ReadingJournal(this Verb verb, ToolConsole console, Func<VerbRun, Task<int>> run)
+    {
+        verb.WithJournal(console, run, onlyReads: _ => true);
+        verb.Options.Single(option => option.Name == "--cluster").Description = AnyCluster;
+        return verb;
+    }
 
     /// <param name="verb">The verb, with its own arguments and options.</param>
     /// <param name="console">The streams.</param>
     /// <param name="run">Does the work, and returns the exit status.</param>
     /// <param name="mayCreate">Whether <c>--data</c> may name a new directory.</param>
+    /// <param name="onlyReads">Whether a command line changes nothing; null if each does.</param>
     public static Verb WithJournal(
-        this Verb verb, ToolConsole console, Func<VerbRun, Task<int>> run, bool mayCreate = false)
+        this Verb verb, ToolConsole console, Func<VerbRun, Task<int>> run, bool mayCreate = false,
+        Predicate<ParseResult>? onlyReads = null)
     {
         var options = new ClientOptions(Cluster);
         var data = new Option<string?>("--data")
@@ -49,17 +61,32 @@ internal static class ClientVerb
         verb.Add(data);
         verb.SetAction(async (line, stop) =>
         {
-            var isOffline = line.GetValue(data) is not null;
-            Task<int> UseAsync(RaftClient raft, JournalClient journal) =>
-                RunAsync(new(line, raft, journal, options.IsJson(line), stop) { IsOffline = isOffline }, run);
-
             if (line.GetValue(data) is { } directory)
                 return options.NamesCluster(line)
                     ? throw ToolException.Usage("--data excludes --seed, --config and --cluster.")
-                    : await StoppedJournal.UseAsync(directory, mayCreate, console, UseAsync);
+                    : await StoppedJournal.UseAsync(
+                        directory, mayCreate, console,
+                        (raft, journal) => MapErrorsAsync(() => UseStoppedAsync(raft, journal), stop));
 
-            await using var cluster = RaftCommands.Connect(options.Target(line), console.Warn);
-            return await UseAsync(cluster.Client, new JournalClient(cluster.Client));
+            return await MapErrorsAsync(UseRunningAsync, stop);
+
+            async Task<int> UseStoppedAsync(RaftClient raft, JournalClient journal)
+            {
+                using var stopping = stop.Register(raft.Dispose);
+                await JournalCheck.RequireJournalAsync(journal, stop);
+                return await run(new(line, raft, journal, options.IsJson(line), stop) { IsOffline = true });
+            }
+
+            async Task<int> UseRunningAsync()
+            {
+                await using var finder = new GroupFinder(options.Target(line), console)
+                {
+                    RequiresName = onlyReads?.Invoke(line) != true,
+                };
+                var raft = await finder.FindJournalAsync(stop);
+                using var stopping = stop.Register(raft.Dispose);
+                return await run(new(line, raft, new JournalClient(raft), options.IsJson(line), stop));
+            }
         });
         return verb;
     }
@@ -70,17 +97,15 @@ internal static class ClientVerb
             ? Encoding.UTF8.GetBytes(text)
             : throw ToolException.Usage($"invalid {what}: expected at most {bytesMax} bytes of UTF-8.");
 
-    private static async Task<int> RunAsync(VerbRun call, Func<VerbRun, Task<int>> run)
+    private static async Task<int> MapErrorsAsync(Func<Task<int>> run, CancellationToken stop)
     {
-        using var stopping = call.Stop.Register(call.Raft.Dispose);
         try
         {
-            await JournalCheck.RequireJournalAsync(call.Journal, call.Stop);
-            return await run(call);
+            return await run();
         }
-        catch (RaftClientException e) when (call.Stop.IsCancellationRequested)
+        catch (RaftClientException e) when (stop.IsCancellationRequested)
         {
-            throw new CallCanceledException(e.Message, e is OutcomeUnknownException, call.Stop);
+            throw new CallCanceledException(e.Message, e is OutcomeUnknownException, stop);
         }
         catch (RaftClientException e) when (
             e is CommandNotAppliedException or QueryFailedException { IsFinal: false }

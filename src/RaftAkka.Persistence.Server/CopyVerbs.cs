@@ -35,7 +35,12 @@ internal static class CopyVerbs
     {
         var file = new Argument<string>("FILE") { Description = "The export." };
         var example = $"{JournalProgram.Name} {name} --seed 127.0.0.1:4051 journal.jsonl";
-        return new Verb(name, description + Statuses, example) { file }.WithJournal(console, async run =>
+        var verb = new Verb(name, description + Statuses, example) { file };
+        return name == "import"
+            ? verb.WithJournal(console, RunAsync, mayCreate: true)
+            : verb.ReadingJournal(console, RunAsync);
+
+        async Task<int> RunAsync(VerbRun run)
         {
             try
             {
@@ -51,6 +56,6 @@ internal static class CopyVerbs
             {
                 throw ToolException.Failed(MessageText.Line(e.Message));
             }
-        }, mayCreate: name == "import");
+        }
     }
 }

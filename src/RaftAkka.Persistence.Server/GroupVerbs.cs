@@ -6,6 +6,7 @@ using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Server.Groups;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Cluster;
+using RaftAkka.Tool.Http;
 using RaftAkka.Tool.Output;
 using RaftAkka.Tool.Verbs;
 
@@ -14,7 +15,7 @@ namespace RaftAkka.Persistence.Server;
 /// <summary>The verbs that act on the running servers of a journal, and of the leases beside it.</summary>
 internal sealed class GroupVerbs(ToolConsole console)
 {
-    private const string BothGroups = " With WithRaftCluster, it covers the journal and the leases.";
+    public const string BothGroups = " With WithRaftCluster, it covers the journal and the leases.";
 
     private const string Changes = BothGroups + " It begins only if both have a leader. If it then fails in "
         + "one, it says so: repeat it. A server's id in either group stands for its address in both.";
@@ -79,17 +80,40 @@ internal sealed class GroupVerbs(ToolConsole console)
         return WithGroupOptions(verb);
     }
 
-    private static T WithGroupOptions<T>(T verb) where T : Command
+    public Verb Page()
     {
-        foreach (var inner in verb.Subcommands) WithGroupOptions(inner);
+        var (options, http) = (new ClientOptions(ClientVerb.Cluster), PageVerb.HttpOption());
+        var verb = new Verb(
+            "page",
+            "Serves the live page of running servers. It prints the address, and runs until it is stopped."
+                + BothGroups,
+            $"{JournalProgram.Name} page --seed 127.0.0.1:4051");
+        options.AddClusterTo(verb);
+        verb.Add(http);
+        verb.SetAction(async (line, stop) =>
+        {
+            await using var finder = new GroupFinder(options.Target(line), console);
+            var clients = (await RequireGroupsAsync(finder, "No page is served.", stop)).Clients;
+            await using var page = await HttpEndpoint.StartPageAsync(
+                line.GetValue(http), [.. clients.Select(client => (TitleOf(client), client))]);
+            return await PageVerb.ServeAsync(page, console, stop);
+        });
+        return WithGroupOptions(verb);
+
+        static string TitleOf(RaftCommands client) =>
+            client.Settings.Group == GroupFinder.Leases ? "leases" : "journal";
+    }
+
+    public static T WithGroupOptions<T>(T verb, bool requiresName = false) where T : Command
+    {
+        foreach (var inner in verb.Subcommands) WithGroupOptions(inner, requiresName);
         foreach (var option in verb.Options)
             option.Description = option.Name switch
             {
-                "--cluster" => "The name that the cluster must have. Without it or a name in the file, any "
-                    + "name is accepted.",
+                "--cluster" when !requiresName => ClientVerb.AnyCluster,
                 "--group" => "The only group to act on.",
                 "--timeout" => "The timeout of each step, such as 500ms, 5s or 2m. Default: from the file, "
-                    + "or 10s; 2s for status; 1m for backup and member add.",
+                    + "or 10s; 2s for status; 1m for backup, snapshot, verify, repair and member add.",
                 "--json" => "Write one JSON document to standard output. It has what raftakka writes, in a "
                     + "list of groups if the command covers both.",
                 _ => option.Description,
@@ -113,7 +137,7 @@ internal sealed class GroupVerbs(ToolConsole console)
         ? server with { State = state with { Problems = [.. state.Problems.Select(JournalAdvice.In)] } }
         : server;
 
-    private static async Task<FoundGroups> RequireGroupsAsync(
+    public static async Task<FoundGroups> RequireGroupsAsync(
         GroupFinder finder, string outcome, CancellationToken stop)
     {
         var found = await finder.FindAsync(finder.First.Settings.Timeout, stop);

@@ -30,6 +30,7 @@ internal static class JournalProgram
         var node = NodeVerb.Make(new NodeRunner(console, stop) { Machine = machine }.RunAsync, Name);
         node.Options.Single(option => option.Name == "--etcd").Hidden = true;
         var (read, groups) = (new ReadVerbs(console), new GroupVerbs(console));
+        var states = new StateVerbs(console);
         return new CommandLine(
             console,
             Name,
@@ -37,13 +38,14 @@ internal static class JournalProgram
                 + "backups and events.",
             [
                 node, groups.Init(), groups.Status(), .. groups.Members(useMembers),
+                states.Snapshot(), states.Verify(), states.Repair(), groups.Page(),
                 CheckVerb.Make(console, machine, Name), DirectoryVerbs.Inspect(console),
                 groups.Backup(), BackupsVerbs.Make(console, Name, machine, groups.TakeBackups()),
                 new RestoreVerb(console).Make(), DirectoryVerbs.Recover(console),
                 read.Ids(), read.Events(), read.Snapshots(), read.LastOffset(), ReminderVerb.Make(console),
                 new ProjectionVerbs(console).Make(), new ViewVerbs(console).Make(),
                 EraseVerbs.Erase(console), EraseVerbs.Purge(console),
-                CopyVerbs.Export(console), CopyVerbs.Import(console),
+                CopyVerbs.Export(console), CopyVerbs.Import(console), CertificateVerbs.Make(console, Name),
             ],
             [$"{Name} node hocon/node1.conf", $"{Name} events --seed 127.0.0.1:4051 account-7"])
         {

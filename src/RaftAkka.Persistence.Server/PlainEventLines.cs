@@ -38,6 +38,7 @@ internal sealed class PlainEventLines(ToolConsole console)
         json.WriteString("persistenceId", stored.PersistenceId);
         json.WriteNumber("sequenceNr", stored.SequenceNr);
         json.WriteString("timestamp", stored.Timestamp);
+        if (stored.CommandId is { } commandId) json.WriteString("commandId", commandId);
         json.WriteStartArray("tags");
         foreach (var tag in stored.Tags.Order(StringComparer.Ordinal)) json.WriteStringValue(tag);
         json.WriteEndArray();

@@ -45,7 +45,7 @@ internal sealed class ProjectionVerbs(ToolConsole console)
                 + "skipped.",
             SkipAsync, "sales 42");
         skip.Add(_offset);
-        var totals = Named("totals", "Shows a projection's keys with their totals.", TotalsAsync);
+        var totals = Reading("totals", "Shows a projection's keys with their totals.", TotalsAsync);
         totals.Add(_prefix);
         return new Verb(
             "projections", "Lists, pauses and resets projections, and skips their events.",
@@ -56,8 +56,9 @@ internal sealed class ProjectionVerbs(ToolConsole console)
                 "Lists the projections. A line has name, tag (* for all events), state, workers, offset, "
                     + "lag in seconds, skipped events, deleted events and failures, with tabs between them."
                     + Statuses,
-                "raftakka-journal projections list --seed 127.0.0.1:4051").WithJournal(console, ListAsync),
-            Named(
+                "raftakka-journal projections list --seed 127.0.0.1:4051")
+                .ReadingJournal(console, ListAsync),
+            Reading(
                 "skipped", "Shows the events that a projection has skipped. A line has offset, id, sequence "
                     + "number, time and error, with tabs between them.",
                 async (run, client, name) =>
@@ -137,11 +138,18 @@ internal sealed class ProjectionVerbs(ToolConsole console)
             Write(run, new { name, done }, $"The projection '{name}' is {done}.");
         });
 
-    private Verb Named(string verb, string description, Work work, string arguments = "sales")
+    private Verb Reading(string verb, string description, Work work, string arguments = "sales") =>
+        Named(verb, description, work, arguments, onlyReads: true);
+
+    private Verb Named(
+        string verb, string description, Work work, string arguments = "sales", bool onlyReads = false)
     {
         var name = new Argument<string>("NAME") { Description = "The projection's name." };
         var example = $"raftakka-journal projections {verb} --seed 127.0.0.1:4051 {arguments}";
-        return new Verb(verb, description + Statuses, example) { name }.WithJournal(console, async run =>
+        var named = new Verb(verb, description + Statuses, example) { name };
+        return onlyReads ? named.ReadingJournal(console, RunAsync) : named.WithJournal(console, RunAsync);
+
+        async Task<int> RunAsync(VerbRun run)
         {
             try
             {
@@ -156,7 +164,7 @@ internal sealed class ProjectionVerbs(ToolConsole console)
             {
                 throw ToolException.Unknown(MessageText.Line(e.Message));
             }
-        });
+        }
     }
 
     private void Write(VerbRun run, object json, params object[] columns)

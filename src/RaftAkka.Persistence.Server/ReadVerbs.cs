@@ -33,7 +33,7 @@ internal sealed class ReadVerbs(ToolConsole console)
     public Verb Ids() => new Verb(
         "ids", "Lists the persistence ids, in the order of their first write." + Statuses,
         "raftakka-journal ids --seed 127.0.0.1:4051") { _limit, _follow }
-        .WithJournal(console, run => WriteAsync(run, Read(run, Source.Ids, [], 0).Select(id => run.IsJson
+        .ReadingJournal(console, run => WriteAsync(run, ReadIds(run).Select(id => run.IsJson
             ? JsonSerializer.Serialize(new { persistenceId = Encoding.UTF8.GetString(id.Bytes.Span) })
             : Readable.Line(id.Bytes.Span))));
 
@@ -57,7 +57,8 @@ internal sealed class ReadVerbs(ToolConsole console)
         var verb = new Verb(
             "events",
             "Shows the events of an id, of a tag, or all. A line has offset, id, sequence number, time, "
-                + "tags, manifest and payload, with tabs between them." + Statuses,
+                + "tags, manifest and payload, with tabs between them. On a terminal and in JSON, a "
+                + "command's last event also has its idempotency key." + Statuses,
             "raftakka-journal events --seed 127.0.0.1:4051 account-7",
             "raftakka-journal events --seed 127.0.0.1:4051 --tag order --after 1200 --follow")
         {
@@ -72,7 +73,7 @@ internal sealed class ReadVerbs(ToolConsole console)
             if (line.Children.Count(IsFormat) > 1)
                 line.AddError("--json and --plain-json exclude each other.");
         });
-        return verb.WithJournal(console, async run =>
+        return verb.ReadingJournal(console, async run =>
         {
             var (source, name) = (run.Line.GetValue(id), run.Line.GetValue(tag)) switch
             {
@@ -83,9 +84,14 @@ internal sealed class ReadVerbs(ToolConsole console)
             if (source == Source.Id && !run.Line.GetValue(_follow))
                 await RequireIdAsync(run, run.Line.GetValue(id)!);
             var plainLines = run.Line.GetValue(plain) ? new PlainEventLines(console) : null;
-            return await WriteAsync(run, Read(run, source, name, run.Line.GetValue(after))
-                .Select(item => RawEvent.Decode(item.Position, item.Bytes.Span))
-                .Select(stored => plainLines?.Format(stored) ?? Line(run, stored)));
+            var feed = new Feed(run.Journal, source, name, run.Line.GetValue(_follow));
+            var events = feed.ReadAsync(run.Line.GetValue(after), long.MaxValue, run.Stop)
+                .Select(item => RawEvent.Decode(item.Position, item.Bytes.Span));
+
+            // Scripts take the last column of a line as its payload, so a pipe gets no further one.
+            if (run.IsJson || plainLines is not null || console.OutIsTerminal)
+                events = new EventCommandIds(run.Journal, feed, console).AddToAsync(events, run.Stop);
+            return await WriteAsync(run, events.Select(one => plainLines?.Format(one) ?? Line(run, one)));
         });
 
         static bool IsFormat(SymbolResult given) =>
@@ -100,7 +106,7 @@ internal sealed class ReadVerbs(ToolConsole console)
             "Shows the snapshots of an id, the newest first. A line has id, sequence number, time, manifest "
                 + "and payload, with tabs between them." + Statuses,
             "raftakka-journal snapshots --seed 127.0.0.1:4051 account-7 --limit 1") { id, _limit }
-            .WithJournal(console, async run =>
+            .ReadingJournal(console, async run =>
             {
                 await RequireIdAsync(run, run.Line.GetRequiredValue(id));
                 return await WriteAsync(run, SnapshotLinesAsync(run, run.Line.GetRequiredValue(id)));
@@ -109,7 +115,7 @@ internal sealed class ReadVerbs(ToolConsole console)
 
     public Verb LastOffset() => new Verb(
         "last-offset", "Shows the journal's last offset, and its gaps on standard error." + Statuses,
-        "raftakka-journal last-offset --seed 127.0.0.1:4051").WithJournal(console, async run =>
+        "raftakka-journal last-offset --seed 127.0.0.1:4051").ReadingJournal(console, async run =>
         {
             var lastOffset = (await run.Journal.ReadAsync(Source.All, [], 0, 0, run.Stop)).LastOffset;
             console.Out.WriteLine(
@@ -139,7 +145,7 @@ internal sealed class ReadVerbs(ToolConsole console)
         RawEvent e when !run.IsJson => Columns(
             e.Offset, e.PersistenceId, e.SequenceNr, e.Timestamp,
             string.Join(',', e.Tags.Order(StringComparer.Ordinal)), e.Manifest,
-            Shown(e.SerializerId, e.Payload)),
+            Shown(e.SerializerId, e.Payload)) + (e.CommandId is { } key ? $"\tkey: {Columns(key)}" : ""),
         RawSnapshot s when !run.IsJson =>
             Columns(s.PersistenceId, s.SequenceNr, s.Timestamp, s.Manifest, Shown(s.SerializerId, s.Payload)),
         _ => Encoding.UTF8.GetString(record.ToJson()),
@@ -156,10 +162,9 @@ internal sealed class ReadVerbs(ToolConsole console)
         _ => Readable.Line(Encoding.UTF8.GetBytes($"{cell}")),
     }));
 
-    private IAsyncEnumerable<(long Position, ReadOnlyMemory<byte> Bytes)> Read(
-        VerbRun run, Source source, byte[] name, long after) =>
-        new Feed(run.Journal, source, name, run.Line.GetValue(_follow))
-            .ReadAsync(after, long.MaxValue, run.Stop);
+    private IAsyncEnumerable<(long Position, ReadOnlyMemory<byte> Bytes)> ReadIds(VerbRun run) =>
+        new Feed(run.Journal, Source.Ids, [], run.Line.GetValue(_follow))
+            .ReadAsync(after: 0, long.MaxValue, run.Stop);
 
     private async Task<int> WriteAsync(VerbRun run, IAsyncEnumerable<string> lines)
     {

@@ -70,7 +70,8 @@ internal sealed class ReminderVerb(ToolConsole console)
         "reminders",
         "Lists the pending reminders. A line has recipient, key, due time, interval, unacknowledged "
             + "attempts, manifest and payload, with tabs between them. 'reminders cancel RECIPIENT [KEY]' "
-            + "cancels the recipient's reminders, or those with the key. Exit status 0: done; 1: no journal, "
+            + "cancels the recipient's reminders, or those with the key. Without --cluster or a name in the "
+            + "file, a list accepts a cluster of any name. Exit status 0: done; 1: no journal, "
             + "or nothing to cancel; 2: wrong usage; 3: no answer; 4: not permitted.",
         "raftakka-journal reminders --seed 127.0.0.1:4051 orders/",
         "raftakka-journal reminders cancel --seed 127.0.0.1:4051 orders/42 expiry") { _words, _limit }
@@ -81,7 +82,7 @@ internal sealed class ReminderVerb(ToolConsole console)
             ["cancel", var recipient] => CancelAsync(run, recipient, key: null),
             ["cancel", var recipient, var key] => CancelAsync(run, recipient, key),
             _ => throw ToolException.Usage($"A list takes one recipient. {CancelUsage}"),
-        });
+        }, onlyReads: line => line.GetValue(_words) is not ["cancel", _, ..]);
 
     private async Task<int> ListAsync(VerbRun run, string recipient)
     {

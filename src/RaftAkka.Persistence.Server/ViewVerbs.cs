@@ -37,7 +37,7 @@ internal sealed class ViewVerbs(ToolConsole console)
             "Lists each instance of each view, as it last reported. A line has name, events (* for all), "
                 + "state, the instance's id, version, offset, lag in seconds, place and failure, with tabs "
                 + "between them." + Statuses,
-            "raftakka-journal views list --seed 127.0.0.1:4051").WithJournal(console, ListAsync),
+            "raftakka-journal views list --seed 127.0.0.1:4051").ReadingJournal(console, ListAsync),
         new Verb(
             "remove",
             "Stops keeping these deleted events for a view, and frees their space. That cannot be undone."

@@ -1,4 +1,5 @@
 using RaftAkka.Client;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
@@ -39,12 +40,15 @@ internal sealed class GroupFinder : IAsyncDisposable
     /// <summary>The client of the group and the cluster that the command line or its defaults name.</summary>
     public RaftCommands First { get; }
 
+    /// <summary>Whether the cluster must have the default name if the operator has given none.</summary>
+    public bool RequiresName { get; init; }
+
     /// <summary>Finds the groups, and the cluster's name unless the operator has given one.</summary>
     /// <param name="timeout">How long to wait for an answer, unless the command line says it.</param>
     /// <param name="stop">Cancels the search.</param>
     public async Task<FoundGroups> FindAsync(TimeSpan timeout, CancellationToken stop)
     {
-        var ask = new Question(_target.Timeout ?? timeout, TakesName: !IsClusterNamed(), stop);
+        var ask = new Question(_target.Timeout ?? timeout, TakesName(), stop);
         var journal = await AskAsync(First, ask);
         if (_target.Group is not null || First.Settings.Group == Leases)
             return new([journal.Client], journal.Silence) { MayLackGroup = journal.Groups.Count != 1 };
@@ -58,10 +62,37 @@ internal sealed class GroupFinder : IAsyncDisposable
             : await FindByLeasesAsync(journal, ask);
     }
 
+    /// <summary>
+    /// The client of a journal that has answered. It asks for the cluster's name only after a refusal, so a
+    /// journal with the expected name costs no further call, and an outage no second timeout.
+    /// </summary>
+    public async Task<RaftClient> FindJournalAsync(CancellationToken stop)
+    {
+        try
+        {
+            return await CheckedAsync(First.Client);
+        }
+        catch (QueryFailedException e) when (e.Kind != FailureKind.Unavailable && TakesName())
+        {
+            var ask = new Question(_target.Timeout ?? First.Settings.Timeout, TakesName: true, stop);
+            var named = (await AskAsync(First, ask)).Client;
+            if (named == First) throw;
+            return await CheckedAsync(named.Client);
+        }
+
+        async Task<RaftClient> CheckedAsync(RaftClient client)
+        {
+            await JournalCheck.RequireJournalAsync(new JournalClient(client), stop);
+            return client;
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         while (_clients.TryPop(out var client)) await client.DisposeAsync();
     }
+
+    private bool TakesName() => !RequiresName && !IsClusterNamed();
 
     private bool IsClusterNamed()
     {

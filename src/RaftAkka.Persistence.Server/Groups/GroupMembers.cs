@@ -125,7 +125,8 @@ internal sealed class GroupMembers(
         return ExitCode.Done;
     }
 
-    private async Task<List<GroupRoster>> RequireAllAsync(CancellationToken stop)
+    /// <summary>The members of each group. It fails unless each has a leader.</summary>
+    public async Task<List<GroupRoster>> RequireAllAsync(CancellationToken stop)
     {
         var (rosters, failure) = await AskAllAsync(stop);
         if (failure is not null)

@@ -13,6 +13,7 @@ internal static partial class JournalAdvice
     /// <summary>The text with that tool in each command that it has.</summary>
     public static string In(string text) => SharedCommand().Replace(text, Tool);
 
-    [GeneratedRegex(@"(?<=')raftakka(?= (?:backup|init|inspect|member|recover|restore|status)\b)")]
+    [GeneratedRegex(
+        @"(?<=')raftakka(?= (?:backup|cert|init|inspect|member|recover|repair|restore|status|verify)\b)")]
     private static partial Regex SharedCommand();
 }

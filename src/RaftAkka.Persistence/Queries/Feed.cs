@@ -115,8 +115,8 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
         }
     });
 
-    // A live query outlasts every outage. Each try takes the client's whole timeout.
-    private async Task<T> AskAsync<T>(Func<Task<T>> ask)
+    /// <summary>A live query outlasts every outage. Each try takes the client's whole timeout.</summary>
+    public async Task<T> AskAsync<T>(Func<Task<T>> ask)
     {
         while (true)
         {

@@ -39,9 +39,9 @@ internal sealed class HttpEndpoint : IAsyncDisposable
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(10);
 
     private readonly WebApplication _web;
-    private readonly LiveFeed _feed;
+    private readonly List<LiveFeed> _feeds;
 
-    private HttpEndpoint(WebApplication web, LiveFeed feed) => (_web, _feed) = (web, feed);
+    private HttpEndpoint(WebApplication web, List<LiveFeed> feeds) => (_web, _feeds) = (web, feeds);
 
     /// <summary>The address of the live page.</summary>
     public string Url => _web.Urls.First();
@@ -59,7 +59,7 @@ internal sealed class HttpEndpoint : IAsyncDisposable
     /// <exception cref="ToolException">The address is in use, or not one of this machine.</exception>
     public static Task<HttpEndpoint> StartAsync(
         IReadOnlyList<IPEndPoint> addresses, MeterProvider metrics, GroupHealth health, LiveFeed feed, RemoteWarnings? warnings = null) =>
-        StartAsync(addresses, feed, warnings, others =>
+        StartAsync(addresses, [feed], warnings, others =>
         {
             others.UseOpenTelemetryPrometheusScrapingEndpoint(
                 metrics, predicate: null, path: "/metrics", configureBranchedPipeline: null, optionsName: null);
@@ -70,15 +70,32 @@ internal sealed class HttpEndpoint : IAsyncDisposable
     /// <param name="address">The address, <c>host:port</c>; null for a free port on loopback.</param>
     /// <param name="cluster">The client.</param>
     /// <exception cref="ToolException">The address is in use, or not one of this machine.</exception>
-    public static async Task<HttpEndpoint> StartPageAsync(string? address, IClusterCommands cluster) => await StartAsync(
-        address is null ? [new IPEndPoint(IPAddress.Loopback, 0)] : await FindFreeAsync(address),
-        new LiveFeed(
-            new ClusterHistory(cluster.Name, observer: null),
-            () => cluster.ObserveAsync(new(LiveFeed.AnswerTimeout), CancellationToken.None), TimeProvider.System),
-        warnings: null, others: _ => { });
+    public static Task<HttpEndpoint> StartPageAsync(string? address, IClusterCommands cluster) =>
+        StartPageAsync(address, [("", cluster)]);
+
+    /// <summary>The same for several groups, each with its title on the page.</summary>
+    public static async Task<HttpEndpoint> StartPageAsync(
+        string? address, IReadOnlyList<(string Title, IClusterCommands Client)> groups)
+    {
+        var feeds = new List<LiveFeed>();
+        foreach (var (title, client) in groups)
+            feeds.Add(new LiveFeed(
+                new ClusterHistory(client.Name, observer: null),
+                () => client.ObserveAsync(new(LiveFeed.AnswerTimeout), CancellationToken.None),
+                TimeProvider.System)
+            {
+                Title = title,
+                Groups = groups.Count > 1 ? feeds : [],
+            });
+
+        return await StartAsync(
+            address is null ? [new IPEndPoint(IPAddress.Loopback, 0)] : await FindFreeAsync(address),
+            feeds, warnings: null, others: _ => { });
+    }
 
     private static async Task<HttpEndpoint> StartAsync(
-        IReadOnlyList<IPEndPoint> addresses, LiveFeed feed, RemoteWarnings? warnings, Action<WebApplication> others)
+        IReadOnlyList<IPEndPoint> addresses, List<LiveFeed> feeds, RemoteWarnings? warnings,
+        Action<WebApplication> others)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton<IHostLifetime, EtcdEndpoint.NoSignals>();
@@ -93,17 +110,17 @@ internal sealed class HttpEndpoint : IAsyncDisposable
         });
         builder.Services.AddSingleton<IConnectionListenerFactory>(listeners);   // Kestrel prefers the last one.
         var web = builder.Build();
-        var page = new LivePage(feed);
+        var page = new LivePage(feeds);
         web.Use(async (context, next) =>
         {
             if (!await page.TryAnswerAsync(context)) await next(context);
         });
         others(web);
-        var endpoint = new HttpEndpoint(web, feed);
+        var endpoint = new HttpEndpoint(web, feeds);
         try
         {
             await web.StartAsync();
-            feed.Start();
+            feeds.ForEach(feed => feed.Start());
             return endpoint;
         }
         catch (Exception refused) when (refused is IOException or SocketException)
@@ -126,7 +143,8 @@ internal sealed class HttpEndpoint : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _feed.Dispose();   // Otherwise, the open connections of viewers would delay the end.
+        // Otherwise, the open connections of viewers would delay the end.
+        _feeds.ForEach(feed => feed.Dispose());
         await _web.DisposeAsync();
     }
 

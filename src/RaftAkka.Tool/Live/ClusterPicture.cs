@@ -22,7 +22,13 @@ internal sealed record ClusterPicture(
 
     /// <summary>How many more failures the cluster can take; null if its leader has not told that.</summary>
     public int? FailuresTolerated { get; init; }
+
+    /// <summary>All groups of the page, if it has several.</summary>
+    public IReadOnlyList<GroupPicture> Groups { get; init; } = [];
 }
+
+/// <summary>One of the groups of a page. Its quorum is null until it has been observed.</summary>
+internal sealed record GroupPicture(string Title, string? Leader, bool? HasQuorum);
 
 /// <summary>The observer's own copy of the store, and the hosts that most of its clients are on. It has no key and no value.</summary>
 internal sealed record LocalPicture(long Revision, int Keys, long Bytes, int Leases, int Watches, IReadOnlyList<HostPicture> Hosts);

@@ -25,6 +25,7 @@ internal sealed class LiveFeed(ClusterHistory history, Func<Task<ClusterStatus>>
     private readonly HashSet<Viewer> _viewers = [];
     private readonly SemaphoreSlim _news = new(0);
     private LiveEvent _last = new(0, ReadOnlyMemory<byte>.Empty);
+    private volatile ClusterPicture? _latest;
     private volatile bool _isDisposed;
 
     /// <summary>The time between two pictures.</summary>
@@ -32,6 +33,15 @@ internal sealed class LiveFeed(ClusterHistory history, Func<Task<ClusterStatus>>
 
     /// <summary>Asks the local server for what only it knows; null leaves that out.</summary>
     public Func<Task<LocalPicture>>? AskLocal { get; init; }
+
+    /// <summary>What a page with several groups calls this one.</summary>
+    public string Title { get; init; } = "";
+
+    /// <summary>The feeds of such a page, including this one.</summary>
+    public IReadOnlyList<LiveFeed> Groups { get; init; } = [];
+
+    private GroupPicture Summary =>
+        _latest is { } latest ? new(Title, latest.Leader, latest.HasQuorum) : new(Title, null, null);
 
     /// <summary>Observes the cluster until <see cref="Dispose"/>.</summary>
     public void Start() => _ = Task.Run(ObserveAsync);
@@ -98,7 +108,9 @@ internal sealed class LiveFeed(ClusterHistory history, Func<Task<ClusterStatus>>
     {
         lock (_lock)
         {
-            _last = _last.Append(LiveEvent.Encode("picture", history.Add(status, clock.GetUtcNow()) with { Local = local }));
+            _latest = history.Add(status, clock.GetUtcNow());
+            var picture = _latest with { Local = local, Groups = [.. Groups.Select(feed => feed.Summary)] };
+            _last = _last.Append(LiveEvent.Encode("picture", picture));
             foreach (var viewer in _viewers)
                 if (_last.Number - viewer.Position > EventsBehindMax) viewer.Drop();
         }

@@ -4,7 +4,8 @@ using Microsoft.Net.Http.Headers;
 namespace RaftAkka.Tool.Live;
 
 /// <summary>Serves the live page: its files, and its events.</summary>
-internal sealed class LivePage(LiveFeed feed)
+/// <param name="feeds">One for each group. The page shows the first, unless its address names another.</param>
+internal sealed class LivePage(params IReadOnlyList<LiveFeed> feeds)
 {
     // Everything comes from this server, and no other page may embed this one.
     private const string ContentPolicy =
@@ -46,6 +47,7 @@ internal sealed class LivePage(LiveFeed feed)
 
     private async Task SendEventsAsync(HttpContext context)
     {
+        var feed = feeds.FirstOrDefault(one => one.Title == context.Request.Query["group"]) ?? feeds[0];
         using var viewer = feed.TryJoin();
         if (viewer is null)
         {

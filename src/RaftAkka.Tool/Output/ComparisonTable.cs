@@ -9,7 +9,8 @@ internal static class ComparisonTable
     public static bool HasDiverged(ComparedReplica server) =>
         server.State is ReplicaState.Differs or ReplicaState.Outvoted;
 
-    public static void Write(ReplicaComparison comparison, TextWriter output, bool colours)
+    public static void Write(
+        ReplicaComparison comparison, TextWriter output, bool colours, string repair = "raftakka repair")
     {
         output.WriteLine(Summary(comparison));
         var table = new Table("SERVER", "STATE", "DIGEST", "REMARK");
@@ -22,7 +23,7 @@ internal static class ComparisonTable
 
         table.Write(output, colours);
         foreach (var server in comparison.Servers.Where(server => server.State == ReplicaState.Outvoted))
-            output.WriteLine($"{server.Server} answers again after 'raftakka repair {server.Server}'.");
+            output.WriteLine($"{server.Server} answers again after '{repair} {server.Server}'.");
     }
 
     public static JsonObject ToJson(ReplicaComparison comparison) => new()

@@ -14,19 +14,19 @@ internal static class CertificateVerbs
     private const int Days = 365;
     private const int DaysMax = 36_500;
 
-    public static Command Make(ToolConsole console)
+    public static Command Make(ToolConsole console, string program)
     {
         var all = new Command(
             "cert",
             "Creates certificates for raft.tls: a CA, and with it certificates for servers and clients. Only their owner can read "
             + "the private keys. Certificates of another CA work as well.");
-        all.Add(Authority(console));
-        all.Add(Node(console));
-        all.Add(Client(console));
+        all.Add(Authority(console, program));
+        all.Add(Node(console, program));
+        all.Add(Client(console, program));
         return all;
     }
 
-    private static Verb Authority(ToolConsole console)
+    private static Verb Authority(ToolConsole console, string program)
     {
         var (directory, days) = (DirectoryOption(), DaysOption(AuthorityDays));
         var name = new Option<string>("--name")
@@ -37,7 +37,7 @@ internal static class CertificateVerbs
             "ca",
             "Creates a CA: ca.pem, which all servers and clients need, and ca.key. Keep ca.key on a safe machine: its owner can "
             + "create certificates for servers.",
-            "raftakka cert ca --dir certificates")
+            $"{program} cert ca --dir certificates")
         {
             name, directory, days,
         };
@@ -52,7 +52,7 @@ internal static class CertificateVerbs
         return verb;
     }
 
-    private static Verb Node(ToolConsole console)
+    private static Verb Node(ToolConsole console, string program)
     {
         var (directory, days) = (DirectoryOption(), DaysOption(Days));
         var name = NameArgument("The server's id, which is also the name of the files.");
@@ -64,8 +64,8 @@ internal static class CertificateVerbs
         var verb = new Verb(
             "node",
             "Creates a server's certificate, NAME.pem, and its private key, NAME.key.",
-            "raftakka cert node n1 192.0.2.11",
-            "raftakka cert node n2 raft-2.example.com 192.0.2.12 --days 90")
+            $"{program} cert node n1 192.0.2.11",
+            $"{program} cert node n2 raft-2.example.com 192.0.2.12 --days 90")
         {
             name, hosts, directory, days,
         };
@@ -84,14 +84,14 @@ internal static class CertificateVerbs
         return verb;
     }
 
-    private static Verb Client(ToolConsole console)
+    private static Verb Client(ToolConsole console, string program)
     {
         var (directory, days) = (DirectoryOption(), DaysOption(Days));
         var name = NameArgument("The client's name, which is also the name of the files.");
         var verb = new Verb(
             "client",
             "Creates a client's certificate, NAME.pem, and its private key, NAME.key. A server cannot use it.",
-            "raftakka cert client orders-service")
+            $"{program} cert client orders-service")
         {
             name, directory, days,
         };

@@ -33,11 +33,17 @@ internal static class PageVerb
             // Fails if the servers refuse this client.
             await cluster.ObserveAsync(new(TimeSpan.FromSeconds(2)) { Until = _ => true }, stop);
             await using var page = await HttpEndpoint.StartPageAsync(result.GetValue(http), cluster);
-            console.Out.WriteLine(page.Url);
-            console.Out.Flush();
-            await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            return ExitCode.Done;
+            return await ServeAsync(page, console, stop);
         });
         return verb;
+    }
+
+    /// <summary>Prints the page's address, and waits for the stop.</summary>
+    public static async Task<int> ServeAsync(HttpEndpoint page, ToolConsole console, CancellationToken stop)
+    {
+        console.Out.WriteLine(page.Url);
+        console.Out.Flush();
+        await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return ExitCode.Done;
     }
 }

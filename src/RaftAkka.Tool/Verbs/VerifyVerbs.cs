@@ -17,9 +17,11 @@ internal sealed class VerifyVerbs(ToolConsole console, Services services)
                 + "refused; 2: wrong usage; 3: not all were compared; 4: not permitted.",
             "raftakka verify --config hocon/client.conf"),
         (cluster, _, stop) => cluster.VerifyAsync(stop),
-        comparison => comparison.AreEqual ? ExitCode.Done
-            : comparison.Servers.Any(ComparisonTable.HasDiverged) ? ExitCode.Failed
-            : ExitCode.Unknown);
+        StatusOf);
+
+    public static int StatusOf(ReplicaComparison comparison) => comparison.AreEqual ? ExitCode.Done
+        : comparison.Servers.Any(ComparisonTable.HasDiverged) ? ExitCode.Failed
+        : ExitCode.Unknown;
 
     public Verb Repair()
     {

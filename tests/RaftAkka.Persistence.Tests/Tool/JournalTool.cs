@@ -15,6 +15,8 @@ internal sealed class JournalTool(params string[] target)
     /// <summary>Gets the output so far, and says whether its reader has gone.</summary>
     public Func<string, bool> IsPipeBroken { get; init; } = _ => false;
 
+    public bool IsTerminal { get; init; }
+
     public CancellationToken Stop { get; init; }
 
     /// <summary>Whether a verb without a timeout of its own gets <see cref="Patience.Limit"/>.</summary>
@@ -29,6 +31,7 @@ internal sealed class JournalTool(params string[] target)
         using MemoryStream output = new(), error = new();
         var console = new ToolConsole(Stream.Null, output, error)
         {
+            OutIsTerminal = IsTerminal,
             OutIsBrokenPipe = () => IsPipeBroken(Text(output)),
         };
         var status = await Task.Run(() => Program(console, Stop).RunAsync([.. arguments, .. target], Stop))

@@ -37,7 +37,8 @@ internal sealed partial class ExampleRun : IDisposable
     private string Verb => _words[1];
 
     // These would change the members of a cluster, or name servers on other machines.
-    private bool NeedsFakeCluster => Verb is "member" or "transfer" or "repair";
+    private bool NeedsFakeCluster =>
+        Verb is "member" or "transfer" || (Verb == "repair" && Program == BothTools.Store);
 
     private bool IsEndless => Verb is "node" or "page" or "watch" || Has("keep") || Has("--follow");
 

@@ -25,7 +25,7 @@ let watchdog;
 connect();
 
 function connect() {
-  source = new EventSource('events');
+  source = new EventSource(`events${location.search}`);
   source.addEventListener('history', showHistory);
   source.addEventListener('picture', showPicture);
   source.addEventListener('error', () => disconnected(source.readyState === EventSource.CLOSED
@@ -67,6 +67,7 @@ function showPicture({ data }) {
   document.title = `${cluster.hasQuorum ? '' : '⚠ '}${cluster.name} – RaftAkka`;
   setText(find('cluster'), cluster.name);
   setText(find('observer'), cluster.observer ? `as ${cluster.observer} sees it` : '');
+  showGroups(cluster);
   showSummary(cluster);
   picture.draw(cluster);
   table.draw(cluster);
@@ -81,6 +82,22 @@ function showPicture({ data }) {
 
   // Only servers that collect metrics measure it.
   find('duration').hidden = !cluster.observer && load.every(sample => sample.commitMilliseconds === null);
+}
+
+// The links stay the same elements, so they keep the keyboard's focus.
+function showGroups({ groups = [] }) {
+  const links = find('groups');
+  const asked = new URLSearchParams(location.search).get('group');
+  const shown = Math.max(groups.findIndex(({ title }) => title === asked), 0);
+  links.hidden = groups.length === 0;
+  groups.forEach(({ title, leader, hasQuorum }, at) => {
+    const link = links.children[at] ?? links.appendChild(document.createElement('a'));
+    const state = !hasQuorum ? 'no quorum' : leader ? `${leader} leads` : 'no leader';
+    link.href = `?group=${encodeURIComponent(title)}`;
+    link.className = hasQuorum === null || (hasQuorum && leader) ? '' : 'bad';
+    link.setAttribute('aria-current', at === shown ? 'page' : 'false');
+    setText(link, hasQuorum === null ? title : `${title}: ${state}`);
+  });
 }
 
 function showSummary({ observer, leader, term, hasQuorum, servers, failuresTolerated: failures }) {
