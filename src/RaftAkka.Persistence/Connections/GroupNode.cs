@@ -25,7 +25,7 @@ internal sealed class GroupNode
         ActorSystem application, GroupPlan plan, Func<IStateMachine> machine, MemoryShare? memory = null)
     {
         (_plan, _owner) = (plan, HostOwner.Of(application));
-        Client = new RaftClient(plan.Client.Settings.Timeout);
+        Client = new RaftClient(plan.Client.Settings.Timeout) { BeginsTrace = TraceRoots.Contains };
         if (Inspection.IsRunning && !plan.RunsInInspection) return;
 
         SettingWarnings.Log(application, plan.Client.Warnings.Union(plan.Server?.Warnings ?? []));

@@ -117,6 +117,9 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
 
     public ReadOnlyMemory<byte> Data { get; init; }
 
+    /// <summary>Whether bytes claim to be a request to a journal.</summary>
+    public static bool IsOfJournal(ReadOnlySpan<byte> bytes) => bytes is [Mark, ..];
+
     /// <summary>Whether bytes claim to be a query that the machine answers from memory.</summary>
     public static bool IsFromMemory(ReadOnlySpan<byte> bytes) =>
         bytes is [Mark, _, var kind, ..] && (FrameKind)kind

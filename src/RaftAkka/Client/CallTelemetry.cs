@@ -22,16 +22,20 @@ internal sealed class CallTelemetry(RaftClientSettings settings, ITimeProvider c
         raft is RaftClient own ? own.Telemetry?._typeWarnings : (raft as IHasTypeWarnings)?.TypeWarnings;
 
     /// <summary>Call before a call is submitted.</summary>
-    public void Observe(ClientCall call)
+    /// <param name="call">The call.</param>
+    /// <param name="beginsTrace">See <see cref="RaftClient.BeginsTrace"/>.</param>
+    public void Observe(ClientCall call, Predicate<ClientCall>? beginsTrace)
     {
-        if (IsEnabled) Begin(call);
+        if (IsEnabled) Begin(call, beginsTrace);
     }
 
     // A separate method, because C# allocates a closure at the start of its method, before any check.
-    private void Begin(ClientCall call)
+    private void Begin(ClientCall call, Predicate<ClientCall>? beginsTrace)
     {
         var (began, type) = (clock.HighResMonotonicClock, call.Noun);
-        call.Trace = Traces.Start(call.Kind == ClientCallKind.Query ? "raft.query" : "raft.command", ActivityKind.Client);
+        if (Traces.IsListening && (Activity.Current is not null || beginsTrace?.Invoke(call) != false))
+            call.Trace = Traces.Start(
+                call.Kind == ClientCallKind.Query ? "raft.query" : "raft.command", ActivityKind.Client);
         call.Outcome.ContinueWith(
             ended => OnEnded(ended, type, clock.HighResMonotonicClock - began, call.Trace),
             CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);

@@ -349,6 +349,9 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
 
     internal CallTelemetry? Telemetry { get; private set; }
 
+    /// <summary>Whether a call outside of any trace begins one; null if all do.</summary>
+    internal Predicate<ClientCall>? BeginsTrace { get; init; }
+
     TimeSpan IOrderingClient.Timeout => _timeout;
 
     Task<ReadOnlyMemory<byte>> IOrderingClient.ExecuteAsync(
@@ -384,7 +387,7 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
     private Task<ReadOnlyMemory<byte>> CallAsync(ClientCall call, CancellationToken cancellationToken)
     {
         ThrowIfNotPositive(call.Timeout, "timeout");
-        Telemetry?.Observe(call);
+        Telemetry?.Observe(call, BeginsTrace);
         Submit(call, cancellationToken);
         return call.Outcome;
     }
