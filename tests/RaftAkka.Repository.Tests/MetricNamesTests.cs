@@ -61,6 +61,7 @@ public sealed partial class MetricNamesTests
     {
         var known = Rows.SelectMany(row => NamesInPrometheus(row[0].Trim('`'), row[1], row[2]))
             .Concat(Rows.SelectMany(row => row[3].Split(", ")).Concat(CommonAttributes).Select(name => name.Trim('`').Replace('.', '_')))
+            .Concat(NamesOfApplications())
             .ToHashSet();
         using var dashboard = JsonDocument.Parse(File.ReadAllText(Repository.PathOf("docs", "deployment", "grafana.json")));
         var expressions = dashboard.RootElement.GetProperty("panels").EnumerateArray()
@@ -72,6 +73,13 @@ public sealed partial class MetricNamesTests
         Assert.True(used.Count > 20);
         Assert.Empty(used.Except(known));
     }
+
+    // Other assemblies have these gauges and attributes, so only those count that the code spells.
+    private static IEnumerable<string> NamesOfApplications() => MarkdownPage.Read("docs/reference/metrics.md")
+        .Rows("gauge", "unit", "meaning").Select(row => (Name: row[0].Trim('`'), Unit: row[1]))
+        .Concat([(Name: "raft.projection", Unit: ""), (Name: "raft.view", Unit: "")])
+        .Where(one => Names.Contains(one.Name))
+        .SelectMany(one => NamesInPrometheus(one.Name, "gauge", one.Unit));
 
     private static string TypeOf(Instrument metric) => metric.GetType().Name.Split('`')[0] switch
     {
