@@ -13,6 +13,9 @@ internal sealed class ReminderCommands(
     // A claim ends after so many bytes, so that one answer holds its reminders.
     private const int ClaimBytesMax = 256 * 1024;
 
+    // Each acknowledgement leaves a deleted key one back-off ahead, and the engine skips those slowly.
+    private const long LookAhead = 50 * TimeSpan.TicksPerMillisecond;
+
     /// <summary>Applies all edits, or none.</summary>
     public JournalReply Change(ReadOnlySpan<byte> encoded, long now)
     {
@@ -56,10 +59,10 @@ internal sealed class ReminderCommands(
         var countMax = Math.Min(claim.CountMax, JournalLimits.ReminderEditsMax);
         var queue = table.Open(Encoding.UTF8.GetString(claim.Queue.Span));
         var positions = new List<QueuePosition>();
+        var end = EndOfScan(queue, now);
         using var due = state.Scan(
-            ReminderTable.DueKey(queue.Name, queue.First),
-            ReminderTable.DueKey(queue.Name, ReminderQueue.Empty));
-        queue.First = ReminderQueue.Empty;
+            ReminderTable.DueKey(queue.Name, queue.First), ReminderTable.DueKey(queue.Name, end));
+        queue.First = end;
         for (var (count, bytes) = (0, 0); due.MoveNext(); count++)
         {
             var place = (Time: Keys.Position(due.Key[..^8]), Serial: Keys.Position(due.Key));
@@ -97,6 +100,17 @@ internal sealed class ReminderCommands(
         }
 
         return null;
+    }
+
+    // From level 5 on, a claim that finds reminders looks only a little further for the next one. In a busy
+    // queue, another claim follows anyway. In a quiet one, that finds none, and searches to the end.
+    private (long Time, long Serial) EndOfScan(ReminderQueue queue, long now)
+    {
+        if (!counters.MayHaveDecisions || queue.First.Time > now) return ReminderQueue.Empty;
+
+        using var due = state.Scan(
+            ReminderTable.DueKey(queue.Name, queue.First), ReminderTable.DueKey(queue.Name, (now + 1, 0)));
+        return due.MoveNext() ? (now + LookAhead, 0) : ReminderQueue.Empty;
     }
 
     // The number of reminders that edits add, less those that they remove.
