@@ -3,6 +3,7 @@ using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Sharding;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Settings;
 
@@ -49,9 +50,11 @@ public static class AggregateHosting
                 ApplicationSystem.ServicesOf(system).GetService<AggregateHost>()
                     ?.Start((ExtendedActorSystem)system);
             }
-            catch (Exception) when (CoordinatedShutdown.Get(system).ShutdownReason is not null)
+            catch (Exception) when (CoordinatedShutdown.Get(system).ShutdownReason is not null
+                || Inspection.IsRunning)
             {
                 // After a signal, the shutdown runs beside the start, which must not turn it into a crash.
+                // And a tool that only inspects the application may lack the settings of its services.
             }
         });
 }

@@ -52,9 +52,12 @@ public abstract class Aggregate<TState> : Aggregate
     /// <summary>The decision to change nothing. It also begins a chain that a loop builds.</summary>
     protected Changes NoChanges => new(Handlers, last: null);
 
-    internal override object Fold(object state, object stored) =>
-        Apply((TState)state, stored) ?? throw new InvalidOperationException(
+    internal override object Fold(object state, object stored)
+    {
+        Handlers.Close();
+        return Apply((TState)state, stored) ?? throw new InvalidOperationException(
             $"Apply has returned null for a {stored.GetType().Name}. Return the next state.");
+    }
 
     /// <summary>Returns the state after an event. It must depend on nothing but its arguments.</summary>
     protected abstract TState Apply(TState state, object stored);

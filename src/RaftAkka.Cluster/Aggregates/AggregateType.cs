@@ -32,13 +32,12 @@ internal sealed class AggregateType
         _factory = ActivatorUtilities.CreateFactory(type, []);
         HasServices = type.GetConstructors().Any(constructor => constructor.GetParameters() is not []);
 
-        var sample = CreateAsync().AsTask().GetAwaiter().GetResult();
-        sample.DisposeAsync().AsTask().GetAwaiter().GetResult();
-        ImmutableState.Require(sample.Aggregate);
-        (State, InitialState) = (sample.Aggregate.StateType, sample.Aggregate.InitialState);
-        Label = StateShape.LabelOf(State, sample.Aggregate.Version);
+        var sample = Sample();
+        ImmutableState.Require(sample);
+        (State, InitialState) = (sample.StateType, sample.InitialState);
+        Label = StateShape.LabelOf(State, sample.Version);
         IsAsyncByInput =
-            sample.Aggregate.Handlers.All.ToFrozenDictionary(one => one.Key, one => one.Value.IsAsync);
+            sample.Handlers.All.ToFrozenDictionary(one => one.Key, one => one.Value.IsAsync);
     }
 
     public Type Class { get; }
@@ -81,6 +80,14 @@ internal sealed class AggregateType
     {
         if (!IsAsyncByInput.ContainsKey((kind, input)))
             throw new ArgumentException(Handlers.DescribeMissing(Class, kind, input));
+    }
+
+    /// <summary>An object for the checks at the start. Its services are disposed.</summary>
+    public Aggregate Sample()
+    {
+        var sample = CreateAsync().AsTask().GetAwaiter().GetResult();
+        sample.DisposeAsync().AsTask().GetAwaiter().GetResult();
+        return sample.Aggregate;
     }
 
     public async ValueTask<ScopedAggregate> CreateAsync()

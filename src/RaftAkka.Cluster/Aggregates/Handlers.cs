@@ -25,6 +25,7 @@ internal sealed class Handlers(Type aggregate)
 
     private readonly Dictionary<(InputKind Kind, Type Input), Handler> _all = [];
     private List<Step>? _made;
+    private bool _isClosed;
 
     public IReadOnlyDictionary<(InputKind Kind, Type Input), Handler> All => _all;
 
@@ -47,10 +48,18 @@ internal sealed class Handlers(Type aggregate)
                 $"{aggregate.Name} has two handlers for the {input.Name}. Join them into one.");
     }
 
+    /// <summary>Call it before the class's code runs outside a handler.</summary>
+    public void Close() => _isClosed = true;
+
     /// <summary>Notes a step, so that a handler cannot drop it unnoticed.</summary>
     public TStep Track<TStep>(TStep step, Step? previous)
         where TStep : Step
     {
+        if (_isClosed)
+            throw new InvalidOperationException(
+                $"{aggregate.Name} has called {step.Method} outside its handler, such as in Apply or "
+                + $"ThenAnswer, where that has no effect. {ChainCure}");
+
         step.Previous = previous;
         if (_made is { } made)
             lock (made) made.Add(step);
@@ -64,9 +73,11 @@ internal sealed class Handlers(Type aggregate)
         if (!_all.TryGetValue((kind, input.GetType()), out var handler))
             throw new InvalidOperationException(DescribeMissing(aggregate, kind, input.GetType()));
 
+        _isClosed = false;
         var made = _made = [];
         var steps = new List<Step>();
         var last = await handler.RunAsync(state, input, context).ConfigureAwait(false);
+        Close();
         for (var step = last; step is not null; step = step.Previous)
         {
             RequireHandlerOfOwnMessage(step);

@@ -1,9 +1,8 @@
 using System.Collections;
 using System.Collections.ObjectModel;
+using System.Net;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using System.Text;
-using System.Text.Json.Nodes;
 using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Aggregates;
@@ -15,6 +14,15 @@ namespace RaftAkka.Cluster.Aggregates;
 internal sealed class ImmutableState(Assembly[] own)
 {
     private const int DepthMax = 100;
+
+    // The first two only occur as bases.
+    private static readonly Type[] ReadOnlyOfDotNet =
+    [
+        typeof(object), typeof(ValueType), typeof(string), typeof(Uri), typeof(Version), typeof(IPAddress),
+        typeof(TimeZoneInfo), typeof(IReadOnlyList<>), typeof(IReadOnlyCollection<>), typeof(IReadOnlySet<>),
+        typeof(IReadOnlyDictionary<,>), typeof(ReadOnlyCollection<>), typeof(ReadOnlyDictionary<,>),
+        typeof(ReadOnlySet<>),
+    ];
 
     private readonly HashSet<Type> _seen = [];
 
@@ -28,22 +36,15 @@ internal sealed class ImmutableState(Assembly[] own)
                 $"The state of {aggregate.GetType().Name} must be immutable, but {fault}.");
     }
 
-    private static bool IsMutableOfDotNet(Type type)
+    private static bool IsMutableOfDotNet(Type type) => type switch
     {
-        if (type == typeof(StringBuilder) || type.IsAssignableTo(typeof(JsonNode))
-            || type.IsMadeFrom(typeof(Memory<>)))
-            return true;
+        { IsArray: true } => true,
+        { IsValueType: true } => type.IsMadeFrom(typeof(Memory<>), typeof(ArraySegment<>)),
+        { Namespace: "System.Collections.Immutable" or "System.Collections.Frozen" } => type.IsNested,
+        _ => !ReadOnlyOfDotNet.Contains(type.Definition()) && !type.IsAssignableTo(typeof(ITuple)),
+    };
 
-        var isReadOnly = type == typeof(string)
-            || type is { Namespace: "System.Collections.Immutable" or "System.Collections.Frozen" }
-                and { IsNested: false, IsArray: false }
-            || type.IsMadeFrom(
-                typeof(IReadOnlyList<>), typeof(IReadOnlyCollection<>), typeof(IReadOnlySet<>),
-                typeof(IReadOnlyDictionary<,>), typeof(ReadOnlyCollection<>), typeof(ReadOnlyDictionary<,>));
-        return type.IsAssignableTo(typeof(IEnumerable)) && !isReadOnly;
-    }
-
-    private static bool HasSetter(PropertyInfo property) => property.SetMethod is { IsPublic: true } setter
+    private static bool HasSetter(PropertyInfo property) => property.SetMethod is { } setter
         && !setter.ReturnParameter.GetRequiredCustomModifiers().Contains(typeof(IsExternalInit));
 
     private string? FindFault(Type type, string path, int depth)

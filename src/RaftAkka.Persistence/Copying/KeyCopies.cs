@@ -28,7 +28,7 @@ internal sealed class KeyCopies(IdTable ids, OutcomeTable outcomes)
     /// <summary>Answers the query. The page refers to the buffer <paramref name="items"/>.</summary>
     public static KeyPage Read(ExportKeys query, IStateReader view, Packer items)
     {
-        var (next, expired) = (query, OutcomeTable.ReadExpired(view).Through);
+        var (next, expired) = (query, ExpiryClocks.Read(view).OfCallers.Now);
         using var revisions = view.Scan(
             DecisionKeys.Revision(query.Owner), DecisionKeys.Revision(long.MaxValue));
         while (items.Length < Page.BytesMax && revisions.MoveNext())
@@ -47,13 +47,15 @@ internal sealed class KeyCopies(IdTable ids, OutcomeTable outcomes)
 
     public Done Import(ImportKeys import)
     {
+        var now = outcomes.Clocks.OfCallers.Now;
         foreach (var group in KeyGroup.ReadAll(import.Groups.Span))
         {
             var id = ids.FindOrAdd(group.Id);
             outcomes.SetRevision(id, group.Revision);
             foreach (var (text, record, outcome) in group.Keys)
                 if (Encoding.UTF8.GetBytes(text) is var name && outcomes.TryFree(id.Record.Number, name))
-                    outcomes.Add(id.Record.Number, name, record, outcome);
+                    outcomes.Add(
+                        id.Record.Number, name, record with { Expiry = now + record.Expiry }, outcome);
         }
 
         return Done.Instance;
@@ -75,7 +77,7 @@ internal sealed class KeyCopies(IdTable ids, OutcomeTable outcomes)
 
             var outcome = record.FindOutcome(view, keys.Key, expired);
             group.Keys.Add(new CopiedKey(
-                Encoding.UTF8.GetString(name), outcome is null ? record with { Expiry = 0 } : record,
+                Encoding.UTF8.GetString(name), record with { Expiry = Math.Max(record.Expiry - expired, 0) },
                 outcome ?? []));
             bytes += outcome?.Length ?? 0;
         }

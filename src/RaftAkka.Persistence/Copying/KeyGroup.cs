@@ -4,7 +4,10 @@ using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Copying;
 
-/// <summary>A caller's key in a copy. If its outcome has expired, that is empty, and its expiry 0.</summary>
+/// <summary>A caller's key in a copy.</summary>
+/// <param name="Text">The key.</param>
+/// <param name="Record">Its expiry counts from the time of the copy, and is 0 if that has passed.</param>
+/// <param name="Outcome">Empty if it has expired.</param>
 internal sealed record CopiedKey(string Text, KeyRecord Record, byte[] Outcome);
 
 /// <summary>An aggregate's revision and some of its callers' keys, in a copy.</summary>
@@ -28,6 +31,8 @@ internal sealed record KeyGroup(byte[] Id, long Revision, List<CopiedKey> Keys)
                     fields.Bytes(JournalLimits.OutcomeBytesMax).ToArray()));
             }
 
+            if (group.Keys.Exists(key => key.Record.Expiry > ExpiryClocks.TicksMax))
+                throw new InvalidDataException("the expiry of a key is out of range");
             all.Add(group);
         }
 

@@ -17,7 +17,7 @@ internal sealed class DecisionCommands(
     /// <param name="now">Its time in the log, in ticks.</param>
     public JournalReply Store(StoreDecisions write, long now)
     {
-        outcomes.Expire(Math.Min(now, write.WriterTime));
+        outcomes.Expire(now);
         var decisions = StoredDecision.ReadAll(write.Decisions);
         var edits = decisions.ConvertAll(EditsOf);
         var found = ids.Find(write.Id.Span);
@@ -25,8 +25,7 @@ internal sealed class DecisionCommands(
             return refusal;
 
         var id = found ?? ids.FindOrAdd(write.Id.Span);
-        var start = Math.Max(Math.Max(now, write.WriterTime), outcomes.ExpiredThrough);
-        var expiry = Math.Min(start + write.Retention, StoredReminder.TicksMax);
+        var expiry = outcomes.Clocks.OfCallers.Now + write.Retention;
         losses.BeforeWrite(id);
         foreach (var decision in decisions)
         {
@@ -70,7 +69,7 @@ internal sealed class DecisionCommands(
         foreach (var decision in decisions)
         {
             if (decision.Cause is not DecidedCommand { Key: var key }) continue;
-            if (key.Expiry <= outcomes.ExpiredThrough) return new CommandAlreadyStored();
+            if (key.Expiry <= outcomes.Clocks.OfGenerated.Now) return new CommandAlreadyStored();
             if (id is null) continue;
 
             var (owner, name) = (id.Record.Number, key.Name());

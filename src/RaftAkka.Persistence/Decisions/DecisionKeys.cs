@@ -6,11 +6,12 @@ namespace RaftAkka.Persistence.Decisions;
 /// <summary>The part of the state's layout that belongs to aggregates: see <see cref="Keys"/>.</summary>
 /// <remarks>
 /// <code>
-/// $                   the time up to which outcomes have expired, and where their deletion continues
-/// A expiry number key whether the key outlasts its outcome, and the outcome
+/// $                   the times up to which outcomes have expired (ExpiryClocks)
+/// A expiry number key whether a caller's key outlasts its outcome, and the outcome
 /// B number key        the expiry, whether the key outlasts that, and the fingerprint (KeyRecord)
 /// F number            the id's revision
 /// G number            the last of an erased id's keys that is deleted
+/// J expiry number key as A, for a generated key
 /// </code>
 /// Outcomes lie in the order of their expiry, so compactions move only the small records of keys.
 /// </remarks>
@@ -19,15 +20,21 @@ internal static class DecisionKeys
     /// <summary>The length of a letter and a number.</summary>
     public const int HeadBytes = 1 + sizeof(long);
 
-    public static ReadOnlySpan<byte> Expiry => "$"u8;
+    public const char CallersOutcomes = 'A';
+    public const char GeneratedOutcomes = 'J';
+
+    public static ReadOnlySpan<byte> Clocks => "$"u8;
 
     public static byte[] Key(long owner, ReadOnlySpan<byte> name = default) => Of('B', owner, name);
 
     /// <param name="expiry">The outcome's expiry.</param>
     /// <param name="key">The result of <see cref="Key"/>.</param>
-    public static byte[] Outcome(long expiry, ReadOnlySpan<byte> key) => Of('A', expiry, key[1..]);
+    public static byte[] Outcome(long expiry, ReadOnlySpan<byte> key) =>
+        Of(IsGenerated(key) ? GeneratedOutcomes : CallersOutcomes, expiry, key[1..]);
 
-    public static byte[] FirstOutcomeAfter(long time) => Of('A', time + 1, []);
+    public static bool IsGenerated(ReadOnlySpan<byte> key) => key[HeadBytes] == CommandKey.GeneratedMark;
+
+    public static byte[] FirstOutcomeAfter(char outcomes, long time) => Of(outcomes, time + 1, []);
 
     public static byte[] KeyOfOutcome(ReadOnlySpan<byte> outcome) => [(byte)'B', .. outcome[HeadBytes..]];
 

@@ -10,14 +10,15 @@ internal static class DecisionReads
     public static DecisionStatus StatusOf(ReadOutcomes query, IStateReader view, Gaps end)
     {
         var gaps = end with { ErasedAt = EraseMarks.OffsetOf(view, query.Id.Span) };
-        var expired = OutcomeTable.ReadExpired(view).Through;
+        var clocks = ExpiryClocks.Read(view);
+        var expired = clocks.OfGenerated.Now;
         if (IdRecord.Find(view, query.Id.Span) is not { } id)
             return new DecisionStatus(Revision: 0, Highest: 0, expired, new UsedKey?[query.Keys.Count], gaps);
 
         var (keys, bytes) = (new List<UsedKey?>(query.Keys.Count), 0);
         while (keys.Count < query.Keys.Count && bytes < Page.BytesMax)
         {
-            keys.Add(Find(view, id.Number, query.Keys[keys.Count], expired));
+            keys.Add(Find(view, id.Number, query.Keys[keys.Count], clocks));
             bytes += keys[^1]?.Outcome?.Length ?? 0;
         }
 
@@ -25,10 +26,11 @@ internal static class DecisionReads
         return new DecisionStatus(revision, id.ReadHighest(view), expired, keys, gaps);
     }
 
-    private static UsedKey? Find(IStateReader view, long owner, CommandKey wanted, long expired)
+    private static UsedKey? Find(IStateReader view, long owner, CommandKey wanted, ExpiryClocks clocks)
     {
         var name = wanted.Name();
         var key = DecisionKeys.Key(owner, name);
+        var expired = clocks.NowFor(key);
         if (KeyRecord.Find(view, key) is { } record && record.Counts(expired))
             return new UsedKey(record.Fingerprint, record.FindOutcome(view, key, expired));
 

@@ -11,9 +11,6 @@ namespace RaftAkka.Persistence.Decisions;
 internal sealed record StoreDecisions(
     ReadOnlyMemory<byte> Id, long Revision, long Highest, ReadOnlyMemory<byte> Decisions) : ActorCommand(Id)
 {
-    /// <summary>The writer's clock in ticks. An outcome only expires by both that and the log's.</summary>
-    public required long WriterTime { get; init; }
-
     /// <summary>How long the outcomes for callers' keys are kept, in ticks.</summary>
     public required long Retention { get; init; }
 }

@@ -5,7 +5,7 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Decisions;
 
 /// <summary>What the state has about a used key, besides its outcome.</summary>
-/// <param name="Expiry">When its outcome expires, in ticks.</param>
+/// <param name="Expiry">When its outcome expires, by the <see cref="ExpiryClocks"/>.</param>
 /// <param name="IsPermanent">Whether the key stays used afterwards.</param>
 /// <param name="Fingerprint">That of its command.</param>
 internal sealed record KeyRecord(long Expiry, bool IsPermanent, byte[] Fingerprint)

@@ -10,22 +10,7 @@ internal sealed class OutcomeTable(IStateWriter state, Counters counters)
     // More than one write can add, so the deletion catches up.
     private const int ExpiredAtOnceMax = 2 * JournalLimits.DecisionsMax;
 
-    // Each scan ends the engine's batch of puts.
-    private const long ExpiryInterval = TimeSpan.TicksPerSecond;
-
-    private (long Through, byte[] UndeletedFrom) _expired = ReadExpired(state);
-
-    /// <summary>The time up to which outcomes have expired. It never falls, whatever clocks do.</summary>
-    public long ExpiredThrough => _expired.Through;
-
-    /// <returns>That time, and the first expired outcome that is not deleted yet; empty if none.</returns>
-    public static (long Through, byte[] UndeletedFrom) ReadExpired(IStateReader view)
-    {
-        if (view.Find(DecisionKeys.Expiry) is not { } stored) return (0, []);
-
-        var fields = new Unpacker(stored);
-        return (fields.Number(), fields.Rest.ToArray());
-    }
+    public ExpiryClocks Clocks { get; private set; } = ExpiryClocks.Read(state);
 
     public static long ReadRevision(IStateReader view, long owner) =>
         view.Find(DecisionKeys.Revision(owner)) is { } stored ? new Unpacker(stored).Number() : 0;
@@ -47,7 +32,7 @@ internal sealed class OutcomeTable(IStateWriter state, Counters counters)
     {
         var key = DecisionKeys.Key(owner, name);
         if (KeyRecord.Find(state, key) is not { } record) return true;
-        if (record.Counts(ExpiredThrough)) return false;
+        if (record.Counts(Clocks.NowFor(key))) return false;
 
         Delete(key, record);
         return true;
@@ -56,29 +41,26 @@ internal sealed class OutcomeTable(IStateWriter state, Counters counters)
     /// <summary>Stores a key that <see cref="TryFree"/> has found unused.</summary>
     public void Add(long owner, ReadOnlySpan<byte> name, KeyRecord record, ReadOnlySpan<byte> outcome)
     {
-        if (!record.Counts(ExpiredThrough)) return;
-
         var key = DecisionKeys.Key(owner, name);
+        if (!record.Counts(Clocks.NowFor(key))) return;
+
         using var value = new Packer();
         state.Put(key, record.WriteTo(value).Written);
-        if (record.Expiry <= ExpiredThrough) return;
+        if (record.Expiry <= Clocks.NowFor(key)) return;
 
         value.Clear().Number(record.IsPermanent ? 1 : 0).Raw(outcome);
         state.Put(DecisionKeys.Outcome(record.Expiry, key), value.Written);
     }
 
-    /// <summary>Lets the outcomes up to a time expire, and deletes some of them.</summary>
-    public void Expire(long now)
+    /// <summary>Lets the time pass, and deletes some of the outcomes that have expired.</summary>
+    public void Expire(long logTime)
     {
-        var (through, from) = _expired;
-        if (from is [] && now < through + ExpiryInterval) return;
+        if (Clocks.TimesAt(logTime) is not var (ofCallers, ofGenerated)) return;
 
-        // The engine skips deleted keys slowly, so the scan begins behind them.
-        if (from is []) from = DecisionKeys.FirstOutcomeAfter(through);
-        through = Math.Max(through, now);
-        _expired = (through, DeleteExpired(from, through));
-        using var value = new Packer();
-        state.Put(DecisionKeys.Expiry, value.Number(through).Raw(_expired.UndeletedFrom).Written);
+        Clocks = new ExpiryClocks(
+            logTime, Advance(DecisionKeys.CallersOutcomes, Clocks.OfCallers, ofCallers),
+            Advance(DecisionKeys.GeneratedOutcomes, Clocks.OfGenerated, ofGenerated));
+        Clocks.Write(state);
     }
 
     /// <summary>Deletes some of what an erased id has here.</summary>
@@ -111,18 +93,21 @@ internal sealed class OutcomeTable(IStateWriter state, Counters counters)
         state.Delete(key);
     }
 
-    private byte[] DeleteExpired(byte[] from, long through)
+    // The engine skips deleted keys slowly, so the scan begins behind them.
+    private ExpiryClock Advance(char kind, ExpiryClock clock, long now)
     {
-        using var outcomes = state.Scan(from, DecisionKeys.FirstOutcomeAfter(through));
+        if (now == clock.Now && clock.UndeletedFrom is []) return clock;
+
+        using var outcomes = state.Scan(clock.FirstOutcome(kind), DecisionKeys.FirstOutcomeAfter(kind, now));
         for (var count = 0; outcomes.MoveNext(); count++)
         {
-            if (count == ExpiredAtOnceMax) return outcomes.Key.ToArray();
+            if (count == ExpiredAtOnceMax) return new ExpiryClock(now, outcomes.Key.ToArray());
 
             var isPermanent = outcomes.Value[0] == 1;
             if (!isPermanent) state.Delete(DecisionKeys.KeyOfOutcome(outcomes.Key));
             state.Delete(outcomes.Key);
         }
 
-        return [];
+        return new ExpiryClock(now, UndeletedFrom: []);
     }
 }

@@ -6,9 +6,9 @@ using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Moving;
 
-/// <summary>A caller's key. Its expiry is null, and its outcome empty, once that has expired.</summary>
+/// <summary>A caller's key. Once its outcome has expired, that is empty, and the time is 0.</summary>
 internal sealed record RawKey(
-    string Key, byte[] Fingerprint, bool IsPermanent, DateTime? Expiry, byte[] Outcome);
+    string Key, byte[] Fingerprint, bool IsPermanent, TimeSpan ExpiresIn, byte[] Outcome);
 
 /// <summary>An aggregate's revision with some of its keys: see <see cref="KeyGroup"/>.</summary>
 internal sealed record RawAggregate(string PersistenceId, long Revision, RawKey[] Keys) : RawRecord
@@ -17,8 +17,7 @@ internal sealed record RawAggregate(string PersistenceId, long Revision, RawKey[
         Encoding.UTF8.GetString(group.Id), group.Revision,
         [
             .. group.Keys.Select(key => new RawKey(
-                key.Text, key.Record.Fingerprint, key.Record.IsPermanent,
-                key.Record.Expiry == 0 ? null : new DateTime(key.Record.Expiry, DateTimeKind.Utc),
+                key.Text, key.Record.Fingerprint, key.Record.IsPermanent, new TimeSpan(key.Record.Expiry),
                 key.Outcome)),
         ]);
 
@@ -26,7 +25,7 @@ internal sealed record RawAggregate(string PersistenceId, long Revision, RawKey[
     public void WriteTo(Packer item)
     {
         var keys = Keys.Select(key => new CopiedKey(
-            key.Key, new KeyRecord(key.Expiry?.Ticks ?? 0, key.IsPermanent, key.Fingerprint), key.Outcome));
+            key.Key, new KeyRecord(key.ExpiresIn.Ticks, key.IsPermanent, key.Fingerprint), key.Outcome));
         var id = Packer.Name(PersistenceId, "persistence id", JournalLimits.IdBytesMax);
         KeyGroup.ReadAll(new KeyGroup(id, Revision, [.. keys]).WriteTo(item).Written);
     }

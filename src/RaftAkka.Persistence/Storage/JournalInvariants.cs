@@ -126,7 +126,7 @@ internal sealed class JournalInvariants
 
     private void CheckOutcomes()
     {
-        var (expired, undeleted) = OutcomeTable.ReadExpired(_state);
+        var clocks = ExpiryClocks.Read(_state);
         var count = 0;
         foreach (var (key, value) in All("B"u8))
         {
@@ -135,22 +135,28 @@ internal sealed class JournalInvariants
             if (hasOutcome) count++;
             Require(OutcomeTable.ReadRevision(_state, OwnerOf(key)) > 0, "a key's id has a revision");
             Require(
-                hasOutcome || (record.IsPermanent && record.Expiry <= expired),
+                hasOutcome || (record.IsPermanent && record.Expiry <= clocks.NowFor(key)),
                 "only a permanent key outlasts its outcome, and only after its expiry");
         }
 
-        var outcomes = All("A"u8);
-        var start = undeleted is [] ? DecisionKeys.FirstOutcomeAfter(expired) : undeleted;
-        Require(outcomes.Count == count, "each outcome has its key");
-        Require(
-            outcomes.TrueForAll(pair => pair.Key.AsSpan().SequenceCompareTo(start) >= 0),
-            "no outcome lies before the start of their deletion");
+        var outcomes = CountOutcomes(DecisionKeys.CallersOutcomes, clocks.OfCallers)
+            + CountOutcomes(DecisionKeys.GeneratedOutcomes, clocks.OfGenerated);
+        Require(outcomes == count, "each outcome has its key");
         Require(
             All("F"u8).TrueForAll(pair => IsInUse(OwnerOf(pair.Key)) && _counters.MayHaveDecisions),
             "a revision belongs to an id or an unfinished erase, in a state of its level");
         Require(
             All("G"u8).TrueForAll(pair => _erasing.Contains(OwnerOf(pair.Key))),
             "only an unfinished erase has progress among keys");
+    }
+
+    private int CountOutcomes(char kind, ExpiryClock clock)
+    {
+        var outcomes = All([(byte)kind]);
+        Require(
+            outcomes is [] || outcomes[0].Key.AsSpan().SequenceCompareTo(clock.FirstOutcome(kind)) >= 0,
+            "no outcome lies before the start of their deletion");
+        return outcomes.Count;
     }
 
     private void CheckSnapshots()

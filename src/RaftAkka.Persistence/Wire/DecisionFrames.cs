@@ -15,8 +15,7 @@ internal static class DecisionFrames
             N1 = write.Revision,
             N2 = write.Highest,
             N3 = write.KnownOffset ?? 0,
-            N4 = write.WriterTime,
-            N5 = write.Retention,
+            N4 = write.Retention,
             Data = write.Decisions,
         },
         ReadOutcomes read => new(FrameKind.ReadOutcomes, Source.Id, read.Id) { Data = EncodeKeys(read.Keys) },
@@ -32,8 +31,7 @@ internal static class DecisionFrames
         FrameKind.StoreDecisions => new StoreDecisions(frame.Name, frame.N1, frame.N2, frame.Data)
         {
             KnownOffset = frame.N3,
-            WriterTime = frame.N4,
-            Retention = frame.N5,
+            Retention = frame.N4,
         },
         FrameKind.ReadOutcomes => new ReadOutcomes(frame.Name, DecodeKeys(frame.Data.Span)),
         FrameKind.ReadMessages => new ReadMessages(frame.Name, CountMax: frame.N1),
@@ -45,8 +43,8 @@ internal static class DecisionFrames
     /// <exception cref="InvalidDataException">The write is invalid.</exception>
     public static void Check(StoreDecisions write)
     {
-        if (write.Retention == 0 || Math.Max(write.Retention, write.WriterTime) > StoredReminder.TicksMax)
-            throw new InvalidDataException("a time of a write is out of range");
+        if (write.Retention == 0 || write.Retention > ExpiryClocks.TicksMax)
+            throw new InvalidDataException("the retention of a write is out of range");
 
         var decisions = StoredDecision.ReadAll(write.Decisions);
         if (decisions is []) throw new InvalidDataException("a write has no decision");

@@ -14,7 +14,7 @@ internal sealed class CallTable(WorkScheduler scheduler)
 
     // An aggregate tells the calls of all instances apart by their ids.
     private long _lastId = scheduler.Random.NextInt64(long.MaxValue / 2);
-    private long _journalAhead;
+    private long _journalTimeAtZero;
     private volatile bool _isClosed;
 
     public RequestBudget Budget { get; } = new();
@@ -23,14 +23,16 @@ internal sealed class CallTable(WorkScheduler scheduler)
 
     public long NextId() => Interlocked.Increment(ref _lastId);
 
-    public CommandKey NewKey(long callId, TimeSpan timeout) => new(
-        $"{callId:x}",
-        (scheduler.Clock.GetUtcNow() + timeout + KeyMargin).UtcTicks + Volatile.Read(ref _journalAhead));
+    public CommandKey NewKey(long callId, TimeSpan timeout)
+    {
+        var ofJournal = Volatile.Read(ref _journalTimeAtZero) + scheduler.Now.Ticks;
+        var now = Math.Max(scheduler.Clock.GetUtcNow().UtcTicks, ofJournal);
+        return new CommandKey($"{callId:x}", now + (timeout + KeyMargin).Ticks);
+    }
 
     /// <summary>Lets later keys follow the journal's time, which this instance's clock is behind.</summary>
     public void OnKeyExpired(KeyExpired expired) =>
-        Volatile.Write(
-            ref _journalAhead, Math.Max(expired.Through - scheduler.Clock.GetUtcNow().UtcTicks, 0));
+        Volatile.Write(ref _journalTimeAtZero, expired.Through - scheduler.Now.Ticks);
 
     public void Add(long callId, OpenCall call)
     {

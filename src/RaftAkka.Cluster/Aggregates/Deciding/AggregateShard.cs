@@ -67,9 +67,15 @@ internal sealed class AggregateShard(EngineServices services)
         }
     }
 
-    public HandlerRun? FindSlowestHandler()
+    /// <summary>Names the handlers and loads that have run for at least some time.</summary>
+    public List<string> FindSlowerThan(TimeSpan limit)
     {
-        lock (_gate) return Loops.Select(loop => loop.Handler).MaxBy(handler => handler?.Duration);
+        lock (_gate)
+            return
+            [
+                .. _busy.Values.SelectMany(busy => busy.Running()).Where(one => one.Duration >= limit)
+                    .Select(one => $"{one.Subject} has run for {(int)one.Duration.TotalSeconds} s."),
+            ];
     }
 
     /// <summary>Takes no more requests, and ends when the open rounds have ended.</summary>
@@ -121,6 +127,15 @@ internal sealed class AggregateShard(EngineServices services)
         public QueryLoop Queries => _queries ??= new(cache, services, shard._gate, OnLoopIdle);
 
         public IEnumerable<RoundLoop> Loops => new RoundLoop?[] { _commands, _queries }.OfType<RoundLoop>();
+
+        public IEnumerable<(string Subject, TimeSpan Duration)> Running()
+        {
+            foreach (var loop in Loops)
+                if (loop.Handler is { } handler) yield return (handler.Subject, handler.Duration);
+            if (cache.LoadsSince is { } since)
+                yield return (
+                    $"The load of the {services.Type.Describe(cache.Id)}", services.Scheduler.Now - since);
+        }
 
         private void OnLoopIdle()
         {

@@ -1,4 +1,5 @@
 using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
@@ -43,5 +44,9 @@ internal sealed class CommandLoop(StateCache cache, EngineServices services, Loc
         (_wasAsync, _messages) = (_messages.IsAsync, null);
     }
 
-    protected override void OnAbandoned() => _decider = null;
+    // The messages before a hanging one must be stored without it, or the same round would hang again.
+    protected override void OnAbandoned(Progress next) => _decider = new Decider(Cache, next, Services)
+    {
+        SingleRounds = _messages is { IsAsync: false } ? JournalLimits.DecisionsMax : 0,
+    };
 }

@@ -19,15 +19,17 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
     private static readonly TimeSpan DecidingMax = TimeSpan.FromMilliseconds(50);
 
     private bool _hasMetUsedKey;
-    private int _singleRounds;
+
+    /// <summary>So many further rounds have one command or message each.</summary>
+    public int SingleRounds { get; set; }
 
     /// <summary>The most commands or messages that the next round may have.</summary>
-    public int RoundMax => _singleRounds > 0 ? 1 : JournalLimits.DecisionsMax;
+    public int RoundMax => SingleRounds > 0 ? 1 : JournalLimits.DecisionsMax;
 
     /// <summary>Never throws. Call it from a work item that may block.</summary>
     public async ValueTask RunAsync(List<Work> works)
     {
-        _singleRounds = Math.Max(_singleRounds - 1, 0);
+        SingleRounds = Math.Max(SingleRounds - 1, 0);
         try
         {
             // A handler without services has no effects, so the write's own check of its key is enough.
@@ -109,8 +111,7 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
 
     private async ValueTask WriteAsync(DecisionBatch batch)
     {
-        var write = batch.ToWrite(
-            cache.Name, services.Scheduler.Clock.GetUtcNow(), services.Type.Options.AnswerRetention);
+        var write = batch.ToWrite(cache.Name, services.Type.Options.AnswerRetention);
         progress.Enter(Phase.Writing);
         using var spans = Spans.Start("write", batch.Works, static work => work.Trace);
         try
@@ -120,6 +121,11 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
         catch (Exception e)
         {
             spans?.Fail(e);
+
+            // A full disk refuses the write before its keys are checked, but a retry has its outcome.
+            if (e is CommandNotAppliedException { Kind: FailureKind.DiskReserved })
+                await KeyLookup.RunAsync(services.Journal, cache.Name, [.. batch.Works]).ConfigureAwait(
+                    false);
             var isNotApplied = e is CommandNotAppliedException or NotPermittedException;
             if (e is NotPermittedException) FailOrSplit(batch, services.OutcomeOf(e));
             else batch.Fail(isNotApplied ? services.OutcomeOf(e) : new InDoubt(Outcome.ReasonOf(e)));
@@ -140,7 +146,7 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
     // The journal refuses a whole write for one decision's recipient. The others must not fail with it.
     private void FailOrSplit(DecisionBatch batch, Outcome failure)
     {
-        if (batch.Count > 1) _singleRounds = batch.Count;
+        if (batch.Count > 1) SingleRounds = batch.Count;
         else batch.Fail(failure);
     }
 }

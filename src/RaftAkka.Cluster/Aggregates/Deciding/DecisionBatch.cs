@@ -45,11 +45,10 @@ internal sealed class DecisionBatch(CommittedState before)
         return true;
     }
 
-    public StoreDecisions ToWrite(byte[] name, DateTimeOffset now, TimeSpan retention) =>
+    public StoreDecisions ToWrite(byte[] name, TimeSpan retention) =>
         new(name, before.Revision, before.Highest, _all is [var only] ? only.Proposal.Bytes : Concatenate())
         {
             KnownOffset = before.KnownOffset,
-            WriterTime = now.UtcTicks,
             Retention = retention.Ticks,
         };
 
@@ -62,7 +61,7 @@ internal sealed class DecisionBatch(CommittedState before)
     public void Fail(Outcome outcome)
     {
         foreach (var (work, proposal) in _all)
-            if (proposal.Bytes is not []) work.Outcome = outcome;
+            if (proposal.Bytes is not []) work.Outcome ??= outcome;
     }
 
     private byte[] Concatenate()

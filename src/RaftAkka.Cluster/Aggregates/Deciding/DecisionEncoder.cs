@@ -41,6 +41,7 @@ internal readonly struct DecisionEncoder(string id, Aggregate aggregate, EngineS
             if (step is ReminderStep reminder) changes.Add(ReminderOf(reminder));
         }
 
+        foreach (var one in events) services.Instance.Values.RequireNoIgnoredValue(one);
         var (encoded, state) =
             services.Instance.Events.EncodeAndApply(aggregate, _persistenceId, before, events);
         var outcome = OutcomeOf(steps, state);
@@ -76,10 +77,15 @@ internal readonly struct DecisionEncoder(string id, Aggregate aggregate, EngineS
     private Outcome OutcomeOf(List<Step> steps, object state) => steps switch
     {
         [RefuseStep refusal] => RefusalOf(refusal),
-        [.., AnswerStep answer] =>
-            new Answered(TypedBytes.Of(answer.From(state), services.Instance.Values.Serializer)),
+        [.., AnswerStep answer] => AnswerOf(answer.From(state)),
         _ => new Answered(TypedBytes.Null),
     };
+
+    private Answered AnswerOf(object? answer)
+    {
+        if (answer is not null) services.Instance.Values.RequireNoIgnoredValue(answer);
+        return new Answered(TypedBytes.Of(answer, services.Instance.Values.Serializer));
+    }
 
     private byte[] EncodeChanges(List<ReminderChange> changes)
     {
@@ -89,8 +95,16 @@ internal readonly struct DecisionEncoder(string id, Aggregate aggregate, EngineS
     }
 
     private ReminderChange MessageOf(SendStep send, long revision, int index) => ReminderChange.Schedule(
-        send is SendToAggregateStep typed ? RecipientOf(typed) : ((SendToRecipientStep)send).Recipient,
+        send is SendToAggregateStep typed ? RecipientOf(typed) : RecipientOf((SendToRecipientStep)send),
         MessageKeys.OfAggregate(_persistenceId, revision, index), send.Message, TimeSpan.Zero);
+
+    private Recipient RecipientOf(SendToRecipientStep send)
+    {
+        foreach (var type in services.Instance.Types.Values)
+            if (type.Options.Region == send.Recipient.Name && send.Recipient.EntityId is { } target)
+                return RecipientOf(new SendToAggregateStep(type.Class, target, send.Message));
+        return send.Recipient;
+    }
 
     private Recipient RecipientOf(SendToAggregateStep send)
     {

@@ -47,6 +47,9 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
         foreach (var (sender, messages) in Enumerable.Reverse(_pending))
         {
             var handled = messages.TakeWhile(message => outcomeOf(message) is Answered).ToList();
+            var hasBlocked = handled is [var first, ..]
+                && (first.Stored.Attempts > 1 || services.FailingMessages.Contains(first.Stored));
+            var returned = hasBlocked ? sender.WithAllLater() : sender;
             foreach (var message in handled)
             {
                 services.FailingMessages.Remove(message.Stored);
@@ -57,8 +60,8 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
             var outcome = next is null ? null : outcomeOf(next);
             if (outcome is Failed failed)
                 OnFailed(next!, failed, queue);
-            else if (outcome is null && (next is not null || HasLater(sender, handled[^1])))
-                queue.Return(sender, wasServed: handled.Count > 0);
+            else if (outcome is null && (next is not null || HasLater(returned, handled[^1])))
+                queue.Return(returned, wasServed: handled.Count > 0);
         }
     }
 

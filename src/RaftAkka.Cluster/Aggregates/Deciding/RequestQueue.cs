@@ -18,6 +18,7 @@ internal sealed class RequestQueue(string id, EngineServices services)
     private static readonly Postponed TooLate = new("It has waited at its aggregate past its caller's time.");
 
     private readonly List<WaitingRequest> _all = new(1);
+    private int _callers;
 
     public bool IsEmpty => _all.Count == 0;
 
@@ -33,12 +34,12 @@ internal sealed class RequestQueue(string id, EngineServices services)
 
         var waiting = equal ?? new WaitingRequest(request, body, services);
         var bytes = equal is null ? body.Bytes.Length : 0;
-        if ((equal is null ? FindOwnLimit(waiting) : null) is { } limit)
+        if (FindOwnLimit(waiting, joins: equal is not null) is { } limit)
             Refuse(request, reply, $"{limit} wait at the {services.Type.Describe(id)}.");
         else if (!services.Instance.Waiting.TryTake(bytes))
             Refuse(request, reply, $"{RequestBudget.Limits} wait at the instance that has the aggregate.");
         else
-            Admit(waiting, new Caller(request.CallId, reply, bytes, Attempts: 1), request.Deadline);
+            Admit(waiting, new Caller(request.CallId, reply, bytes, request.Deadline, Attempts: 1));
     }
 
     /// <summary>
@@ -72,6 +73,16 @@ internal sealed class RequestQueue(string id, EngineServices services)
     {
         var now = services.Scheduler.Now;
         Finish(request => !request.IsTaken && request.Deadline <= now ? TooLate : null);
+
+        // Retries keep joining a round that does not end. The first caller stands for the request's bytes.
+        foreach (var request in _all)
+        {
+            while (request.Callers is [_, var joined, ..] && joined.Deadline <= now)
+            {
+                Release(joined);
+                request.Callers.RemoveAt(1);
+            }
+        }
     }
 
     /// <summary>Replies to the requests for which a function has an outcome, and removes them.</summary>
@@ -101,20 +112,27 @@ internal sealed class RequestQueue(string id, EngineServices services)
         return false;
     }
 
-    private string? FindOwnLimit(WaitingRequest added)
+    private string? FindOwnLimit(WaitingRequest added, bool joins)
     {
-        if (_all.Count >= WaitingMax) return $"{WaitingMax} requests";
+        if (_callers >= WaitingMax) return $"{WaitingMax} requests";
 
-        return added.IsAsync && _all.Count(one => one.IsAsync) >= AwaitingMax
+        return !joins && added.IsAsync && _all.Count(one => one.IsAsync) >= AwaitingMax
             ? $"{AwaitingMax} commands with asynchronous handlers"
             : null;
     }
 
-    private void Admit(WaitingRequest waiting, Caller caller, TimeSpan deadline)
+    private void Admit(WaitingRequest waiting, Caller caller)
     {
         if (waiting.Callers is []) _all.Add(waiting);
         waiting.Callers.Add(caller);
-        if (deadline > waiting.Deadline) waiting.Deadline = deadline;
+        _callers++;
+        if (caller.Deadline > waiting.Deadline) waiting.Deadline = caller.Deadline;
+    }
+
+    private void Release(Caller caller)
+    {
+        services.Instance.Waiting.Return(caller.Bytes);
+        _callers--;
     }
 
     private void Refuse(AggregateRequest request, Action<AggregateReply> reply, string reason)
@@ -132,7 +150,7 @@ internal sealed class RequestQueue(string id, EngineServices services)
                 cause);
         foreach (var caller in request.Callers)
         {
-            services.Instance.Waiting.Return(caller.Bytes);
+            Release(caller);
             caller.Reply(new AggregateReply(caller.CallId, caller.Attempts, outcome));
         }
     }

@@ -70,7 +70,7 @@ internal abstract class RoundLoop(StateCache cache, EngineServices services, Loc
 
     protected virtual void Settle(Func<Work, Outcome?> outcomeOf) => Requests.Settle(outcomeOf);
 
-    protected virtual void OnAbandoned()
+    protected virtual void OnAbandoned(Progress next)
     {
     }
 
@@ -95,7 +95,7 @@ internal abstract class RoundLoop(StateCache cache, EngineServices services, Loc
     {
         _progress.Enter(Phase.Abandoned);
         _progress = new Progress(gate);
-        OnAbandoned();
+        OnAbandoned(_progress);
     }
 
     private async Task RunRoundAsync(Progress progress)

@@ -8,7 +8,11 @@ namespace RaftAkka.Cluster.Aggregates.Deciding;
 /// <param name="First">The notice with the lowest key, which may be that of a failed message.</param>
 /// <param name="LastKey">The highest key among its notices.</param>
 /// <param name="Since">When the first notice arrived.</param>
-internal sealed record DueSender(string Prefix, DueNotice First, string LastKey, TimeSpan Since);
+internal sealed record DueSender(string Prefix, DueNotice First, string LastKey, TimeSpan Since)
+{
+    /// <summary>The messages behind a blocked one must not wait for the end of their own back-off.</summary>
+    public DueSender WithAllLater() => this with { LastKey = Prefix + char.MaxValue };
+}
 
 /// <summary>
 /// The senders whose messages wait for one aggregate. The messages themselves wait in the journal. The

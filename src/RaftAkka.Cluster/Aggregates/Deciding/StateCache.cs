@@ -25,6 +25,9 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
     /// <summary>Null before a load, and after a write has found it outdated.</summary>
     public CommittedState? Current => _current;
 
+    /// <summary>The monotonic time at which the open load has begun; null without one.</summary>
+    public TimeSpan? LoadsSince { get; private set; }
+
     /// <summary>Returns a state with all events that were stored before the call.</summary>
     public async ValueTask<CommittedState> ReadConfirmedAsync()
     {
@@ -57,12 +60,14 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
             if (FindOtherThan(outdated) is { } written) return (written, false);
 
             _current = null;
+            LoadsSince = services.Scheduler.Now;
             services.Metrics.OnLoad();
             var loaded = await services.Loader.LoadAsync(id).ConfigureAwait(false);
             return (_current = services.Snapshots.SaveIfDue(id, loaded), true);
         }
         finally
         {
+            LoadsSince = null;
             EndChange();
         }
     }

@@ -79,8 +79,10 @@ internal sealed class WaitingRequest(AggregateRequest first, TypedBytes body, En
 /// <param name="CallId">The call's id.</param>
 /// <param name="Reply">Returns at once.</param>
 /// <param name="Bytes">What it has taken from the <see cref="RequestBudget"/>.</param>
+/// <param name="Deadline">When it stops waiting.</param>
 /// <param name="Attempts">How many of its attempts have arrived.</param>
-internal readonly record struct Caller(long CallId, Action<AggregateReply> Reply, int Bytes, int Attempts);
+internal readonly record struct Caller(
+    long CallId, Action<AggregateReply> Reply, int Bytes, TimeSpan Deadline, int Attempts);
 
 /// <summary>A message or a reminder, as the journal has listed it for one round.</summary>
 internal sealed class PendingMessage : Work

@@ -74,7 +74,8 @@ internal sealed class AggregateClient<TAggregate>(AggregateHost host, TimeSpan t
             throw new AggregateCallException(
                 AggregateFailure.Unavailable,
                 $"The aggregates of {typeof(TAggregate).Name} have not started, so this call has stored "
-                + "nothing. They start with the host, if AddAkka calls WithRaftCluster.");
+                + "nothing. They start with the host, if AddAkka calls WithRaftCluster. Within AddAkka, "
+                + "call them from an AddStartup after that, and not from WithActors.");
         }
     }
 }

@@ -9,7 +9,9 @@ internal sealed class AggregateHealth(AggregateHost host) : IHealthCheck
 {
     public const string Name = "raft-aggregates";
 
-    private static readonly TimeSpan SlowHandler = TimeSpan.FromSeconds(5);
+    private const int SlowMax = 3;
+
+    private static readonly TimeSpan Slow = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan JournalTimeout = TimeSpan.FromSeconds(2);
 
     private static readonly LogId[] Degrading =
@@ -27,7 +29,8 @@ internal sealed class AggregateHealth(AggregateHost host) : IHealthCheck
         var problems = new List<string?>();
         foreach (var region in (await host.Regions.ConfigureAwait(false)).Values)
         {
-            problems.AddRange(region.Peers.Obstacle, FindSlowHandler(region));
+            problems.Add(region.Peers.Obstacle);
+            problems.AddRange(region.Shards.SelectMany(shard => shard.FindSlowerThan(Slow)).Take(SlowMax));
             problems.AddRange(Degrading.Select(region.Services.Warnings.FindRecent));
             problems.Add(await FindFailingMessageAsync(region, limit.Token).ConfigureAwait(false));
         }
@@ -36,12 +39,6 @@ internal sealed class AggregateHealth(AggregateHost host) : IHealthCheck
             ? HealthCheckResult.Degraded(text)
             : HealthCheckResult.Healthy("No aggregate of this instance hangs, fails or is overloaded.");
     }
-
-    private static string? FindSlowHandler(AggregateRegion region) =>
-        region.Shards.Select(shard => shard.FindSlowestHandler()).MaxBy(run => run?.Duration) is { } slowest
-        && slowest.Duration >= SlowHandler
-            ? $"{slowest.Subject} has run for {(int)slowest.Duration.TotalSeconds} s."
-            : null;
 
     private static async Task<string?> FindFailingMessageAsync(
         AggregateRegion region, CancellationToken token)

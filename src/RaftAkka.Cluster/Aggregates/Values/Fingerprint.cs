@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Runtime.Serialization;
@@ -15,10 +16,13 @@ namespace RaftAkka.Cluster.Aggregates.Values;
 /// defaults, so it survives a new member, and a rename that keeps its stored name. The journal keeps
 /// fingerprints for good, so these bytes are a format.
 /// </summary>
-internal static class Fingerprint
+internal sealed class Fingerprint(TypedValueSerializer serializer)
 {
     private const int Bytes = 16;
     private const int DepthMax = 256;
+
+    private static readonly Type[] Unordered =
+        [typeof(ISet<>), typeof(IReadOnlySet<>), typeof(IDictionary<,>), typeof(IReadOnlyDictionary<,>)];
 
     private static readonly ConcurrentDictionary<Slot, bool> IsExempt = new();
 
@@ -26,11 +30,14 @@ internal static class Fingerprint
     public static byte[] Of(object command, TypedValueSerializer serializer)
     {
         using var fields = new Packer();
-        Write(fields.Text(serializer.Manifest(command)), command, serializer.ShapeOf(command), depth: 0);
+        new Fingerprint(serializer).WriteWithName(fields, command, depth: 0);
         return SHA256.HashData(fields.Written)[..Bytes];
     }
 
-    private static void Write(Packer fields, object? value, Shape declared, int depth)
+    private void WriteWithName(Packer fields, object value, int depth) =>
+        Write(fields.Text(serializer.Manifest(value)), value, serializer.ShapeOf(value), depth);
+
+    private void Write(Packer fields, object? value, Shape declared, int depth)
     {
         if (depth > DepthMax)
             throw new SerializationException(
@@ -39,6 +46,12 @@ internal static class Fingerprint
         value = declared.Normalize(value);
         fields.Number(value is null ? 0 : 1);
         if (value is null) return;
+
+        if (declared.Type == typeof(object))
+        {
+            WriteWithName(fields, value, depth + 1);
+            return;
+        }
 
         var shape = declared.IsCollectionInterface ? declared : declared.Of(value);
         if (TextOf(value, shape) is { } text)
@@ -62,24 +75,30 @@ internal static class Fingerprint
 
         // Each instance shows a local time in its own zone.
         DateTime { Kind: DateTimeKind.Local } local => shape.Scalar!.Format(local.ToUniversalTime()),
+
+        // These are equal in .NET, and a caller's database may give back either form.
+        DateTimeOffset time => shape.Scalar!.Format(time.ToUniversalTime()),
+        decimal number => number.ToString("G29", CultureInfo.InvariantCulture),
         _ => shape.Scalar?.Format(value),
     };
 
-    private static void WriteMembers(Packer fields, object value, Shape shape, int depth)
+    private void WriteMembers(Packer fields, object value, Shape shape, int depth)
     {
         foreach (var member in shape.Members.OrderBy(member => member.StoredName, StringComparer.Ordinal))
         {
             if (member.IsCache || IsExempt.GetOrAdd(member, HasAttribute)) continue;
 
             var part = member.GetFilled(value);
-            if (!shape.Construction.IsDefault(member, part))
+            var isDefault = shape.Construction.IsDefault(member, part)
+                || (part is 0m && shape.Construction.IsDefault(member, 0m));
+            if (!isDefault)
                 Write(fields.Number(1).Text(member.StoredName), part, member.Shape, depth + 1);
         }
 
         fields.Number(0);
     }
 
-    private static void WriteItems(Packer fields, object value, Shape shape, int depth)
+    private void WriteItems(Packer fields, object value, Shape shape, int depth)
     {
         var items = new List<byte[]>();
         using var one = new Packer();
@@ -89,8 +108,9 @@ internal static class Fingerprint
             items.Add(one.ToArray());
         }
 
-        // A member of an interface type may hold a set, whose order differs between processes.
-        if (!shape.Container!.IsOrdered || shape.Of(value).Container is { IsOrdered: false })
+        // The order of a set differs between processes. An interface may hold one, or a list.
+        if (value.GetType().ArgumentsAs(Unordered) is not null
+            || shape is { IsCollectionInterface: false, Container.IsOrdered: false })
             items.Sort((left, right) => left.AsSpan().SequenceCompareTo(right));
         fields.Number(items.Count);
         foreach (var item in items) fields.Bytes(item);

@@ -7,7 +7,7 @@ using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Aggregates.Values;
 
-/// <summary>Checks that what is sent to an aggregate can arrive whole. Thread-safe.</summary>
+/// <summary>Checks that the values of aggregates arrive whole. Thread-safe.</summary>
 internal sealed class InputValues(ExtendedActorSystem system)
 {
     private readonly ConcurrentDictionary<Type, bool> _hasIgnoredParts = new();
@@ -19,7 +19,7 @@ internal sealed class InputValues(ExtendedActorSystem system)
                 "Aggregates need typed values. Call WithTypedValues in AddAkka, with the assemblies of your "
                 + "commands and events, and without ReadOnly.");
 
-    /// <exception cref="InvalidOperationException">A type is no typed value.</exception>
+    /// <exception cref="InvalidOperationException">A type is no typed value, or the state varies.</exception>
     public void RequireTypesOf(AggregateType type)
     {
         var requests = type.IsAsyncByInput.Keys.Where(input => input.Kind != InputKind.Message);
@@ -28,6 +28,11 @@ internal sealed class InputValues(ExtendedActorSystem system)
                 throw new InvalidOperationException(
                     $"{type.Class.Name} uses the {value.Display()}, which is no typed value: "
                     + Serializer.Names.WhyUnnamed(value));
+
+        if (Serializer.DifferenceOf(type.InitialState, type.Sample().InitialState) is { } member)
+            throw new InvalidOperationException(
+                $"The initial state of {type.Class.Name} has another {member} each time, so a replay would "
+                + "give another state. Begin with a constant, and store a time or a new id in an event.");
     }
 
     /// <exception cref="SerializationException">An ignored member is set.</exception>
@@ -36,7 +41,7 @@ internal sealed class InputValues(ExtendedActorSystem system)
         if (_hasIgnoredParts.GetOrAdd(input.GetType(), IgnoredMembers.HasIgnoredParts)
             && IgnoredMembers.FindLost(input, system.Serialization) is { } lost)
             throw new SerializationException(
-                $"{lost.DeclaringType!.Display()}.{lost.Name} has a value, but is ignored, so the handler "
-                + "would not get it. Remove the attribute, and give the HTTP body a record of its own.");
+                $"{lost.DeclaringType!.Display()}.{lost.Name} has a value, but is ignored, so it would "
+                + "be lost. Remove the attribute. To hide it from HTTP, give the body a record of its own.");
     }
 }

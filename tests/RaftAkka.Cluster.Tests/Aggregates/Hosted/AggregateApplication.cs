@@ -28,7 +28,8 @@ internal sealed class AggregateApplication(IHost host) : IAsyncDisposable
     public RaftReadJournal Queries => System.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier);
 
     public static async Task<AggregateApplication> StartAsync(
-        string directory, Action<IServiceCollection> add, Action<AkkaConfigurationBuilder>? configure = null)
+        Action<RaftClusterOptions> locate, Action<IServiceCollection> add,
+        Action<AkkaConfigurationBuilder>? configure = null)
     {
         var typed = new TypedValueOptions(typeof(Course).Assembly)
         {
@@ -41,7 +42,7 @@ internal sealed class AggregateApplication(IHost host) : IAsyncDisposable
             {
                 akka.AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Prepend)
                     .WithExtension<JournalTestKitProvider>().WithTypedValues(typed)
-                    .WithRaftCluster(options => (options.DataDirectory, options.Journal) = (directory, Tag));
+                    .WithRaftCluster(locate + (options => options.Journal = Tag));
                 configure?.Invoke(akka);
             });
         }).Build();

@@ -121,7 +121,7 @@ public sealed class HostedAggregateTests : IDisposable
     private Task<AggregateApplication> StartAsync(
         Action<AggregateOptions>? change = null, Action<AkkaConfigurationBuilder>? configure = null) =>
         AggregateApplication.StartAsync(
-            _directory.FullName,
+            cluster => cluster.DataDirectory = _directory.FullName,
             services => services.AddSingleton(_turnstile).AddAggregate<Course>("course", options =>
             {
                 options.CallTimeout = options.HandlerTimeout = Patience.Limit;

@@ -1,10 +1,7 @@
 using System.Globalization;
-using Akka.Actor;
-using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.TestKit;
-using RaftAkka.Typed;
 using Xunit.Abstractions;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Simulated;
@@ -14,13 +11,7 @@ namespace RaftAkka.Cluster.Tests.Aggregates.Simulated;
 /// </summary>
 public sealed class AggregateSimulationTests(ITestOutputHelper output) : IDisposable
 {
-    private readonly ExtendedActorSystem _system = TimerlessSystem.Create(
-        "simulated",
-        new TypedValueOptions(typeof(Diary).Assembly)
-        {
-            Includes = type => type.Namespace == typeof(Diary).Namespace,
-        }.ToSetup().And(BootstrapSetup.Create().WithConfig("akka.loglevel = OFF")));
-
+    private readonly VirtualInstance _instance = new(type => type.Namespace == typeof(Diary).Namespace);
     private readonly HashSet<string> _seen = [];
     private DiaryJudge? _judge;
 
@@ -49,7 +40,7 @@ public sealed class AggregateSimulationTests(ITestOutputHelper output) : IDispos
     [InlineData(PlantedBug.ConfirmsAnyState, 1, DiaryJudge.IsNeverStale)]
     [InlineData(PlantedBug.LooksUpNoKey, 13, DiaryJudge.SkipsStoredKeys)]
     [InlineData(PlantedBug.ListsNewestFirst, 1, DiaryJudge.KeepsOrder)]
-    [InlineData(PlantedBug.IgnoresRevisions, 8, DiaryJudge.IsTransaction, DiaryJudge.KeepsOrder)]
+    [InlineData(PlantedBug.IgnoresRevisions, 1, DiaryJudge.HasRevision)]
     public void The_judge_finds_a_bug_against_each_rule(
         PlantedBug bug, int firstSeed, params string[] promises)
     {
@@ -59,15 +50,14 @@ public sealed class AggregateSimulationTests(ITestOutputHelper output) : IDispos
         Assert.Contains(promises, promise => broken.Message.Contains(promise, StringComparison.Ordinal));
     }
 
-    public void Dispose() => _system.Dispose();
+    public void Dispose() => _instance.Dispose();
 
     private SimulationReport Run(long firstSeed, int seeds, PlantedBug bug) => Simulator.Run(
         () => new JudgedJournal(() => _judge!, bug),
         cluster =>
         {
-            var payloads = new Payloads(_system, null);
-            var copies = new RivalCopies(_system, payloads);
-            _judge = new DiaryJudge(cluster.Require, payloads) { Seen = _seen };
+            var copies = new RivalCopies(_instance);
+            _judge = new DiaryJudge(cluster.Require, _instance.Payloads) { Seen = _seen };
             cluster.AddUsers(2, copies.RunAsync);
             cluster.AddUsers(1, copies.DeliverAsync);
             cluster.AddUsers(4, new DiaryUsers(cluster, _judge, copies).CallAsync);

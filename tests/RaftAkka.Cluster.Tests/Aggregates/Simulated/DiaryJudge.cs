@@ -24,6 +24,7 @@ internal sealed class DiaryJudge(Action<string, bool, string> require, Payloads 
     public const string IsNeverStale = "no query is stale";
     public const string SkipsStoredKeys = "no awaiting handler runs for a stored key";
     public const string KeepsOrder = "messages take effect once each, in order";
+    public const string HasRevision = "each decision requires and advances the revision";
 
     public static readonly string[] Ids = ["a", "b"];
 
@@ -83,6 +84,9 @@ internal sealed class DiaryJudge(Action<string, bool, string> require, Payloads 
 
         _history.Add(_books);
         var decisions = StoredDecision.ReadAll(write.Decisions);
+        var book = _books[IdOf(write.Id)];
+        require(HasRevision, write.Revision == book.Revision, $"{write.Revision} passes at {book.Revision}");
+        _books = _books.SetItem(IdOf(write.Id), book with { Revision = book.Revision + decisions.Count });
         if (decisions.Count > 1) Seen.Add("shared write");
         foreach (var decision in decisions)
         {
@@ -170,5 +174,5 @@ internal sealed class DiaryJudge(Action<string, bool, string> require, Payloads 
 
     private sealed record Book(
         Pages Pages, ImmutableList<Order> Outbox, string? Alarm,
-        ImmutableDictionary<string, int> UsedThroughJump);
+        ImmutableDictionary<string, int> UsedThroughJump, long Revision = 0);
 }

@@ -1,5 +1,4 @@
 using RaftAkka.Cluster.Tests.Together;
-using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
@@ -57,8 +56,6 @@ internal sealed class JudgedJournal(Func<DiaryJudge> judge, PlantedBug bug) : ID
     private ReadOnlyMemory<byte> ApplyRequest(CommittedCommand command, long count, TimeSpan skew)
     {
         var request = bug.InCommand(CommandCheck.Decode(command.Body), count, _state);
-        if (request is StoreDecisions write)
-            request = write with { WriterTime = write.WriterTime + skew.Ticks };
         return _machine.Apply(command with { Body = request.Encode(), Time = command.Time + skew });
     }
 }

@@ -1,17 +1,8 @@
-using Akka.Actor;
-using Akka.Configuration;
-using Akka.Event;
-using Akka.Persistence.Journal;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Calling;
 using RaftAkka.Cluster.Aggregates.Deciding;
-using RaftAkka.Cluster.Aggregates.Requests;
-using RaftAkka.Cluster.Aggregates.Storing;
-using RaftAkka.Cluster.Aggregates.Values;
-using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Calls;
-using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.TestKit;
 
@@ -21,17 +12,20 @@ namespace RaftAkka.Cluster.Tests.Aggregates.Simulated;
 /// Takes the place of sharding, at its worst: two copies have the same shard all the time, and any message
 /// goes to either, late or never.
 /// </summary>
-internal sealed class RivalCopies(ExtendedActorSystem system, Payloads payloads)
+internal sealed class RivalCopies(VirtualInstance instance)
 {
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
 
     private static readonly AggregateType Type = new(
         typeof(Diary), "diary",
-        new AggregateOptions("diary") { CallTimeout = 40 * Tick, HandlerTimeout = 3 * Tick },
+        new AggregateOptions("diary")
+        {
+            CallTimeout = 40 * Tick,
+            HandlerTimeout = 3 * Tick,
+            AnswerRetention = TimeSpan.FromMinutes(15),
+        },
         new ServiceCollection().BuildServiceProvider());
 
-    private readonly InputValues _values = new(system);
-    private readonly EventAdapters _adapters = EventAdapters.Create(system, Config.Empty);
     private readonly List<AggregateShard> _running = [];
     private readonly HashSet<AggregateShard> _crashed = [];
 
@@ -94,32 +88,6 @@ internal sealed class RivalCopies(ExtendedActorSystem system, Payloads payloads)
         if (_running.Count > 0) arrive(user.Pick(_running));
     });
 
-    private EngineServices ServicesOf(SimulatedUser user)
-    {
-        var scheduler = new WorkScheduler(user.Clock, action => After(user, default, action), user.Random);
-        var instance = new InstanceServices(
-            user.Name, new JournalClient(user.Client), _values,
-            new EventCodec(payloads, _adapters, user.Clock),
-            scheduler, NoLogger.Instance)
-        {
-            Types = new Dictionary<Type, AggregateType> { [Type.Class] = Type },
-            Now = user.Clock.GetUtcNow,
-            EncodeReminders = changes => ReminderEdit.Encode(changes.Select(change => EditOf(change, user))),
-            IsStopping = () => false,
-        };
-        return new EngineServices(Type, instance) { Snapshots = { Interval = 3 } };
-    }
-
-    private ReminderEdit EditOf(ReminderChange change, SimulatedUser user)
-    {
-        if (change.Message is null) return new ReminderEdit(change.Action, change.Target);
-
-        using var message = new Packer();
-        return new ReminderEdit(ReminderAction.ScheduleKnown, change.Target with
-        {
-            Token = user.Random.NextInt64(),
-            Due = (user.Clock.GetUtcNow() + change.Delay).UtcTicks,
-            Message = message.Raw(payloads.Write(message, change.Message)).ToArray(),
-        });
-    }
+    private EngineServices ServicesOf(SimulatedUser user) =>
+        instance.ServicesOf(Type, user.Client, user.Clock, user.Random);
 }

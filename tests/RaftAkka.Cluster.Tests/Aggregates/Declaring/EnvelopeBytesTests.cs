@@ -1,0 +1,42 @@
+using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Sharding;
+using RaftAkka.Cluster.Aggregates.Values;
+
+namespace RaftAkka.Cluster.Tests.Aggregates.Declaring;
+
+/// <summary>The bytes between instances. A line never changes once it is released.</summary>
+public sealed class EnvelopeBytesTests
+{
+    private static readonly TypedBytes Value = new("n", [0xDD]);
+
+    private static readonly AggregateRequest Late =
+        new(1, InputKind.Query, "a", new("k", Expiry: 2), [0xFF], Deadline: default, Trace: default);
+
+    private static readonly (object Message, string Bytes)[] Messages =
+    [
+        (new RequestEnvelope("7", Late with { Body = Value }),
+            "Q 0137 0101 0161 016B02 01FF 0000 01 016E01DD"),
+        (new RequestEnvelope("7", Late), "Q 0137 0101 0161 016B02 01FF 0000 00"),
+        (new NoticeEnvelope("7", new("a", "k", Token: 1, Due: 2)), "N 0137 0161 016B 0102"),
+        (new AggregateReply(1, 2, new Answered(Value)), "R 0102 05 00 016E01DD"),
+        (new AggregateReply(1, 2, new Refused("k", "n")), "R 0102 05 01 016B 016E"),
+        (new AggregateReply(1, 2, new AnswerExpired()), "R 0102 01 02"),
+        (new AggregateReply(1, 2, new Failed(AggregateFailure.Overloaded, "n")), "R 0102 04 03 06 016E"),
+        (new AggregateReply(1, 2, new Postponed("n")), "R 0102 03 04 016E"),
+        (new AggregateReply(1, 2, new InDoubt("n")), "R 0102 03 05 016E"),
+        (new AggregateReply(1, 2, new KeyExpired(3)), "R 0102 02 06 03"),
+    ];
+
+    private readonly EnvelopeSerializer _serializer = new(null!);
+
+    [Fact]
+    public void Each_message_has_its_bytes_and_is_read_back_from_them() => Assert.All(Messages, golden =>
+    {
+        var bytes = Convert.FromHexString(golden.Bytes[1..].Replace(" ", "", StringComparison.Ordinal));
+
+        Assert.Equal(golden.Bytes[..1], _serializer.Manifest(golden.Message));
+        Assert.Equal(bytes, _serializer.ToBinary(golden.Message));
+        Assert.Equal(bytes, _serializer.ToBinary(_serializer.FromBinary(bytes, golden.Bytes[..1])));
+    });
+}

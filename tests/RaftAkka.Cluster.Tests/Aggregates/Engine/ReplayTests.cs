@@ -1,0 +1,91 @@
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Snapshots;
+using RaftAkka.Telemetry;
+using static RaftAkka.Cluster.Aggregates.AggregateFailure;
+
+namespace RaftAkka.Cluster.Tests.Aggregates.Engine;
+
+public sealed class ReplayTests : CartTest
+{
+    private static readonly byte[] Ann = "cart-ann"u8.ToArray();
+
+    [Fact]
+    public void A_snapshot_is_used_until_the_version_changes()
+    {
+        AddEach("a", "b", "c", "d");
+
+        Start<LoudCart>();
+        Assert.Equal(["a", "b", "c", "D"], ItemsOf());
+
+        Start<LoudCartOfVersion2>();
+        Assert.Equal(["A", "B", "C", "D"], ItemsOf());
+        Assert.Single(Journal.KindsOfKeys(), 'S');
+    }
+
+    [Fact]
+    public void An_event_that_Apply_rejects_is_never_skipped_but_a_retry_still_gets_its_answer()
+    {
+        AddEach("a", "poison");
+
+        Start<LoudCart>();
+
+        Fails(Send(new Add("b")), Faulted, "The replay of event 2 has thrown NotSupportedException");
+        Assert.Equal(1, End(Send(new Add("a"), "a")));
+        Assert.Equal(1, End(Send(new Add("a"), id: "bob")));
+        Assert.NotNull(Services.Warnings.FindRecent(LogId.AggregateNotLoaded));
+    }
+
+    [Fact]
+    public void With_deleted_events_it_uses_an_outdated_snapshot_and_keeps_that()
+    {
+        AddEach("a", "b", "c");
+        Journal.Apply(new DeleteEvents(Ann, 3));
+
+        Start<LoudCartOfVersion2>();
+        AddEach("d", "e", "f");
+
+        Assert.Equal(["a", "b", "c", "D", "E", "F"], ItemsOf());
+        Assert.NotNull(Services.Warnings.FindRecent(LogId.AggregateSnapshotProblem));
+        Assert.Equal(2, Journal.KindsOfKeys().Count(kind => kind == 'S'));
+    }
+
+    [Fact]
+    public void With_deleted_events_beyond_its_snapshot_it_fails()
+    {
+        AddEach("a", "b", "c", "d");
+        Journal.Apply(new DeleteEvents(Ann, 4));
+
+        Start<Cart>();
+
+        Fails(Send(new Add("e")), Faulted, "up to number 4 are deleted");
+    }
+
+    [Fact]
+    public void An_entitys_snapshot_ahead_of_its_events_hides_no_new_one()
+    {
+        AddEach("a", "b", "c");
+        var found = End(Journal.Client.QueryAsync(new FindSnapshot(Ann, new(0, 3)), default));
+        Journal.Apply(new StoreSnapshot(Ann, SequenceNr: 5, Ticks: 1, found.LastBytes));
+
+        Start<Cart>();
+        AddEach("d");
+        Start<Cart>();
+
+        Assert.Equal(["a", "b", "c", "d"], ItemsOf());
+    }
+
+    [Fact]
+    public void A_history_of_many_pages_and_a_snapshot_of_several_chunks_load_whole()
+    {
+        End(Task.WhenAll(Enumerable.Range(0, 12).Select(_ => Send(new AddAll([new string('x', 100_000)])))));
+
+        Start<Cart>();
+        Assert.Equal(13, End(Send(new Add("a"))));
+        Start<LoudCartOfVersion2>();
+
+        Assert.Equal(14, End(Send(new Add("b"))));
+    }
+
+    private void AddEach(params string[] items) =>
+        Array.ForEach(items, item => End(Send(new Add(item), item)));
+}

@@ -1,0 +1,74 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using Akka.Persistence.Journal;
+using RaftAkka.Client;
+using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Storing;
+using RaftAkka.Cluster.Aggregates.Values;
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Typed;
+
+namespace RaftAkka.Cluster.Tests.Aggregates;
+
+/// <summary>Makes the services of aggregates that run in virtual time, on one thread.</summary>
+internal sealed class VirtualInstance : IDisposable
+{
+    private readonly EventAdapters _adapters;
+
+    /// <param name="includes">Chooses the typed values among the types of the tests.</param>
+    public VirtualInstance(Func<Type, bool> includes)
+    {
+        var typed = new TypedValueOptions(typeof(VirtualInstance).Assembly) { Includes = includes };
+        System = TimerlessSystem.Create(
+            "virtual", typed.ToSetup().And(BootstrapSetup.Create().WithConfig("akka.loglevel = OFF")));
+        (Payloads, Values) = (new Payloads(System, null), new InputValues(System));
+        _adapters = EventAdapters.Create(System, Config.Empty);
+    }
+
+    public ExtendedActorSystem System { get; }
+
+    public Payloads Payloads { get; }
+
+    public InputValues Values { get; }
+
+    public EngineServices ServicesOf(
+        AggregateType type, IRaftClient journal, TimeProvider clock, Random random)
+    {
+        var scheduler = new WorkScheduler(
+            clock, action => clock.CreateTimer(_ => action(), null, default, Timeout.InfiniteTimeSpan),
+            random);
+        var instance = new InstanceServices(
+            System.Name, new JournalClient(journal), Values, new EventCodec(Payloads, _adapters, clock),
+            scheduler, NoLogger.Instance)
+        {
+            Types = new Dictionary<Type, AggregateType> { [type.Class] = type },
+            Now = clock.GetUtcNow,
+            EncodeReminders = changes =>
+                ReminderEdit.Encode(changes.Select(one => EditOf(one, type, scheduler))),
+            IsStopping = () => false,
+        };
+        return new EngineServices(type, instance) { Snapshots = { Interval = 3 } };
+    }
+
+    public void Dispose() => System.Dispose();
+
+    private ReminderEdit EditOf(ReminderChange change, AggregateType type, WorkScheduler scheduler)
+    {
+        if (change.Message is null) return new ReminderEdit(change.Action, change.Target);
+
+        using var message = new Packer();
+        var action = change.Recipient.Name == type.Name ? ReminderAction.ScheduleKnown : change.Action;
+        return new ReminderEdit(action, change.Target with
+        {
+            Token = scheduler.Random.NextInt64(),
+            Due = (scheduler.Clock.GetUtcNow() + change.Delay).UtcTicks,
+            Message = message.Raw(Payloads.Write(message, change.Message)).ToArray(),
+        });
+    }
+}
