@@ -15,7 +15,7 @@ public sealed class FormatSamples : IDisposable
     public static IReadOnlyList<string> OfThisBuild { get; } =
     [
         $"{ThisBuild}/target", $"{ThisBuild}/journal-views", $"{ThisBuild}/typed-fields",
-        $"{ThisBuild}/journal-typed", $"{ThisBuild}/journal-command-ids",
+        $"{ThisBuild}/journal-typed", $"{ThisBuild}/journal-command-ids", $"{ThisBuild}/journal-decisions",
     ];
 
     public static IEnumerable<string> All =>

@@ -19,6 +19,7 @@ internal sealed record StoredFormat(
     private const string LabeledViews = "16e8e4ab/journal-views";
     private const string TypedJournal = "16e8e4ab/journal-typed";
     private const string CommandIds = "1783075d/journal-command-ids";
+    private const string Decisions = $"{FormatSamples.ThisBuild}/journal-decisions";
     private const string Typed = "70fefb1/typed";
     private const string Etcd = "0fb5db39/etcd";
     private const string EtcdUsers = "d949f0fb/etcd-users";
@@ -46,12 +47,12 @@ internal sealed record StoredFormat(
             First, Etcd, EtcdUsers),
         new(
             "request to a journal", ["RequestFrame"], bytes => bytes.JournalRequests,
-            FirstJournal, Shop, Views, null, CommandIds),
+            FirstJournal, Shop, Views, null, CommandIds, Decisions),
         new(
             "state of a journal", ["Counters"], bytes => bytes.JournalStates,
-            FirstJournal, Shop, Views, null, CommandIds),
+            FirstJournal, Shop, Views, null, CommandIds, Decisions),
         new("content of an event", ["EventEncoder", "SnapshotCalls"], bytes => bytes.Events, FirstJournal),
-        new("export of a journal", ["ExportFile"], bytes => bytes.Exports, Shop, CommandIds),
+        new("export of a journal", ["ExportFile"], bytes => bytes.Exports, Shop, CommandIds, Decisions),
         new("piece of a log", ["LogPiece"], bytes => bytes.Pieces, "460a43d6/target"),
         new("file of a view", ["ViewContexts`1"], bytes => bytes.ViewFiles, Views),
         new("typed envelope", ["Envelope"], bytes => bytes.Envelopes, Typed),

@@ -1,4 +1,5 @@
 using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
@@ -125,6 +126,12 @@ public sealed class RequestBytesTests
             "4A05 0702 00 0102000000 016E DD"),
         (new ReadIdStatus(N, CommandIds: Data), "4A05 5000 016E 0000000000 DD"),
         (new ExportCommandIds(After: 1), "4A05 5102 00 0100000000"),
+        (new StoreDecisions(N, Revision: 1, Highest: 2, Data) { KnownOffset = 3, Retention = 4 },
+            "4A06 6000 016E 0102030400 DD"),
+        (new ReadOutcomes(N, [new("k"), new("k", Expiry: 7)]), "4A06 6100 016E 0000000000 016B00 016B07"),
+        (new ReadMessages(N, CountMax: 1), "4A06 6200 016E 0100000000"),
+        (new ExportKeys(Owner: 1, From: Data), "4A06 6302 00 0100000000 DD"),
+        (new ImportKeys(Data), "4A06 6402 00 0000000000 DD"),
     ];
 
     // The code, two numbers, and the rest; with the type of a command that can get the reply.
@@ -160,6 +167,7 @@ public sealed class RequestBytesTests
         (new TooManyViews(), "140000", typeof(RegisterView)),
         (new ViewInUse(), "150000", typeof(RemoveView)),
         (new CommandAlreadyStored(), "160000", typeof(WriteEvents)),
+        (new MessageNotPending(), "170000", typeof(StoreDecisions)),
     ];
 
     [Fact]

@@ -13,6 +13,7 @@
     <DefineConstants Condition="'$(ReleaseName)' == 'd949f0fb'">RELEASE_D949F0FB</DefineConstants>
     <DefineConstants Condition="'$(ReleaseName)' == '460a43d6'">RELEASE_460A43D6</DefineConstants>
     <DefineConstants Condition="'$(ReleaseName)' == '16e8e4ab'">RELEASE_16E8E4AB</DefineConstants>
+    <DefineConstants Condition="'$(ReleaseName)' == '1783075d'">RELEASE_1783075D</DefineConstants>
     <IsEarly Condition="'$(ReleaseName)' == 'aed9852' Or '$(ReleaseName)' == '70fefb1'">true</IsEarly>
     <HasViews Condition="'$(IsEarly)' != 'true' And '$(ReleaseName)' != '0fb5db39' And '$(ReleaseName)' != 'd949f0fb'">true</HasViews>
   </PropertyGroup>
@@ -26,6 +27,7 @@
     <Compile Remove="Since16e8e4ab/**" Condition="'$(HasViews)' != 'true' Or '$(ReleaseName)' == '460a43d6'" />
     <Compile Remove="Since1783075d/**"
              Condition="'$(HasViews)' != 'true' Or '$(ReleaseName)' == '460a43d6' Or '$(ReleaseName)' == '16e8e4ab'" />
+    <Compile Remove="SinceAggregates/**" Condition="!Exists('$(ReleaseSources)/src/RaftAkka.Persistence/Decisions')" />
     <ProjectReference Include="$(ReleaseSources)/src/RaftAkka.Views/RaftAkka.Views.csproj"
                       Condition="'$(HasViews)' == 'true'" />
   </ItemGroup>

@@ -33,6 +33,9 @@ internal static class LaterScenarios
 #if !RELEASE_0FB5DB39 && !RELEASE_D949F0FB && !RELEASE_460A43D6 && !RELEASE_16E8E4AB
         CommandsOnce.Scenario,
         Baskets.Scenario,
+#if !RELEASE_1783075D
+        Decisions.Scenario,
+#endif
 #endif
     ];
 
