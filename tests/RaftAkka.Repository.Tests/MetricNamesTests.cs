@@ -16,6 +16,7 @@ public sealed partial class MetricNamesTests
         .. Repository.Files(Repository.PathOf("src", "RaftAkka"), ".cs")
             .Concat(Repository.Files(Repository.PathOf("src", "RaftAkka.Cluster", "Projections"), ".cs"))
             .Concat(Repository.Files(Repository.PathOf("src", "RaftAkka.Cluster", "Reminders"), ".cs"))
+            .Concat(Repository.Files(Repository.PathOf("src", "RaftAkka.Cluster", "Aggregates"), ".cs"))
             .Concat(Repository.Files(Repository.PathOf("src", "RaftAkka.Views"), ".cs"))
             .SelectMany(file => QuotedName().Matches(File.ReadAllText(file))).Select(name => name.Groups[1].Value),
     ]);
@@ -61,7 +62,7 @@ public sealed partial class MetricNamesTests
     {
         var known = Rows.SelectMany(row => NamesInPrometheus(row[0].Trim('`'), row[1], row[2]))
             .Concat(Rows.SelectMany(row => row[3].Split(", ")).Concat(CommonAttributes).Select(name => name.Trim('`').Replace('.', '_')))
-            .Concat(NamesOfApplications())
+            .Concat(NamesOfApplications()).Concat(NamesOfAggregates())
             .ToHashSet();
         using var dashboard = JsonDocument.Parse(File.ReadAllText(Repository.PathOf("docs", "deployment", "grafana.json")));
         var expressions = dashboard.RootElement.GetProperty("panels").EnumerateArray()
@@ -80,6 +81,10 @@ public sealed partial class MetricNamesTests
         .Concat([(Name: "raft.projection", Unit: ""), (Name: "raft.view", Unit: "")])
         .Where(one => Names.Contains(one.Name))
         .SelectMany(one => NamesInPrometheus(one.Name, "gauge", one.Unit));
+
+    private static IEnumerable<string> NamesOfAggregates() => MarkdownPage.Read("docs/reference/metrics.md")
+        .Rows("metric", "type", "unit", "meaning").Where(row => Names.Contains(row[0].Trim('`')))
+        .SelectMany(row => NamesInPrometheus(row[0].Trim('`'), row[1], row[2])).Append("raft_aggregate");
 
     private static string TypeOf(Instrument metric) => metric.GetType().Name.Split('`')[0] switch
     {
