@@ -10,7 +10,7 @@ using RaftAkka.Persistence;
 
 namespace Wallets;
 
-/// <summary>What forms the cluster and stores the events. Each keeps its default settings.</summary>
+/// <summary>What forms the cluster and stores the events.</summary>
 internal interface IBackend
 {
     /// <summary>The name of the health check for readiness.</summary>
@@ -22,11 +22,11 @@ internal interface IBackend
 }
 
 /// <summary>Without servers, the copy is alone, with an embedded node.</summary>
-internal sealed class RaftBackend(string data, string? servers, string address) : IBackend
+internal class RaftBackend(string data, string? servers, string address) : IBackend
 {
     public string ReadinessCheck => "raft-cluster";
 
-    public void AddTo(AkkaConfigurationBuilder akka) =>
+    public virtual void AddTo(AkkaConfigurationBuilder akka) =>
         _ = servers is null ? akka.WithRaftCluster(data) : akka.WithRaftCluster(data, servers, address);
 
     public ICurrentEventsByPersistenceIdQuery QueriesOf(ActorSystem system) =>

@@ -20,12 +20,16 @@ internal static class CounterApi
             AnswerAsync<CounterState>(new ReadCounter(id), http));
         counter.MapGet("/process", (string id, HttpRequest http) =>
             AnswerAsync<int>(new LocateCounter(id), http));
-        counter.MapGet("/journal", (string id, ActorSystem system) => backend.QueriesOf(system)
-            .CurrentEventsByPersistenceId(Counter.PersistenceIdOf(id), 0, long.MaxValue)
+        counter.MapGet("/journal", (string id, ActorSystem system) =>
+            ReadJournalAsync(backend, system, Counter.PersistenceIdOf(id)));
+    }
+
+    public static Task<CounterState> ReadJournalAsync(
+        IBackend backend, ActorSystem system, string persistenceId) => backend.QueriesOf(system)
+            .CurrentEventsByPersistenceId(persistenceId, 0, long.MaxValue)
             .RunAggregate(
                 CounterState.Zero, (state, stored) => state.After((OneAdded)stored.Event),
-                system.Materializer()));
-    }
+                system.Materializer());
 
     private static async Task<IResult> AnswerAsync<T>(CounterCommand command, HttpRequest http)
     {

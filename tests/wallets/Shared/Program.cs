@@ -10,7 +10,7 @@ using Wallets;
 
 // An ordinary service: it keeps all defaults, and never retries. Do not work around a failed request here.
 // Settings: --urls and --Address; optionally --Servers, either --Data or --Postgres, --Hocon, --Jobs, --Adds,
-// and --Reloads.
+// --Reloads, and --AsTemplate.
 var builder = WebApplication.CreateBuilder(args);
 builder.Logging
     .AddSimpleConsole(console => (console.SingleLine, console.TimestampFormat) = (true, "HH:mm:ss.fff "))
@@ -24,9 +24,15 @@ IBackend backend =
     : builder.Configuration["Postgres"] is { } sql ? new StockBackend(sql, servers ?? address, address)
     : new MemoryBackend(servers ?? address, address);
 var adds = builder.Configuration["Adds"]?.Split(',') ?? [];
-var additions = new Additions([.. adds.Except(["counters", "entities"])]);
+var additions = new Additions([.. adds.Except(["counters", "entities", "aggregates"])]);
 var hasCounters = adds.Contains("counters");
 var hasEntities = adds.Contains("entities");
+#if AGGREGATES
+var hasAggregates = adds.Contains("aggregates");
+if (hasAggregates) builder.Services.AddAggregates();
+if (builder.Configuration.GetValue("AsTemplate", defaultValue: false))
+    backend = new TemplateBackend(builder.Configuration["Data"] ?? "data", servers ?? address, address);
+#endif
 
 using var reloads = builder.Configuration.GetValue("Reloads", defaultValue: false)
     ? PosixSignalRegistration.Create(PosixSignal.SIGHUP, Reload)
@@ -61,6 +67,9 @@ app.MapHealthChecks("/health", new()
     ResponseWriter = (http, report) => http.Response.WriteAsync(
         $"{report.Status}: {report.Entries[backend.ReadinessCheck].Description}"),
 });
+app.MapGet("/members", (ActorSystem system) => Akka.Cluster.Cluster.Get(system).State.Members
+    .Where(member => member.Status == Akka.Cluster.MemberStatus.Up)
+    .Select(member => $"{member.UniqueAddress}"));
 app.MapGet("/additions", (HttpRequest request) => additions.UseAsync(request.HttpContext.RequestServices));
 app.MapPost("/deposits", (Deposit deposit, IRequiredActor<Wallet> wallets) =>
     hasEntities ? WalletEntity.DepositAsync(wallets.ActorRef, deposit) : AskAsync<Receipt>(wallets, deposit));
@@ -71,6 +80,9 @@ app.MapGet("/wallets/{id}/events", (string id, ActorSystem system) => backend.Qu
     .Select(stored => (Deposited)stored.Event)
     .RunWith(Sink.Seq<Deposited>(), system.Materializer()));
 if (hasCounters) app.MapCounters(backend);
+#if AGGREGATES
+if (hasAggregates) app.MapAggregates(backend);
+#endif
 
 // The input closes when the campaign dies.
 new Thread(() =>

@@ -1,0 +1,57 @@
+using System.Text.Json;
+using Akka.Actor;
+using RaftAkka.Cluster;
+using RaftAkka.Cluster.Aggregates;
+
+namespace Wallets;
+
+/// <summary>The aggregates, with default options, and their routes.</summary>
+internal static class AggregateApi
+{
+    public static void AddAggregates(this IServiceCollection services) =>
+        services.AddAggregate<CounterAggregate>(CounterAggregate.Name).AddAggregate<Tickets>("tickets");
+
+    public static void MapAggregates(this WebApplication app, IBackend backend)
+    {
+        var counter = app.MapGroup("/aggregates/{id}");
+        counter.MapPost(
+            "", (string id, string mark, IAggregateClient<CounterAggregate> counters, HttpContext http) =>
+                AnswerAsync(counters.ExecuteAsync(id, new AddMark(mark), KeyOf(http)), http));
+        counter.MapGet("", (string id, IAggregateClient<CounterAggregate> counters, HttpContext http) =>
+            AnswerAsync(counters.QueryAsync(id, new GetMarks()), http));
+        counter.MapGet(
+            "/process", (string id, IAggregateClient<CounterAggregate> counters, HttpContext http) =>
+                AnswerAsync(counters.QueryAsync(id, new GetProcess()), http));
+        counter.MapGet("/journal", (string id, ActorSystem system) =>
+            CounterApi.ReadJournalAsync(backend, system, $"{CounterAggregate.Name}-{id}"));
+
+        app.MapPost("/tickets/{id}", (string id, IAggregateClient<Tickets> tickets, HttpContext http) =>
+            AnswerAsync(tickets.ExecuteAsync(id, new TakeTicket(), KeyOf(http)), http));
+        app.MapGet("/tickets/{id}", (string id, IAggregateClient<Tickets> tickets, HttpContext http) =>
+            AnswerAsync(tickets.QueryAsync(id, new CountTickets()), http));
+    }
+
+    private static string? KeyOf(HttpContext http) => http.Request.Headers["Idempotency-Key"];
+
+    // Results.Text sets Content-Length, which the load generator needs.
+    private static async Task<IResult> AnswerAsync<T>(Task<T> call, HttpContext http)
+    {
+        try
+        {
+            return Results.Text(JsonSerializer.Serialize(await call), "application/json");
+        }
+        catch (AggregateCallException e)
+        {
+            // An unknown outcome has its own status, so that a judge can check that a 503 stores nothing.
+            var status = e.Failure switch
+            {
+                AggregateFailure.Overloaded or AggregateFailure.Unavailable =>
+                    StatusCodes.Status503ServiceUnavailable,
+                AggregateFailure.OutcomeUnknown => StatusCodes.Status504GatewayTimeout,
+                _ => StatusCodes.Status500InternalServerError,
+            };
+            if (status != StatusCodes.Status500InternalServerError) http.Response.Headers.RetryAfter = "1";
+            return Results.Text($"{e.Failure}: {e.Message}", statusCode: status);
+        }
+    }
+}
