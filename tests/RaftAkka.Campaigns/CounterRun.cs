@@ -10,13 +10,14 @@ internal static class CounterRun
     public const string InsideVerb = "counters-inside";
 
     private const string Unconfirmed = "unconfirmed";
+    private const string OnlyEntities = "entities";
 
     private static readonly Dictionary<string, CounterFault> Faults =
         Enum.GetValues<CounterFault>().ToDictionary(fault => $"{fault}".ToLowerInvariant());
 
     public static bool Accepts(string[] words) =>
-        words.Any(word => word != Unconfirmed)
-        && words.All(word => word == Unconfirmed || Faults.ContainsKey(word) || CountIn(word) > 0);
+        words.Except([Unconfirmed, OnlyEntities]).ToList() is [_, ..] faults
+        && faults.All(word => Faults.ContainsKey(word) || CountIn(word) > 0);
 
     public static async Task<int> RunInsideAsync(int seed, string[] words)
     {
@@ -24,15 +25,16 @@ internal static class CounterRun
         var random = new Random(seed);
         var faults = words.SelectMany(word => FaultsOf(word, random)).ToList();
         var setup = SetUp(network, DeploySetup.Servers, seed);
-        await using var campaign = new CounterCampaign(setup, network, !words.Contains(Unconfirmed));
-        var verdicts = new List<CounterVerdict>();
+        await using var campaign = new CounterCampaign(
+            setup, network, !words.Contains(Unconfirmed), hasAggregates: !words.Contains(OnlyEntities));
+        var verdicts = new List<CounterVerdict[]>();
         try
         {
             await campaign.StartAsync();
             foreach (var fault in faults)
             {
                 verdicts.Add(await campaign.RunAsync(verdicts.Count + 1, fault, new Random(random.Next())));
-                Console.WriteLine(verdicts[^1]);
+                foreach (var verdict in verdicts[^1]) Console.WriteLine(verdict);
             }
         }
         catch (TimeoutException e)
@@ -40,10 +42,10 @@ internal static class CounterRun
             Console.WriteLine(e.Message);
         }
 
-        foreach (var same in verdicts.GroupBy(verdict => verdict.Fault))
+        foreach (var same in verdicts.SelectMany(ofFault => ofFault).GroupBy(one => (one.Fault, one.Kind)))
             Console.WriteLine($"{same.Count()} x {same.Key}: {CounterVerdict.Count([.. same])}");
 
-        var passed = verdicts.Count(verdict => verdict.HasPassed);
+        var passed = verdicts.Count(ofFault => ofFault.All(verdict => verdict.HasPassed));
         Console.WriteLine($"{passed} of {faults.Count} faults passed");
         return passed == faults.Count ? 0 : 1;
     }

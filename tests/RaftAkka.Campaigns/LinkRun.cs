@@ -19,14 +19,14 @@ internal static class LinkRun
         const int Copies = LinkFault.Client + 1;
         using var network = new CampaignNetwork(Copies);
         await using var campaign = new LinkCampaign(CounterRun.SetUp(network, Copies, seed), network);
-        var verdicts = new List<LinkVerdict>();
+        var verdicts = new List<LinkVerdict[]>();
         try
         {
             foreach (var number in chosen)
             {
                 var cut = LinkCut.Choose(LinkFault.All[number - 1], seed + number);
                 verdicts.Add(await campaign.RunAsync(number, cut, new Random(seed + number)));
-                Console.WriteLine(verdicts[^1]);
+                foreach (var verdict in verdicts[^1]) Console.WriteLine(verdict);
             }
         }
         catch (TimeoutException e)
@@ -34,10 +34,11 @@ internal static class LinkRun
             Console.WriteLine(e.Message);
         }
 
-        foreach (var same in verdicts.GroupBy(verdict => verdict.Cut.Fault.Kind))
+        var all = verdicts.SelectMany(ofFault => ofFault);
+        foreach (var same in all.GroupBy(verdict => (verdict.Cut.Fault.Kind, Counters: verdict.Kind)))
             Console.WriteLine($"{same.Count()} x {same.Key}: {LinkVerdict.Count([.. same])}");
 
-        var passed = verdicts.Count(verdict => verdict.HasPassed);
+        var passed = verdicts.Count(ofFault => ofFault.All(verdict => verdict.HasPassed));
         Console.WriteLine($"{passed} of {chosen.Length} faults passed");
         return passed == chosen.Length ? 0 : 1;
     }

@@ -22,7 +22,8 @@ take_build() {
 
 # campaign WORD...
 campaign() {
-  WALLETS=$work dotnet run --no-build --project tests/RaftAkka.Campaigns -- counters 1 "$@" | tee "$work/log" || true
+  WALLETS=$work dotnet run --no-build --project tests/RaftAkka.Campaigns -- counters 1 entities "$@" |
+    tee "$work/log" || true
 }
 
 # expect VIOLATION. A run that only times out has noticed nothing.

@@ -1,17 +1,19 @@
 using RaftAkka.Campaigns.Deploys;
 using RaftAkka.Campaigns.Shopping;
 using RaftAkka.Testing;
+using static RaftAkka.Campaigns.Counting.CounterKind;
 
 namespace RaftAkka.Campaigns.Counting;
 
 /// <summary>Takes three copies through faults. Each fault has new counters, and its own history.</summary>
-internal sealed class CounterCampaign(DeploySetup setup, CampaignNetwork network, bool confirms)
-    : IAsyncDisposable
+internal sealed class CounterCampaign(
+    DeploySetup setup, CampaignNetwork network, bool confirms, bool hasAggregates) : IAsyncDisposable
 {
     /// <summary>This release writes typed values, as the template does.</summary>
     public const int Release = 3;
 
     public const string Part = "counters";
+    public const string AggregatesPart = "aggregates";
 
     private const int BusyCounters = 12;
     private const int QuietCandidates = 24;
@@ -22,65 +24,57 @@ internal sealed class CounterCampaign(DeploySetup setup, CampaignNetwork network
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(5);
 
     private readonly ServiceCopies _copies = new(setup);
+    private readonly string[] _parts = hasAggregates ? [Part, AggregatesPart] : [Part];
+    private readonly CounterKind[] _kinds = hasAggregates ? [Entity, Aggregate] : [Entity];
 
     private readonly ReadinessBalancer _balancer =
         new([.. setup.Hosts.Select(host => host.Http)], setup.PollInterval);
 
     public Task StartAsync()
     {
-        for (var copy = 0; copy < DeploySetup.Servers; copy++) _copies.Start(copy, Release, Part);
+        for (var copy = 0; copy < DeploySetup.Servers; copy++) _copies.Start(copy, Release, _parts);
         return AwaitReadyAsync();
     }
 
-    public async Task<CounterVerdict> RunAsync(int number, CounterFault fault, Random random)
+    /// <returns>A verdict for each kind of counter.</returns>
+    public async Task<CounterVerdict[]> RunAsync(int number, CounterFault fault, Random random)
     {
         var busy = NamesOf($"busy-{number}", BusyCounters);
         var (victim, quiet) = await ChooseVictimAsync(NamesOf($"quiet-{number}", QuietCandidates), random);
-        using var clients = new CounterClients(_balancer, readsHaveIds: confirms);
-        await Task.WhenAll(busy.Concat(quiet).Select(counter => clients.AddAsync(counter, victim, 1)));
+        using var entities = new CounterClients(_balancer, Entity, readsHaveIds: confirms);
+        using var aggregates = new CounterClients(_balancer, Aggregate);
+        CounterClients[] clients = hasAggregates ? [entities, aggregates] : [entities];
+        var loads = clients.Zip(quiet, (own, ids) => new CounterLoad(own, _balancer, busy, ids, victim))
+            .ToList();
+        await Task.WhenAll(
+            loads.SelectMany(load => load.Counters, (load, id) => load.Clients.AddAsync(id, victim, 1)));
 
         Say($"fault {number}: {fault}, copy {victim}");
-        var load = new CounterLoad(clients, _balancer, busy, quiet, victim);
-        load.Start(new Random(random.Next()));
+        loads.ForEach(load => load.Start(new Random(random.Next())));
         CopyExit[] exits;
+        string[] audit;
         try
         {
-            await load.BeginBurstAsync();
-            await (fault switch
-            {
-                CounterFault.Kill => KillAsync(victim, load, restartsAtOnce: random.Next(3) == 0),
-                CounterFault.Pause => PauseAsync(victim, load, TimeSpan.FromSeconds(random.Next(2, 21))),
-                CounterFault.Deploy => DeployAsync(victim),
-                _ => PartitionAsync(victim, load, rejects: fault == CounterFault.Reject),
-            });
-            await Task.Delay(Aftermath);
-
-            // The survivors must also serve while a killed copy returns.
-            if (fault == CounterFault.Kill) await AwaitReadyAsync();
-            var stopping = load.StopAsync();
-            await AwaitAsync("all requests end", () => stopping.IsCompleted);
-            await AwaitReadyAsync();
-
-            var stored = await ReadAllAsync(clients, [.. busy, .. quiet]);
-            var late = load.FirstAnswers.Count(first => first.Value != stored[first.Key]);
-            if (fault is CounterFault.Drop or CounterFault.Reject)
-                Say($"  {late} of {quiet.Length} quiet counters got a write after their takeover");
+            await EndureAsync(fault, victim, loads, random);
+            foreach (var load in loads) await ReadAllAsync(load, fault);
+            audit = await new AggregateAudit(aggregates).RunAsync();
         }
         finally
         {
-            await load.StopAsync();
+            await Task.WhenAll(loads.Select(load => load.StopAsync()));
             exits = _copies.TakeExits();
             foreach (var exit in exits) Say($"  copy {exit.Copy} had ended with {exit.Status}");
-            clients.Save(setup.Folder, number);
+            foreach (var own in clients) own.Save(setup.Folder, number);
         }
 
-        return new CounterVerdict(
+        return Array.ConvertAll(clients, own => new CounterVerdict(
+            own.Kind,
             fault,
-            [.. clients.Requests.Where(request => fault == CounterFault.Deploy || request.Copy != victim)],
-            CounterVerdict.ViolationsIn(clients.History),
+            [.. own.Requests.Where(request => fault == CounterFault.Deploy || request.Copy != victim)],
+            [.. CounterVerdict.ViolationsIn(own.History), .. own == aggregates ? audit : []],
             SurvivorsEnded: fault == CounterFault.Deploy
                 ? exits.Length - DeploySetup.Servers
-                : exits.Count(exit => exit.Copy != victim));
+                : exits.Count(exit => exit.Copy != victim)));
     }
 
     public ValueTask DisposeAsync()
@@ -95,41 +89,79 @@ internal sealed class CounterCampaign(DeploySetup setup, CampaignNetwork network
         [.. Enumerable.Range(0, count).Select(at => $"{prefix}-{at}{(confirms ? "" : "-unconfirmed")}")];
 
     // A copy that has just returned may have no shards, so the seed chooses a counter, and not a copy.
-    private async Task<(int Victim, string[] Counters)> ChooseVictimAsync(string[] counters, Random random)
+    private async Task<(int Victim, string[][] CountersByKind)> ChooseVictimAsync(
+        string[] counters, Random random)
     {
-        using var clients = new CounterClients(_balancer, readsHaveIds: true);
-        var chosen = random.Next(counters.Length);
-        var processes = await AskAllAsync(counters, clients.LocateAsync);
-        var neighbours = counters.Where((_, at) => processes[at] == processes[chosen]);
-        var victim = _copies.Running.Single(process => process.Child.Id == processes[chosen]);
-        return (victim.Copy, [.. neighbours.Take(CounterLoad.QuietMax)]);
+        var processes = await Within.Eventually(
+            "a copy has counters of each kind", () => LocateAsync(counters),
+            located => CandidatesIn(located) is not [], RecoveryTimeout);
+        var candidates = CandidatesIn(processes);
+        var chosen = candidates[random.Next(candidates.Length)];
+        var neighbours = processes.Select(
+            ofKind => counters.Where((_, at) => ofKind[at] == chosen).Take(CounterLoad.QuietMax).ToArray());
+        return (_copies.Running.Single(process => process.Child.Id == chosen).Copy, [.. neighbours]);
+
+        static int?[] CandidatesIn(List<int?[]> located) =>
+            [.. located[0].Where(process => located.All(ofKind => ofKind.Contains(process)))];
     }
 
-    private async Task KillAsync(int victim, CounterLoad load, bool restartsAtOnce)
+    /// <returns>For each kind, the process of each counter.</returns>
+    private async Task<List<int?[]>> LocateAsync(string[] counters)
+    {
+        var processes = new List<int?[]>();
+        foreach (var kind in _kinds)
+        {
+            using var clients = new CounterClients(_balancer, kind);
+            processes.Add(await AskAllAsync(counters, clients.LocateAsync));
+        }
+
+        return processes;
+    }
+
+    private async Task EndureAsync(CounterFault fault, int victim, List<CounterLoad> loads, Random random)
+    {
+        await Task.WhenAll(loads.Select(load => load.BeginBurstAsync()));
+        await (fault switch
+        {
+            CounterFault.Kill => KillAsync(victim, loads, restartsAtOnce: random.Next(3) == 0),
+            CounterFault.Pause => PauseAsync(victim, loads, TimeSpan.FromSeconds(random.Next(2, 21))),
+            CounterFault.Deploy => DeployAsync(victim),
+            _ => PartitionAsync(victim, loads, rejects: fault == CounterFault.Reject),
+        });
+        await Task.Delay(Aftermath);
+
+        // The survivors must also serve while a killed copy returns.
+        if (fault == CounterFault.Kill) await AwaitReadyAsync();
+        var stopping = Task.WhenAll(loads.Select(load => load.StopAsync()));
+        await AwaitAsync("all requests end", () => stopping.IsCompleted);
+        await AwaitReadyAsync();
+    }
+
+    private async Task KillAsync(int victim, List<CounterLoad> loads, bool restartsAtOnce)
     {
         await _copies.KillAsync(victim);
-        load.OnFaultBegun();
-        if (!restartsAtOnce) await AwaitTakeoverAsync(load);
-        _copies.Start(victim, Release, Part);
+        loads.ForEach(load => load.OnFaultBegun());
+        if (!restartsAtOnce) await AwaitTakeoverAsync(loads);
+        _copies.Start(victim, Release, _parts);
     }
 
-    private Task PauseAsync(int victim, CounterLoad load, TimeSpan length) => _copies.PauseAsync(
+    private Task PauseAsync(int victim, List<CounterLoad> loads, TimeSpan length) => _copies.PauseAsync(
         victim,
         async () =>
         {
             Say($"  for {length.TotalSeconds} s");
-            load.OnFaultBegun();
+            loads.ForEach(load => load.OnFaultBegun());
             await Task.Delay(length);
-            load.ReadThroughVictim();
+            loads.ForEach(load => load.ReadThroughVictim());
         });
 
     // The network returns at the worst time: the successors have recovered, and the victim may still resend.
-    private async Task PartitionAsync(int victim, CounterLoad load, bool rejects)
+    private async Task PartitionAsync(int victim, List<CounterLoad> loads, bool rejects)
     {
         network.CutFromNodes(victim, rejects);
-        load.OnFaultBegun();
-        await AwaitTakeoverAsync(load);
-        load.ReadThroughVictim();
+        loads.ForEach(load => load.OnFaultBegun());
+        await AwaitTakeoverAsync(loads);
+        loads.ForEach(load => load.ReadThroughVictim());
         network.Reconnect(victim);
     }
 
@@ -139,17 +171,21 @@ internal sealed class CounterCampaign(DeploySetup setup, CampaignNetwork network
         {
             var copy = (first + step) % DeploySetup.Servers;
             await _copies.StopAsync(copy);
-            _copies.Start(copy, Release, Part);
+            _copies.Start(copy, Release, _parts);
             await AwaitReadyAsync();
         }
     }
 
-    /// <returns>The marks of each counter in the journal.</returns>
-    private async Task<Dictionary<string, string?>> ReadAllAsync(CounterClients clients, string[] counters)
+    private async Task ReadAllAsync(CounterLoad load, CounterFault fault)
     {
-        var stored = await AskAllAsync(counters, clients.ReadJournalAsync);
-        await AskAllAsync(counters, clients.ReadAsync);
-        return counters.Zip(stored).ToDictionary();
+        var marks = await AskAllAsync(load.Counters, load.Clients.ReadJournalAsync);
+        await AskAllAsync(load.Counters, load.Clients.ReadAsync);
+        if (fault is not (CounterFault.Drop or CounterFault.Reject)) return;
+
+        var stored = load.Counters.Zip(marks).ToDictionary();
+        var late = load.FirstAnswers.Count(first => first.Value != stored[first.Key]);
+        Say($"  {load.Clients.Kind}: {late} of {load.FirstAnswers.Count} quiet counters got a write after "
+            + "their takeover");
     }
 
     private Task<T[]> AskAllAsync<T>(string[] counters, Func<string, int, Task<T>> ask) => Within.Eventually(
@@ -162,8 +198,11 @@ internal sealed class CounterCampaign(DeploySetup setup, CampaignNetwork network
         answers => answers.All(answer => answer is not null),
         RecoveryTimeout);
 
-    private async Task AwaitTakeoverAsync(CounterLoad load)
+    // All shards move when the victim is removed. Waiting for the aggregates' answers, too, could miss the
+    // time in which the victim's entities still resend.
+    private async Task AwaitTakeoverAsync(List<CounterLoad> loads)
     {
+        var load = loads.Single(one => one.Clients.Kind == Entity);
         var began = DeployClock.Now;
         await AwaitAsync("the survivors take the counters over", () => load.IsTakenOver);
         Say($"  taken over after {(DeployClock.Now - began).TotalSeconds:0.0} s");

@@ -9,29 +9,43 @@ namespace RaftAkka.Campaigns.Counting;
 /// <summary>One HTTP request. Its failure is null if it was answered.</summary>
 internal sealed record CounterRequest(int Copy, string Line, TimeSpan Began, TimeSpan Wait, string? Failure);
 
+internal enum CounterKind { Entity, Aggregate }
+
+/// <summary>The count that an addition was answered with.</summary>
+internal sealed record CounterAnswer(string Counter, string Mark, long Number);
+
 /// <summary>
 /// Sends requests, and records their history. For the checker, a counter is the text of its marks, and an
 /// addition appends a mark that no other has.
 /// </summary>
 /// <param name="balancer">Knows the copies.</param>
+/// <param name="kind">The class of its counters.</param>
 /// <param name="readsHaveIds">A read with an id is confirmed, even if its entity has opted out.</param>
-internal sealed class CounterClients(ReadinessBalancer balancer, bool readsHaveIds) : IDisposable
+internal sealed class CounterClients(ReadinessBalancer balancer, CounterKind kind, bool readsHaveIds = true)
+    : IDisposable
 {
     private static readonly TimeSpan RepeatDelay = TimeSpan.FromSeconds(1);
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false })
     {
-        Timeout = TimeSpan.FromSeconds(25),   // Longer than the service's own timeout.
+        // Longer than the service's own timeouts.
+        Timeout = TimeSpan.FromSeconds(kind == CounterKind.Entity ? 25 : 35),
         DefaultRequestHeaders = { ConnectionClose = true },
     };
 
     private readonly ConcurrentQueue<KeyOperation> _history = new();
     private readonly ConcurrentQueue<CounterRequest> _requests = new();
+    private readonly ConcurrentQueue<CounterAnswer> _answers = new();
+    private readonly string _route = kind == CounterKind.Entity ? "counters" : "aggregates";
     private long _clients;
+
+    public CounterKind Kind => kind;
 
     public KeyOperation[] History => [.. _history];
 
     public CounterRequest[] Requests => [.. _requests];
+
+    public CounterAnswer[] Answers => [.. _answers];
 
     private static long Nanoseconds => DeployClock.Now.Ticks * TimeSpan.NanosecondsPerTick;
 
@@ -46,11 +60,10 @@ internal sealed class CounterClients(ReadinessBalancer balancer, bool readsHaveI
         for (var attempt = 0; attempt < attempts; attempt++)
         {
             var through = attempt == 0 ? copy : (copy + attempt) % DeploySetup.Servers;
-            var (state, status) =
-                await SendAsync<State>(through, HttpMethod.Post, $"{counter}?mark={mark}", key: mark);
+            var (state, status) = await SendAdditionAsync(counter, mark, through);
             if (state is not null)
             {
-                // A repetition is answered with a later state, so the answer is a read of its own.
+                // An entity answers a retry with a later state, so the answer is a read of its own.
                 _history.Enqueue(KeyOperation.Append(client, counter, mark, call, Nanoseconds));
                 _history.Enqueue(KeyOperation.Get(client, counter, state.Value, call, Nanoseconds));
                 return true;
@@ -65,21 +78,30 @@ internal sealed class CounterClients(ReadinessBalancer balancer, bool readsHaveI
         return false;
     }
 
-    /// <returns>The entity's marks; null after a failure.</returns>
+    /// <summary>Sends an answered addition again, with its key.</summary>
+    /// <returns>Whether the retry was answered.</returns>
+    public async Task<bool> RetryAsync(CounterAnswer first, int copy) =>
+        (await SendAdditionAsync(first.Counter, first.Mark, copy)).Body is not null;
+
+    /// <returns>The counter's marks; null after a failure.</returns>
     public Task<string?> ReadAsync(string counter, int copy) => ReadAsync(counter, copy, path: counter);
 
     /// <returns>The marks of the stored events; null after a failure.</returns>
     public Task<string?> ReadJournalAsync(string counter, int copy) =>
         ReadAsync(counter, copy, $"{counter}/journal");
 
-    /// <returns>The id of the entity's process; null after a failure.</returns>
+    /// <returns>The stored marks of an aggregate's mirror; null after a failure.</returns>
+    public async Task<string?> ReadMirrorAsync(string counter, int copy) =>
+        (await SendAsync<State>(copy, HttpMethod.Get, $"{counter}-mirror/journal", key: null)).Body?.Marks;
+
+    /// <returns>The id of the counter's process; null after a failure.</returns>
     public async Task<int?> LocateAsync(string counter, int copy) =>
         (await SendAsync<int?>(copy, HttpMethod.Get, $"{counter}/process", $"{Guid.NewGuid()}")).Body;
 
     /// <summary>Writes the history of a fault, and appends its failed requests to their log.</summary>
     public void Save(string folder, int number)
     {
-        HistoryFile.Write(Path.Combine(folder, $"history-{number}.jsonl"), History);
+        HistoryFile.Write(Path.Combine(folder, $"history-{number}-{_route}.jsonl"), History);
         File.AppendAllLines(
             Path.Combine(folder, "failures.log"),
             Requests.Where(request => request.Failure is not null).Select(request =>
@@ -88,6 +110,14 @@ internal sealed class CounterClients(ReadinessBalancer balancer, bool readsHaveI
     }
 
     public void Dispose() => _http.Dispose();
+
+    private async Task<(State? Body, HttpStatusCode? Status)> SendAdditionAsync(
+        string counter, string mark, int copy)
+    {
+        var response = await SendAsync<State>(copy, HttpMethod.Post, $"{counter}?mark={mark}", key: mark);
+        if (response.Body is { } state) _answers.Enqueue(new(counter, mark, state.Count));
+        return response;
+    }
 
     private async Task<string?> ReadAsync(string counter, int copy, string path)
     {
@@ -104,7 +134,7 @@ internal sealed class CounterClients(ReadinessBalancer balancer, bool readsHaveI
     private async Task<(T? Body, HttpStatusCode? Status)> SendAsync<T>(
         int copy, HttpMethod method, string path, string? key)
     {
-        using var request = new HttpRequestMessage(method, balancer.UrlOf(copy, $"/counters/{path}"));
+        using var request = new HttpRequestMessage(method, balancer.UrlOf(copy, $"/{_route}/{path}"));
         if (key is not null) request.Headers.Add("Idempotency-Key", key);
 
         var began = DeployClock.Now;
@@ -125,11 +155,12 @@ internal sealed class CounterClients(ReadinessBalancer balancer, bool readsHaveI
         }
         finally
         {
-            _requests.Enqueue(new(copy, $"{method} {path}", began, DeployClock.Now - began, failure));
+            var line = $"{method} {_route}/{path}";
+            _requests.Enqueue(new(copy, line, began, DeployClock.Now - began, failure));
         }
     }
 
-    private sealed record State(string Marks)
+    private sealed record State(long Count, string Marks)
     {
         /// <summary>For the checker, a key begins absent.</summary>
         public string? Value => Marks == "" ? null : Marks;

@@ -27,6 +27,10 @@ internal sealed class CounterLoad(
     private volatile bool _readsQuiet;
     private volatile bool _isStopped;
 
+    public CounterClients Clients => clients;
+
+    public string[] Counters => [.. busy, .. quiet];
+
     /// <summary>Whether each quiet counter has answered through a survivor since the fault began.</summary>
     public bool IsTakenOver => _firstAnswers.Count == quiet.Length;
 

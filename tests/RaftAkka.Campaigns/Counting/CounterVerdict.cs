@@ -5,17 +5,18 @@ namespace RaftAkka.Campaigns.Counting;
 internal enum CounterFault { Kill, Pause, Drop, Reject, Deploy }
 
 /// <summary>What the clients have seen of one fault.</summary>
-/// <param name="Fault">Its kind.</param>
+/// <param name="Kind">The class of the counters. Aggregates may fail no request in any fault.</param>
+/// <param name="Fault">The fault.</param>
 /// <param name="Requests">The requests to the survivors. In a deploy, those are all copies.</param>
 /// <param name="Violations">One for each counter with a wrong history.</param>
 /// <param name="SurvivorsEnded">The processes that have ended although the fault was not theirs.</param>
 internal sealed record CounterVerdict(
-    CounterFault Fault, CounterRequest[] Requests, string[] Violations, int SurvivorsEnded)
+    CounterKind Kind, CounterFault Fault, CounterRequest[] Requests, string[] Violations, int SurvivorsEnded)
 {
     private const long StepsMax = 50_000_000;
 
     public bool HasPassed => Violations is [] && SurvivorsEnded == 0
-        && (Fault is not (CounterFault.Kill or CounterFault.Deploy)
+        && ((Kind == CounterKind.Entity && Fault is not (CounterFault.Kill or CounterFault.Deploy))
             || Requests.All(request => request.Failure is null));
 
     public static string[] ViolationsIn(KeyOperation[] history) =>
@@ -38,7 +39,8 @@ internal sealed record CounterVerdict(
     public override string ToString()
     {
         var violations = Violations.Select((text, at) => at == 0 ? text : text.Split('\n')[0]);
-        return string.Join("\n  ", [$"  {(HasPassed ? "passed" : "FAILED")}: {Count(this)}", .. violations]);
+        return string.Join(
+            "\n  ", [$"  {Kind} {(HasPassed ? "passed" : "FAILED")}: {Count(this)}", .. violations]);
     }
 
     private static string? ViolationOf(string counter, KeyOperation[] history)

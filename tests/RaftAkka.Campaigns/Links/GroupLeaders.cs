@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
 using RaftAkka.Campaigns.Deploys;
-using RaftAkka.Campaigns.Shopping;
 using RaftAkka.Client;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
@@ -9,30 +8,41 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Campaigns.Links;
 
-/// <summary>Chooses the leaders of the service's two groups, as an operator would.</summary>
-internal sealed class GroupLeaders(DeploySetup setup) : IDisposable
+/// <summary>Reads and chooses the leaders of the service's two groups, as an operator would.</summary>
+internal sealed class GroupLeaders(DeploySetup setup, string ownHost) : IDisposable
 {
     public const string Store = "leases";
     public const string Journal = "raft";
 
     private readonly ActorSystem _system = ActorSystem.Create("admin", ConfigurationFactory.ParseString($$"""
         akka { loglevel = OFF, actor.provider = remote }
-        akka.remote.dot-netty.tcp { hostname = {{CampaignNetwork.OwnHost}}, port = 0 }
+        akka.remote.dot-netty.tcp { hostname = {{ownHost}}, port = 0 }
         """).WithFallback(ReferenceConfig.Default));
 
     public async Task MoveAsync(string group, int copy)
     {
-        await using var raft = RaftClient.Start(_system, new RaftClientSettings
-        {
-            Cluster = new ClusterId("wallets"),
-            Group = new GroupName(group),
-            Seeds = [.. setup.Hosts.Take(DeploySetup.Servers).Select(host => host.Cluster)],
-        });
+        await using var raft = Connect(group);
         await Within.Eventually(
             $"copy {copy} leads the group {group}", () => TryMoveAsync(raft, copy), leads => leads);
     }
 
+    /// <summary>Waits for a leader, and returns its term.</summary>
+    public async Task<long> TermOfAsync(string group)
+    {
+        await using var raft = Connect(group);
+        var status = await Within.Eventually(
+            $"the group {group} has a leader", () => raft.StatusAsync(), seen => seen.Leader is not null);
+        return status.Term.Value;
+    }
+
     public void Dispose() => _system.Dispose();
+
+    private RaftClient Connect(string group) => RaftClient.Start(_system, new RaftClientSettings
+    {
+        Cluster = new ClusterId("wallets"),
+        Group = new GroupName(group),
+        Seeds = [.. setup.Hosts.Take(DeploySetup.Servers).Select(host => host.Cluster)],
+    });
 
     private async Task<bool> TryMoveAsync(RaftClient raft, int copy)
     {

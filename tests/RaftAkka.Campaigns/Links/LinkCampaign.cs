@@ -21,17 +21,20 @@ internal sealed class LinkCampaign(DeploySetup setup, CampaignNetwork network) :
     private static readonly TimeSpan ExpiryTime = TimeSpan.FromSeconds(20);
 
     private readonly ServiceCopies _copies = new(setup);
-    private readonly GroupLeaders _leaders = new(setup);
+    private readonly GroupLeaders _leaders = new(setup, CampaignNetwork.OwnHost);
     private readonly List<int> _ended = [];
 
     private readonly ReadinessBalancer _balancer =
         new([.. setup.Hosts.Select(host => host.Http)], setup.PollInterval);
 
+    /// <returns>A verdict for each kind of counter.</returns>
     /// <exception cref="TimeoutException">The service has not recovered.</exception>
-    public async Task<LinkVerdict> RunAsync(int number, LinkCut cut, Random random)
+    public async Task<LinkVerdict[]> RunAsync(int number, LinkCut cut, Random random)
     {
         var counters = Enumerable.Range(0, Counters).Select(at => $"link-{number}-{at}").ToArray();
-        using var clients = new CounterClients(_balancer, readsHaveIds: true);
+        using var entities = new CounterClients(_balancer, CounterKind.Entity);
+        using var aggregates = new CounterClients(_balancer, CounterKind.Aggregate);
+        CounterClients[] clients = [entities, aggregates];
         await PrepareAsync(cut);
         await AwaitWritesAsync(clients, counters);
 
@@ -39,8 +42,10 @@ internal sealed class LinkCampaign(DeploySetup setup, CampaignNetwork network) :
         using var stop = new CancellationTokenSource();
         cut.Begin(network);
         var began = DeployClock.Now;
-        var load = SendAsync(clients, counters, random, stop.Token);
+        var load = Task.WhenAll(
+            clients.Select(own => SendAsync(own, counters, new Random(random.Next()), stop.Token)));
         TimeSpan length;
+        string[] audit;
         try
         {
             await (cut.Fault.Lasts ? EndureAsync(cut, clients, counters) : PassAsync(ShortLength));
@@ -50,21 +55,33 @@ internal sealed class LinkCampaign(DeploySetup setup, CampaignNetwork network) :
             if (!cut.Fault.Lasts) await PassAsync(ExpiryTime);
             await AwaitReadyAsync();
             await AwaitWritesAsync(clients, counters);
+            await stop.CancelAsync();
+            await load;
+            audit = await new AggregateAudit(aggregates).RunAsync();
         }
         finally
         {
             await stop.CancelAsync();
             await load;
-            await Task.WhenAll(counters.Select(counter => clients.ReadJournalAsync(counter, cut.Third)));
-            clients.Save(setup.Folder, number);
+            foreach (var own in clients)
+            {
+                await Task.WhenAll(counters.Select(counter => own.ReadJournalAsync(counter, cut.Third)));
+                own.Save(setup.Folder, number);
+            }
         }
 
         await RestartEndedAsync();
         int[] ended = [.. _ended];
         _ended.Clear();
-        var requests = clients.Requests.Where(request => request.Began >= began)
-            .Select(request => request with { Began = request.Began - began });
-        return new(cut, length, ended, [.. requests], CounterVerdict.ViolationsIn(clients.History));
+        return [VerdictOf(entities, []), VerdictOf(aggregates, audit)];
+
+        LinkVerdict VerdictOf(CounterClients own, string[] audited)
+        {
+            var requests = own.Requests.Where(request => request.Began >= began)
+                .Select(request => request with { Began = request.Began - began });
+            string[] violations = [.. CounterVerdict.ViolationsIn(own.History), .. audited];
+            return new(own.Kind, cut, length, ended, [.. requests], violations);
+        }
     }
 
     public ValueTask DisposeAsync()
@@ -80,13 +97,14 @@ internal sealed class LinkCampaign(DeploySetup setup, CampaignNetwork network) :
     {
         var needed = Enumerable.Range(0, DeploySetup.Servers).Append(cut.Sender);
         foreach (var copy in needed.Except(_copies.Running.Select(process => process.Copy)))
-            _copies.Start(copy, CounterCampaign.Release, CounterCampaign.Part);
+            _copies.Start(
+                copy, CounterCampaign.Release, CounterCampaign.Part, CounterCampaign.AggregatesPart);
         await AwaitReadyAsync();
         await _leaders.MoveAsync(GroupLeaders.Store, cut.CopyAt(cut.Fault.StoreLeader));
         await _leaders.MoveAsync(GroupLeaders.Journal, cut.CopyAt(cut.Fault.JournalLeader));
     }
 
-    private async Task EndureAsync(LinkCut cut, CounterClients clients, string[] counters)
+    private async Task EndureAsync(LinkCut cut, CounterClients[] clients, string[] counters)
     {
         await PassAsync(ResolverTime);
         if (cut.Fault.Election != StoreElection.None && _ended.Count != 1)
@@ -150,7 +168,7 @@ internal sealed class LinkCampaign(DeploySetup setup, CampaignNetwork network) :
         await Task.WhenAll(sent);
     }
 
-    private Task<bool> AwaitWritesAsync(CounterClients clients, string[] counters) => Within.Eventually(
+    private Task<bool> AwaitWritesAsync(CounterClients[] clients, string[] counters) => Within.Eventually(
         "all copies but a restarted one are ready, and each counter takes a write through each of those",
         async () =>
         {
@@ -158,7 +176,8 @@ internal sealed class LinkCampaign(DeploySetup setup, CampaignNetwork network) :
             var ready = _copies.Running.Where(one => _balancer.IsReady(one.Copy, one.Began)).ToList();
             if (ready.Count < _copies.Running.Length - Math.Min(_ended.Count, 1)) return false;
 
-            var additions = ready.SelectMany(_ => counters, (one, id) => clients.AddAsync(id, one.Copy, 1));
+            var additions = clients.SelectMany(
+                own => ready.SelectMany(_ => counters, (one, id) => own.AddAsync(id, one.Copy, 1)));
             return (await Task.WhenAll(additions)).All(isAnswered => isAnswered);
         },
         seen => seen,

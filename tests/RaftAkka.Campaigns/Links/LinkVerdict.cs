@@ -3,17 +3,20 @@ using RaftAkka.Campaigns.Counting;
 namespace RaftAkka.Campaigns.Links;
 
 /// <summary>What one broken link has cost.</summary>
+/// <param name="Kind">The class of the counters. Aggregates may fail no request in a short fault.</param>
 /// <param name="Cut">The fault.</param>
 /// <param name="Length">The time until the link was back.</param>
 /// <param name="Ended">The copy of each process that has ended.</param>
 /// <param name="Requests">All requests, each with its time since the fault began.</param>
 /// <param name="Violations">One for each counter with a wrong history.</param>
 internal sealed record LinkVerdict(
-    LinkCut Cut, TimeSpan Length, int[] Ended, CounterRequest[] Requests, string[] Violations)
+    CounterKind Kind, LinkCut Cut, TimeSpan Length, int[] Ended, CounterRequest[] Requests,
+    string[] Violations)
 {
     private static readonly TimeSpan ReconnectTime = TimeSpan.FromSeconds(1);
 
     public bool HasPassed => Violations is [] && !HasReconnectedLate && Ended.Length <= Cut.Fault.ExitsMax
+        && (Kind == CounterKind.Entity || Cut.Fault.Lasts || !Failed.Any())
         && Ended.All(copy => copy == Cut.Sender || (copy == Cut.Receiver && !Cut.Fault.IsFromClient));
 
     private IEnumerable<CounterRequest> Failed => Requests.Where(request => request.Failure is not null);
@@ -32,5 +35,5 @@ internal sealed record LinkVerdict(
     }
 
     public override string ToString() =>
-        string.Join("\n  ", [$"  {(HasPassed ? "passed" : "FAILED")}: {Count(this)}", .. Violations]);
+        string.Join("\n  ", [$"  {Kind} {(HasPassed ? "passed" : "FAILED")}: {Count(this)}", .. Violations]);
 }

@@ -1,0 +1,49 @@
+using RaftAkka.Campaigns.Counting;
+using RaftAkka.Campaigns.Links;
+
+namespace RaftAkka.Processes;
+
+/// <summary>The checks of aggregates in the campaign 'counters' find planted violations.</summary>
+public sealed class CounterJudgingTests
+{
+    private static readonly StoredCounter Stored = new("a", Marks: "(7)(3)", MirrorMarks: "(7)(3)");
+    private static readonly CounterAnswer First = new("a", "(7)", 1);
+    private static readonly CounterRequest Failed = new(0, "GET a", TimeSpan.Zero, TimeSpan.Zero, "504");
+
+    [Fact]
+    public void Answers_and_retries_with_the_positions_of_their_events_pass() =>
+        Assert.Empty(Stored.ViolationsIn([First, new("a", "(3)", 2), First, new("b", "(4)", 1)]));
+
+    [Theory]
+    [InlineData("(3)", 1, "a has answered (3) with 1, but it is event 2")]
+    [InlineData("(7)", 2, "a has answered (7) with 1 and 2, but it is event 1")]
+    [InlineData("(9)", 3, "a has answered (9) with 3, but has no such event")]
+    public void Another_number_is_a_violation(string mark, long number, string violation) =>
+        Assert.Equal([violation], Stored.ViolationsIn([First, new("a", mark, number)]));
+
+    [Theory]
+    [InlineData("(7)")]
+    [InlineData("(7)(3)(3)")]
+    [InlineData("(3)(7)")]
+    public void A_lost_doubled_or_reordered_message_is_a_violation(string mirror) =>
+        Assert.Single((Stored with { MirrorMarks = mirror }).ViolationsIn([First]));
+
+    [Fact]
+    public void Only_an_entity_may_fail_a_request_in_a_partition()
+    {
+        var verdict = new CounterVerdict(CounterKind.Entity, CounterFault.Drop, [Failed], [], 0);
+
+        Assert.True(verdict.HasPassed);
+        Assert.False((verdict with { Kind = CounterKind.Aggregate }).HasPassed);
+    }
+
+    [Fact]
+    public void Only_an_entity_may_fail_a_request_when_a_link_breaks_briefly()
+    {
+        var cut = LinkCut.Choose(LinkFault.All[0], number: 1);
+        var verdict = new LinkVerdict(CounterKind.Entity, cut, TimeSpan.FromSeconds(3), [], [Failed], []);
+
+        Assert.True(verdict.HasPassed);
+        Assert.False((verdict with { Kind = CounterKind.Aggregate }).HasPassed);
+    }
+}
