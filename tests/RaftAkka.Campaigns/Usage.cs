@@ -35,11 +35,15 @@ internal static class CampaignVerbs
                                     deploys, region, singleton, daemon, projection, view (these not with
                                     stock), scale, kill, kill-all, pause, partition and events (default: 20,
                                     and all)
-          counters SEED [unconfirmed] FAULT...
-                                    that service's entities, judged for linearizability; the faults are kill,
-                                    pause, drop, reject, deploy, or a number of mixed ones
+          counters SEED [entities] [unconfirmed] FAULT...
+                                    that service's entities and aggregates, judged for linearizability; the
+                                    faults are kill, pause, drop, reject, deploy, or a number of mixed ones
           counters SEED links [NUMBER...]
-                                    the same entities under faults of single links (default: all 30)
+                                    the same counters under faults of single links (default: all 30)
+          overload many|one [SECONDS]
+                                    its aggregates with heaps of 256 MiB, at three times their capacity, over
+                                    10,000 ids or at one (default: 60 s)
+          overload ids [COUNT]      commands and queries to so many different ids (default: a million each)
           year BUILD DIR SEED [STEP...]
                                     a year of the template's application; start it with tests/year/run.sh
         """;

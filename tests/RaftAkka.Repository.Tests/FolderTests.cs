@@ -293,10 +293,12 @@ public sealed partial class FolderTests
             """,
         ["RaftAkka.Campaigns"] = """
             .             : Year Links Counting Deploys Healing Sharding Shopping Stress Long Servers Fleet
+                            Overload
             Year          : Year.Steps Year.Running Year.Checking
             Year.Steps    : Year.Running Year.Checking
             Year.Running  : Year.Checking Deploys Servers
             Year.Checking :
+            Overload      : Links Counting Deploys
             Links         : Counting Deploys Shopping
             Counting      : Deploys Shopping
             Deploys       : Servers

@@ -1,0 +1,81 @@
+using System.Net;
+using System.Net.Http.Json;
+using RaftAkka.Campaigns.Counting;
+using RaftAkka.Campaigns.Deploys;
+using RaftAkka.Campaigns.Links;
+using RaftAkka.Testing;
+
+namespace RaftAkka.Campaigns.Overload;
+
+/// <summary>Three copies with heaps of 256 MiB and the template's settings. None is restarted.</summary>
+internal sealed class OverloadCluster : IDisposable
+{
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(3);
+
+    // Unlike the service's project, the template keeps ASP.NET Core's collector and profile-guided compiler.
+    private static readonly string[] Variables =
+    [
+        "DOTNET_GCHeapHardLimit=0x10000000", "DOTNET_gcServer=1", "DOTNET_TieredPGO=1", "AsTemplate=true",
+        "Jobs=false",
+    ];
+
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
+    private readonly DeploySetup _setup;
+    private readonly ServiceCopies _copies;
+
+    public OverloadCluster(string folder)
+    {
+        var hosts = DeploySetup.OnLoopback().Take(DeploySetup.Servers)
+            .Select(host => host with { Prefix = ["env", .. Variables] });
+        _setup = new DeploySetup(folder, [.. hosts]).WithTemplateRuntime();
+        _copies = new(_setup);
+    }
+
+    public IPEndPoint[] Servers => [.. _setup.Hosts.Select(host => IPEndPoint.Parse(host.Http))];
+
+    public async Task<ClusterShape> StartAsync()
+    {
+        for (var copy = 0; copy < DeploySetup.Servers; copy++)
+            _copies.Start(copy, CounterCampaign.Release, CounterCampaign.AggregatesPart);
+        await using var balancer =
+            new ReadinessBalancer([.. _setup.Hosts.Select(host => host.Http)], _setup.PollInterval);
+        await Within.Eventually(
+            "all copies are ready", () => balancer.AreReady(_copies.Running, TimeSpan.Zero), StartTimeout);
+        await Within.Eventually(
+            "all members are up", ReadMembersAsync, members => members.Length == DeploySetup.Servers);
+        return await ReadShapeAsync();
+    }
+
+    /// <returns>The copies that have ended, or else the lost members and leaders.</returns>
+    public async Task<string[]> LossesSinceAsync(ClusterShape before)
+    {
+        string[] ended =
+        [
+            .. _copies.Running.Where(process => process.Child.ExitCode is not null)
+                .Select(process => $"copy {process.Copy} has ended with {process.Child.ExitCode}"),
+        ];
+        return ended is [] ? [.. (await ReadShapeAsync()).LossesSince(before)] : ended;
+    }
+
+    public void Dispose()
+    {
+        _copies.Dispose();
+        _http.Dispose();
+    }
+
+    // Terms only grow, and a member never returns, so nothing needs to poll during the load.
+    private async Task<ClusterShape> ReadShapeAsync()
+    {
+        using var leaders = new GroupLeaders(_setup, $"{IPAddress.Loopback}");
+        return new(
+            await ReadMembersAsync(), await leaders.TermOfAsync(GroupLeaders.Store),
+            await leaders.TermOfAsync(GroupLeaders.Journal));
+    }
+
+    private async Task<string[]> ReadMembersAsync()
+    {
+        var views = await Task.WhenAll(Servers.Select(async server =>
+            await _http.GetFromJsonAsync<string[]>(new Uri($"http://{server}/members")) ?? []));
+        return views.Aggregate((common, view) => [.. common.Intersect(view)]);
+    }
+}

@@ -1,0 +1,30 @@
+using RaftAkka.Campaigns.Overload;
+
+namespace RaftAkka.Campaigns;
+
+/// <summary>The aggregates of the service in <c>tests/wallets</c> under too much load.</summary>
+internal static class OverloadRun
+{
+    public const int ManyIds = 10_000;
+
+    public static async Task<int> RunAsync(Func<OverloadParts, Task<string[]>> part)
+    {
+        var folder = Directory.CreateTempSubdirectory("raftakka-overload-").FullName;
+        Console.WriteLine($"the copies' logs stay in {folder}");
+        using var cluster = new OverloadCluster(folder);
+        var violations = new List<string>();
+        try
+        {
+            var before = await cluster.StartAsync();
+            violations.AddRange(await part(new OverloadParts(cluster.Servers)));
+            violations.AddRange(await cluster.LossesSinceAsync(before));
+        }
+        catch (Exception e) when (e is TimeoutException or HttpRequestException or OperationCanceledException)
+        {
+            violations.Add($"the cluster does not answer: {e.Message}");
+        }
+
+        Console.WriteLine(violations is [] ? "passed" : $"FAILED: {string.Join("; ", violations)}");
+        return violations is [] ? 0 : 1;
+    }
+}
