@@ -10,6 +10,9 @@ const string Usage = """
                                 the builds in DIR (default: 3)
       start [ROUNDS]            that service's start with an embedded node, and without storage (default: 5)
                                 both need the variable WALLETS to run a precompiled build
+      application-sql [ROUNDS] [NAME[=DIR] NAME[=DIR]...]
+                                the service in tests/rivals: the first contender beside each other; DIR has
+                                another build of it (default: 3 entities npgsql)
       entities [ROUNDS] [DIR]   the CPU time of that service's entities: commands with and without ids, reads
                                 with and without confirmation, and beside the builds in DIR (default: 7)
       serializer [ROUNDS]       the CPU time of typed values, beside Akka's JSON (default: 7 rounds)
@@ -36,6 +39,9 @@ switch (args)
         return 0;
     case ["application", ..] when args.Length <= 3 && Number(1, 3) is > 0 and var rounds:
         await ApplicationRun.RunAsync(rounds, args.ElementAtOrDefault(2));
+        return 0;
+    case ["application-sql", ..] when args.Length != 3 && Number(1, 3) is > 0 and var rounds:
+        await RivalRun.RunAsync(rounds, args.Length > 3 ? args[2..] : ["entities", "npgsql"]);
         return 0;
     case ["start", ..] when args.Length <= 2 && Number(1, 5) is > 0 and var rounds:
         await ApplicationRun.RunStartsAsync(rounds);

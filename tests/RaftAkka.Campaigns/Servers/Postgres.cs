@@ -26,6 +26,12 @@ internal sealed class Postgres(string host = "127.0.0.1") : IDisposable
     /// <summary>The parent of all its other processes.</summary>
     public int Process => _server!.Id;
 
+    /// <summary>Settings that differ from the defaults, each as <c>name=value</c>.</summary>
+    public IReadOnlyList<string> Settings { get; init; } = [];
+
+    /// <summary>The running instance on the same host whose standby this one is; null for none.</summary>
+    public Postgres? Primary { get; init; }
+
     private string Log => Path.Combine(_directory, "log");
 
     /// <returns>Its version and its settings for syncs.</returns>
@@ -37,12 +43,15 @@ internal sealed class Postgres(string host = "127.0.0.1") : IDisposable
                 $"{Installed} is missing: install Debian's package postgresql");
         var data = Path.Combine(_directory, "data");
         if (Environment.IsPrivilegedProcess) await RunAsync(["chown", "postgres", _directory]);
-        await RunAsync([.. AsUser, $"{programs}/initdb", "-A", "trust", "-U", "postgres", data]);
+        string[] create = Primary is null
+            ? [$"{programs}/initdb", "-A", "trust"]
+            : [$"{programs}/pg_basebackup", "-h", host, "-p", $"{Primary._port}", "-R", "-c", "fast"];
+        await RunAsync([.. AsUser, .. create, "-U", "postgres", "-D", data]);
         File.AppendAllLines(Path.Combine(data, "pg_hba.conf"), [$"host all all {host}/24 trust"]);
         _server = new Child(
             Log,
             [.. AsUser, $"{programs}/postgres", "-D", data, "-h", host, "-p", $"{_port}", "-k", "",
-                "-N", "200"]);
+                "-N", "200", .. Settings.Select(setting => $"--{setting}")]);
         return (await Within.Eventually("PostgreSQL answers", DescribeAsync, text => text is not null))!;
     }
 

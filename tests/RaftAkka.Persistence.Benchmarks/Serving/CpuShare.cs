@@ -27,8 +27,8 @@ internal sealed class CpuShare(int[] processes)
         .Where(thread => string.Join(' ', Words($"{thread}/comm")) == CompilerThread)
         .ToDictionary(thread => thread, thread => Words($"{thread}/schedstat").Take(1).Sum(long.Parse) / 1e9);
 
-    // None for a process or thread that has just ended.
-    private static string[] Words(string file)
+    /// <summary>The words of a file in /proc; none for a process or thread that has just ended.</summary>
+    public static string[] Words(string file)
     {
         try
         {

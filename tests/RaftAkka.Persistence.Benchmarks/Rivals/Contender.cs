@@ -1,0 +1,18 @@
+using System.Reflection;
+
+namespace RaftAkka.Persistence.Benchmarks.Rivals;
+
+/// <summary>A class in <c>tests/rivals/Contenders</c>, in one build of that service.</summary>
+/// <param name="Title">As on the command line: <c>NAME</c>, or <c>NAME=FOLDER</c> for another build.</param>
+internal sealed record Contender(string Title)
+{
+    public string Name => Title.Split('=')[0];
+
+    public bool NeedsPostgres => Name.Equals("npgsql", StringComparison.OrdinalIgnoreCase);
+
+    public string Program =>
+        Path.GetFullPath(Path.Combine(Title.Split('=', 2).ElementAtOrDefault(1) ?? OwnBuild, "Rivals.dll"));
+
+    private static string OwnBuild => typeof(Contender).Assembly
+        .GetCustomAttributes<AssemblyMetadataAttribute>().Single(data => data.Key == "Rivals").Value!;
+}

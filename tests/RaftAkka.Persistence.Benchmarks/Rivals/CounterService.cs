@@ -1,0 +1,94 @@
+using System.Net;
+using System.Net.Http.Json;
+using RaftAkka.Campaigns.Servers;
+using RaftAkka.Testing;
+using RaftAkka.Testing.Disks;
+using RaftAkka.Tool.Up;
+
+namespace RaftAkka.Persistence.Benchmarks.Rivals;
+
+/// <summary>Three instances of the service in <c>tests/rivals</c>, and their database if any.</summary>
+internal sealed class CounterService : IDisposable
+{
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
+    private readonly TempFolder _folder = new();
+    private readonly ReplicatedPostgres _postgres = new();
+    private readonly List<Child> _instances = [];
+    private readonly IPEndPoint[] _ports =
+        [.. FreePorts.Find(6).Select(port => new IPEndPoint(IPAddress.Loopback, port))];
+
+    public IPEndPoint[] Addresses => _ports[..3];
+
+    public int[] Processes => [.. _instances.Select(instance => instance.Id), .. _postgres.Processes];
+
+    /// <summary>The last lines of each instance's log.</summary>
+    public IEnumerable<string> LogEnds =>
+        _instances.SelectMany((_, number) => File.ReadLines(LogOf(number)).TakeLast(20));
+
+    public async Task StartAsync(Contender contender)
+    {
+        if (contender.NeedsPostgres) await _postgres.StartAsync();
+
+        // ASP.NET Core watches all files below its content root, by default also the data and logs.
+        var root = Directory.CreateDirectory(_folder["content"]).FullName;
+        foreach (var (number, address) in Addresses.Index())
+        {
+            var storage =
+                contender.NeedsPostgres ? ["--Postgres", _postgres.ConnectionString] : RaftOf(number);
+            _instances.Add(new Child(
+                LogOf(number),
+                [
+                    "dotnet", contender.Program, "--Contender", contender.Name, "--urls", $"http://{address}",
+                    "--contentRoot", root, .. storage,
+                ]));
+        }
+
+        foreach (var address in Addresses)
+            await Within.Eventually($"{address} is ready", () => IsReadyAsync(address), isReady => isReady);
+    }
+
+    public async Task<string[]> ListTuningsAsync() =>
+        (await _http.GetFromJsonAsync<string[]>($"http://{Addresses[0]}/tunings"))!;
+
+    public async Task TuneAsync(int tuning)
+    {
+        foreach (var address in Addresses)
+        {
+            using var response = await _http.PutAsync(new Uri($"http://{address}/tunings/{tuning}"), null);
+            response.EnsureSuccessStatusCode();
+        }
+    }
+
+    public void Dispose()
+    {
+        _instances.ForEach(instance => instance.Dispose());
+        _postgres.Dispose();
+        _http.Dispose();
+        _folder.Dispose();
+    }
+
+    private string LogOf(int number) => _folder[$"{number}.log"];
+
+    private string[] RaftOf(int number) =>
+    [
+        "--RaftCluster:DataDirectory", _folder[$"data-{number}"],
+        "--RaftCluster:Address", $"{_ports[3 + number]}",
+        "--RaftCluster:Servers", string.Join(',', _ports.Skip(3)),
+    ];
+
+    private async Task<bool> IsReadyAsync(IPEndPoint address)
+    {
+        if (_instances.Exists(instance => instance.ExitCode is not null))
+            throw new InvalidOperationException("An instance has ended during its start.");
+
+        try
+        {
+            using var response = await _http.GetAsync(new Uri($"http://{address}/ready"));
+            return response.IsSuccessStatusCode;
+        }
+        catch (HttpRequestException)
+        {
+            return false;
+        }
+    }
+}
