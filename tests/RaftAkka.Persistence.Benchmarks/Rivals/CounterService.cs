@@ -10,6 +10,8 @@ namespace RaftAkka.Persistence.Benchmarks.Rivals;
 /// <summary>Three instances of the service in <c>tests/rivals</c>, and their database if any.</summary>
 internal sealed class CounterService : IDisposable
 {
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(3);
+
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
     private readonly TempFolder _folder = new();
     private readonly ReplicatedPostgres _postgres = new();
@@ -44,7 +46,8 @@ internal sealed class CounterService : IDisposable
         }
 
         foreach (var address in Addresses)
-            await Within.Eventually($"{address} is ready", () => IsReadyAsync(address), isReady => isReady);
+            await Within.Eventually(
+                $"{address} is ready", () => IsReadyAsync(address), isReady => isReady, StartTimeout);
     }
 
     public async Task<string[]> ListTuningsAsync() =>
