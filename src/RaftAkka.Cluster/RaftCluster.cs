@@ -5,6 +5,7 @@ using RaftAkka.Client;
 using RaftAkka.Cluster.Erasing;
 using RaftAkka.Cluster.Formation;
 using RaftAkka.Cluster.Groups;
+using RaftAkka.Cluster.Lifetime;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Coordination;
 using RaftAkka.Coordination.Store;
@@ -78,6 +79,7 @@ public sealed class RaftCluster : IExtension
         var formation = RaftFormation.Get(system);
         formation.Node.HostsServer = IsServer;
         if (IsServer) runtime.OnStop(StopSteps.AwaitStoppingNodes, formation.Departure.WaitForOthersAsync);
+        if (!journal.IsEmbedded) ColdStart.HoldRecoveries(system);
         EraseRelay.Start(system, JournalConnection.Of(system, RaftPersistence.JournalPluginId).Erases);
         RaftReminders.Get(system);
     }

@@ -31,10 +31,11 @@ public sealed class RaftJournal : AsyncWriteJournal
         var payloads = Payloads.Of(system, Self.Path.Name, config, _connection.ReadsBack);
         var encoder = new EventEncoder(payloads, () => DateTimeOffset.UtcNow);
         _writer = new EventWriter(() => _connection.Client, encoder);
-        var eventTimeout = config.GetTimeSpan("recovery-event-timeout");
         _replays = new EventReplays(() => _connection.Client, payloads, _writer, _connection.Skipped)
         {
-            OpenWindow = () => ReplayWindow.Of(ActorHistory.Current, eventTimeout),
+            // The timeout is longer while recoveries are held.
+            OpenWindow = () =>
+                ReplayWindow.Of(ActorHistory.Current, config.GetTimeSpan("recovery-event-timeout")),
         };
         _directWrites = DirectWrites.TryCreate(config, _writer, AdaptToJournal);
     }
@@ -72,6 +73,9 @@ public sealed class RaftJournal : AsyncWriteJournal
     /// <inheritdoc/>
     protected override bool AroundReceive(Receive receive, object message)
     {
+        if (message is ReplayMessages && _connection.HeldRecoveries?.TryHold(Self, message, Sender) == true)
+            return true;
+
         var plain = WriteAttachments.Detach(message);
         if (plain is WriteMessages write && _droppedWrites.TryDrop(write)) return true;
         if (_directWrites is null || plain is not WriteMessages writes) return PassToAkka(receive, plain);

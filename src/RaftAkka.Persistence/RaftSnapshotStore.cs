@@ -55,12 +55,17 @@ public sealed class RaftSnapshotStore : SnapshotStore
     }
 
     /// <inheritdoc/>
-    protected override bool AroundReceive(Receive receive, object message) =>
-        ActorHistory.Receive(message, Sender, () =>
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        if (message is LoadSnapshot && _connection.HeldRecoveries?.TryHold(Self, message, Sender) == true)
+            return true;
+
+        return ActorHistory.Receive(message, Sender, () =>
         {
             if (message is LoadSnapshot) SnapshotStoreLink.OnLoad(Sender, _snapshots, ActorHistory.Current!);
             return base.AroundReceive(receive, message);
         });
+    }
 
     /// <inheritdoc/>
     protected override bool ReceivePluginInternal(object message)

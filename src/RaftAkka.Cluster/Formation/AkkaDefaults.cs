@@ -5,7 +5,7 @@ using RaftAkka.Hocon;
 
 namespace RaftAkka.Cluster.Formation;
 
-/// <summary>Tells Akka's defaults for singletons and shards from equal settings of the application.</summary>
+/// <summary>Tells Akka's defaults from equal settings of the application.</summary>
 internal static class AkkaDefaults
 {
     // Each of Akka's files, with a key that applications leave alone.
@@ -13,6 +13,7 @@ internal static class AkkaDefaults
     [
         (ClusterSharding.DefaultConfig(), "akka.cluster.sharding.guardian-name"),
         (ClusterSingleton.DefaultConfig(), "akka.cluster.singleton.min-number-of-hand-over-retries"),
+        (Akka.Persistence.Persistence.DefaultConfig(), "akka.persistence.no-snapshot-store.class"),
     ];
 
     /// <summary>Whether a setting has Akka's default value, and came with the rest of Akka's file.</summary>

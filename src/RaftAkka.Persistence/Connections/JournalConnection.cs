@@ -47,6 +47,9 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     /// <summary>Null unless this node runs the reminders of this journal.</summary>
     public EntityIdQuery? AskEntity { get; set; }
 
+    /// <summary>Null unless this node's recoveries wait for the journal's first answer.</summary>
+    public HeldRecoveries? HeldRecoveries { get; set; }
+
     /// <summary>Whether the settings say where the journal is.</summary>
     public bool IsConfigured => _started is not null || GroupPlan.IsSet(Settings.GetConfig(plugin));
 

@@ -126,6 +126,8 @@ internal enum LogId
 
     PeerEvicted = 840, // The link between two instances has stayed broken, and one of them is evicted.
     JoinDelayed = 841, // An instance stays out of the Akka cluster until a member answers it.
+    RecoveriesWait = 845, // Persistent actors wait for the journal's first answer to this process.
+    RecoveriesResumed = 846, // The wait for the journal's first answer has ended.
 
     EtcdListening = 850, // The etcd endpoint listens.
     EtcdWaiting = 851, // Calls of the etcd endpoint wait for the cluster's first answer.
