@@ -1,6 +1,7 @@
 using Akka.Cluster;
 using Akka.Event;
 using RaftAkka.KeyValue;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Formation;
 
@@ -12,11 +13,18 @@ internal sealed class Membership(
     IAkkaNode node, Roster roster, LeaseKeeper keeper, TimeSpan timeToLive, TimeProvider time,
     ILoggingAdapter log)
 {
+    private const string OwnJoin = "The application has joined this node to an Akka cluster by itself";
+    private const string RemoveOwnJoin =
+        "Remove your own Join, JoinSeedNodes or Cluster Bootstrap: RaftAkka forms the cluster.";
+
+    // The nodes that a read has shown in the roster. Only their membership is known to have existed.
+    private readonly HashSet<string> _registered = [];
     private readonly HashSet<string> _seen = [];
     private readonly HashSet<string> _markedDead = [];
     private HashSet<string> _seeds = [];
     private KeptLease? _lease;
     private bool _hasFounded;
+    private bool _hasOwnJoin;
     private long? _waitsSince;
 
     // The lease during which the roster has shown this node as a member. The store keeps the node's keys
@@ -47,11 +55,15 @@ internal sealed class Membership(
 
         // Before the read: a node registers before it joins, so a known node without a key has lost it.
         var known = node.Members;
+        if (known.Count > 0 && !_hasFounded && _seeds.Count == 0) NoteOwnJoin();
         var lease = await HoldLeaseAsync().ConfigureAwait(false);
         var view = await roster.ReadAsync().ConfigureAwait(false);
+        _registered.UnionWith(view.Nodes);
 
         if (_ending is not null || view.Evicted.Contains(node.Name))
             End("Another member has downed this node.");
+        else if (!_registered.Contains(node.Name) && known.Count > 0)
+            End($"{OwnJoin}, before the node had a membership in the store. {RemoveOwnJoin}");
         else if (!view.Nodes.Contains(node.Name) && known.Count > 0)
             End($"This node's membership has expired after {timeToLive.TotalSeconds} s without a renewal.");
         else if (!view.Nodes.Contains(node.Name))
@@ -75,6 +87,14 @@ internal sealed class Membership(
 
     /// <summary>Lets the node's keys expire. Call it after the last step.</summary>
     public void Abandon() => _lease?.Abandon();
+
+    // Such a join races with ours. It may work at this start, and end the node at the next one.
+    private void NoteOwnJoin()
+    {
+        if (!_hasOwnJoin)
+            log.Warning(LogId.OwnJoin, "{0}, which can end the node. {1}", OwnJoin, RemoveOwnJoin);
+        _hasOwnJoin = true;
+    }
 
     // A lease that has only lapsed here still has its keys, so an outage of the store downs no node.
     private async Task<KeptLease> HoldLeaseAsync()
@@ -112,7 +132,9 @@ internal sealed class Membership(
         else if (active.FirstOrDefault(known.ContainsKey) is { } member)
             await roster.EnterBesideAsync(member).ConfigureAwait(false);
         else if (active.Count > 0 && known.Count > 0)
-            End("This node has joined an Akka cluster that has no live member, and another one exists.");
+            End(_hasOwnJoin
+                ? $"{OwnJoin}, and the store has another one. {RemoveOwnJoin}"
+                : "This node has joined an Akka cluster that has no live member, and another one exists.");
         else if (SeedsIn(view) is { Count: > 0 } seeds && !seeds.SetEquals(_seeds))
         {
             log.Info("Joining the Akka cluster of {0}.", string.Join(", ", seeds));
@@ -147,10 +169,11 @@ internal sealed class Membership(
             var isEvicted = view.Evicted.Contains(other);
             if (status == MemberStatus.Exiting || (view.Nodes.Contains(other) && !isEvicted)) continue;
 
-            log.Warning("Downing {0}: {1}.", other, isEvicted ? "it is evicted" : "its membership has ended");
+            log.Warning("Downing {0}: {1}.", other, isEvicted ? "it is evicted" : AbsenceOf(other));
             node.Down(other);
         }
 
+        _registered.IntersectWith(view.Nodes.Concat(known.Keys));
         _markedDead.IntersectWith(known.Keys);
         foreach (var dead in view.Dead.Where(known.ContainsKey).Where(_markedDead.Add)) node.MarkDead(dead);
 
@@ -160,6 +183,11 @@ internal sealed class Membership(
         if (_seen.Except(alive.Keys).ToList() is [_, ..] downed && alive.ContainsKey(node.Name))
             await roster.EvictAsync(downed).ConfigureAwait(false);
     }
+
+    private string AbsenceOf(string other) => _registered.Contains(other)
+        ? "its membership has ended"
+        : "this node has never seen a membership of it in the store. Every member needs WithRaftCluster or "
+            + "WithRaftFormation with this store, and no seed nodes, own join or Cluster Bootstrap";
 
     private void End(string reason)
     {

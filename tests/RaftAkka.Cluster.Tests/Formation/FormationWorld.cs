@@ -112,7 +112,7 @@ internal sealed class ModelNode : ILinkedNode, IRaftClient
         (_world, Name) = (world, name);
         Leases = new LeaseStore(new KeyValueClient(this), "c/", world.Clock, NoLogger.Instance, place);
         var roster = new Roster(Leases.Client, "c/", name, Leases.Succession);
-        var log = NoLogger.Instance;
+        var log = Log;
         Membership = new Membership(this, roster, Leases.Keeper, FormationWorld.TimeToLive, world.Clock, log)
         {
             JoinCheck = reportsLinks ? new(this, log) : null,
@@ -121,6 +121,8 @@ internal sealed class ModelNode : ILinkedNode, IRaftClient
     }
 
     public string Name { get; }
+
+    public RecordedLog Log { get; } = new();
 
     public Membership Membership { get; }
 

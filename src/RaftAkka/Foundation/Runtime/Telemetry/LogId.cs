@@ -128,6 +128,7 @@ internal enum LogId
     JoinDelayed = 841, // An instance stays out of the Akka cluster until a member answers it.
     RecoveriesWait = 845, // Persistent actors wait for the journal's first answer to this process.
     RecoveriesResumed = 846, // The wait for the journal's first answer has ended.
+    OwnJoin = 847, // The application has joined an Akka cluster by itself.
 
     EtcdListening = 850, // The etcd endpoint listens.
     EtcdWaiting = 851, // Calls of the etcd endpoint wait for the cluster's first answer.
