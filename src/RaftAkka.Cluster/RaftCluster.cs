@@ -42,6 +42,7 @@ public sealed class RaftCluster : IExtension
         var plan =
             new ClusterPlan(system.Settings.Config, system.Name, found.HasValue ? found.Value : null, files);
         SettingWarnings.Log(system, plan.CheckDirectory());
+        SettingWarnings.Log(system, HiddenDefaults.OfJournal(system.Settings.Config));
         var store = plan.PlanStore();
         var log = Logging.GetLogger(system, typeof(RaftCluster));
         log.Info(

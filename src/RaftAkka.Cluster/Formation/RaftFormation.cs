@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Event;
 using RaftAkka.Cluster.HandOver;
 using RaftAkka.Coordination;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Settings;
 
@@ -33,7 +34,9 @@ public sealed class RaftFormation : IExtension
         _cluster = CheckedCluster(system);
         _log = Logging.GetLogger(system, typeof(RaftFormation));
         RemovalMargins.WarnIfAllWait(_cluster, _log);
+        SettingWarnings.Log(system, HiddenDefaults.OfLeases(system.Settings.Config));
         var leases = RaftLeases.Get(system);
+        LeaseConflicts.Watch(_cluster, leases.Store, _log);
         Node = new AkkaNode(_cluster);
 
         // No lease has such a key, because names that begin with # are hashed.

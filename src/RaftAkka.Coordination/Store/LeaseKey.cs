@@ -25,7 +25,9 @@ internal sealed class LeaseKey(LeaseSettings settings, LeaseStore store, LeaseUs
         await DeleteAsync(deadline).ConfigureAwait(false);
 
         // Owners that wait ask every few seconds, for each shard. This read saves them three writes.
-        if (!await IsFreeAsync(deadline).ConfigureAwait(false)) return null;
+        var holder = await FindHolderAsync(deadline).ConfigureAwait(false);
+        if (user == LeaseUser.Singleton) store.OnSingletonAttempt?.Invoke(settings.LeaseName, holder);
+        if (holder is not null) return null;
 
         var kept = await store.Keeper.GrantAsync(settings.TimeoutSettings.HeartbeatTimeout, deadline.Remaining).ConfigureAwait(false);
         Acquisition? acquisition = null;
@@ -49,16 +51,17 @@ internal sealed class LeaseKey(LeaseSettings settings, LeaseStore store, LeaseUs
         _unrevoked = LeaseId.None;
     }
 
-    private async Task<bool> IsFreeAsync(OperationDeadline deadline)
+    private async Task<string?> FindHolderAsync(OperationDeadline deadline)
     {
         var delays = user is LeaseUser.Shard or LeaseUser.Singleton ? HandOverDelaysMs : [];
         for (var attempt = 0; ; attempt++)
         {
-            if (await store.Client.GetAsync(_key, deadline.Remaining).ConfigureAwait(false) is null) return true;
-            if (attempt == delays.Length) return false;
+            var entry = await store.Client.GetAsync(_key, deadline.Remaining).ConfigureAwait(false);
+            var holder = entry?.ValueText;
+            if (holder is null || attempt == delays.Length) return holder;
 
             var delay = TimeSpan.FromMilliseconds(delays[attempt]);
-            if (deadline.Remaining < settings.TimeoutSettings.OperationTimeout / 2 + delay) return false;
+            if (deadline.Remaining < settings.TimeoutSettings.OperationTimeout / 2 + delay) return holder;
 
             await Task.Delay(delay, store.Time).ConfigureAwait(false);
         }

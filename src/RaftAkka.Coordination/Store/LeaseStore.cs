@@ -38,6 +38,9 @@ internal sealed class LeaseStore : IAsyncDisposable
 
     public bool IsDisposed { get; private set; }
 
+    /// <summary>Gets the name of each lease that a singleton asks for, and its holder or null.</summary>
+    public Action<string, string?>? OnSingletonAttempt { get; set; }
+
     /// <summary>
     /// The key of a lease: its name, or <c>#</c> and a hash if the name is too long, has no exact UTF-8 form, or looks like a hash. Nodes
     /// of all versions have to agree on it.

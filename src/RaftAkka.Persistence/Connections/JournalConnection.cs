@@ -201,6 +201,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         if (plan.Server?.Settings.DataDirectory is { } directory)
             SettingWarnings.Log(application, NearbyJournals.Check(
                 GroupPlan.Owner(plugin), directory, GroupPlan.DirectoriesIn(Settings, files)));
+        SettingWarnings.Log(application, UnusedAdapters.Warnings(Settings, plugin));
 
         var isTool = application.Settings.Setup.Get<OfflineToolSetup>().HasValue;
         var host = new GroupNode(

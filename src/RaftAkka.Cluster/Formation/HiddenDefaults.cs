@@ -1,0 +1,39 @@
+using Akka.Configuration;
+using RaftAkka.Coordination;
+using RaftAkka.Persistence;
+
+namespace RaftAkka.Cluster.Formation;
+
+/// <summary>
+/// Warns where one of Akka's files precedes our defaults, and so turns the journal or a lease off. A value
+/// that the application has set is its choice.
+/// </summary>
+/// <remarks>
+/// The cure is the single setting. Another order of the files would also change where sharding looks for its
+/// remembered entities.
+/// </remarks>
+internal static class HiddenDefaults
+{
+    public static IEnumerable<string> OfJournal(Config config) => Find(config, [
+        ("akka.persistence.journal.plugin", RaftPersistence.JournalPluginId,
+            "events stay in memory, and are lost at a restart"),
+        ("akka.persistence.snapshot-store.plugin", RaftPersistence.SnapshotPluginId,
+            "snapshots go to local files, which RaftAkka neither replicates nor reads"),
+    ]);
+
+    public static IEnumerable<string> OfLeases(Config config) => Find(config, [
+        ("akka.cluster.singleton.use-lease", RaftLease.ConfigPath,
+            "singletons and shard coordinators have no lease"),
+        ("akka.cluster.sharding.use-lease", RaftLease.ConfigPath, "shards have no lease"),
+        ("akka.cluster.sharded-daemon-process.sharding.use-lease", RaftLease.ConfigPath,
+            "sharded daemons have no lease"),
+    ]);
+
+    private static IEnumerable<string> Find(
+        Config config, (string Path, string Ours, string Effect)[] settings) =>
+        from setting in settings
+        where AkkaDefaults.Provide(config, setting.Path)
+        select $"{setting.Path} is \"{config.GetString(setting.Path)}\", because Akka's default file hides "
+            + $"RaftAkka's. So by default, {setting.Effect}. Set {setting.Path} = \"{setting.Ours}\" in your "
+            + "own HOCON, ahead of Akka's file. To keep the current value, set that there.";
+}
