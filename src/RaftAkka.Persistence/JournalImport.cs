@@ -1,7 +1,9 @@
 using Akka.Actor;
+using Akka.Event;
 using Akka.Persistence.Query;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Moving;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Persistence;
 
@@ -50,7 +52,7 @@ public sealed class JournalImport(IReadJournal queries, string journalPluginId, 
         CancellationToken cancellationToken = default) =>
         JournalCopy.Start(() => Copy(ExportFile.Read(path), Open(system, targetPluginId), cancellationToken));
 
-    /// <summary>Runs the copy.</summary>
+    /// <summary>Runs the copy. Then it logs warnings of what the application has to keep.</summary>
     /// <param name="system">An actor system with both plugins.</param>
     /// <param name="cancellationToken">Interrupts the copy.</param>
     /// <exception cref="InvalidOperationException">It cannot be exact; the message has the cure.</exception>
@@ -69,7 +71,13 @@ public sealed class JournalImport(IReadJournal queries, string journalPluginId, 
             plugins.Start(snapshotPluginId);
             using var journal = OpenSql(system, journalPluginId, null);
             using var store = OpenSql(system, snapshotPluginId, journal);
-            return Copy(Read(system, plugins, journal, store), target, cancellationToken);
+            var records = Read(system, plugins, journal, store);
+            var spellings = journal is null ? null : new SqlSpellings(journal);
+            var result = Copy(spellings?.Check(records) ?? records, target, cancellationToken);
+            if (!Is<RaftJournal>(system, journalPluginId)) Warn(system, ImportAdvice.RememberedEntities);
+            if (journal is not null) Warn(system, ImportAdvice.SqlManifests);
+            if (spellings?.Warning is { } warning) Warn(system, warning);
+            return result;
         });
 
     internal static RaftRecords Open(ActorSystem system, string pluginId)
@@ -89,17 +97,23 @@ public sealed class JournalImport(IReadJournal queries, string journalPluginId, 
     private static SqlLayout? OpenSql(ActorSystem system, string? id, SqlLayout? journal) =>
         id is not null && SqlLayout.Owns(system, id) ? new(system, id, journal) : null;
 
+    private static bool Is<T>(ActorSystem system, string id) =>
+        system.Settings.Config.GetString($"{id}.class")?.Split(',')[0].Trim() == typeof(T).FullName;
+
+    private static void Warn(ActorSystem system, string advice) =>
+        Logging.GetLogger(system, typeof(JournalImport)).Warning(LogId.ImportAdvice, "{0}", advice);
+
     private IEnumerable<RawRecord> Read(
         ActorSystem system, PluginRecords plugins, SqlLayout? journal, SqlLayout? store)
     {
         var (config, ids) = (system.Settings.Config, (plugins.MoreIds ?? []).ToHashSet());
         var tables = journal is null ? null : new SqlRecords(journal);
         var events = tables?.Events(() => tables.ReadCounter() ?? RequireLastOffset())
-            ?? (Is<RaftJournal>(journalPluginId) ? Open(system, journalPluginId).Events()
+            ?? (Is<RaftJournal>(system, journalPluginId) ? Open(system, journalPluginId).Events()
                 : Reserialized(journalPluginId, plugins.Events(queries, RequireLastOffset)));
         var snapshots = snapshotPluginId is null ? []
             : store is not null ? SqlRecords.Snapshots(store)
-            : Is<RaftSnapshotStore>(snapshotPluginId)
+            : Is<RaftSnapshotStore>(system, snapshotPluginId)
                 ? Open(system, JournalDefaults.WritePlugin(config.GetConfig(snapshotPluginId)))
                     .Snapshots()
                 : Reserialized(snapshotPluginId, plugins.Snapshots(snapshotPluginId, ids));
@@ -110,8 +124,6 @@ public sealed class JournalImport(IReadJournal queries, string journalPluginId, 
                 ? new RawLastOffset(LastOffset.Value)
                 : record;
         }
-
-        bool Is<T>(string id) => config.GetString($"{id}.class")?.Split(',')[0].Trim() == typeof(T).FullName;
 
         IEnumerable<RawRecord> Reserialized(string id, IEnumerable<RawRecord> records) =>
             config.GetValue($"{id}.event-adapter-bindings")?.GetObject() is { Items.Count: > 0 }

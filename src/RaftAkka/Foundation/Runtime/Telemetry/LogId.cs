@@ -130,6 +130,7 @@ internal enum LogId
     RecoveriesResumed = 846, // The wait for the journal's first answer has ended.
     OwnJoin = 847, // The application has joined an Akka cluster by itself.
     LeaseConflict = 848, // An instance with other roles holds a singleton's or a coordinator's lease.
+    ImportAdvice = 849, // An import names what the application has to keep or check.
 
     EtcdListening = 850, // The etcd endpoint listens.
     EtcdWaiting = 851, // Calls of the etcd endpoint wait for the cluster's first answer.
