@@ -17,13 +17,6 @@ public static class JournalUse
             .RunForeach(stored => Console.WriteLine(stored.Event), system.Materializer());
     }
 
-    public static async Task CopyAsync(ActorSystem system, IReadJournal sqlQueries)
-    {
-        var import = new JournalImport(
-            sqlQueries, "akka.persistence.journal.sql", "akka.persistence.snapshot-store.sql");
-        Console.WriteLine(await import.RunAsync(system));
-    }
-
     public static async Task CopyThroughFileAsync(ActorSystem system, ActorSystem otherSystem)
     {
         await new JournalExport(system).ToFileAsync("journal.jsonl");
