@@ -15,11 +15,10 @@ public sealed class ColdStartTests : IDisposable
 {
     private const string EventTimeout = "recovery-event-timeout";
 
-    // An instance must outlive the other one. One that has never joined would wait 5 s to leave.
+    // An instance must outlive the other one.
     private const string Settings = """
         akka.loglevel = INFO
         akka.cluster.downing-provider-class = ""
-        akka.coordinated-shutdown.phases.cluster-leave.timeout = 100 ms
         """;
 
     private readonly TempFolder _folder = new();
@@ -31,7 +30,7 @@ public sealed class ColdStartTests : IDisposable
     [Needs(Need.LongRun)]
     public async Task Akkas_default_timeout_returns_with_the_journals_first_answer()
     {
-        await using var early = await StartAsync(1);
+        await using var early = await StartAsync(1, servers: 1);
         var recovery = RecoverAsync(early);
         await AwaitLogAsync(early, "wait to recover until", times: 1);
 
@@ -40,7 +39,7 @@ public sealed class ColdStartTests : IDisposable
         var section = all.GetConfig("journal.raft").WithFallback(all.GetConfig("journal-plugin-fallback"));
         Assert.Equal(TimeSpan.FromDays(20), section.GetTimeSpan(EventTimeout));
 
-        await using var late = await StartAsync(0);
+        await using var late = await StartAsync(0, servers: 1);
 
         await recovery.WaitAsync(Patience.Limit);
         Assert.Equal(TimeSpan.FromSeconds(30), section.GetTimeSpan(EventTimeout));
@@ -75,13 +74,13 @@ public sealed class ColdStartTests : IDisposable
     [Needs(Need.LongRun)]
     public async Task A_recovery_outlasts_all_default_timeouts_at_the_start_but_not_in_a_later_outage()
     {
-        await using var early = await StartAsync(1, servers: 2);
+        await using var early = await StartAsync(1);
         var recovery = RecoverAsync(early);
 
         // The client's timeout has passed twice then, and Akka's once.
         await AwaitLogAsync(early, "still wait to recover", times: 1);
         await AwaitLogAsync(early, "still wait to recover", times: 2);
-        await using (await StartAsync(0, servers: 2)) await recovery.WaitAsync(Patience.Limit);
+        await using (await StartAsync(0)) await recovery.WaitAsync(Patience.Limit);
 
         await Assert.ThrowsAsync<QueryFailedException>(() => RecoverAsync(early).WaitAsync(Patience.Limit));
     }
@@ -97,7 +96,7 @@ public sealed class ColdStartTests : IDisposable
         return recovery.Task;
     }
 
-    private Task<HostedNode> StartAsync(int instance, string settings = "", int servers = 1) =>
+    private Task<HostedNode> StartAsync(int instance, string settings = "", int servers = 2) =>
         HostedNode.StartAsync(
             akka => akka
                 .AddHocon($"{Patience.Akka}{Settings}\n{settings}", HoconAddMode.Prepend)
