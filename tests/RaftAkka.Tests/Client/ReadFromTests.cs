@@ -213,6 +213,21 @@ public sealed class ReadFromTests : ClientTest
         AssertResult("s!", stale);
     }
 
+    [Fact]
+    public void A_stale_query_that_a_server_without_data_refuses_goes_to_the_leader()
+    {
+        StartClient();
+        N1.Takes(View(term: 0, leader: null));
+        var stale = Stale("s");
+        N1.Refuses(N1.ExpectQueries(), RefusalReason.Busy);
+
+        N2.Takes(View(term: 1, leader: N2));
+        Pass(Milliseconds(40));
+
+        Answer(N2);
+        AssertResult("s!", stale);
+    }
+
     private void StartReader()
     {
         Settings = Settings with { ReadFrom = ReadFrom.Any, Seeds = ["h1:1", "h2:2", "h3:3"] };

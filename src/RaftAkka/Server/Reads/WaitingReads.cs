@@ -36,8 +36,9 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     /// <summary>Whether a read waits for entries that were not passed to the machine yet.</summary>
     public bool WaitsForEntries => _ahead.Count > 0;
 
-    // The machine has got neither a snapshot nor an entry, so all data would look deleted.
-    private bool IsUnloaded => _dispatched == LogIndex.Zero && server.State.Log.Last.Index > LogIndex.Zero;
+    // The machine has got neither a snapshot nor an entry, so all data would look deleted. An empty log
+    // is no exception: the server may have lost its disk, or may be about to join.
+    private bool IsUnloaded => _dispatched == LogIndex.Zero;
 
     /// <summary>
     /// Call when a follower has handled a message of its leader. If it stays behind, it gives up its polls, so
@@ -190,7 +191,7 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     {
         if (server.MachineHealth.Suspension is { } suspension) return suspension;
         if (IsUnloaded && read is { Consistency: ReadConsistency.Stale, AcceptsUnloadedState: false })
-            return $"{server.Id} has not loaded its state yet: it waits for a leader to commit its log";
+            return $"{server.Id} has not loaded its state yet: it waits for committed entries from a leader";
         if (server.View.Current.Leader == server.Id) return null;
         if (server.MachineHealth.IsImpaired)
             return server.MachineHealth.Problem ?? $"{server.Id} is restoring a snapshot";

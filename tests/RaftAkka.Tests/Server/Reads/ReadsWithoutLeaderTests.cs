@@ -49,13 +49,14 @@ public sealed class ReadsWithoutLeaderTests : ServerStory
     }
 
     [Fact]
-    public void A_server_without_entries_answers_stale_reads()
+    public void A_server_without_entries_refuses_stale_reads()
     {
         Follows(term: 0);
 
         Cora.Reads(batch: 1, ReadConsistency.Stale);
 
-        Assert.Equal(1, Assert.Single(Answers()).Batch);
+        Assert.Equal((1, RefusalReason.Busy), Refusal(Cora.Hears<ProposalRefused>()));
+        Machine.HearsNothing();
     }
 
     [Theory]
