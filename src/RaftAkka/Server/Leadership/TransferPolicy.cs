@@ -8,7 +8,8 @@ namespace RaftAkka.Server.Leadership;
 
 /// <summary>
 /// Decides when a leader transfers leadership on its own: to a voter with a working disk or state machine if its
-/// own fails, to one without a backlog if its own is severe, and to a voter with a higher priority.
+/// own fails, to one without a backlog if its own is severe, to a ready one while it replays its log, and to
+/// a voter with a higher priority.
 /// </summary>
 internal sealed class TransferPolicy(
     ServerContext server, Members members, Followers followers, DiskMonitor disk, Applier applier,
@@ -21,9 +22,11 @@ internal sealed class TransferPolicy(
 
     private readonly TransferBackoff _backoff = new(server.Settings.ElectionTimeoutMax);
     private readonly TimeSpan _electedAt = server.Now;
+    private readonly LogIndex _lastAtElection = server.State.Log.Last.Index;
     // For each voter with a higher priority that is heard, the commit index when it became one.
     private readonly Dictionary<ServerId, LogIndex> _preferredSince = [];
     private TimeSpan? _lastPreference;
+    private TimeSpan? _outrunSince;
     private int _failedPreferences;   // After a successful transfer, this server no longer leads.
 
     // A successor must have applied the entries on which this server's state machine was stuck. If all state machines are
@@ -54,6 +57,12 @@ internal sealed class TransferPolicy(
             return true;
         }
 
+        if (IsOutrunInReplay())
+        {
+            TryTransfer(HasReplayed, "state machine is still replaying the log");
+            return true;
+        }
+
         _appliedBySuccessor = null;
         _backoff.Reset();
         PreferPriority();
@@ -69,6 +78,20 @@ internal sealed class TransferPolicy(
         transfer.Begin(target);
         return true;
     }
+
+    // An election compares only the logs, so a restarted server can win it long before it can answer. After a
+    // restart of all servers, some voter always ends its replay a little earlier, which is worth no transfer.
+    private bool IsOutrunInReplay()
+    {
+        var isOutrun = applier.AppliedIndex < _lastAtElection
+            && readiness.BestSuccessor(HasReplayed) is not null;
+        _outrunSince = isOutrun ? _outrunSince ?? server.Now : null;
+        return server.Now - _outrunSince >= readiness.AnswerTimeout;
+    }
+
+    // CanTakeOver trusts a release that does not report what it has applied. Such a voter may replay, too.
+    private bool HasReplayed(PeerProgress follower) => follower.Applied >= _lastAtElection
+        && follower.Backlog == 0 && readiness.CanTakeOver(follower.Peer, _lastAtElection);
 
     private bool TryTransfer(Func<PeerProgress, bool> works, string reason)
     {

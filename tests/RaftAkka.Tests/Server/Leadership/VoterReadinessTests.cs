@@ -213,6 +213,32 @@ public sealed class VoterReadinessTests : ServerStory
         Assert.True(IsToldToCampaign(prefersAnn ? Ann : Bea));
     }
 
+    [Fact]
+    public void A_leader_that_replays_its_log_hands_over_to_a_ready_voter()
+    {
+        Leads(term: 5, log: [.. Enumerable.Repeat(4, 99)]);
+
+        Replays(beats: 30, beaApplied: 60);
+        Assert.False(IsToldToCampaign(Bea));
+
+        Replays(beats: 15, beaApplied: Last);
+        Assert.True(IsToldToCampaign(Bea));
+        Assert.False(IsToldToCampaign(Ann));
+    }
+
+    [Fact]
+    public void A_leader_stays_if_a_voter_ends_its_replay_only_a_little_earlier()
+    {
+        Leads(term: 5, log: [.. Enumerable.Repeat(4, 99)]);
+        Replays(beats: 30, beaApplied: 60);
+        Replays(beats: 3, beaApplied: Last);
+
+        Machine.Says(new RaftAkka.Machine.Applied(At(Last)));
+        Idles(beats: 30, beaApplied: Last);
+
+        Assert.False(IsToldToCampaign(Bea));
+    }
+
     private static bool IsToldToCampaign(Peer voter) => voter.HearsAll().OfType<TimeoutNow>().Any();
 
     // Bea has stored all 100 entries, and applied 30.
@@ -227,6 +253,14 @@ public sealed class VoterReadinessTests : ServerStory
     {
         Ann.Accepts(5, Last, applied: Last);
         Bea.Accepts(5, Last, applied: beaApplied);
+    });
+
+    // Sam applies an entry with each heartbeat, so his machine does not count as hanging.
+    private void Replays(int beats, int beaApplied) => ForBeats(beats, () =>
+    {
+        Ann.Accepts(5, Last, applied: 30);
+        Bea.Accepts(5, Last, applied: beaApplied);
+        Machine.Says(new RaftAkka.Machine.Applied(Status().AppliedIndex.Next));
     });
 
     // A command commits with each heartbeat.
