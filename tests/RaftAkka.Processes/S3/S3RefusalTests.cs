@@ -45,6 +45,16 @@ public sealed class S3RefusalTests
     }
 
     [SkippableTheory]
+    [InlineData(500, "InternalError", true), InlineData(400, "RequestTimeout", true)]
+    [InlineData(403, "AccessDenied", false), InlineData(501, "NotImplemented", false)]
+    public void A_restore_waits_only_after_an_error_that_may_pass(int status, string code, bool waits) =>
+        Assert.Equal(waits, Outlasts(Error(status, code), hasWorked: false));
+
+    [SkippableTheory, InlineData(true), InlineData(false)]
+    public void A_restore_outlasts_broken_connections_only_to_a_service_that_has_worked(bool hasWorked) =>
+        Assert.Equal(hasWorked, Outlasts(new PlayedAnswer(""), hasWorked));
+
+    [SkippableTheory]
     [InlineData("old", "export-credentials"), InlineData("new", "export-credentials")]
     [InlineData("misspelt", "Check AWS_PROFILE")]
     [Needs(Need.Processes | Need.LongRun)]
@@ -63,6 +73,23 @@ public sealed class S3RefusalTests
             "backups", "check", Location);
 
         Assert.Matches(advice, (await check.EndedAsync()).Error);
+    }
+
+    // The service fails until the restore has paused once.
+    private static bool Outlasts(PlayedAnswer failure, bool hasWorked)
+    {
+        var address = S3Address.Parse(Location)!;
+        var works = true;
+        using var bucket = new PlayedBucket(_ => works ? PlayedAnswer.Ok("whole") : failure);
+        using var target = new S3Target(address, new S3Calls(address, () => LoopbackS3.Client(bucket.Port))
+        {
+            Limits = new SilenceLimits(Patience.Limit),
+            Busy = new BusyWait(_ => works = true, new SecondsClock()) { Interval = TimeSpan.Zero },
+        });
+        if (hasWorked) target.Get("raft/a", default);
+
+        works = false;
+        return Record.Exception(() => target.Get("raft/a", default)) is null;
     }
 
     private static PlayedAnswer Error(int status, string code) =>
