@@ -67,6 +67,9 @@ internal sealed class SnapshotScrub(SnapshotStore store, EntryId last, bool isNe
             {
                 if (read > 0 && !Exists) yield break;
                 while (blocks.Position - read < StepBytes && !blocks.IsAtEnd) blocks.ReadNext();
+
+                // Otherwise each pass would bring the whole file back into the page cache.
+                file.Evict(blocks.IsAtEnd ? 0 : blocks.Position);
                 yield return (int)(blocks.Position - read);
             }
 
