@@ -26,8 +26,9 @@ internal sealed class GroupVerbs(ToolConsole console)
         var verb = new Verb(
             "status",
             "Shows the state of every server." + BothGroups + " Exit status 0: each group has a quorum; "
-            + "1: the servers are of another cluster; 2: wrong usage; 3: a group has none, or too few "
-            + "servers answer to tell; 4: not permitted. Unknown values are null in JSON.",
+            + "1: the servers are of another cluster; 2: wrong usage; 3: a group has none, too few "
+            + "servers answer to tell, or each running voter is suspended or has no usable state; 4: not "
+            + "permitted. Unknown values are null in JSON.",
             $"{JournalProgram.Name} status --seed 127.0.0.1:4051");
         options.AddTo(verb);
         verb.SetAction((line, stop) => StatusAsync(options.Target(line), options.IsJson(line), stop));

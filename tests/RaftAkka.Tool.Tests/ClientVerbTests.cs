@@ -1,5 +1,6 @@
 using System.Text;
 using RaftAkka.Settings;
+using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Cluster;
 
 namespace RaftAkka.Tool.Tests;
@@ -31,7 +32,22 @@ public sealed class ClientVerbTests
         Assert.DoesNotContain("   at ", called.Error, StringComparison.Ordinal);
     }
 
-    // A server's file has no seeds.
+    [Theory]
+    [InlineData("", "127.0.0.1:4051")]
+    [InlineData("raft.client.seeds = [\"127.0.0.1:4059\"]", "127.0.0.1:4059")]
+    public void The_members_in_a_nodes_file_stand_in_for_missing_seeds(string seeds, string expected)
+    {
+        using var folder = new TempFolder();
+        File.WriteAllText(folder["n1.conf"], $$"""
+            raft { cluster-id = orders, id = n1, members = [{ id = n1, address = "127.0.0.1:4051" }] }
+            {{seeds}}
+            """);
+
+        var file = ClientFile.Load(new ClientTarget([], folder["n1.conf"], Cluster: null, Timeout: null));
+
+        Assert.Equal([expected], file.Settings.Seeds);
+    }
+
     [Fact]
     public void The_command_line_completes_a_file()
     {

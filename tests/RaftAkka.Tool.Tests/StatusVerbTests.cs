@@ -164,6 +164,22 @@ public sealed class StatusVerbTests
     }
 
     [Fact]
+    public void A_cluster_does_not_serve_if_all_running_voters_are_suspended()
+    {
+        var suspended = Leader with { State = Leader.State! with { IsSuspended = true } };
+        var lost = Follower with { State = Follower.State! with { IsStateUnusable = true } };
+        var report = new ClusterReport("n1", 3, true, [suspended, lost, Gone with { IsRefused = true }]);
+
+        var called = Status(report);
+
+        Assert.Equal(3, called.Status);
+        Assert.Matches("^SUSPENDED: 2 of 3 servers answer.*start a version", called.Out);
+        Assert.Matches("\"stateLost\":false,\"suspended\":true", Status(report, "--json").Out);
+        Assert.Equal(0, Status(report with { Servers = [suspended, Follower] }).Status);
+        Assert.Equal(0, Status(report with { Servers = [suspended, lost, Gone] }).Status);
+    }
+
+    [Fact]
     public void Replicas_do_not_count_for_the_majority()
     {
         var (replica, down) = (Follower with { IsVoter = false }, Gone with { IsRefused = true });
@@ -212,7 +228,7 @@ public sealed class StatusVerbTests
 
         Assert.Equal(
             "{\"leader\":\"n1\",\"term\":3,\"quorum\":true,\"quorumKnown\":true,\"stateLost\":false,"
-            + "\"failuresTolerated\":null,\"foundingId\":null,\"lastRestorable\":null,"
+            + "\"suspended\":false,\"failuresTolerated\":null,\"foundingId\":null,\"lastRestorable\":null,"
             + "\"lastFullBackup\":null,\"position\":null,"
             + "\"servers\":[{\"id\":\"n1\",\"address\":\"127.0.0.1:4051\","
             + "\"role\":\"leader\",\"term\":3,\"lastIndex\":9,\"commitIndex\":9,\"appliedIndex\":9,"

@@ -30,7 +30,7 @@ internal sealed record ClusterReport(
     public IReadOnlyList<ServerReport> Outsiders { get; init; } = [];
 
     /// <summary>Whether the cluster is known to serve clients.</summary>
-    public bool Serves => Quorum && !IsStateLost;
+    public bool Serves => Quorum && !IsStateLost && !IsSuspended;
 
     public int Reachable => Servers.Count(server => server.State is not null);
 
@@ -39,8 +39,11 @@ internal sealed record ClusterReport(
     public bool MajorityAnswers => Servers.Count(server => server is { IsVoter: true, State: not null }) >= Majority;
 
     /// <summary>Whether no voter that could lead has a usable state, so that not even a quorum serves.</summary>
-    public bool IsStateLost => Reachable > 0 && AreMembersKnown && Servers.Where(server => server.IsVoter)
-        .All(voter => voter.State?.IsStateUnusable ?? (voter.IsRefused && Quorum));
+    public bool IsStateLost => AllRunningVoters(state => state.IsStateUnusable);
+
+    /// <summary>Whether running voters have a state, but none of them can apply the log to it.</summary>
+    public bool IsSuspended =>
+        !IsStateLost && AllRunningVoters(state => state.IsSuspended || state.IsStateUnusable);
 
     /// <summary>Whether there may be a quorum that cannot be seen from here.</summary>
     public bool IsUnknown => !Quorum && (Reachable == 0 || !AreMembersKnown
@@ -100,6 +103,11 @@ internal sealed record ClusterReport(
             ? Lag((leader.LastIndex, leader.CommitIndex), (state.LastIndex, state.AppliedIndex))
             : null;
 
+    // A voter that does not answer may be running, unless its host refuses connections.
+    private bool AllRunningVoters(Func<ServerState, bool> holds) => Reachable > 0 && AreMembersKnown
+        && Servers.Where(server => server.IsVoter)
+            .All(voter => voter.State is { } state ? holds(state) : voter.IsRefused && Quorum);
+
     private static ServerState State(ServerStatus status) => new(
         Role(status.Role), status.View.Term.Value, status.View.Leader?.Value,
         status.LastIndex.Value, status.CommitIndex.Value, status.AppliedIndex.Value,
@@ -114,6 +122,7 @@ internal sealed record ClusterReport(
         Position = BackupPosition.Parse(status.BackupPosition),
         LastFullBackup = status.LastFullBackup is { } full ? BackupCatalogue.Text(full) : null,
         IsStateUnusable = status.Replica == ReplicaState.Outvoted,
+        IsSuspended = status.IsSuspended,
         Version = status.Version is { Length: > 0 } version ? MessageText.Line(version) : null,
         Problems = [.. status.Problems.Select(MessageText.Line)],
     };
@@ -194,6 +203,9 @@ internal sealed record ServerState(
 
     /// <summary>Whether its state is lost or outvoted.</summary>
     public bool IsStateUnusable { get; init; }
+
+    /// <inheritdoc cref="ServerStatus.IsSuspended"/>
+    public bool IsSuspended { get; init; }
 
     /// <summary>The version of RaftAkka that it runs; null if its release does not report it.</summary>
     public string? Version { get; init; }

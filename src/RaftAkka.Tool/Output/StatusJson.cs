@@ -12,6 +12,7 @@ internal static class StatusJson
         ["quorum"] = report.Quorum,
         ["quorumKnown"] = !report.IsUnknown,
         ["stateLost"] = report.IsStateLost,
+        ["suspended"] = report.IsSuspended,
         ["failuresTolerated"] = report.FailuresTolerated,
         ["foundingId"] = report.FoundingId,
         ["lastRestorable"] = report.LastRestorable,

@@ -41,6 +41,9 @@ internal static class StatusTable
 
         if (report.IsStateLost)
             return $"NO STATE: {answering}, but no running voter has a usable state. Nothing can be read or written.";
+        if (report.IsSuspended)
+            return $"SUSPENDED: {answering}, but no running voter can apply the log, so all calls fail. No "
+                + "data is lost: start a version that knows the command, as the lines below the table say.";
 
         var followers = report.Servers.Where(server => server.State?.Leader == report.Leader).Select(server => server.Id).ToArray();
         var leader = report.Servers.Any(server => server.Id == report.Leader && server.State is null)

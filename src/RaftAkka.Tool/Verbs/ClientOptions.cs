@@ -26,8 +26,8 @@ internal sealed class ClientOptions(ClusterId? fallbackCluster = null)
 
     private readonly Option<string?> _config = new("--config")
     {
-        Description = "A HOCON file with the cluster's name and servers, such as hocon/client.conf. Default: the file that "
-            + $"{ConfigVariable} names, if it is set.",
+        Description = "A HOCON file with the cluster's name and servers, such as hocon/client.conf or a "
+            + $"node's file. Default: the file that {ConfigVariable} names, if it is set.",
         HelpName = "FILE",
     };
 

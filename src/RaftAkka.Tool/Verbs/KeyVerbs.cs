@@ -126,8 +126,8 @@ internal sealed partial class KeyVerbs
     private Verb Status() => Make(
         new Verb("status", "Shows the state of every server. Once it has reached a seed, it waits for each server until a "
             + "connection to it fails, or for the timeout. Exit status 0: the cluster has a quorum, even if some servers cannot be "
-            + "reached from here; 3: it has none, too few servers answer to tell, or no running voter has a usable state. Unknown "
-            + "values are null in JSON.",
+            + "reached from here; 3: it has none, too few servers answer to tell, or each running voter is "
+            + "suspended or has no usable state. Unknown values are null in JSON.",
             "raftakka status --seed 127.0.0.1:4051 --seed 127.0.0.1:4052",
             "raftakka status --config hocon/client.conf --json"),
         (commands, _, stop) => commands.StatusAsync(stop));

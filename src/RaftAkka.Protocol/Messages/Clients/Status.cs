@@ -130,6 +130,9 @@ public sealed record ServerStatus(
     /// <summary>Whether the server holds committed writes that a leader contradicts.</summary>
     internal bool IsContradicted { get; init; }
 
+    /// <summary>Whether its state machine does not know a committed command. False before 0.7.0.</summary>
+    internal bool IsSuspended { get; init; }
+
     /// <summary>
     /// The groups whose servers run at this address, or have run there, with this one. Empty before 0.5.0.
     /// </summary>

@@ -34,6 +34,7 @@ internal static class ServerReports
             TakesBackupOrders = true,
             Clock = backups is null ? null : server.CalendarTime,
             IsContradicted = context.Identity.Contradiction.Problem is not null,
+            IsSuspended = server.MachineHealth.NeedsOtherVersion,
             FailuresTolerated = state.HasCommittedInTerm ? role.Tolerance?.Failures : null,
             Unheard = [.. server.View.Current.Members
                 .Where(member => member.Server != server.Id && server.Parts.Peers.IsSilent(member.Address))

@@ -16,6 +16,9 @@ internal sealed class MachineHealth(Func<TimeSpan> now, TimeSpan timeout)
     /// <summary>Why the state machine applies nothing until an upgrade or a repair; null if it does.</summary>
     public string? Suspension => Divergence ?? _unknownCommand;
 
+    /// <summary>Whether the state is sound, but only another version can apply the next command.</summary>
+    public bool NeedsOtherVersion => Divergence is null && _unknownCommand is not null;
+
     /// <summary>The problem of a server that was outvoted; null for others.</summary>
     public string? Divergence { get; set; }
 

@@ -12,7 +12,7 @@ internal static class SettingTables
     private const int KiB = 1024;
     private const int GiB = 1 << 30;
     private const int PayloadMax = RecordCodec.PayloadBytesMax;
-    private const string MemberExample = "{ id = n1, address = \"192.0.2.1:4051\" }";
+    public const string MemberExample = "{ id = n1, address = \"192.0.2.1:4051\" }";
 
     /// <summary>The settings of a server.</summary>
     public static readonly SettingTable<RaftNodeSettings> Node = new SettingTable<RaftNodeSettings>()
