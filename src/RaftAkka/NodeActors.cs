@@ -85,7 +85,11 @@ internal sealed class NodeActors(IActorContext node, SnapshotStore snapshots)
         Sessions = Start(sessions.WithDispatcher(CallerRunsDispatcher.Name), RaftNode.SessionsName);
         if (parts.Links is { } links) Links = Start(links(settings), "links");
         if (parts.Scrubs && settings.ScrubInterval > TimeSpan.Zero)
+        {
             Start(Scrubber.Props(store, log, Server, settings), "scrub");
+            Start(FileWatch.Props(store, log, Server), "files");
+        }
+
         _backups?.Start(Start, Server, log, store);
         return node.GetChildren().Count();
     }

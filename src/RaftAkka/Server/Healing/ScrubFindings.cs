@@ -34,12 +34,14 @@ internal sealed class ScrubFindings(
 
     // By the file's name.
     private readonly SortedDictionary<string, Finding> _findings = new(StringComparer.Ordinal);
+    private readonly LostFiles _lost = new(server, snapshots);
     private TimeSpan _nextSnapshot;
     private TimeSpan _nextLine;
     private long _passes;
 
     public IEnumerable<string> Problems =>
-        _findings.Values.Where(found => found.IsMended?.Invoke() != true).Select(found => found.Problem);
+        _findings.Values.Where(found => found.IsMended?.Invoke() != true).Select(found => found.Problem)
+            .Append(_lost.Problem).OfType<string>();
 
     private bool HasOtherVoter => members.OtherVoters.Any();
 
@@ -48,13 +50,14 @@ internal sealed class ScrubFindings(
         && !(_findings.TryGetValue(SnapshotFileNames.Of(newest.Last), out var found)
             && found.IsMended?.Invoke() != true);
 
-    /// <summary>Handles a message of the scrubber or the log.</summary>
+    /// <summary>Handles a message of the scrubber, the file watch or the log.</summary>
     /// <param name="report">The message.</param>
     /// <param name="scrubber">Its sender.</param>
     /// <param name="tolerance">Of the cluster, if this server leads; otherwise null.</param>
     /// <returns>Whether the log was compacted.</returns>
     public bool Receive(IScrubReport report, IActorRef scrubber, FailureTolerance? tolerance)
     {
+        _lost.Receive(report, scrubber);
         if (report is ScrubDue) scrubber.Tell(new BeginScrub(snapshots.Newest?.Last));
         if (report is ScrubEnded ended) OnEnded(ended.Bytes);
         if (report is SnapshotUnverified snapshot) OnSnapshot(snapshot, tolerance);

@@ -59,7 +59,8 @@ internal sealed class ServerEvents(
         + ": the entries between them are missing.\n"
         + "The node does not start without this part of the state, and has not changed the log.\n"
         + $"Restore the snapshot files (the log lines above name a damaged one, which was renamed), or remove {server} "
-        + "from the cluster and add it again under a new server id.");
+        + "from the cluster and add it again under a new server id. If it is the only server, restore a "
+        + "backup instead.");
 
     public void SendsSnapshot(ServerId follower, StoredSnapshot snapshot) =>
         log.Info(LogId.SnapshotSending, "{0}: sending {1} the {2}: it needs compacted entries", Prefix, follower, snapshot);

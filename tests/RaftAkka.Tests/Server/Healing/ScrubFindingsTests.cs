@@ -128,6 +128,34 @@ public sealed class ScrubFindingsTests
         Assert.Contains(new GiveUpState(damage), _sam.Observer.HearsAll());
     }
 
+    [Fact]
+    public void A_deleted_snapshot_is_written_again_and_is_a_problem_until_it_is_back()
+    {
+        HasSnapshot();
+        Receives(new FileCheckDue());
+        var missing = new FilesMissing("it is gone", _scrubber.Hears<CheckFiles>().Newest);
+
+        Receives(missing);
+        Receives(missing);
+        Assert.Matches("it is gone. Keep it running", Assert.Single(_findings.Problems));
+        Assert.Single(_sam.Lines.With("it is gone"));
+
+        WritesSnapshot();
+        Receives(new FilesComplete());
+        Receives(missing);   // It concerns the replaced file.
+        Assert.Empty(_findings.Problems);
+        _sam.Machine.HearsNothing();
+    }
+
+    [Fact]
+    public void A_missing_segment_is_reported_at_once_and_left_to_the_scrub()
+    {
+        Receives(new FilesMissing("it is gone"));
+
+        Assert.Matches("Put the file back", Assert.Single(_findings.Problems));
+        _sam.Machine.HearsNothing();
+    }
+
     private void AssertChangesNothing(SnapshotUnverified found, string advice)
     {
         HasSnapshot();

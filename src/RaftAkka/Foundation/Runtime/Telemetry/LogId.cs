@@ -71,6 +71,7 @@ internal enum LogId
     ScrubFinding = 530, // The scrub has found a damaged, missing or unreadable file.
     ScrubPassed = 531, // The scrub has read all files. At most one line per hour.
     SegmentDropped = 532, // The segment that the scrub had reported is deleted.
+    FilesMissing = 533, // A file that the next start needs is missing.
 
     SnapshotWritten = 600, // The server has written a snapshot.
     SnapshotFailed = 601, // A snapshot could not be captured, written or released.

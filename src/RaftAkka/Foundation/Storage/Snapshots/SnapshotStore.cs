@@ -37,6 +37,8 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     /// <summary>The server to which the snapshots belong.</summary>
     public ServerId Server => Identity.Server;
 
+    public string? StateDirectory => stateDirectory;
+
     /// <summary>The checkpoints of a machine on disk. The store closes them.</summary>
     public StateStorage State { get; set; } = new(() => null);
 
@@ -135,6 +137,13 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
             _readers.Add(reader);
             return reader;
         }
+    }
+
+    /// <summary>Reads the list of a checkpoint's files.</summary>
+    public CheckpointManifest ManifestOf(StoredSnapshot snapshot)
+    {
+        using var reader = Read(snapshot);
+        return CheckpointManifest.Read(reader.Open(SnapshotSection.Machine));
     }
 
     /// <summary>Opens a complete snapshot to send it. It is not deleted before the result is disposed.</summary>
@@ -388,8 +397,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         if (verified.Last != last) throw ErrorsOf(name).Damaged(16, $"it is the snapshot of {verified.Last}");
         if (!verified.IsCheckpoint || (stateDirectory is null && Damage is null)) return verified;
 
-        using var reader = Read(verified);
-        CheckpointManifest.Read(reader.Open(SnapshotSection.Machine)).Check(name, stateDirectory, Damage);
+        ManifestOf(verified).Check(name, stateDirectory, Damage);
         return verified;
     }
 

@@ -1,0 +1,131 @@
+using Akka.Actor;
+using RaftAkka.Dispatch;
+using RaftAkka.Log;
+
+namespace RaftAkka.Snapshots;
+
+/// <summary>
+/// Checks every second that the files of a restart still have their names: the newest snapshot, its
+/// checkpoint, and the sealed segments. A running server rarely opens them, and a pass of the
+/// <see cref="Scrubber"/> may take days. The log watches its current segment itself.
+/// </summary>
+internal sealed class FileWatch(SnapshotStore store, IActorRef log, IActorRef server) : UntypedActor
+{
+    private ICancelable? _due;
+    private bool _awaitsLog;
+    private StoredSnapshot? _newest;
+    private CheckpointManifest? _manifest;
+    private FilesMissing? _previous;
+    private bool _hasReported;
+
+    public static Props Props(SnapshotStore store, IActorRef log, IActorRef server) =>
+        Akka.Actor.Props.Create(() => new FileWatch(store, log, server))
+            .WithDispatcher(SnapshotWriter.Dispatcher);
+
+    protected override void PreStart() =>
+        _due = Context.System.Scheduler.TellEvery(DirectoryWatch.Interval, Self, new FileCheckDue());
+
+    protected override void PostStop() => _due?.Cancel();
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case FileCheckDue or CheckFiles when _awaitsLog: break;
+            case FileCheckDue: server.Tell(message); break;
+            case CheckFiles check: OnCheck(check.Newest); break;
+            case SegmentScrub segments: OnSegments(segments); break;
+            default: Unhandled(message); break;
+        }
+    }
+
+    private static FilesMissing? FindIn(SegmentScrub segments)
+    {
+        var names = segments.Disk.List().ToHashSet();
+        for (var number = segments.Oldest; number < segments.Active; number++)
+        {
+            var name = SegmentHeader.NameOf(number);
+            if (!names.Contains(name)) return new($"{name} is not in {segments.Disk.Location}");
+        }
+
+        return null;
+    }
+
+    private void OnCheck(StoredSnapshot? newest)
+    {
+        // A checkpoint that was taken again has the same name, but other files.
+        if (!ReferenceEquals(newest, _newest)) _manifest = null;
+        _newest = newest;
+        _awaitsLog = true;
+        log.Tell(new ListSegments());
+    }
+
+    private void OnSegments(SegmentScrub segments)
+    {
+        _awaitsLog = false;
+        try
+        {
+            Report((_newest is null ? null : FindIn(_newest)) ?? FindIn(segments));
+        }
+        catch (Exception)
+        {
+            // A failed read says nothing about a name, and must not stop the node. The scrub reports it.
+        }
+    }
+
+    // The server may have replaced a file since it named it, so only a second miss in a row counts.
+    private void Report(FilesMissing? missing)
+    {
+        if (missing is not null && missing == _previous)
+        {
+            server.Tell(missing);
+            _hasReported = true;
+        }
+        else if (missing is null && _hasReported)
+        {
+            server.Tell(new FilesComplete());
+            _hasReported = false;
+        }
+
+        _previous = missing;
+    }
+
+    private FilesMissing? FindIn(StoredSnapshot snapshot)
+    {
+        var name = SnapshotFileNames.Of(snapshot.Last);
+        if (!HasSnapshot(name)) return new($"{name} is not in {store.Disk.Location}", snapshot);
+        if (!snapshot.IsCheckpoint || store.StateDirectory is not { } directory) return null;
+
+        // The paths say nothing about the files of a directory that was moved.
+        if (store.State.Copy is IBoundToPath { Whereabouts: Whereabouts.Away }) return null;
+
+        _manifest ??= store.ManifestOf(snapshot);
+        return _manifest.ProblemIn(directory) is { } problem ? new(problem, snapshot) : null;
+    }
+
+    private bool HasSnapshot(string name)
+    {
+        try
+        {
+            return store.Disk.List().Contains(name);
+        }
+        catch (DiskException e) when (e.Failure == DiskFailure.NotFound)
+        {
+            return false;
+        }
+    }
+}
+
+/// <summary>The watch asks to check. A server that has recovered sends <see cref="CheckFiles"/>.</summary>
+internal sealed record FileCheckDue : IScrubReport;
+
+/// <summary>Starts a check, which expects this snapshot to exist.</summary>
+internal sealed record CheckFiles(StoredSnapshot? Newest) : INoSerializationVerificationNeeded;
+
+/// <summary>The watch repeats this with each check that misses a file.</summary>
+/// <param name="Facts">Names the first such file.</param>
+/// <param name="Of">The snapshot that lacks it; null for a segment.</param>
+internal sealed record FilesMissing(string Facts, StoredSnapshot? Of = null) : IScrubReport;
+
+/// <summary>The files that the watch has missed are back, or are no longer needed.</summary>
+internal sealed record FilesComplete : IScrubReport;

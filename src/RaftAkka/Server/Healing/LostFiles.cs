@@ -1,0 +1,45 @@
+using Akka.Actor;
+using RaftAkka.Log;
+using RaftAkka.Server.State;
+using RaftAkka.Server.StateMachine;
+using RaftAkka.Snapshots;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Server.Healing;
+
+/// <summary>
+/// Reports what the <see cref="FileWatch"/> misses, and writes a state in memory to a snapshot again.
+/// Replacing a checkpoint or a segment deletes other files, so the scrub does that after a longer absence.
+/// </summary>
+internal sealed class LostFiles(ServerContext server, SnapshotKeeper snapshots)
+{
+    private TimeSpan _nextSnapshot;
+
+    /// <summary>What the operator should know; null if no file is missing.</summary>
+    public string? Problem { get; private set; }
+
+    public void Receive(IScrubReport report, IActorRef watch)
+    {
+        // A state that is being repaired or restored may do without its snapshot.
+        var needed = snapshots.Obstacle is null ? snapshots.Newest : null;
+        if (report is FileCheckDue) watch.Tell(new CheckFiles(needed));
+        if (report is FilesComplete) Problem = null;
+        if (report is FilesMissing missing && (missing.Of is null || ReferenceEquals(missing.Of, needed)))
+            OnMissing(missing);
+    }
+
+    private void OnMissing(FilesMissing missing)
+    {
+        var rewrites = server.Settings.Heals && missing.Of is { IsCheckpoint: false };
+        var next = rewrites ? "It writes the snapshot again."
+            : server.Settings.Heals ? "Put the file back, or wait until the scrub has replaced it."
+            : "Put the file back, or replace the server, or back up its state if it is the only one.";
+        var problem = $"The server lacks a file for its next start: {missing.Facts}. Keep it running. {next}";
+        if (problem != Problem) server.Events.Warn(LogId.FilesMissing, problem);
+        Problem = problem;
+        if (!rewrites || snapshots.IsTaking || server.Now < _nextSnapshot) return;
+
+        _nextSnapshot = server.Now + SnapshotPolicy.RetryAfter;
+        snapshots.Take();
+    }
+}
