@@ -80,7 +80,10 @@ internal sealed class NodeActors(IActorContext node, SnapshotStore snapshots)
             start: props => Start(
                 props.WithDispatcher(CallerRunsDispatcher.Name), MemberAddresses.ServerName));
 
-        var validation = new CommandValidation(() => features.Value.Validator, () => features.Value.Levels);
+        var validation = new CommandValidation(() => features.Value.Validator, () => features.Value.Levels)
+        {
+            CommandType = () => features.Value.CommandType,
+        };
         var sessions = parts.Sessions(settings, Server, streams, validation, memory.Polls);
         Sessions = Start(sessions.WithDispatcher(CallerRunsDispatcher.Name), RaftNode.SessionsName);
         if (parts.Links is { } links) Links = Start(links(settings), "links");

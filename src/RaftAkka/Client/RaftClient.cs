@@ -9,6 +9,7 @@ using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Client;
 
@@ -22,7 +23,8 @@ namespace RaftAkka.Client;
 /// token ended it, with <see cref="CallCanceledException"/>, which tells which of the last two is true. A query ends with
 /// its result, with <see cref="QueryFailedException"/> or with <see cref="CallCanceledException"/>.
 /// </remarks>
-public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IAsyncDisposable, IDisposable
+public sealed class RaftClient
+    : IRaftClient, IOrderingClient, IUrgentClient, IKnowsCommandType, IAsyncDisposable, IDisposable
 {
     // For a backup through an actor of the caller's, which may never answer.
     private static readonly TimeSpan BackupTimeoutMax = TimeSpan.FromDays(1);
@@ -351,6 +353,8 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
 
     /// <summary>Whether a call outside of any trace begins one; null if all do.</summary>
     internal Predicate<ClientCall>? BeginsTrace { get; init; }
+
+    string? IKnowsCommandType.CommandType => (_channel as OwnActorChannel)?.Submissions.CommandType;
 
     TimeSpan IOrderingClient.Timeout => _timeout;
 

@@ -121,6 +121,7 @@ internal sealed class ClientSession : UntypedActor
         _clientRef.Tell(new ClientConnected(_settings.Server, _view, _settings.BatchBytesMax, _settings.BatchesInFlightMax)
         {
             ReportsProgress = true, SplitsAnswers = true, InProgress = _inFlight.Numbers,
+            CommandType = _validation.CommandType(),
         });
     }
 

@@ -23,6 +23,9 @@ internal sealed class CommandValidation(Func<ICommandValidator?> validator, Func
     /// <summary>Whether the application's code checks commands, which may take any time.</summary>
     public bool IsNeeded => validator() is not null;
 
+    /// <summary>Returns the name of the machine's type of commands, which clients check, or null.</summary>
+    public Func<string?> CommandType { get; init; } = static () => null;
+
     /// <summary>Finds the invalid commands of a batch.</summary>
     /// <param name="batch">The batch.</param>
     /// <param name="reason">Why the first of them is invalid.</param>

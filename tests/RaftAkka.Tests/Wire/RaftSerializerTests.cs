@@ -172,6 +172,17 @@ public sealed class RaftSerializerTests
     }
 
     [Fact]
+    public void What_a_server_says_of_its_machine_is_decoded()
+    {
+        var connected = WireMessages.Golden.OfType<ClientConnected>().Single();
+        var status = WireMessages.Golden.OfType<ServerStatus>().First();
+
+        Assert.Null(Decoded(connected).CommandType);
+        Assert.Equal("Reserve", Decoded(connected with { CommandType = "Reserve" }).CommandType);
+        Assert.True(Decoded(status with { IsSuspended = true }).IsSuspended);
+    }
+
+    [Fact]
     public void A_refusal_with_a_view_of_the_cluster_is_decoded()
     {
         var view = WireMessages.Golden.OfType<KeepAliveReply>().Single().View;

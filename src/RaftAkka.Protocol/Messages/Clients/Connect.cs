@@ -64,6 +64,9 @@ public sealed record ClientConnected(
     /// <summary>Whether the server knows <see cref="SendQueries.AnswerPartBytes"/>, as of 0.5.0.</summary>
     internal bool SplitsAnswers { get; init; }
 
+    /// <summary>The name of a typed machine's type of commands. Null for others, and before 0.7.0.</summary>
+    internal string? CommandType { get; init; }
+
     /// <summary>As <see cref="KeepAliveReply.InProgress"/>. A client that returns does not send these again.</summary>
     internal IReadOnlyList<long> InProgress { get; init; } = [];
 }

@@ -14,7 +14,7 @@ namespace RaftAkka.Actors;
 /// <param name="arrival">The time of its arrival.</param>
 /// <param name="order">The order of its sender's commands.</param>
 internal sealed class ActorCall(IRaftClient raft, object received, TimeSpan arrival, CommandOrder order)
-    : IRaftClient, IHasTypeWarnings
+    : IRaftClient, IHasTypeWarnings, IKnowsCommandType
 {
     // Only for a client of the application's own, whose default is unknown.
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(10);
@@ -33,6 +33,8 @@ internal sealed class ActorCall(IRaftClient raft, object received, TimeSpan arri
     public ActorCall? Next { get; set; }
 
     public TypeWarnings? TypeWarnings => CallTelemetry.TypeWarningsOf(raft);
+
+    public string? CommandType => (raft as IKnowsCommandType)?.CommandType;
 
     /// <summary>Passes the request to a typed client, unless its time is over.</summary>
     public void Start(TimeSpan now, Queueing queueing, Func<object, IRaftClient, Task<object?>> send)

@@ -30,7 +30,7 @@ namespace RaftAkka.Typed;
 /// <typeparam name="TCommand">The type of the commands, often an abstract record with one subtype for each.</typeparam>
 /// <typeparam name="TResult">The type of their results.</typeparam>
 public abstract class StateMachine<TState, TCommand, TResult>
-    : IStateMachine, ICommandValidator, IStateDigest, IHasTypeWarnings
+    : IStateMachine, ICommandValidator, IStateDigest, IHasTypeWarnings, IKnowsCommandType
     where TState : notnull
 {
     private readonly Shape _shape;
@@ -73,6 +73,8 @@ public abstract class StateMachine<TState, TCommand, TResult>
     string? IStateDigest.DigestFormat => field ??= _shape.Catalog.IsForeign ? null : ValueHash.FormatOf(_shape);
 
     TypeWarnings IHasTypeWarnings.TypeWarnings => _warnings;
+
+    string IKnowsCommandType.CommandType { get; } = CommandTypeCheck.NameOf(typeof(TCommand));
 
     /// <summary>Applies a command.</summary>
     /// <param name="command">The command.</param>

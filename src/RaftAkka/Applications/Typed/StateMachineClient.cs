@@ -60,7 +60,8 @@ public class StateMachineClient<TCommand, TResult>
     {
         ArgumentNullException.ThrowIfNull(command);
         var body = Encode(command, typeof(TCommand), nameof(command));
-        return ReplyAsync<TResult>(_raft.ExecuteAsync(Envelope.Wrap(body), timeout, cancellationToken));
+        return ReplyAsync<TResult>(
+            _raft.ExecuteAsync(Envelope.Wrap(body), timeout, cancellationToken), command.GetType());
     }
 
     /// <summary>Queries the state machine.</summary>
@@ -96,9 +97,10 @@ public class StateMachineClient<TCommand, TResult>
         }
     }
 
-    private async Task<T> ReplyAsync<T>(Task<ReadOnlyMemory<byte>> call)
+    private async Task<T> ReplyAsync<T>(Task<ReadOnlyMemory<byte>> call, Type? command = null)
     {
         var reply = await call.ConfigureAwait(false);
+        if (command is not null) CommandTypeCheck.Run(command, _raft);
         if (reply.Span.StartsWith(Envelope.LostResult.Span))
             throw new UnexpectedReplyException(typeof(T), reply.Span[Envelope.HeaderBytes..]);
         if (!Envelope.TryUnwrap(reply.Span, out var body)) throw new UnexpectedReplyException();

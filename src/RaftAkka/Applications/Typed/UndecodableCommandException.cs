@@ -12,9 +12,14 @@ public sealed class UndecodableCommandException : UnknownCommandException
         + "older one did, this version has changed the type: undo that, or keep the stored name with "
         + "[JsonPropertyName], [JsonDerivedType] or [JsonStringEnumMemberName]. No data is lost.";
 
+    private const string WayForward = "To keep a change of the commands, such as a new base type, stop the "
+        + "clients, start the earlier version, and run 'raftakka snapshot' for each server. Then upgrade the "
+        + "servers and the clients.";
+
     internal UndecodableCommandException(LogIndex index, Type type, Exception cause)
         : base(
-            $"The command in log entry {index} cannot be decoded as {type.Name}: {cause.Message} {Cure}", cause) =>
+            $"The command in log entry {index} cannot be decoded as {type.Name}: {cause.Message} {Cure} "
+            + WayForward, cause) =>
         Index = index;
 
     /// <summary>The index of the command's log entry.</summary>

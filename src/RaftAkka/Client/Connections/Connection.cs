@@ -27,6 +27,9 @@ internal sealed class Connection(ClientContext context, IActorRef session, Clien
 
     public IActorRef Session => session;
 
+    /// <inheritdoc cref="ClientConnected.CommandType"/>
+    public string? CommandType { get; } = connected.CommandType;
+
     /// <summary>Whether the server runs in the client's process.</summary>
     public bool IsLocal { get; } = connected.View.Members.Any(
         member => member.Server == connected.Server && context.Servers.IsLocal(member.Address));

@@ -15,6 +15,9 @@ internal static class ClientReplies
         BatchesInFlightMax = message.BatchesInFlightMax,
         ReportsProgress = message.ReportsProgress,
         SplitsAnswers = message.SplitsAnswers,
+
+        // A cut name would differ from the client's.
+        CommandType = message.CommandType is { Length: <= WireLimits.TextLengthMax } name ? name : "",
         InProgress = { message.InProgress },
     };
 
@@ -26,6 +29,8 @@ internal static class ClientReplies
     {
         ReportsProgress = proto.ReportsProgress,
         SplitsAnswers = proto.SplitsAnswers,
+        CommandType = proto.CommandType.Length == 0 ? null
+            : Fields.Text(manifest, "the type of commands", proto.CommandType),
         InProgress = proto.InProgress.Count == 0 ? [] : proto.InProgress,
     };
 

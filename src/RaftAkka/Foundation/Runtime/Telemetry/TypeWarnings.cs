@@ -28,7 +28,7 @@ internal sealed class TypeWarnings
     private static TypeWarnings? _current;
 
     private readonly HashSet<string> _reported = [];
-    private Action<string> _write = text => Console.Error.WriteLine($"raft: {text}");
+    private Action<LogId, string> _write = (_, text) => Console.Error.WriteLine($"raft: {text}");
 
     /// <summary>The receiver for this thread. Without a log, warnings go to standard error.</summary>
     public static TypeWarnings Current => _current ?? OfProcess;
@@ -44,14 +44,21 @@ internal sealed class TypeWarnings
     /// <summary>Sends the warnings to the log of a server or client with this name.</summary>
     public TypeWarnings LogTo(ILoggingAdapter log, string owner)
     {
-        lock (_reported) _write = text => log.Warning(LogId.TypeChanged, "raft {0}: {1}", owner, text);
+        lock (_reported) _write = (id, text) => log.Warning(id, "raft {0}: {1}", owner, text);
         return this;
     }
 
-    public void Warn(string subject, string text)
+    public bool HasReported(string subject)
+    {
+        lock (_reported) return _reported.Contains(subject);
+    }
+
+    public void Warn(string subject, string text) => Warn(LogId.TypeChanged, subject, text);
+
+    public void Warn(LogId id, string subject, string text)
     {
         lock (_reported)
-            if (_reported.Count < SubjectsMax && _reported.Add(subject)) _write(text);
+            if (_reported.Count < SubjectsMax && _reported.Add(subject)) _write(id, text);
     }
 
     /// <summary>Restores the earlier receiver of its thread.</summary>

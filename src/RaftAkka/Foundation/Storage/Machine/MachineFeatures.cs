@@ -52,6 +52,8 @@ internal sealed class MachineFeatures(IStateMachine machine)
 
     public TypeWarnings? TypeWarnings { get; } = Find<IHasTypeWarnings>(machine)?.TypeWarnings;
 
+    public string? CommandType { get; } = Find<IKnowsCommandType>(machine)?.CommandType;
+
     public static byte LevelOf(IFeatureLevels? machine, ReadOnlySpan<byte> command)
     {
         try

@@ -227,7 +227,9 @@ internal ref struct ValueReader(StoredValue stored, Shape root, ReadGoal reading
     private object ReadComposite(Shape shape, string? id, object? made = null, UnionCase? named = null)
     {
         if (shape is { Type.IsAbstract: true, Container: null })
-            throw new JsonException($"The subtype of {shape.Type.Display()} is missing.");
+            throw new JsonException(
+                $"The subtype of {shape.Type.Display()} is missing. The value's writer did not declare this "
+                + "base type, so it stored no name.");
         if (shape is { Container: not null, Members: [] } && Take("Items"))
             return ReadValue(shape, shape.Type)!;
 

@@ -1,0 +1,127 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Event;
+using RaftAkka.Actors;
+using RaftAkka.Client;
+using RaftAkka.Telemetry;
+using RaftAkka.TestKit;
+using RaftAkka.Typed;
+using Envelope = RaftAkka.Typed.Envelope;
+
+namespace RaftAkka.Tests.Typed;
+
+/// <summary>A machine, its clients and its log disagree about the type of the commands.</summary>
+public sealed class CommandTypeTests : TimerlessTestKit
+{
+    private readonly ConcurrentQueue<string> _log = new();
+
+    private interface ISeatCommand;
+
+    [Fact, Needs(Need.RealTime)]
+    public async Task A_client_actor_with_another_type_works_and_warns_with_both_names()
+    {
+        await using var cluster = await StartAsync(() => new Counter<Reserve>());
+        var actor = Sys.ActorOf(StateMachineClientActor.Props<Cancel, int>(cluster.Client));
+
+        Assert.Equal(1, await actor.Ask<int>(new Cancel(8), Patience.Limit));
+
+        Assert.Matches(@"sent a \S+Cancel, but .* of type \S+Reserve", await LineAsync(cluster, "sent a"));
+    }
+
+    [Theory]
+    [InlineData(typeof(Reserve), true), InlineData(typeof(Cancel), false), InlineData(typeof(Renamed), false)]
+    [InlineData(typeof(SeatCommand), false), InlineData(typeof(ISeatCommand), false), InlineData(null, false)]
+    public async Task Only_an_unrelated_type_of_the_machine_causes_a_warning_and_only_one(
+        Type? ofMachine, bool warns)
+    {
+        Sys.EventStream.Subscribe(TestActor, typeof(Warning));
+        var raft = new Connected(
+            ofMachine is null ? null : CommandTypeCheck.NameOf(ofMachine),
+            new TypeWarnings().LogTo(Sys.Log, "client"));
+        var client = new StateMachineClient<Cancel, int>(raft);
+
+        await client.ExecuteAsync(new(7));
+        await client.ExecuteAsync(new(8));
+
+        TestActor.Tell("no more");
+        if (warns) Assert.Matches("sent a", $"{(await ExpectMsgAsync<Warning>()).Message}");
+        await ExpectMsgAsync("no more");
+    }
+
+    [Fact, Needs(Need.RealTime)]
+    public async Task An_only_command_gets_a_base_in_the_way_that_the_refusal_names()
+    {
+        var hasBase = false;
+        await using var cluster =
+            await StartAsync(() => hasBase ? new Counter<SeatCommand>() : new Counter<Reserve>());
+        var server = cluster.Servers[0];
+        var earlier = new StateMachineClient<Reserve, int>(cluster.Client);
+        var later = new StateMachineClient<SeatCommand, int>(cluster.Client);
+        await earlier.ExecuteAsync(new(7));
+
+        Restart(withBase: true);
+        Assert.Matches("new base type.*'raftakka snapshot'", await LineAsync(cluster, "is suspended"));
+        Assert.True((await cluster.Client.StatusAsync(Patience.Limit)).Servers[0].Status!.IsSuspended);
+
+        Restart(withBase: false);
+        Assert.Equal(2, await earlier.ExecuteAsync(new(8)));
+        await cluster.Client.TakeSnapshotAsync(server.Address);
+
+        Restart(withBase: true);
+        Assert.Equal(3, await later.ExecuteAsync(new Cancel(7)));
+        var refused = await Assert.ThrowsAsync<CommandNotAppliedException>(
+            () => earlier.ExecuteAsync(new(9)));
+        Assert.Matches("did not declare this base type", refused.Message);
+
+        void Restart(bool withBase)
+        {
+            server.Kill();
+            hasBase = withBase;
+            server.Start();
+        }
+    }
+
+    private Task<RaftTestCluster<IStateMachine>> StartAsync(Func<IStateMachine> machine) =>
+        RaftTestCluster.StartAsync(machine, new RaftTestOptions
+        {
+            Servers = 1,
+            Log = _log.Enqueue,
+            Tune = Patience.ForServer,
+            TuneClient = Patience.ForClient,
+        });
+
+    private async Task<string> LineAsync(RaftTestCluster<IStateMachine> cluster, string part)
+    {
+        await cluster.WaitUntilAsync(() => _log.Any(HasPart), Patience.Limit);
+        return _log.First(HasPart);
+
+        bool HasPart(string line) => line.Contains(part, StringComparison.Ordinal);
+    }
+
+    private abstract record SeatCommand : ISeatCommand;
+
+    private sealed record Reserve(int Seat) : SeatCommand;
+
+    private sealed record Cancel(int Seat) : SeatCommand;
+
+    [StoredName("CommandTypeTests.Cancel")]
+    private abstract record Renamed;
+
+    private sealed class Counter<TCommand>() : StateMachine<int, TCommand, int>(0)
+    {
+        public override int Apply(TCommand command, CommandContext context) => ++State;
+    }
+
+    // It takes no query, because the check must cost no request.
+    private sealed record Connected(string? CommandType, TypeWarnings TypeWarnings)
+        : IRaftClient, IKnowsCommandType, IHasTypeWarnings
+    {
+        public Task<ReadOnlyMemory<byte>> ExecuteAsync(
+            ReadOnlyMemory<byte> command, TimeSpan? timeout, CancellationToken cancellationToken) =>
+            Task.FromResult<ReadOnlyMemory<byte>>(Envelope.Wrap("1"u8.ToArray()));
+
+        public Task<ReadOnlyMemory<byte>> QueryAsync(
+            ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout,
+            CancellationToken cancellationToken) => throw new NotSupportedException();
+    }
+}
