@@ -20,47 +20,75 @@ internal abstract class NoAnswer;
 /// <param name="send">Sends an attempt at most once, and never throws.</param>
 internal sealed class AggregateCaller(EngineServices services, CallTable calls, Action<AggregateRequest> send)
 {
+    // Otherwise a full queue would make each call send its request twice.
+    private static readonly TimeSpan QueueTimePerCall = TimeSpan.FromMilliseconds(2);
+
+    private static readonly Failed TooManyCalls = new(
+        AggregateFailure.Overloaded, $"This instance has {RequestBudget.Limits} open to aggregates.");
+
+    private static readonly string TooManyCallsWarning =
+        $"A request was refused as overload: {TooManyCalls.Reason}";
+
     private AggregateType Type => services.Type;
 
     private InputValues Values => services.Instance.Values;
 
     /// <summary>Serializes the input before it returns.</summary>
-    public async Task<TAnswer> CallAsync<TAnswer>(
+    public Task<TAnswer> CallAsync<TAnswer>(
+        InputKind kind, string id, object input, string? key, CancellationToken token) =>
+        token.IsCancellationRequested
+            ? Task.FromCanceled<TAnswer>(token)
+            : MeasureAsync<TAnswer>(kind, id, input, key, token).Unwrap();
+
+    // A failure is a task, and is not thrown here. In an overload, a refusal must cost far less than a call.
+    private async Task<Task<TAnswer>> MeasureAsync<TAnswer>(
         InputKind kind, string id, object input, string? key, CancellationToken token)
     {
-        token.ThrowIfCancellationRequested();
         var (start, span) = (services.Scheduler.Now, StartSpan(input));
         var failures = new CallFailures(Type, kind, id, input, key is not null);
-        AggregateFailure? failure = null;
+        Task<TAnswer>? result = null;
         try
         {
             var (body, fingerprint) = Encode(kind, id, input, key, failures);
-            while (true)
+            while (result is null)
             {
                 var (callId, timeout) = (calls.NextId(), Type.Options.CallTimeout);
                 var request = new AggregateRequest(
                     callId, kind, id, key is null ? calls.NewKey(callId, timeout) : new CommandKey(key),
                     fingerprint, start + timeout, span?.Context ?? default);
-                using var call = new OpenCall(request, send, services.Scheduler);
+                using var call = new OpenCall(request, send, services.Scheduler)
+                {
+                    QueueTime = calls.Budget.Count * QueueTimePerCall,
+                };
                 var outcome = await RunAsync(call, request, body, token).ConfigureAwait(false);
                 if (outcome is KeyExpired expired) calls.OnKeyExpired(expired);
 
                 // A command that surely is not stored can begin again with a later key.
                 if (outcome is not KeyExpired || call.MayCount)
-                    return AnswerOf<TAnswer>(outcome, call, failures, token);
+                    result = ResultOf<TAnswer>(outcome, call, failures, token);
             }
+
+            Record(kind, result.Exception?.InnerException, start, span);
+            return result;
         }
         catch (Exception e)
         {
-            failure = (e as AggregateCallException)?.Failure ?? AggregateFailure.OutcomeUnknown;
-            if (failure != AggregateFailure.Refused) span?.SetStatus(ActivityStatusCode.Error, e.Message);
+            Record(kind, e, start, span);
             throw;
         }
-        finally
-        {
-            services.Metrics.OnCall(kind, failure, services.Scheduler.Now - start);
-            if (span is not null) Traces.End(span.SetTag("raft.outcome", AggregateMetrics.NameOf(failure)));
-        }
+    }
+
+    private void Record(InputKind kind, Exception? thrown, TimeSpan start, Activity? span)
+    {
+        var failure = thrown is null or AggregateCallException
+            ? (thrown as AggregateCallException)?.Failure
+            : AggregateFailure.OutcomeUnknown;
+        services.Metrics.OnCall(kind, failure, services.Scheduler.Now - start);
+        if (span is null) return;
+
+        if (thrown is not null && failure != AggregateFailure.Refused)
+            span.SetStatus(ActivityStatusCode.Error, thrown.Message);
+        Traces.End(span.SetTag("raft.outcome", AggregateMetrics.NameOf(failure)));
     }
 
     private Activity? StartSpan(object input) => Traces.IsListening
@@ -92,9 +120,8 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
     {
         if (!calls.Budget.TryTake(body.Bytes.Length))
         {
-            var reason = $"This instance has {RequestBudget.Limits} open to aggregates.";
-            services.Warnings.Add(LogId.AggregatesOverloaded, $"A request was refused as overload: {reason}");
-            return new Failed(AggregateFailure.Overloaded, reason);
+            services.Warnings.Add(LogId.AggregatesOverloaded, TooManyCallsWarning);
+            return TooManyCalls;
         }
 
         try
@@ -111,19 +138,21 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         }
     }
 
-    private TAnswer AnswerOf<TAnswer>(
+    private Task<TAnswer> ResultOf<TAnswer>(
         Outcome? outcome, OpenCall call, CallFailures failures, CancellationToken token)
     {
-        if (typeof(TAnswer) == typeof(NoAnswer) && outcome is Answered or AnswerExpired) return default!;
+        if (typeof(TAnswer) == typeof(NoAnswer) && outcome is Answered or AnswerExpired)
+            return Task.FromResult<TAnswer>(default!);
         if (outcome is null && token.IsCancellationRequested)
             throw new CallCanceledException(
                 failures.Of(AggregateFailure.Unavailable, "It was canceled.", call.MayCount).Message,
                 call.MayCount, token);
-        if (outcome is not Answered answered) throw failures.Of(outcome, call, calls.IsClosed);
+        if (outcome is not Answered answered)
+            return Task.FromException<TAnswer>(failures.Of(outcome, call, calls.IsClosed));
 
         try
         {
-            return answered.Answer.ToAnswer<TAnswer>(Values.Serializer);
+            return Task.FromResult(answered.Answer.ToAnswer<TAnswer>(Values.Serializer));
         }
         catch (SerializationException e)
         {

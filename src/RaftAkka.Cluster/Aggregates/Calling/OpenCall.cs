@@ -21,11 +21,15 @@ internal sealed class OpenCall(
     private int _unanswered;
     private bool _hasDoubtfulWrite;
     private bool _isOver;
+    private Outcome? _failure;
 
     /// <summary>
     /// Whether an attempt may be stored, now or later. It is final once the call has ended.
     /// </summary>
     public bool MayCount => request.Kind == InputKind.Command && (_unanswered > 0 || _hasDoubtfulWrite);
+
+    /// <summary>Lengthens each silence that it accepts. Where many calls wait, replies take longer.</summary>
+    public TimeSpan QueueTime { get; init; }
 
     /// <summary>Why the last attempt with a reply has not succeeded; null if none had a reply.</summary>
     public string? LastReason { get; private set; }
@@ -45,30 +49,37 @@ internal sealed class OpenCall(
 
             _unanswered -= reply.Attempts;
             _hasDoubtfulWrite |= reply.Outcome is InDoubt;
-            if (((reply.Outcome as InDoubt)?.Reason ?? (reply.Outcome as Postponed)?.Reason) is { } reason)
-                RetrySoon(reason);
-            else
-                End(reply.Outcome);
+            var reason = (reply.Outcome as InDoubt)?.Reason ?? (reply.Outcome as Postponed)?.Reason;
+            if (reason is not null && _failure is null) RetrySoon(reason);
+            else if (reason is not null || reply.Outcome is Failed or KeyExpired) Fail(reply.Outcome);
+            else End(reply.Outcome);
         }
     }
 
     /// <summary>Gives the call up, unless it has ended.</summary>
     public void Dispose()
     {
-        lock (_gate) End(null);
+        lock (_gate) End(_failure);
     }
 
     private void Attempt()
     {
         lock (_gate)
         {
-            if (scheduler.Now >= request.Deadline) End(null);
+            if (scheduler.Now >= request.Deadline || _failure is not null) End(_failure);
             if (_isOver) return;
 
-            WakeAfter(++_unanswered == 1 ? FirstSilence : LaterSilence);
+            WakeAfter(QueueTime + (++_unanswered == 1 ? FirstSilence : LaterSilence));
         }
 
         send(request);
+    }
+
+    // A later attempt may be on its way. Its reply before the next timer makes the outcome known.
+    private void Fail(Outcome failure)
+    {
+        _failure ??= failure;
+        if (_unanswered == 0) End(_failure);
     }
 
     private void RetrySoon(string reason)

@@ -86,13 +86,24 @@ public sealed class AwaitingHandlerTests : CartTest
     }
 
     [Fact]
+    public void A_failure_is_known_once_a_slow_link_has_brought_the_replies_to_all_attempts()
+    {
+        Delay = Seconds(1.5);
+
+        var call = Send(new Err(Mistake.Throws));
+        Pass(seconds: 2.5);
+
+        Fails(call, Faulted, "This call has stored nothing.");
+    }
+
+    [Fact]
     public void A_failure_is_unknown_while_a_lost_attempt_may_count()
     {
         OnTheWay = _ => null;
         var call = Send(new Err(Mistake.Throws), "k");
 
         OnTheWay = request => request;
-        Pass(seconds: 1);
+        Pass(seconds: 3);
 
         Fails(call, OutcomeUnknown, "It fails. Retry with the same key.");
     }

@@ -46,6 +46,9 @@ public abstract class CartTest : IDisposable
     /// <summary>Changes each attempt on its way; null loses it.</summary>
     private protected Func<AggregateRequest, AggregateRequest?> OnTheWay { get; set; } = request => request;
 
+    /// <summary>The time that each attempt takes to its shard.</summary>
+    private protected TimeSpan Delay { get; set; }
+
     public void Dispose()
     {
         Assert.Empty(Journal.BrokenInvariants());
@@ -63,7 +66,10 @@ public abstract class CartTest : IDisposable
         var calls = new CallTable(Services.Scheduler);
         return new AggregateCaller(ServicesOf<PayingCart>(), calls, request =>
         {
-            if (OnTheWay(request) is { } arrived) Shard.Receive(arrived, calls.OnReply);
+            if (OnTheWay(request) is not { } sent) return;
+
+            if (Delay == default) Shard.Receive(sent, calls.OnReply);
+            else Clock.CreateTimer(_ => Shard.Receive(sent, calls.OnReply), null, Delay, period: default);
         });
     }
 

@@ -15,6 +15,8 @@ internal static class MessageText
     {
         if (message.Length > LengthMax)
             message = $"{message[..(LengthMax / 2)]}…{message[^(LengthMax / 4)..]}";
+        if (!message.AsSpan().ContainsAnyExceptInRange(' ', '~')) return message;
+
         return string.Concat(message.EnumerateRunes().Select(rune => rune.Value switch
         {
             '\n' => @"\n",
