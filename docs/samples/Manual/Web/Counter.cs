@@ -1,15 +1,15 @@
-using RaftAkka.Cluster.Entities;
+using RaftAkka.Cluster.Aggregates;
 
 namespace Counting;
 
-public sealed record Add(string Id, int Amount);   // A command.
-public sealed record Added(int Amount);            // An event.
-public sealed record Total(int Value);             // The state.
+public sealed record Add(int Amount) : ICommand<Total>;   // A command, and the type of its answer.
+public sealed record Added(int Amount);                   // An event.
+public sealed record Total(int Value);                    // The state.
 
-public sealed class Counter : PersistentEntity<Total>
+public sealed class Counter : Aggregate<Total>
 {
-    public Counter(string id) : base($"counter-{id}", new Total(0)) =>
-        Command<Add>(add => Store(new Added(add.Amount)));
+    public Counter() : base(new Total(0)) =>
+        Handle<Add, Total>((_, add) => Store(new Added(add.Amount)).ThenAnswer(total => total));
 
     protected override Total Apply(Total total, object stored) => new(total.Value + ((Added)stored).Amount);
 }

@@ -1,10 +1,7 @@
-using Akka.Actor;
-using Akka.Cluster.Hosting;
-using Akka.Cluster.Sharding;
 using Akka.Hosting;
 using Counting;
 using RaftAkka.Cluster;
-using RaftAkka.Cluster.Entities;
+using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Hosting;
 
 // A web project has these by itself.
@@ -15,14 +12,11 @@ var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddHealthChecks();
 builder.Services.AddAkka("shop", akka => akka
     .WithRaftCluster(builder.Configuration, "RaftCluster")
-    .WithTypedValues(typeof(Counter).Assembly)
-    .WithShardRegion<Counter>(
-        "counters", id => Props.Create(() => new Counter(id)),
-        HashCodeMessageExtractor.Create(30, message => (message as Add)?.Id), new ShardOptions()));
+    .WithTypedValues(typeof(Counter).Assembly));
+builder.Services.AddAggregate<Counter>("counter");
 
 var app = builder.Build();
-app.MapPost("/counters/{id}", (string id, string key, IRequiredActor<Counter> counters) =>
-    counters.ActorRef.AskEntityAsync<Total>(
-        new Add(id, 1), new EntityCommandId(key), TimeSpan.FromSeconds(20)));
+app.MapPost("/counters/{id}", (string id, string key, IAggregateClient<Counter> counters) =>
+    counters.ExecuteAsync(id, new Add(1), key));
 app.MapHealthChecks("/ready", new() { Predicate = check => check.Name == "raft-cluster" });
 app.Run();
