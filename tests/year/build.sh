@@ -9,6 +9,9 @@ cd "$(dirname "$0")/../.."
 clone=$PWD here=$PWD/tests/year
 old_commit=460a43d6
 
+# 0.6.0 has the last template with entities. Aggregates cannot replace actors in a rolling deploy.
+entities_commit=1783075d
+
 hash_of() { git ls-files -z --cached --others --exclude-standard "$@" | xargs -0 cat | git hash-object --stdin | cut -c1-12; }
 typed() { echo "\$ $*"; "$@"; }
 
@@ -25,8 +28,11 @@ new_application() {
   typed dotnet pack "$1/src/RaftAkka.Templates" -c Release -p:RunAnalyzers=false -v q -o "$2/feed"
   typed dotnet new install "$2"/feed/*.nupkg --debug:custom-hive "$2/templates"
   typed dotnet new raftakka -o "$2/Shop" --no-update-check --debug:custom-hive "$2/templates"
+}
 
-  local app=$2/Shop/app
+# add_audit APP
+add_audit() {
+  local app=$1
   cp "$here/Audit.cs" "$app"
   edit "$app/Program.cs" 'using RaftAkka.Hosting;' $'using RaftAkka.Cluster.Projections;\nusing RaftAkka.Hosting;'
   edit "$app/Program.cs" '.WithShardRegion<Order>' '.WithProjection<Sales>("sales").WithShardRegion<Order>'
@@ -43,6 +49,7 @@ build_old() {
   mkdir -p "$old/sources"
   git archive $old_commit | tar -x -C "$old/sources"
   new_application "$old/sources" "$old"
+  add_audit "$old/Shop/app"
   publish "$old" 1
   rm -r "$old/sources"
 }
@@ -53,6 +60,11 @@ build_new() {
     typed dotnet publish src/$tool -c Release -p:RunAnalyzers=false -v q -o "$new/tools/$tool"
   done
   new_application "$clone" "$new"
+  rm "$app"/*.cs
+  git archive $entities_commit:src/RaftAkka.Templates/content/app '*.cs' | tar -x -m -C "$app"
+  edit "$app/Program.cs" '// Without a directory,' \
+    $'options.UseRaftTransport ??= true;\n// Without a directory,'
+  add_audit "$app"
   mkdir "$new/releases" "$new/template"
   ln -s "$old/releases/1" "$new/releases/1"
 
@@ -64,7 +76,8 @@ build_new() {
   cp "$old"/Shop/app/*.cs "$app"
   publish "$new" 2
 
-  # 3: the present template, which adds the customers. It reads typed values, and still writes Akka's JSON.
+  # 3: the template of 0.6.0 with our transport. It adds the customers, reads typed values,
+  # and still writes Akka's JSON.
   cp "$new"/template/*.cs "$app"
   edit "$app/Program.cs" 'WithTypedValues(typeof(Order).Assembly)' \
     'WithTypedValues(new RaftAkka.Typed.TypedValueOptions(typeof(Order).Assembly) { ReadOnly = true })'
