@@ -22,7 +22,7 @@ public sealed class TemplateTests(PackedFeed feed)
         // The downloaded packages may have a later version of a dependency than the least one (NU1603).
         var tested = feed.RunDotNet(
             "test", folder, "-m:1", "-p:TreatWarningsAsErrors=true", "-p:NoWarn=NU1603");
-        Assert.Matches("Failed: +0, Passed: +8,", tested);
+        Assert.Matches("Failed: +0, Passed: +7,", tested);
         Assert.False(Directory.Exists(Path.Combine(folder, "apphost")));
         Assert.Contains(
             "ExecStart=/opt/corner-store/Corner.Store",
@@ -39,11 +39,13 @@ public sealed class TemplateTests(PackedFeed feed)
             Assert.Contains("raft-reminders", await http.GetStringAsync("health"), StringComparison.Ordinal);
             Assert.Equal(Paid, await (await PayAsync(http, "apples")).Content.ReadAsStringAsync());
             await AssertErrorsHaveReasonsAsync(http);
-            await AssertKeysCountOnceAsync(http);
+            await AssertKeysHaveOneOutcomeAsync(http);
+            await AssertBodyIsLimitedAsync(http);
             await AssertTenOrdersFillOnePageAsync(http);
         }
 
-        using var second = Run(folder, payWithin: "00:00:00");
+        await using var collector = await OtlpCollector.StartAsync();
+        using var second = Run(folder, payWithin: "00:00:00", collector.Settings);
         using var again = await ClientOfReadyAsync(second);
         await PlaceAsync(again, "books", 50);
         await UntilAsync(async () => await again.GetStringAsync("orders?status=Expired") != "[]");
@@ -55,6 +57,28 @@ public sealed class TemplateTests(PackedFeed feed)
             await again.GetStringAsync("orders"));
         await UntilAsync(() => Task.FromResult(
             Repository.Files(Path.Combine(folder, "backups"), ".backup").Any()));
+        await UntilAsync(() => Task.FromResult(collector.Has("traces", "PUT /orders/{id}")));
+        await UntilAsync(() => Task.FromResult(collector.Has("traces", "order Place")));
+        await UntilAsync(() => Task.FromResult(collector.Has("metrics", "raft.aggregate")));
+        await UntilAsync(() => Task.FromResult(collector.Has("logs", "Now listening on")));
+    }
+
+    [Fact]
+    public async Task A_new_application_without_a_quorum_asks_for_a_retry()
+    {
+        var folder = NewApplication("Lonely", inPlaceOfNuGetOrg: feed.Downloaded);
+        feed.RunDotNet("build", Path.Combine(folder, "app"), "-m:1");
+        var servers = FreePorts.Find(3).Select(port => $"127.0.0.1:{port}").ToList();
+        using var alone = Run(
+            folder, payWithin: "01:00:00", $"--RaftCluster:Servers={string.Join(',', servers)}",
+            $"--RaftCluster:Address={servers[0]}");
+        using var http = ClientOf(alone);
+
+        var answers = await Task.WhenAll(PlaceAsync(http, "apples", 30), http.GetAsync("orders"));
+
+        Assert.All(answers, answer => Assert.Equal(
+            (HttpStatusCode.ServiceUnavailable, TimeSpan.FromSeconds(1)),
+            (answer.StatusCode, answer.Headers.RetryAfter?.Delta)));
     }
 
     [Fact]
@@ -104,25 +128,43 @@ public sealed class TemplateTests(PackedFeed feed)
         }
     }
 
-    private static async Task AssertKeysCountOnceAsync(HttpClient http)
+    private static async Task AssertKeysHaveOneOutcomeAsync(HttpClient http)
     {
-        Assert.Equal(HttpStatusCode.OK, await SendAsync(HttpMethod.Put, "?amount=5", "a"));
+        await ExpectAsync(HttpStatusCode.NotFound, HttpMethod.Post, "/pay", "early");
+        var placed = await ExpectAsync(HttpStatusCode.OK, HttpMethod.Put, "?amount=5", "a");
+        await ExpectAsync(HttpStatusCode.OK, HttpMethod.Post, "/pay", "b");
 
-        // Only its key tells a repetition from a second order.
-        Assert.Equal(HttpStatusCode.OK, await SendAsync(HttpMethod.Put, "?amount=6", "a"));
-        Assert.Equal(HttpStatusCode.Conflict, await SendAsync(HttpMethod.Put, "?amount=6", "b"));
+        // The order has changed since, but each retry gets its first outcome.
+        await ExpectAsync(HttpStatusCode.NotFound, HttpMethod.Post, "/pay", "early");
+        Assert.Equal(placed, await ExpectAsync(HttpStatusCode.OK, HttpMethod.Put, "?amount=5", "a"));
 
-        Assert.Equal(HttpStatusCode.UnprocessableEntity, await SendAsync(HttpMethod.Post, "/pay", "a"));
-        Assert.Equal(HttpStatusCode.BadRequest, await SendAsync(HttpMethod.Post, "/pay", new('a', 129)));
+        await ExpectAsync(HttpStatusCode.UnprocessableEntity, HttpMethod.Put, "?amount=6", "a");
+        await ExpectAsync(HttpStatusCode.Conflict, HttpMethod.Put, "?amount=6", "c");
+        await ExpectAsync(HttpStatusCode.UnprocessableEntity, HttpMethod.Post, "/pay", "a");
+        await ExpectAsync(HttpStatusCode.BadRequest, HttpMethod.Post, "/pay", new('a', 129));
+        await ExpectAsync(HttpStatusCode.BadRequest, HttpMethod.Post, "/pay", "");
         (await http.DeleteAsync("orders/keyed")).EnsureSuccessStatusCode();
 
-        async Task<HttpStatusCode> SendAsync(HttpMethod method, string suffix, string key)
+        async Task<string> ExpectAsync(HttpStatusCode status, HttpMethod method, string suffix, string key)
         {
             using var request = new HttpRequestMessage(method, $"orders/keyed{suffix}");
             request.Headers.Add("Idempotency-Key", key);
             using var answer = await http.SendAsync(request);
-            return answer.StatusCode;
+            Assert.Equal(status, answer.StatusCode);
+            return await answer.Content.ReadAsStringAsync();
         }
+    }
+
+    private static async Task AssertBodyIsLimitedAsync(HttpClient http)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Put, "orders/large?amount=1");
+        request.Content = new StringContent("{}".PadRight((64 * 1024) + 1), null, "application/json");
+        request.Headers.ExpectContinue = true;   // The server would close the connection during the upload.
+
+        using var answer = await http.SendAsync(request);
+
+        Assert.Equal(HttpStatusCode.RequestEntityTooLarge, answer.StatusCode);
+        Assert.Equal("\"Unknown\"", await http.GetStringAsync("orders/large/status"));
     }
 
     private static async Task AssertTenOrdersFillOnePageAsync(HttpClient http)
@@ -156,12 +198,15 @@ public sealed class TemplateTests(PackedFeed feed)
     private static Task<HttpResponseMessage> PayAsync(HttpClient http, string id) =>
         http.PostAsync($"orders/{id}/pay", null);
 
-    private static async Task<HttpClient> ClientOfReadyAsync(RunningApplication application)
-    {
-        var http = new HttpClient(new SocketsHttpHandler { UseProxy = false })
+    private static HttpClient ClientOf(RunningApplication application) =>
+        new(new SocketsHttpHandler { UseProxy = false, Expect100ContinueTimeout = WaitMax })
         {
             BaseAddress = new Uri(application.WaitFor("Now listening on: ")),
         };
+
+    private static async Task<HttpClient> ClientOfReadyAsync(RunningApplication application)
+    {
+        var http = ClientOf(application);
         await UntilAsync(async () => (await http.GetAsync("ready")).IsSuccessStatusCode);
         return http;
     }
@@ -173,9 +218,12 @@ public sealed class TemplateTests(PackedFeed feed)
         while (!await holds()) await poll.WaitForNextTickAsync(limit.Token);
     }
 
-    private RunningApplication Run(string folder, string payWithin) => feed.LaunchDotNet(
-        folder, "run", "--no-build", "--project", "app", "--",
-        "--urls=http://127.0.0.1:0", $"--PayWithin={payWithin}", "--RaftCluster:BackupTarget=../backups");
+    private RunningApplication Run(string folder, string payWithin, params string[] settings) =>
+        feed.LaunchDotNet(folder,
+        [
+            "run", "--no-build", "--project", "app", "--", "--urls=http://127.0.0.1:0",
+            $"--PayWithin={payWithin}", "--RaftCluster:BackupTarget=../backups", .. settings,
+        ]);
 
     private string NewApplication(string name, string inPlaceOfNuGetOrg)
     {

@@ -1,10 +1,9 @@
-using Akka.Cluster.Sharding;
-using RaftAkka.Cluster.Entities;
+using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Typed;
 
 namespace Shop;
 
-public abstract record CustomerCommand(string Id);
-public sealed record GetCustomer(string Id) : CustomerCommand(Id);
+public sealed record GetCustomer : IQuery<CustomerState>;
 
 // An order stores this message with its payment. So no crash loses it, and the customer handles it once.
 public sealed record OrderPaid(int Amount);
@@ -20,29 +19,21 @@ public interface IMailer
 }
 
 /// <summary>Adds up what a customer has paid.</summary>
-public sealed class Customer : PersistentEntity<CustomerState>
+public sealed class Customer : Aggregate<CustomerState>
 {
-    public const string Region = "customers";
-    public const string IdPrefix = "customer-";
+    public const string Name = "customer";
 
-    public Customer(string id, IMailer mailer)
-        : base(IdPrefix + id, new CustomerState(PaidOrders: 0, Spent: 0))
+    public Customer(IMailer mailer) : base(new CustomerState(PaidOrders: 0, Spent: 0))
     {
-        Command<GetCustomer>(_ => Answer(State));
+        HandleQuery<GetCustomer, CustomerState>((customer, _) => customer);
 
         // If this throws or is interrupted, the message comes again. So a mail can go out twice.
-        Reminded<OrderPaid>(async paid =>
+        HandleMessageAsync<OrderPaid>(async (_, paid, context) =>
         {
-            await mailer.SendReceiptAsync(id, paid.Amount);
-            Store(new Bought(paid.Amount));
+            await mailer.SendReceiptAsync(context.Id, paid.Amount);
+            return Store(new Bought(paid.Amount));
         });
     }
-
-    public static IMessageExtractor Extractor { get; } =
-        HashCodeMessageExtractor.Create(maxNumberOfShards: 30, message => (message as CustomerCommand)?.Id);
-
-    // A customer's events never end. A start reads the last snapshot of the state, and the events after it.
-    protected override int SnapshotInterval => 20;
 
     // Raise it when Apply gives another result for old events. A new member of the state needs no change.
     protected override int StateVersion => 1;

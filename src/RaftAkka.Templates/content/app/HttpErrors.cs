@@ -1,6 +1,6 @@
 using System.Text.Json;
 using RaftAkka.Client;
-using RaftAkka.Cluster.Entities;
+using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Views;
 
 namespace Shop;
@@ -23,6 +23,7 @@ public static class HttpErrors
         catch (Exception e) when (StatusOf(e) is { } status && !http.Response.HasStarted)
         {
             var reason = e.InnerException is JsonException json ? json.Message : e.Message;
+            if (status == 503) http.Response.Headers.RetryAfter = "1";   // Seconds.
             await Results.Problem(reason, statusCode: status).ExecuteAsync(http);
         }
     }
@@ -30,12 +31,14 @@ public static class HttpErrors
     private static int? StatusOf(Exception failure) => failure switch
     {
         BadHttpRequestException bad => bad.StatusCode,
-        EntityException { Failure: EntityFailure.Refused } => 409,
-        EntityException { Failure: EntityFailure.Rejected } => 422,
-        EntityException { Failure: EntityFailure.Faulted } or NotPermittedException => 500,
+        AggregateCallException { Failure: AggregateFailure.Invalid } => 400,
+        AggregateCallException { Code: "not-found" } => 404,
+        AggregateCallException { Failure: AggregateFailure.Refused } => 409,
+        AggregateCallException { Failure: AggregateFailure.KeyReused } => 422,
+        AggregateCallException { Failure: AggregateFailure.Faulted } or NotPermittedException => 500,
 
-        // Such a request may have taken effect. So this is right only while a repetition changes nothing.
-        EntityException or RaftClientException or ViewUnavailableException => 503,
+        // An overload or an outage. The request may have taken effect, so its retry must change nothing.
+        AggregateCallException or RaftClientException or ViewUnavailableException => 503,
         _ => null,
     };
 }

@@ -1,6 +1,6 @@
 namespace Shop;
 
-/// <summary>Stands for a service that an entity calls. This one only logs.</summary>
+/// <summary>Stands for a service that an aggregate calls. This one only logs.</summary>
 public sealed class Mailer(ILogger<Mailer> log) : IMailer
 {
     public Task SendReceiptAsync(string customer, int amount)

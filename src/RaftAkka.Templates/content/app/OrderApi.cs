@@ -1,7 +1,4 @@
-using Akka.Actor;
-using Akka.Hosting;
-using RaftAkka.Cluster.Entities;
-using RaftAkka.Persistence;
+using RaftAkka.Cluster.Aggregates;
 using static Shop.HttpErrors;
 
 namespace Shop;
@@ -9,9 +6,6 @@ namespace Shop;
 /// <summary>The HTTP routes. Any instance takes any request, and a repetition changes nothing.</summary>
 public static class OrderApi
 {
-    // After a crash, another instance takes an entity over in about 12 s.
-    private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(20);
-
     public static void MapOrders(this WebApplication app, TimeSpan payWithin)
     {
         app.MapGet("/orders", ListAsync);
@@ -19,23 +13,24 @@ public static class OrderApi
         // The caller chooses the id, so a repeated request places no second order. The body is optional.
         var order = app.MapGroup("/orders/{id}").AddEndpointFilter(RequireIdAsync);
         order.MapPut("", (
-                string id, int amount, OrderDetails? details, IRequiredActor<Order> orders,
-                HttpRequest http) => PlaceAsync(orders, new Place(id, amount, payWithin, details), http))
+                string id, int amount, OrderDetails? details, IAggregateClient<Order> orders,
+                HttpRequest http) => PlaceAsync(id, new Place(amount, payWithin, details), orders, http))
             .Accepts<OrderDetails>(isOptional: true, "*/*");
-        order.MapPost("/pay", PayAsync);
-        order.MapGet("", (string id, IRequiredActor<Order> orders) => AskAsync(orders, new GetState(id)));
-        order.MapGet("/status", (string id, IRequiredActor<Order> orders) =>
-            AskAsync<OrderStatus>(orders.ActorRef, new GetStatus(id)));
-        order.MapDelete("", (string id, ActorSystem system) => EraseAsync(system, [Order.IdPrefix + id]));
+        order.MapPost("/pay", (string id, IAggregateClient<Order> orders, HttpRequest http) =>
+            ExecuteAsync(id, new Pay(), orders, http));
+        order.MapGet("", GetAsync);
+        order.MapGet("/status", async (string id, IAggregateClient<Order> orders) =>
+            (await orders.QueryAsync(id, new GetState())).Status);
+        order.MapDelete("", EraseOrderAsync);
 
         var customer = app.MapGroup("/customers/{id}").AddEndpointFilter(RequireIdAsync);
-        customer.MapGet("", (string id, IRequiredActor<Customer> customers) =>
-            AskAsync<CustomerState>(customers.ActorRef, new GetCustomer(id)));
+        customer.MapGet("", (string id, IAggregateClient<Customer> customers) =>
+            customers.QueryAsync(id, new GetCustomer()));
         customer.MapDelete("", EraseCustomerAsync);
     }
 
     private static async Task<OrderState> PlaceAsync(
-        IRequiredActor<Order> orders, Place place, HttpRequest http)
+        string id, Place place, IAggregateClient<Order> orders, HttpRequest http)
     {
         Require(place.Amount >= 1, "The amount must be at least 1.");
         if (place.Details is { } details)
@@ -47,14 +42,27 @@ public static class OrderApi
                 "An order can have at most 20 items, each of 1 to 100 characters.");
         }
 
-        return await AskAsync(orders, place, KeyOf(http));
+        return await ExecuteAsync(id, place, orders, http);
     }
 
-    private static async Task<OrderState> PayAsync(string id, IRequiredActor<Order> orders, HttpRequest http)
+    // A retry with the same key gets the first answer or refusal. An answer is kept for a day.
+    private static async Task<OrderState> ExecuteAsync(
+        string id, ICommand<OrderState> command, IAggregateClient<Order> orders, HttpRequest http)
     {
-        var state = await AskAsync(orders, new Pay(id), KeyOf(http));
-        Require(state.Status != OrderStatus.Open, "Another request has used that Idempotency-Key.", 422);
-        Require(state.Status == OrderStatus.Paid, "That order has expired.", 409);
+        try
+        {
+            return await orders.ExecuteAsync(id, command, http.Headers["Idempotency-Key"]);
+        }
+        catch (AggregateCallException e) when (e.Failure == AggregateFailure.DoneWithoutAnswer)
+        {
+            return await GetAsync(id, orders);
+        }
+    }
+
+    private static async Task<OrderState> GetAsync(string id, IAggregateClient<Order> orders)
+    {
+        var state = await orders.QueryAsync(id, new GetState());
+        Require(state.Status != OrderStatus.Unknown, "There is no such order.", 404);
         return state;
     }
 
@@ -72,47 +80,20 @@ public static class OrderApi
         return rows;
     }
 
-    // The orders go first, so that a repeated request finds those that are left.
-    private static async Task<IResult> EraseCustomerAsync(string id, OrderList list, ActorSystem system)
+    // An erase removes all of an order, also its row. The bytes leave with 'raftakka-journal purge'.
+    private static async Task<IResult> EraseOrderAsync(string id, IAggregateClient<Order> orders)
     {
-        var orders = await list.IdsOfCustomerAsync(id);
-        return await EraseAsync(
-            system, [.. orders.Select(order => Order.IdPrefix + order), Customer.IdPrefix + id]);
-    }
-
-    // An erase removes an entity's events, snapshots, reminders and rows, and empties it if it runs.
-    // Their bytes leave the disks with 'raftakka-journal purge'.
-    private static async Task<IResult> EraseAsync(ActorSystem system, string[] persistenceIds)
-    {
-        foreach (var id in persistenceIds) await RaftPersistence.Get(system).EraseAsync(id);
+        await orders.EraseAsync(id);
         return Results.NoContent();
     }
 
-    // With an id, RaftAkka repeats a command that meets a crash, and stores its events once.
-    private static Task<T> AskAsync<T>(IActorRef region, object command, EntityCommandId? key = null) =>
-        region.AskEntityAsync<T>(command, key ?? EntityCommandId.New(), AskTimeout);
-
-    // A client that sends its own key can also repeat a request that has died with this instance.
-    private static EntityCommandId? KeyOf(HttpRequest http)
+    // The orders go first, so that a repeated request finds those that are left.
+    private static async Task<IResult> EraseCustomerAsync(
+        string id, OrderList list, IAggregateClient<Order> orders, IAggregateClient<Customer> customers)
     {
-        if (!http.Headers.TryGetValue("Idempotency-Key", out var key)) return null;
-
-        try
-        {
-            return new EntityCommandId($"{key}");
-        }
-        catch (ArgumentException)
-        {
-            throw new BadHttpRequestException("The Idempotency-Key must have 1 to 128 bytes.");
-        }
-    }
-
-    private static async Task<OrderState> AskAsync(
-        IRequiredActor<Order> orders, OrderCommand command, EntityCommandId? key = null)
-    {
-        var state = await AskAsync<OrderState>(orders.ActorRef, command, key);
-        Require(state.Status != OrderStatus.Unknown, "There is no such order.", 404);
-        return state;
+        foreach (var order in await list.IdsOfCustomerAsync(id)) await orders.EraseAsync(order);
+        await customers.EraseAsync(id);
+        return Results.NoContent();
     }
 
     private static ValueTask<object?> RequireIdAsync(

@@ -1,14 +1,10 @@
 using System.Text.Json.Serialization;
-using Akka.Cluster.Hosting;
 using Akka.Hosting;
-#if (aspire)
 using OpenTelemetry;
-#endif
+using OpenTelemetry.Trace;
 using RaftAkka.Cluster;
 using RaftAkka.Hosting;
-#if (aspire)
 using RaftAkka.Telemetry;
-#endif
 using RaftAkka.Views;
 using Shop;
 
@@ -34,11 +30,11 @@ builder.Services.AddAkka("shop", akka => akka
         // Without a directory, this instance would only be a client of the others.
         if (options.DataDirectory is "")
             throw new InvalidOperationException("The setting RaftCluster:DataDirectory is missing.");
-    })
-    .WithShardRegion<Order>(Order.Region, Order.Create, Order.Extractor, new ShardOptions())
-    .WithShardRegion<Customer>(
-        Customer.Region, (_, _, services) => id => services.Props<Customer>(id), Customer.Extractor,
-        new ShardOptions()));
+    }));
+
+// Events are stored under the name, and reminders and messages under the region. So never change either.
+builder.Services.AddAggregate<Order>(Order.Name, options => options.Region = "orders");
+builder.Services.AddAggregate<Customer>(Customer.Name, options => options.Region = "customers");
 builder.Services.AddSingleton<IMailer, Mailer>();
 
 builder.Services.AddView<OrderList, OrderListHandler>("orders", viewDirectory, view =>
@@ -47,6 +43,7 @@ builder.Services.AddView<OrderList, OrderListHandler>("orders", viewDirectory, v
     view.Version = 1;   // Raise it when the handler writes other rows. New columns need no change here.
 });
 builder.Services.AddHealthChecks();
+builder.WebHost.ConfigureKestrel(server => server.Limits.MaxRequestBodySize = 64 * 1024);
 
 // A request that does not fit its route throws, so that HttpErrors can say why.
 builder.Services.Configure<RouteHandlerOptions>(routes => routes.ThrowOnBadRequest = true);
@@ -58,14 +55,15 @@ builder.Services.AddProblemDetails().ConfigureHttpJsonOptions(http =>
     http.SerializerOptions.DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull;
     http.SerializerOptions.Converters.Add(new JsonStringEnumConverter());
 });
-#if (aspire)
 
-if (builder.Configuration["OTEL_EXPORTER_OTLP_ENDPOINT"] is not null)
+if (!string.IsNullOrEmpty(builder.Configuration["OTEL_EXPORTER_OTLP_ENDPOINT"]))
     builder.Services.AddOpenTelemetry()
         .WithLogging(configureBuilder: null, logs => logs.IncludeFormattedMessage = true)
         .WithMetrics(metrics => metrics.AddMeter(RaftTelemetry.MeterName, "Microsoft.AspNetCore.Hosting"))
+        .WithTracing(traces => traces.AddSource(RaftTelemetry.ActivitySourceName)
+            .AddAspNetCoreInstrumentation(requests =>
+                requests.Filter = http => http.Request.Path.Value is not ("/ready" or "/live" or "/health")))
         .UseOtlpExporter();
-#endif
 
 var app = builder.Build();
 app.UseStatusCodePages();
@@ -77,7 +75,7 @@ app.MapOrders(payWithin);
 app.MapHealthChecks("/ready", new() { Predicate = check => check.Name == "raft-cluster" });
 app.MapHealthChecks("/live", new() { Predicate = _ => false });
 
-// For your monitoring: all checks with their reasons, also those of the reminders and the view.
+// For your monitoring: all checks with their reasons, also those of the aggregates and the view.
 // The reasons name directories and errors, so keep this route from the public.
 app.MapHealthChecks("/health", new()
 {

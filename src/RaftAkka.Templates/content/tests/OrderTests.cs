@@ -1,118 +1,49 @@
-using Akka.Actor;
-using Microsoft.EntityFrameworkCore;
-using Microsoft.Extensions.Logging.Abstractions;
-using RaftAkka.Cluster.Entities;
-using RaftAkka.Persistence;
-using RaftAkka.TestKit;
-using RaftAkka.Views;
+using RaftAkka.Cluster.Aggregates;
 using Xunit;
 
 namespace Shop.Tests;
 
-public sealed class OrderTests : JournalTest
+public sealed class OrderTests
 {
-    private static readonly TimeSpan PayWithin = TimeSpan.FromMinutes(15);
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
-    private static readonly OrderDetails Gift = new("ann", ["apple", "pear"], "A gift");
+    private static readonly Place Gift = new(10, TimeSpan.FromMinutes(15), new("ann", ["apple"], "A gift"));
 
-    private readonly JournalTestKit _kit;
-    private readonly IActorRef _orders;
-    private readonly IActorRef _customers;
+    private readonly AggregateTest<OrderState> _order = new(() => new Order());
 
-    public OrderTests()
+    [Fact]
+    public async Task A_payment_cancels_the_deadline_and_tells_the_customer()
     {
-        _kit = JournalTestKit.Get(Sys);
-        _orders = TestRegion.Start(Sys, Order.Region, Order.Create, Order.Extractor);
-        var mailer = new Mailer(NullLogger<Mailer>.Instance);
-        _customers = TestRegion.Start(
-            Sys, Customer.Region, id => Props.Create(() => new Customer(id, mailer)), Customer.Extractor);
+        await _order.ExecuteAsync(Gift);
+
+        await _order.ExecuteAsync(new Pay());
+
+        Assert.Equal([new Paid(10)], _order.Events);
+        Assert.Equal([("ann", new OrderPaid(10))], _order.Messages);
+        Assert.Empty(_order.Reminders);
     }
 
     [Fact]
-    public async Task An_unpaid_order_expires_and_a_paid_one_reaches_its_customer()
+    public async Task An_expired_order_cannot_be_paid()
     {
-        await PlaceAsync("apples");
-        await PlaceAsync("books");
-        await AskAsync(new Pay("books"));
+        await _order.ExecuteAsync(Gift);
 
-        await _kit.RunRemindersAsync(PayWithin);
+        await _order.FireReminderAsync(Order.Deadline);
 
-        Assert.Equal(OrderStatus.Expired, (await AskAsync(new Pay("apples"))).Status);
-        Assert.Equal(OrderStatus.Paid, await _orders.AskEntityAsync<object>(new GetStatus("books"), Timeout));
-        Assert.Equal(
-            new CustomerState(PaidOrders: 1, Spent: 10),
-            await _customers.AskEntityAsync<CustomerState>(new GetCustomer("ann"), Timeout));
+        Assert.Equal("expired", await RefusalOfAsync(new Pay()));
     }
 
     [Fact]
-    public async Task A_repeated_command_changes_nothing_even_after_a_restart()
+    public async Task A_repeated_command_changes_nothing_and_another_order_is_refused()
     {
-        await PlaceAsync("apples");
-        await AskAsync(new Pay("apples"));
-        await _kit.RunRemindersAsync();
+        _order.Given(new Placed(10) { Details = new("ann", ["apple"], "A gift") }, new Paid(10));
 
-        TestRegion.Passivate(_orders, "apples");
-        var state = await PlaceAsync("apples");
+        Assert.Equal(OrderStatus.Paid, (await _order.ExecuteAsync(Gift)).Status);
+        await _order.ExecuteAsync(new Pay());
+        Assert.Empty(_order.Events);
 
-        Assert.Equal(OrderStatus.Paid, state.Status);
-        Assert.True(Gift.IsLike(state.Details));
-        var other = new Place("apples", 99, PayWithin, Gift);
-        var refusal = await Assert.ThrowsAsync<EntityException>(() => AskAsync(other));
-        Assert.Equal(EntityFailure.Refused, refusal.Failure);
+        Assert.Equal("exists", await RefusalOfAsync(Gift with { Amount = 99 }));
+        Assert.Equal("exists", await RefusalOfAsync(Gift with { Details = null }));
     }
 
-    [Fact]
-    public async Task An_order_whose_deadline_the_journal_rejects_is_not_placed()
-    {
-        var tooLate = new Place("apples", 10, PayWithin: TimeSpan.FromDays(100_000));
-
-        // The filter expects the entity's error, and keeps it out of the log.
-        await EventFilter.Error(contains: "out of range").ExpectOneAsync(Timeout, async () =>
-        {
-            var failure = await Assert.ThrowsAsync<EntityException>(() => AskAsync(tooLate));
-            Assert.Equal(EntityFailure.Rejected, failure.Failure);
-        });
-
-        Assert.Equal(OrderStatus.Unknown, (await AskAsync(new GetState("apples"))).Status);
-    }
-
-    [Fact]
-    public async Task The_list_begins_with_the_newest_order_and_filters_by_status()
-    {
-        var lists = StartList();
-        await PlaceAsync("apples");
-        await PlaceAsync("books");
-        await AskAsync(new Pay("apples"));
-        await _kit.RunRemindersAsync();
-
-        await _kit.RunViewAsync("orders");
-
-        await using var list = lists.CreateDbContext();
-        Assert.Equal(["books", "apples"], (await list.NewestAsync(null, page: 0)).Rows.Select(row => row.Id));
-        Assert.Equal("apples", Assert.Single((await list.NewestAsync(OrderStatus.Paid, page: 0)).Rows).Id);
-    }
-
-    [Fact]
-    public async Task An_erased_order_is_unknown_and_leaves_the_list()
-    {
-        var lists = StartList();
-        await PlaceAsync("apples");
-        await PlaceAsync("books");
-        await _kit.RunViewAsync("orders");
-
-        await RaftPersistence.Get(Sys).EraseAsync(Order.IdPrefix + "apples");
-        await _kit.RunViewAsync("orders");
-
-        Assert.Equal(OrderStatus.Unknown, (await AskAsync(new GetState("apples"))).Status);
-        await using var list = lists.CreateDbContext();
-        Assert.Equal(["books"], await list.IdsOfCustomerAsync("ann"));
-    }
-
-    private IDbContextFactory<OrderList> StartList() => RaftViews.Get(Sys).Start<OrderList, OrderListHandler>(
-        "orders", "views", new ViewOptions { IdPrefixes = [Order.IdPrefix] });
-
-    private Task<OrderState> PlaceAsync(string id) => AskAsync(new Place(id, 10, PayWithin, Gift));
-
-    private Task<OrderState> AskAsync(OrderCommand command) =>
-        _orders.AskEntityAsync<OrderState>(command, Timeout);
+    private async Task<string?> RefusalOfAsync(ICommand<OrderState> command) =>
+        (await Assert.ThrowsAsync<AggregateCallException>(() => _order.ExecuteAsync(command))).Code;
 }
