@@ -80,7 +80,7 @@ public sealed class RaftCluster : IExtension
         var formation = RaftFormation.Get(system);
         formation.Node.HostsServer = IsServer;
         if (IsServer) runtime.OnStop(StopSteps.AwaitStoppingNodes, formation.Departure.WaitForOthersAsync);
-        if (!journal.IsEmbedded) ColdStart.HoldRecoveries(system);
+        if (!journal.IsEmbedded) ColdStart.HoldRecoveries(system, journalPlan.Client.Settings.Timeout);
         EraseRelay.Start(system, JournalConnection.Of(system, RaftPersistence.JournalPluginId).Erases);
         RaftReminders.Get(system);
     }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Akka.Event;
 using RaftAkka.Client;
@@ -36,8 +37,10 @@ internal sealed class ColdStart
     }
 
     /// <summary>Call it before Akka creates the journal's plugin, which copies its section.</summary>
-    public static void HoldRecoveries(ActorSystem system)
+    public static void HoldRecoveries(ActorSystem system, TimeSpan clientTimeout)
     {
+        if (HasOwnTimeouts(system.Settings.Config, clientTimeout)) return;
+
         var start = new ColdStart(system);
         start.ExtendDefaultTimeout(system.Settings);
         var journal = JournalConnection.Of(system, JournalDefaults.Journal);
@@ -48,6 +51,14 @@ internal sealed class ColdStart
         NodeRuntime.Of(system).OnStop(StopSteps.StopJournals, stop.CancelAsync);
         _ = start.RunAsync(journal.Client, stop.Token);
     }
+
+    // A held recovery waits ahead of the client and the breakers, so their limits would not end it.
+    private static bool HasOwnTimeouts(Config config, TimeSpan clientTimeout) =>
+        clientTimeout != JournalDefaults.Raft.GetTimeSpan("raft.client.timeout")
+        || new[] { JournalDefaults.Journal, JournalDefaults.SnapshotStore }
+            .Select(plugin => $"{plugin}.circuit-breaker.call-timeout")
+            .Any(path => config.HasPath(path)
+                && config.GetTimeSpan(path) != JournalDefaults.Plugins.GetTimeSpan(path));
 
     private void ExtendDefaultTimeout(Akka.Actor.Settings settings)
     {

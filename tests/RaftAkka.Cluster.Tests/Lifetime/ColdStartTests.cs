@@ -48,15 +48,23 @@ public sealed class ColdStartTests : IDisposable
     [Theory]
     [InlineData("snapshot-store.raft")]
     [InlineData("no-snapshot-store")]
-    public async Task A_recovery_outlasts_the_clients_timeout_and_the_host_still_stops(string store)
+    public async Task A_recovery_waits_and_the_host_still_stops(string store)
+    {
+        await using var early = await StartAsync(1);
+
+        var recovery = RecoverAsync(early, $"akka.persistence.{store}");
+
+        await AwaitLogAsync(early, "wait to recover until", times: 1);
+        Assert.False(recovery.IsCompleted);
+    }
+
+    [Fact]
+    public async Task The_applications_own_timeout_for_calls_ends_a_recovery()
     {
         await using var early =
             await StartAsync(1, "akka.raft-cluster.client { timeout = 100 ms, server-timeout = 50 ms }");
 
-        var recovery = RecoverAsync(early, $"akka.persistence.{store}");
-
-        await AwaitLogAsync(early, "still wait to recover", times: 2);
-        Assert.False(recovery.IsCompleted);
+        await Assert.ThrowsAsync<QueryFailedException>(() => RecoverAsync(early).WaitAsync(Patience.Limit));
     }
 
     [Theory]
