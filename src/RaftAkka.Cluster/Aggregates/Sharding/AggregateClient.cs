@@ -42,9 +42,14 @@ internal sealed class AggregateClient<TAggregate>(AggregateHost host, TimeSpan t
         }
         catch (Exception e) when (e is ArgumentException or RaftClientException)
         {
+            var failure = e switch
+            {
+                ArgumentException => AggregateFailure.Invalid,
+                NotPermittedException => AggregateFailure.Faulted,
+                _ => AggregateFailure.OutcomeUnknown,
+            };
             throw new AggregateCallException(
-                e is ArgumentException ? AggregateFailure.Invalid : AggregateFailure.OutcomeUnknown,
-                $"The erase of the {type.Describe(id)} is not finished. {Outcome.ReasonOf(e)}");
+                failure, $"The erase of the {type.Describe(id)} is not finished. {Outcome.ReasonOf(e)}");
         }
     }
 
