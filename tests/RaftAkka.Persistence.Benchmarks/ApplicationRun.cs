@@ -19,7 +19,7 @@ internal static class ApplicationRun
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Three copies with RaftAkka as the template uses it: entities, typed values, ids and its runtime
+    /// Three copies with RaftAkka's entities, typed values, ids and the template's runtime
     /// settings. The others have plain actors and Akka's JSON. One system runs at a time.
     /// </summary>
     /// <param name="rounds">In each round, all systems take a turn.</param>

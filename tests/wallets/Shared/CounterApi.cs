@@ -8,7 +8,7 @@ namespace Wallets;
 /// <summary>The routes of the counters. The header <c>Idempotency-Key</c> gives a request an id.</summary>
 internal static class CounterApi
 {
-    // As in the template.
+    // Long enough for a takeover.
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(20);
 
     public static void MapCounters(this WebApplication app, IBackend backend)

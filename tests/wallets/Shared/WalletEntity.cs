@@ -5,7 +5,7 @@ namespace Wallets;
 
 internal sealed record WalletState(int Deposits);
 
-/// <summary>The <see cref="Wallet"/> as the template would write it: each command has an id.</summary>
+/// <summary>The <see cref="Wallet"/> as an entity: each command has an id.</summary>
 internal sealed class WalletEntity : PersistentEntity<WalletState>
 {
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(20);
