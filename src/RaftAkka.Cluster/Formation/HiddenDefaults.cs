@@ -18,7 +18,8 @@ internal static class HiddenDefaults
         ("akka.persistence.journal.plugin", RaftPersistence.JournalPluginId,
             "events stay in memory, and are lost at a restart"),
         ("akka.persistence.snapshot-store.plugin", RaftPersistence.SnapshotPluginId,
-            "snapshots go to local files, which RaftAkka neither replicates nor reads"),
+            "snapshots go to local files, which RaftAkka neither replicates nor reads. A change does not "
+            + "carry them over, so keep the current value if your actors have deleted events"),
     ]);
 
     public static IEnumerable<string> OfLeases(Config config) => Find(config, [

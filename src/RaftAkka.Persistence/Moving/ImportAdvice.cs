@@ -10,7 +10,8 @@ internal static class ImportAdvice
         "If a shard region remembers its entities, keep the settings that stored them, or they do not start. "
         + "WithRaftCluster and WithRaftFormation change two defaults. Unless the application has its own "
         + "values, set Akka's: akka.cluster.sharding.state-store-mode = persistence and "
-        + "akka.cluster.sharding.remember-entities-store = ddata.";
+        + "akka.cluster.sharding.remember-entities-store = ddata. If it has already run with one of those "
+        + "two calls, change nothing.";
 
     public const string SqlManifests =
         "Akka.Persistence.Sql gives an event adapter the serializer's manifest, and the imported events keep "

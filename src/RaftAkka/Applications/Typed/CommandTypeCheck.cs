@@ -42,8 +42,9 @@ internal static class CommandTypeCheck
             LogId.CommandTypesDiffer, subject,
             $"This client sent a {sent}, but the state machine's commands are of type {expected}. The "
             + $"servers applied it as a {expected}. If these are different commands, give them an abstract "
-            + "base type, and declare that in the machine and its clients. If the class was only renamed or "
-            + "copied, give it the original's name with [StoredName].");
+            + "base type, and declare that in the machine and its clients. "
+            + $"{UndecodableCommandException.WayForward} If the class or its base was only renamed or "
+            + "copied, nothing needs to change.");
     }
 
     private static string PathOf(Type type) =>
