@@ -50,11 +50,12 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         try
         {
             var (body, fingerprint) = Encode(kind, id, input, key, failures);
-            while (result is null)
+            var firstId = calls.NextId();
+            for (var callId = firstId; result is null; callId = calls.NextId())
             {
-                var (callId, timeout) = (calls.NextId(), Type.Options.CallTimeout);
+                var timeout = Type.Options.CallTimeout;
                 var request = new AggregateRequest(
-                    callId, kind, id, key is null ? calls.NewKey(callId, timeout) : new CommandKey(key),
+                    callId, kind, id, key is null ? calls.NewKey(firstId, timeout) : new CommandKey(key),
                     fingerprint, start + timeout, span?.Context ?? default);
                 using var call = new OpenCall(request, send, services.Scheduler)
                 {
@@ -63,7 +64,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
                 var outcome = await RunAsync(call, request, body, token).ConfigureAwait(false);
                 if (outcome is KeyExpired expired) calls.OnKeyExpired(expired);
 
-                // A command that surely is not stored can begin again with a later key.
+                // A command that surely is not stored can begin again with a later expiry.
                 if (outcome is not KeyExpired || call.MayCount)
                     result = ResultOf<TAnswer>(outcome, call, failures, token);
             }

@@ -72,7 +72,9 @@ internal sealed class WaitingRequest(AggregateRequest first, TypedBytes body, En
     public override DecisionCause CauseWith(Outcome outcome) =>
         new DecidedCommand(Key, Fingerprint, outcome.Encode());
 
-    protected override void WriteIdentity(Packer fields) => Key.WriteTo(fields);
+    // A call can begin again with a later expiry after its handler has run, so only the key's kind counts.
+    protected override void WriteIdentity(Packer fields) =>
+        fields.Text(Key.Text).Number(Key.Expiry is null ? 0 : 1);
 }
 
 /// <summary>One call that waits for a request's outcome.</summary>

@@ -99,6 +99,22 @@ public sealed class KeyTests : CartTest
     }
 
     [Fact]
+    public void A_call_whose_generated_key_expires_during_its_handler_passes_on_one_key()
+    {
+        Start<PayingCart>();
+        var paying = Send(new Pay("tea"));
+        Pass(seconds: 0);
+        Link.LeaderAhead = TimeSpan.FromMinutes(6);
+
+        EndCall();
+        Pass(seconds: 2);
+        EndCall();
+
+        Assert.Equal((1, 2), (End(paying), Provider.Calls.Count));
+        Assert.Single(Provider.Calls.DistinctBy(call => call.Context.IdempotencyKey));
+    }
+
+    [Fact]
     public void A_retry_gets_its_answer_although_the_disks_are_full()
     {
         End(Send(new Add("tea"), "k"));
