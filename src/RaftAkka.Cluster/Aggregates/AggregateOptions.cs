@@ -30,7 +30,7 @@ public sealed class AggregateOptions
     public TimeSpan HandlerTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// How long the answer or refusal for a caller's key is kept, from 15 minutes to 10 years. Default 1 day.
+    /// How long the answer or refusal for a caller's key is kept, from 2 hours to 10 years. Default 1 day.
     /// </summary>
     public TimeSpan AnswerRetention { get; set; } = TimeSpan.FromDays(1);
 }

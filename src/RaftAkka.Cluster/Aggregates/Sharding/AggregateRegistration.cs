@@ -34,8 +34,9 @@ internal sealed record AggregateRegistration(Type Class, string Name, AggregateO
             yield return $"HandlerTimeout is {Options.HandlerTimeout}; expected 1 ms to 10 minutes.";
 
         // A refusal must outlast all attempts of its call, or a late one could still succeed.
-        if (Options.AnswerRetention is { TotalMinutes: < 15 } or { TotalDays: > 3653 })
-            yield return $"AnswerRetention is {Options.AnswerRetention}; expected 15 minutes to 10 years.";
+        // A jump of the leader's clock takes up to an hour of it, and the rest must outlast any call.
+        if (Options.AnswerRetention is { TotalHours: < 2 } or { TotalDays: > 3653 })
+            yield return $"AnswerRetention is {Options.AnswerRetention}; expected 2 hours to 10 years.";
     }
 
     private IEnumerable<string> FindClashes(AggregateRegistration other)
