@@ -77,7 +77,8 @@ internal sealed class ImmutableState(Assembly[] own)
             return $"{path}.{writable} can be set. Use init in place of set, or make the field readonly";
 
         return members.Find(member => ignored.Contains(member.Name)).Name is { } lost
-            ? $"{path}.{lost} has [JsonIgnore], so a snapshot would change it. Remove the attribute"
+            ? $"{path}.{lost} has [JsonIgnore], so a snapshot would change it. Remove the attribute, "
+                + "or let the property compute its value, as in '=> default'"
             : null;
     }
 
