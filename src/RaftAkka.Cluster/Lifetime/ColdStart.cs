@@ -52,13 +52,14 @@ internal sealed class ColdStart
         _ = start.RunAsync(journal.Client, stop.Token);
     }
 
-    // A held recovery waits ahead of the client and the breakers, so their limits would not end it.
+    // A held recovery waits ahead of the client and the breakers, so their limits would not end it. A longer
+    // limit of a breaker never ends a recovery anyway, because the client's comes first.
     private static bool HasOwnTimeouts(Config config, TimeSpan clientTimeout) =>
         clientTimeout != JournalDefaults.Raft.GetTimeSpan("raft.client.timeout")
         || new[] { JournalDefaults.Journal, JournalDefaults.SnapshotStore }
             .Select(plugin => $"{plugin}.circuit-breaker.call-timeout")
             .Any(path => config.HasPath(path)
-                && config.GetTimeSpan(path) != JournalDefaults.Plugins.GetTimeSpan(path));
+                && config.GetTimeSpan(path) < JournalDefaults.Plugins.GetTimeSpan(path));
 
     private void ExtendDefaultTimeout(Akka.Actor.Settings settings)
     {
