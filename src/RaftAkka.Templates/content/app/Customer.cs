@@ -15,7 +15,7 @@ public sealed record CustomerState(int PaidOrders, long Spent);
 
 public interface IMailer
 {
-    Task SendReceiptAsync(string customer, int amount);
+    Task SendReceiptAsync(string customer, int amount, string idempotencyKey, CancellationToken token);
 }
 
 /// <summary>Adds up what a customer has paid.</summary>
@@ -27,10 +27,11 @@ public sealed class Customer : Aggregate<CustomerState>
     {
         HandleQuery<GetCustomer, CustomerState>((customer, _) => customer);
 
-        // If this throws or is interrupted, the message comes again. So a mail can go out twice.
+        // If this throws or is interrupted, the message comes again, with the same key.
         HandleMessageAsync<OrderPaid>(async (_, paid, context) =>
         {
-            await mailer.SendReceiptAsync(context.Id, paid.Amount);
+            await mailer.SendReceiptAsync(
+                context.Id, paid.Amount, context.IdempotencyKey, context.CancellationToken);
             return Store(new Bought(paid.Amount));
         });
     }
