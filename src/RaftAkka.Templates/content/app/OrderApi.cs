@@ -55,7 +55,10 @@ public static class OrderApi
         }
         catch (AggregateCallException e) when (e.Failure == AggregateFailure.DoneWithoutAnswer)
         {
-            return await GetAsync(id, orders);
+            // A key that a PersistentEntity has stored does not say which command has used it.
+            var state = await GetAsync(id, orders);
+            Require(command is not Pay || state.Status == OrderStatus.Paid, "That key is already used.", 422);
+            return state;
         }
     }
 
