@@ -53,6 +53,9 @@ internal sealed class SimulatedServer
     /// <summary>The server's addresses. During a move it has two, and the last one is new.</summary>
     public IReadOnlyList<string> Addresses { get; set; }
 
+    /// <summary>The members in the settings of its last start. A later move does not change them.</summary>
+    public IReadOnlyList<MemberAddress> MembersAtStart { get; private set; } = [];
+
     /// <summary>The members in the settings of a joining server; null for an initial member.</summary>
     public IReadOnlyList<MemberAddress>? Joins { get; init; }
 
@@ -169,7 +172,9 @@ internal sealed class SimulatedServer
         Host.Watched = OnStep;
         Host.Listen(OnFailed, typeof(RaftNodeFailed));
         Host.Listen(OnError, typeof(Error));
-        Host.Run(() => Host.System.ActorOf(RaftNode.Props(_world.SettingsOf(Id), Parts()), _world.Group.Value));
+        var settings = _world.SettingsOf(Id);
+        MembersAtStart = settings.Members;
+        Host.Run(() => Host.System.ActorOf(RaftNode.Props(settings, Parts()), _world.Group.Value));
         _world.Events.Add(Name, "starts");
     }
 

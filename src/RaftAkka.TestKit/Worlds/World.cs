@@ -229,7 +229,7 @@ internal sealed class World
             : Configuration.Of(Members.Select(member => new Member(member.Server, member.Address))))
     {
         Committed = new DiskAudit(Violations, id => (this[id].Disk, this[id].IsDamaged)).OnCommitted,
-        MembersInSettings = id => SettingsOf(id).Members,
+        MembersInSettings = id => this[id].MembersAtStart,
         PrefersMembersAddresses = Settings.Node.PrefersMembersAddresses,
         UnsyncedBytesMax = Settings.Node.UnsyncedBytesMax,
         UncommittedBytesMax = Settings.Node.UncommittedBytesMax,
