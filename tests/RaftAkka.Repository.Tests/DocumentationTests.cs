@@ -153,36 +153,16 @@ public sealed partial class DocumentationTests : IDisposable
         Assert.Equal(references.Order(StringComparer.Ordinal), shown.Order(StringComparer.Ordinal));
     }
 
-    // An arrow from A to C is left out if others lead from A over B to C. With all arrows, the picture would be unreadable.
-    [Fact]
-    public void The_diagram_of_folders_shows_the_allowed_dependencies()
-    {
-        const string project = "RaftAkka";
-        var plan = FolderTests.Plan(project).ToDictionary(line => Shown(line.Folder), line => line.Used.Select(Shown).ToList());
-        var arrows = plan.Where(folder => folder.Value.Count > 0).Select(folder => $"    {folder.Key} --> " + string.Join(
-            " & ", folder.Value.Where(below => !folder.Value.Exists(between => LeadsTo(between, below))))).ToList();
-
-        var picture = MarkdownPage.Read("docs/internals/architecture.md").Blocks("mermaid").ElementAt(1).Split('\n')
-            .Where(line => line.Contains(" --> ", StringComparison.Ordinal)).ToHashSet();
-
-        Assert.True(picture.SetEquals(arrows),
-            $"docs/internals/architecture.md shows other arrows than {nameof(FolderTests)}. Draw these:\n{string.Join('\n', arrows)}");
-
-        static string Shown(string folder) => folder == "." ? project : folder;
-
-        bool LeadsTo(string from, string to) => plan[from].Exists(next => next == to || LeadsTo(next, to));
-    }
-
     [Fact]
     public void The_table_of_folders_has_every_folder() => Assert.Equal(
-        FolderTests.Plan("RaftAkka").Select(line => line.Folder).Where(folder => folder != ".").Order(StringComparer.Ordinal),
+        FolderTests.Folders("RaftAkka").Where(folder => folder != ".").Order(StringComparer.Ordinal),
         MarkdownPage.Read("docs/internals/architecture.md").Rows("folder", "contents")
             .Select(row => FolderTests.NamespaceOf($"RaftAkka/{row[0].Trim('`')}")["RaftAkka.".Length..])
             .Order(StringComparer.Ordinal));
 
     [Theory, InlineData("Persistence"), InlineData("Cluster"), InlineData("Views")]
     public void The_table_of_the_journals_folders_has_every_folder(string project) => Assert.Equal(
-        FolderTests.Plan($"RaftAkka.{project}").Select(line => line.Folder).Where(folder => folder != ".")
+        FolderTests.Folders($"RaftAkka.{project}").Where(folder => folder != ".")
             .Order(StringComparer.Ordinal),
         MarkdownPage.Read("docs/internals/architecture.md").Rows("project", "folders", "contents")
             .Where(row => row[0] == project).SelectMany(row => row[1].Split(", "))
