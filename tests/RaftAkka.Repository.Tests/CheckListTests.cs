@@ -20,8 +20,6 @@ public sealed partial class CheckListTests
         ["tests/compatibility/programs/pack.sh"] = "It is a part of run.sh beside it.",
         ["tests/compatibility/programs/use-template.sh"] = "It is a part of run.sh beside it.",
         ["tests/operations/costs.sh"] = "It measures, and has no verdict.",
-        ["tests/operations/guest/boot.sh"] = "It is a part of pods.sh.",
-        ["tests/operations/pods.sh"] = "It is an experiment: under emulation, no run has got to its end.",
         ["tests/rivals/build-0.6.0.sh"] = "It builds a contender of a benchmark.",
         ["tests/year/build.sh"] = "It is a part of tests/year/run.sh.",
         ["up.sh"] = "It is for users. reader.sh runs it, as the README's first command.",

@@ -1,4 +1,4 @@
-# What rollout.sh and pods.sh share: the control plane of Kubernetes, on the private network of cluster.sh.
+# The control plane of Kubernetes for rollout.sh, on the private network of cluster.sh.
 # It needs openssl, etcd (Debian's etcd-server), and Kubernetes in the folder KUBERNETES:
 #   micromamba create -p ~/.cache/raftakka/kubernetes-1.34 -c conda-forge kubernetes-server=1.34 kubernetes-client=1.34
 source "$(dirname "$0")/cluster.sh"
