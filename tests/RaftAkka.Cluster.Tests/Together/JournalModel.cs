@@ -8,7 +8,7 @@ using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Persistence.State;
-using RaftAkka.Persistence.Storage;
+using RaftAkka.Persistence.Tests.Machine;
 using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Cluster.Tests.Together;

@@ -7,7 +7,7 @@ using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.State;
-using RaftAkka.Persistence.Storage;
+using RaftAkka.Persistence.Tests.Machine;
 using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Simulated;

@@ -8,11 +8,11 @@ using RaftAkka.Persistence.State;
 using RaftAkka.Persistence.Views;
 using RaftAkka.Protocol.Engines;
 
-namespace RaftAkka.Persistence.Storage;
+namespace RaftAkka.Persistence.Tests.Machine;
 
 /// <summary>
-/// What holds in the journal's state between any two commands. The check reads every key, so only tests and
-/// the simulator run it. <see cref="Keys"/> has the layout.
+/// What holds in the journal's state between any two commands. The check reads every key.
+/// <see cref="Keys"/> has the layout.
 /// </summary>
 internal sealed class JournalInvariants
 {
