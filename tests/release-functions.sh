@@ -43,7 +43,7 @@ with_newest_akka() {
   grep -oE '"Akka[A-Za-z.]*/1[^"]+"' "tests/$project"/bin/Release/*/"$project.deps.json" | sort -u
 
   for name in "${@:2}"; do
-    without_skips tests/isolated.sh dotnet test "tests/$project" --no-build --filter "FullyQualifiedName~.$name.&Tier!=3"
+    without_skips tests/isolated.sh dotnet test "tests/$project" --no-build --filter "FullyQualifiedName~.$name."
   done
 }
 

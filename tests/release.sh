@@ -6,6 +6,7 @@
 #   tests/release.sh STEP...           these steps, even if they have passed
 #   tests/release.sh --list            only prints the names of the steps
 #   tests/release.sh --check [COMMIT]  only prints the table, for this commit or another
+#   tests/release.sh --gate            only the steps that a release must pass; --list or --check may follow
 #
 # Results and logs stay in out/release/COMMIT. The exit status is 0 if all steps that were asked for have passed
 # on the commit, 1 if not, and 2 if the script refuses to begin.
@@ -16,12 +17,16 @@ records=out/release
 
 refuse() { echo "$*" >&2; exit 2; }
 
-# Fills 'steps' with the names, and 'commands' with the lines of each step.
+# Fills 'steps' with the names, 'commands' with the lines of each step, and 'gate' with the gate's names.
 read_table() {
-  local line step
+  local line step names
   while IFS= read -r line || [ -n "$line" ]; do
     if [[ $line =~ ^\ *(#|$) ]]; then
       continue
+    elif [[ $line == gate:* ]]; then
+      read -ra names <<<"${line#gate:}"
+      gate+=("${names[@]}")
+      step=
     elif [[ $line =~ ^([a-z][a-z0-9-]*)\ +([^ ].*) ]]; then
       step=${BASH_REMATCH[1]}
       [ -z "${commands[$step]:-}" ] || refuse "$table has the step '$step' twice."
@@ -34,6 +39,9 @@ read_table() {
     fi
   done <"$table"
   [ ${#steps[@]} != 0 ] || refuse "$table has no steps."
+  for step in "${gate[@]}"; do
+    [ -n "${commands[$step]:-}" ] || refuse "The gate in $table names '$step', which is no step."
+  done
 }
 
 # Succeeds if the files are exactly those of the commit.
@@ -107,8 +115,13 @@ run() {
 }
 
 declare -A commands
-steps=()
+steps=() gate=()
 read_table
+if [ "${1:-}" = --gate ]; then
+  [ ${#gate[@]} != 0 ] || refuse "$table has no gate. Name its steps in a line that begins with 'gate:'."
+  steps=("${gate[@]}")
+  shift
+fi
 asked=("${steps[@]}")
 revision=HEAD
 
@@ -116,7 +129,7 @@ case ${1:-} in
   '') mode=resume ;;
   --list) printf '%s\n' "${steps[@]}"; exit ;;
   --check) mode=check revision=${2:-HEAD} ;;
-  -*) refuse "Usage: tests/release.sh [STEP... | --list | --check [COMMIT]]" ;;
+  -*) refuse "Usage: tests/release.sh [--gate] [STEP... | --list | --check [COMMIT]]" ;;
   *) mode=chosen asked=("$@") ;;
 esac
 for step in "${asked[@]}"; do
@@ -131,7 +144,7 @@ if [ $mode != check ]; then
   trap interrupt INT TERM HUP
 
   # With these variables, the scripts would check other builds than those of this commit, or check less.
-  unset RAFTAKKA RAFTAKKA_JOURNAL SHOP WALLETS YEAR_BUILD YEAR_DRIVER BUILT MANIFESTS REQUESTS TESTS VERBS
+  unset RAFTAKKA RAFTAKKA_JOURNAL SHOP WALLETS YEAR_BUILD YEAR_DRIVER BUILT MANIFESTS REQUESTS TESTS STORIES VERBS
 
   for step in "${asked[@]}"; do
     if [ $mode = resume ] && has_passed "$step"; then continue; fi

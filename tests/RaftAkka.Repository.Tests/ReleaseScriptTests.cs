@@ -117,14 +117,67 @@ public sealed class ReleaseScriptTests : IDisposable
         Assert.Matches("stopped +unfinished", Release(status: 1, "--check"));
     }
 
+    [SkippableFact]
+    public void The_gate_runs_and_demands_only_its_own_steps()
+    {
+        Commit("gate: second\n" + TwoSteps);
+        Release(status: 1, "--gate --check");
+
+        Assert.Contains("1 of 1 steps have passed", Release(status: 0, "--gate"), StringComparison.Ordinal);
+
+        Assert.Equal(["second"], Ran);
+        Release(status: 0, "--gate --check");
+        Release(status: 1, "--check");
+    }
+
+    [SkippableTheory]
+    [InlineData("", "has no gate")]
+    [InlineData("gate: first third", "'third', which is no step")]
+    public void A_gate_without_steps_or_with_an_unknown_one_is_refused(string gate, string reason)
+    {
+        Commit($"{gate}\n{TwoSteps}");
+
+        Assert.Contains(reason, Release(status: 2, "--gate --check"), StringComparison.Ordinal);
+    }
+
+    [SkippableFact]
+    public void The_real_table_has_a_gate_that_begins_with_CI()
+    {
+        Commit(File.ReadAllText(Repository.PathOf("tests", "release-steps.txt")));
+
+        Assert.StartsWith("ci\n", Release(status: 0, "--gate --list"), StringComparison.Ordinal);
+    }
+
+    [SkippableFact]
+    public void A_release_is_recorded_only_once_its_whole_gate_has_passed_on_its_commit()
+    {
+        // The recording begins with a call of dotnet, which here ends the script with the status 42.
+        const string record = "zip() { :; }; dotnet() { exit 42; }; export -f zip dotnet; "
+            + "tests/compatibility/add-release.sh HEAD";
+        const string table = "gate: first second\nother false\n" + TwoSteps;
+        Commit(table);
+        Release(status: 0, "first");
+        Commit(table + "\n# A change.");
+        Release(status: 0, "second");
+
+        Assert.Contains("The gate has not passed", Run(status: 1, record), StringComparison.Ordinal);
+
+        Release(status: 0, "--gate");
+        Run(status: 42, record);
+    }
+
     private string PathOf(string file) => Path.Combine(_root, file);
 
     private void Commit(string table)
     {
         Skip.IfNot(OperatingSystem.IsLinux(), "the script is for Linux");
-        Directory.CreateDirectory(PathOf("tests"));
+        Directory.CreateDirectory(PathOf("tests/compatibility"));
         Directory.CreateDirectory(PathOf("out"));
-        string[] files = [".gitignore", "tests/release.sh", "tests/release-functions.sh", "tests/tools.sh"];
+        string[] files =
+        [
+            ".gitignore", "tests/release.sh", "tests/release-functions.sh", "tests/tools.sh",
+            "tests/compatibility/add-release.sh",
+        ];
         foreach (var file in files) File.Copy(Repository.PathOf(file), PathOf(file), overwrite: true);
         File.WriteAllText(PathOf("tests/release-steps.txt"), table);
 

@@ -2,7 +2,7 @@
 # Makes the API, the names and the data of this checkout those that later builds must keep. Needs zip.
 # First append each new HTTP route to names.txt, because the tests cannot list routes.
 #   tests/compatibility/add-release.sh COMMIT [--unchecked]
-# The commit's src must equal that of this checkout. All steps of tests/release.sh must have passed on the commit,
+# The commit's src must equal that of this checkout. The gate of tests/release.sh must have passed on the commit,
 # unless you say --unchecked.
 set -eu -o pipefail
 release=${1:?give the commit of the release}
@@ -10,9 +10,9 @@ cd "$(dirname "$0")/../.."
 command -v zip >/dev/null || { echo "zip is missing: install it"; exit 1; }
 git diff --quiet "$release" -- src || { echo "src differs from that of commit $release"; exit 1; }
 
-if [ "${2:-}" != --unchecked ] && ! tests/release.sh --check "$release"; then
-  echo "Not all steps of tests/release.sh have passed on $release. Check it out, and run tests/release.sh."
-  echo "To record the release without them: $0 $release --unchecked"
+if [ "${2:-}" != --unchecked ] && ! tests/release.sh --gate --check "$release"; then
+  echo "The gate has not passed on $release. Check that commit out, and run 'tests/release.sh --gate'."
+  echo "To record the release without the gate: $0 $release --unchecked"
   exit 1
 fi
 
