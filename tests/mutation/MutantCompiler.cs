@@ -42,9 +42,10 @@ internal sealed class MutantCompiler : IAnalyzerAssemblyLoader
 
     public string AssemblyName => _original.AssemblyName!;
 
-    public IEnumerable<Mutant> MutantsIn(string folder) => _original.SyntaxTrees
-        .Where(file => file.FilePath.StartsWith($"{folder}/", StringComparison.Ordinal))
-        .Where(file => !file.FilePath.StartsWith($"{folder}/obj/", StringComparison.Ordinal))
+    /// <summary>The mutants of a file or a folder.</summary>
+    public IEnumerable<Mutant> MutantsIn(string path) => _original.SyntaxTrees
+        .Where(file => file.FilePath == path || file.FilePath.StartsWith($"{path}/", StringComparison.Ordinal))
+        .Where(file => !file.FilePath.StartsWith($"{path}/obj/", StringComparison.Ordinal))
         .SelectMany(Mutant.In);
 
     public bool Compiles(Mutant mutant)
@@ -54,7 +55,8 @@ internal sealed class MutantCompiler : IAnalyzerAssemblyLoader
         return !_original.ReplaceSyntaxTree(mutant.Node.SyntaxTree, file).GetSemanticModel(file).GetDiagnostics(member.Span).Any(IsError);
     }
 
-    public void Emit(IEnumerable<Mutant> mutants, string folder)
+    /// <summary>Writes the mutated assembly into the folder, and returns its path.</summary>
+    public string Emit(IEnumerable<Mutant> mutants, string folder)
     {
         var mutated = mutants.GroupBy(mutant => mutant.Node.SyntaxTree)
             .Aggregate(_original, (compilation, file) => compilation.ReplaceSyntaxTree(file.Key, Mutate(file.Key, file)));
@@ -62,6 +64,7 @@ internal sealed class MutantCompiler : IAnalyzerAssemblyLoader
         var result = mutated.Emit(assembly, manifestResources: _arguments.ManifestResources);
         if (!result.Success)
             throw new InvalidOperationException($"the mutants do not compile:\n{string.Join('\n', result.Diagnostics.Where(IsError))}");
+        return assembly.Name;
     }
 
     void IAnalyzerAssemblyLoader.AddDependencyLocation(string fullPath)

@@ -1,18 +1,11 @@
 namespace RaftAkka.Mutation;
 
-internal enum MutantFate
-{
-    Killed,
-    Survived,
-    Unreached,
-    Undecided,
-    Equivalent,
-}
-
 /// <summary>Decides whether the tests notice a mutant.</summary>
 internal sealed class MutantJudge(TestProcess process)
 {
     private readonly List<TestRun> _baseline = [];
+
+    public int PassingTests => _baseline.Count;
 
     /// <summary>Runs the tests without a mutant, to learn which of them pass and what they reach.</summary>
     public async Task RunBaseline(IEnumerable<string> tests)
@@ -23,11 +16,10 @@ internal sealed class MutantJudge(TestProcess process)
             if (run.End == TestEnd.Passed) _baseline.Add(run);
             else Console.WriteLine($"left out: {test} does not pass without a mutant ({run.End})");
         }
-        Console.WriteLine($"{_baseline.Count} test methods pass without a mutant");
     }
 
     /// <summary>Returns the mutant's fate, and the test that decided it.</summary>
-    public async Task<(MutantFate Fate, string? Test)> Judge(Mutant mutant)
+    public async Task<Verdict> Judge(Mutant mutant)
     {
         var reaching = _baseline.Where(run => run.Reached.Contains(mutant.Id)).OrderBy(run => run.Duration).ToList();
         string? undecided = null;
@@ -38,15 +30,15 @@ internal sealed class MutantJudge(TestProcess process)
 
             var end = await RunWith(mutant);
             if (end == TestEnd.Passed) continue;
-            if (end == TestEnd.TimedOut) return (MutantFate.Undecided, test);
+            if (end == TestEnd.TimedOut) return new(MutantFate.Undecided, test);
 
             // A busy machine, or what an earlier mutant left in the host, also makes tests fail.
             if (await RunWith(null) != TestEnd.Passed) await process.Start();
-            else if (await RunWith(mutant) == TestEnd.Failed) return (MutantFate.Killed, test);
+            else if (await RunWith(mutant) == TestEnd.Failed) return new(MutantFate.Killed, test);
             undecided = test;
         }
 
-        if (undecided is not null) return (MutantFate.Undecided, undecided);
-        return (reaching.Count == 0 ? MutantFate.Unreached : MutantFate.Survived, null);
+        if (undecided is not null) return new(MutantFate.Undecided, undecided);
+        return new(reaching.Count == 0 ? MutantFate.Unreached : MutantFate.Survived, null);
     }
 }

@@ -1,41 +1,73 @@
 #!/usr/bin/env bash
 # Mutation testing: which line can change without a test noticing? README.md has the method and the scores.
 #
-#   tests/mutation/mutate.sh AREA --seed SEED COUNT     a sample; AREA is protocol, server, log or sessions
+#   tests/mutation/mutate.sh AREA --sample COUNT        a new sample, whose seed it prints
+#   tests/mutation/mutate.sh AREA --seed SEED COUNT     that sample again
 #   tests/mutation/mutate.sh AREA NAME...               mutants by their ids, or whole files: VoteRule.cs
 #
-# TESTS replaces the area's tests: a regular expression for the full names of test methods.
-# SCORE_MIN is the percentage of the mutants that must be killed or equivalent; default 100.
+# AREA is protocol, server, log, sessions, aggregates or journal.
+# TESTS replaces the area's unit tests, and STORIES its tests with the simulator. Each is a regular expression for
+# the full names of test methods.
 set -eu -o pipefail
 cd "$(dirname "$0")/../.."
 
-[ $# -ge 2 ] || { echo "usage: mutate.sh AREA --seed SEED COUNT, or mutate.sh AREA NAME..." >&2; exit 2; }
-project=$PWD/src/RaftAkka
-tests=RaftAkka.Tests
+refuse() { echo "$*" >&2; exit 2; }
+
+[ $# -ge 2 ] || refuse "usage: mutate.sh AREA (--sample COUNT | --seed SEED COUNT | NAME...)"
+project=RaftAkka
+test_projects=(RaftAkka.Tests)
+story_projects=(RaftAkka.Simulation)
+stories='\.Scenarios\.|\.SeedTests\.Seeds_'
 # These tests of the log take seconds each, and reach almost every mutant.
 sweeps='at_any_operation|with_a_model|million|every_size|flipped_bit|Refused_writes|Damage_of_the_last|truncated_file|Trailing_zeros'
 case "$1" in
-  protocol) project=$PWD/src/RaftAkka.Protocol; sources=$project; tests=RaftAkka.Protocol.Tests; pattern=. ;;
-  server)   sources=$project/Server; pattern='\.(Server|Backups|TelemetryTests)\.' ;;
-  log)      sources=$project/Foundation/Storage/Log; pattern="\.(Log|Operations)\.(?!.*($sweeps))" ;;
-  sessions) sources=$project/Sessions; pattern='\.(Sessions|Access|TelemetryTests)\.' ;;
-  *) echo "unknown area '$1': expected protocol, server, log or sessions" >&2; exit 2 ;;
+  protocol) project=RaftAkka.Protocol; sources=(.); test_projects=(RaftAkka.Protocol.Tests); tests=. ;;
+  server)   sources=(Server); tests='\.(Server|Backups|TelemetryTests)\.' ;;
+  log)      sources=(Foundation/Storage/Log); tests="\.(Log|Operations)\.(?!.*($sweeps))" ;;
+  sessions) sources=(Sessions); tests='\.(Sessions|Access|TelemetryTests)\.' ;;
+  aggregates)
+    project=RaftAkka.Cluster
+    sources=(Aggregates)
+    test_projects=(RaftAkka.Cluster.Tests)
+    tests='\.Aggregates\.(?!Simulated\.)'
+    story_projects=("${test_projects[@]}")
+    stories='\.Aggregates\.Simulated\.' ;;
+  journal)
+    project=RaftAkka.Persistence
+    sources=(Calls/{DirectWrites,EventWriter,OpenWrite,Turns,WriteReplies}.cs Storage/Journal{Machine,State}.cs
+             Events/{EventCommands,Losses}.cs Decisions State)
+    test_projects=(RaftAkka.Persistence.Tests RaftAkka.Cluster.Tests)
+    tests='\.(Machine|Writes|CommandIds|Aggregates\.Engine)\.(?!Simulated)'
+    story_projects=("${test_projects[@]}")
+    stories='\.(Machine|Aggregates)\.Simulated|\.FeaturesTogetherTests\.' ;;
+  *) refuse "unknown area '$1': expected protocol, server, log, sessions, aggregates or journal" ;;
 esac
-[ -d "$sources" ] || { echo "the sources of '$1' are no longer in $sources: mend $0" >&2; exit 2; }
+project=$PWD/src/$project
+for source in "${sources[@]}"; do
+  [ -e "$project/$source" ] || refuse "the sources of '$1' are no longer in $project/$source: mend $0"
+done
 shift
 
-options=(-p:Configuration=Release -p:RunAnalyzers=false -m:1 -v:q -nologo)
-dotnet build tests/mutation "${options[@]}"
-dotnet build "tests/$tests" "${options[@]}"
-runner=tests/mutation/bin/Release/net10.0/RaftAkka.Mutation.dll
+# A test that plants a bug fails if a mutant hides that bug, which does not show that the mutant is wrong.
+stories="^(?!.*(planted|is_caught|brought_is_found|known_bugs|finds_a_bug)).*($stories)"
 
 folder=$(mktemp -d "${TMPDIR:-/tmp}/raftakka-mutation.XXXXXX")
 trap 'rm -rf "$folder"' EXIT
-cp -r "tests/$tests/bin/Release/net10.0/." "$runner" "$folder"
+
+options=(-p:Configuration=Release -m:1 -v:q -nologo)
+dotnet build tests/mutation "${options[@]}"
+runner=tests/mutation/bin/Release/net10.0/RaftAkka.Mutation.dll
+for name in "${test_projects[@]}" "${story_projects[@]}"; do
+  [ ! -d "$folder/$name" ] || continue
+  dotnet build "tests/$name" "${options[@]}"
+  mkdir "$folder/$name"
+  cp -r "tests/$name/bin/Release/net10.0/." "$runner" "$folder/$name"
+done
 
 # Asks for the compiler's arguments without compiling. NonExistentFile keeps MSBuild from skipping a project that is up to date.
 dotnet msbuild "$project" "${options[@]}" '-t:PrepareResources;Compile' -getItem:CscCommandLineArgs -p:BuildProjectReferences=false \
   -p:ProvideCommandLineArgs=true -p:SkipCompilerExecution=true -p:NonExistentFile=never >"$folder/compiler.json"
 
 # Tests that a mutant ends early leave their files behind.
-TMPDIR=$folder dotnet "$runner" "$project" "$sources" "$folder" "$tests" "${TESTS:-$pattern}" "$@"
+TMPDIR=$folder dotnet "$runner" "$project" "${sources[*]}" "$folder" \
+  "${test_projects[*]}" "${TESTS:-$tests}" "${story_projects[*]}" "${STORIES:-$stories}" "$@"
