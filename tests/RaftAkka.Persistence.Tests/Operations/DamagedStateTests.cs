@@ -22,6 +22,7 @@ public sealed class DamagedStateTests : DamagedFiles
     [TheoryOn(Systems.Unix)]
     [InlineData(true)]
     [InlineData(false)]
+    [Needs(Need.LongRun)]
     public async Task A_running_server_gets_its_deleted_state_again(bool leads)
     {
         await BeginAsync(servers: 2);

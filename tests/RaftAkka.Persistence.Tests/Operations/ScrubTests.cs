@@ -26,6 +26,7 @@ public sealed class ScrubTests : DamagedFiles
     [Theory]
     [InlineData("snapshot")]
     [InlineData("manifest")]
+    [Needs(Need.LongRun)]
     public async Task A_damaged_snapshot_or_checkpoint_is_replaced(string kind)
     {
         await BeginAsync(servers: 1);

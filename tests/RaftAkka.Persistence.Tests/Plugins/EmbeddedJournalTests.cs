@@ -96,6 +96,7 @@ public sealed class EmbeddedJournalTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task A_snapshot_of_100_MB_survives_a_restart()
     {
         var state = new byte[100_000_000];

@@ -12,6 +12,7 @@ namespace RaftAkka.Persistence.Tests.Plugins;
 public sealed class FileShortageTests
 {
     [FactOn(Systems.Linux)]
+    [Needs(Need.LongRun)]
     public async Task An_embedded_journal_outlasts_an_application_that_takes_all_file_descriptors()
     {
         using var folder = new TempFolder();

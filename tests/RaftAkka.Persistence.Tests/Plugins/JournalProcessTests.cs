@@ -13,6 +13,7 @@ public sealed class JournalProcessTests : IDisposable
     private readonly List<Process> _started = [];
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task A_server_process_is_administered_with_raftakka_and_restored_from_its_backup()
     {
         var address = $"127.0.0.1:{FreePorts.Find(1)[0]}";

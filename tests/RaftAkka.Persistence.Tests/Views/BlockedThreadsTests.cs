@@ -83,6 +83,7 @@ public sealed class BlockedThreadsTests : IDisposable
     }
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task The_client_the_server_and_the_view_answer_without_a_thread_of_the_pool() =>
         Assert.Equal("most", await RunChildAsync(FixedMaximum, "starved", _folder.Path));
 

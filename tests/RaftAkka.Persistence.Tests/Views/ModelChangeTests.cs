@@ -13,6 +13,7 @@ public sealed class ModelChangeTests : IDisposable
     private readonly TempFolder _folder = new();
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task After_a_random_change_of_the_model_the_kept_file_equals_a_new_build()
     {
         var changes = Enumerable.Range(1, Sweep.Of(whole: 60, part: 4)).Select(Change.Of).ToArray();

@@ -46,6 +46,7 @@ public sealed class ViewDiskTests
     }
 
     [Fact]
+    [Needs(Need.LongRun)]
     public async Task A_reader_that_outlasts_the_waits_keeps_its_file_and_the_view_goes_on_in_a_copy()
     {
         using var folder = new TempFolder();
@@ -90,6 +91,7 @@ public sealed class ViewDiskTests
     }
 
     [SkippableFact]
+    [Needs(Need.LongRun)]
     public async Task A_reader_that_never_ends_pauses_the_view_before_its_log_fills_the_disk()
     {
         Skip.If(Obstacle.Value is not null, Obstacle.Value);
