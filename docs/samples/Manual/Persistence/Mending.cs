@@ -3,7 +3,7 @@ using RaftAkka.Persistence;
 
 namespace Manual;
 
-/// <summary>The event mender in docs/building/persistence.md.</summary>
+/// <summary>The event mender in docs/building/event-versioning.md.</summary>
 public static class Mending
 {
     public static void Register(AkkaConfigurationBuilder akka)

@@ -14,7 +14,7 @@ public sealed record OrderPlaced(int Amount, IReadOnlyList<string> Labels, int Q
 
 public sealed record Paid(int Amount) : OrderEvent;
 
-/// <summary>The code of docs/building/events.md.</summary>
+/// <summary>The code of docs/building/events.md and docs/building/event-versioning.md.</summary>
 public static class TypedEvents
 {
     public static void Use(AkkaConfigurationBuilder akka)
