@@ -37,7 +37,7 @@ public static class EntityRequests
     /// <param name="region">A shard region of this node, its proxy, or an entity.</param>
     /// <param name="command">The command, or a read.</param>
     /// <param name="id">Your caller's key for the command, or <see cref="EntityCommandId.New"/>.</param>
-    /// <param name="timeout">The time for all attempts. A takeover after a crash takes about 12 s.</param>
+    /// <param name="timeout">The time for all attempts. A takeover waits up to 10 s for a lease.</param>
     /// <param name="cancellationToken">Ends the wait, but does not recall the command.</param>
     /// <exception cref="EntityException">The command has failed, or has no answer in time.</exception>
     public static async Task<TAnswer> AskEntityAsync<TAnswer>(
