@@ -7,6 +7,7 @@ using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Dispatch;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
 
@@ -41,6 +42,10 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
             Props.Create<InstanceActor>(calls, shards).WithDeploy(Deploy.Local), InstanceActor.Name);
         var regions = types.ToDictionary(
             type => type.Class, type => new AggregateRegion(system, new(type, instance), calls, replies));
+        PoolWork.Shared.RelieveDuring(new(TimeProvider.System, () => ThreadPool.CompletedWorkItemCount));
+
+        // Until then, the start blocks several threads of the pool.
+        Akka.Cluster.Cluster.Get(system).RegisterOnMemberUp(SpareThreads.Rest);
         _regions.SetResult(regions);
         _ = TickAsync([.. regions.Values], calls);
     }

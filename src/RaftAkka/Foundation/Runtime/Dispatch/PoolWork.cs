@@ -8,7 +8,7 @@ namespace RaftAkka.Dispatch;
 /// The work that servers, clients and views give to .NET's thread pool. While an application's thread blocks
 /// for their answer, the pool's queue may be full of calls that will block too, and the answer would come
 /// behind them all. So for that time, relief threads also take this work, and the first thread runs an item.
-/// At all other times, only the pool runs it.
+/// They can do the same during a <see cref="PoolBacklog"/>. At all other times, only the pool runs it.
 /// </summary>
 /// <param name="queue">Queues an item on the pool, perhaps for the calling thread.</param>
 internal sealed class PoolWork(Action<IThreadPoolWorkItem, bool> queue) : IThreadPoolWorkItem
@@ -18,9 +18,10 @@ internal sealed class PoolWork(Action<IThreadPoolWorkItem, bool> queue) : IThrea
         new(threadsMax: 16, TimeSpan.FromSeconds(5)) { Name = "raft-relief" };
 
     private readonly Lock _lock = new();
-    private readonly LinkedList<IThreadPoolWorkItem> _waiting = [];
+    private readonly LinkedList<Waiting> _waiting = [];
     private int _blocked;
     private int _tickets;
+    private PoolBacklog? _backlog;
 
     public static PoolWork Shared { get; } =
         new(static (work, preferLocal) => ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal));
@@ -28,16 +29,25 @@ internal sealed class PoolWork(Action<IThreadPoolWorkItem, bool> queue) : IThrea
     /// <summary>How many items of the pool's queue are from here, even if their work has run.</summary>
     public int Queued => Volatile.Read(ref _tickets);
 
+    private bool NeedsRelief => _blocked > 0 || _backlog is { Exists: true };
+
+    /// <summary>From now on, heartbeats and commits do not wait behind a flood of requests.</summary>
+    public void RelieveDuring(PoolBacklog backlog)
+    {
+        lock (_lock) _backlog ??= backlog;
+    }
+
     /// <summary>Runs work once, without the caller's execution context.</summary>
     public void Run(IThreadPoolWorkItem work, bool preferLocal = false)
     {
-        var node = new LinkedListNode<IThreadPoolWorkItem>(work);
+        var node = new LinkedListNode<Waiting>(new(work, _backlog?.Now));
         bool needsRelief;
         lock (_lock)
         {
+            if (_waiting.First?.Value.Since is { } since) _backlog!.OnWait(since);
             _waiting.AddLast(node);
             _tickets++;
-            needsRelief = _blocked > 0;
+            needsRelief = NeedsRelief;
         }
 
         queue(new Ticket(this, node), preferLocal);
@@ -75,18 +85,19 @@ internal sealed class PoolWork(Action<IThreadPoolWorkItem, bool> queue) : IThrea
     {
         lock (_lock)
         {
-            if (_blocked == 0 || _waiting.First is not { } first) return null;
+            if (!NeedsRelief || _waiting.First is not { } first) return null;
 
             _waiting.RemoveFirst();
-            return first.Value;
+            return first.Value.Work;
         }
     }
 
-    private bool TryTake(LinkedListNode<IThreadPoolWorkItem> node)
+    private bool TryTake(LinkedListNode<Waiting> node)
     {
         lock (_lock)
         {
             _tickets--;
+            if (node.Value.Since is { } since) _backlog!.OnWait(since);
             if (node.List is null) return false;
 
             _waiting.Remove(node);
@@ -118,11 +129,13 @@ internal sealed class PoolWork(Action<IThreadPoolWorkItem, bool> queue) : IThrea
         }
     }
 
-    private sealed class Ticket(PoolWork pool, LinkedListNode<IThreadPoolWorkItem> node) : IThreadPoolWorkItem
+    private readonly record struct Waiting(IThreadPoolWorkItem Work, TimeSpan? Since);
+
+    private sealed class Ticket(PoolWork pool, LinkedListNode<Waiting> node) : IThreadPoolWorkItem
     {
         public void Execute()
         {
-            if (pool.TryTake(node)) node.Value.Execute();
+            if (pool.TryTake(node)) node.Value.Work.Execute();
         }
     }
 
