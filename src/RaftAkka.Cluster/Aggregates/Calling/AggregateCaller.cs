@@ -49,6 +49,13 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         Task<TAnswer>? result = null;
         try
         {
+            if (calls.Budget.IsFull)
+            {
+                var refusal = failures.Of(AggregateFailure.Overloaded, Refuse().Reason);
+                Record(kind, refusal, start, span);
+                return Task.FromException<TAnswer>(refusal);
+            }
+
             var (body, fingerprint) = Encode(kind, id, input, key, failures);
             var firstId = calls.NextId();
             for (var callId = firstId; result is null; callId = calls.NextId())
@@ -119,11 +126,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
     private async ValueTask<Outcome?> RunAsync(
         OpenCall call, AggregateRequest request, TypedBytes body, CancellationToken token)
     {
-        if (!calls.Budget.TryTake(body.Bytes.Length))
-        {
-            services.Warnings.Add(LogId.AggregatesOverloaded, TooManyCallsWarning);
-            return TooManyCalls;
-        }
+        if (!calls.Budget.TryTake(body.Bytes.Length)) return Refuse();
 
         try
         {
@@ -137,6 +140,12 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
             calls.Remove(request.CallId);
             calls.Budget.Return(body.Bytes.Length);
         }
+    }
+
+    private Failed Refuse()
+    {
+        services.Warnings.Add(LogId.AggregatesOverloaded, TooManyCallsWarning);
+        return TooManyCalls;
     }
 
     private Task<TAnswer> ResultOf<TAnswer>(

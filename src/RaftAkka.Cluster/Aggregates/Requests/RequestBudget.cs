@@ -13,6 +13,8 @@ internal sealed class RequestBudget
 
     public int Count => Volatile.Read(ref _count);
 
+    public bool IsFull => Count >= CountMax;
+
     public bool TryTake(int bytes)
     {
         var (count, total) = (Interlocked.Increment(ref _count), Interlocked.Add(ref _bytes, bytes));
