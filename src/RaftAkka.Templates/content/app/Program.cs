@@ -12,6 +12,7 @@ var builder = WebApplication.CreateBuilder(args);
 
 // The section RaftCluster has the RaftClusterOptions, such as Servers and BackupTarget.
 // Without Servers, this instance is a cluster of its own, for development.
+// The election timeouts in appsettings.json outlast the garbage collections of an overloaded instance.
 var viewDirectory = Path.Combine(builder.Configuration["RaftCluster:DataDirectory"] ?? "", "views");
 var payWithin = builder.Configuration.GetValue<TimeSpan?>("PayWithin") ?? throw new InvalidOperationException(
     "The setting PayWithin is missing. Start in the folder with appsettings.json, or set --contentRoot.");
