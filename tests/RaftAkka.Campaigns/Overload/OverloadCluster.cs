@@ -12,11 +12,15 @@ internal sealed class OverloadCluster : IDisposable
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(3);
 
-    // Unlike the service's project, the template keeps ASP.NET Core's collector and profile-guided compiler.
+    // As in the template's appsettings.json.
+    private const string ElectionTimeouts = "akka.raft-cluster.election-timeout { min = 1 s, max = 1500 ms }";
+
+    // Unlike the service's project, the template keeps ASP.NET Core's collector. And its data is not below
+    // the content root, where ASP.NET Core watches each write.
     private static readonly string[] Variables =
     [
-        "DOTNET_GCHeapHardLimit=0x10000000", "DOTNET_gcServer=1", "DOTNET_TieredPGO=1", "AsTemplate=true",
-        "Jobs=false",
+        "DOTNET_GCHeapHardLimit=0x10000000", "DOTNET_gcServer=1", "AsTemplate=true", "Jobs=false",
+        "DOTNET_hostBuilder__reloadConfigOnChange=false",
     ];
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
@@ -25,9 +29,10 @@ internal sealed class OverloadCluster : IDisposable
 
     public OverloadCluster(string folder)
     {
+        // Linux divides the cores among sessions as among containers, so the generator gets its share.
         var hosts = DeploySetup.OnLoopback().Take(DeploySetup.Servers)
-            .Select(host => host with { Prefix = ["env", .. Variables] });
-        _setup = new DeploySetup(folder, [.. hosts]).WithTemplateRuntime();
+            .Select(host => host with { Prefix = ["setsid", "env", .. Variables] });
+        _setup = new DeploySetup(folder, [.. hosts]) { Hocon = ElectionTimeouts }.WithTemplateRuntime();
         _copies = new(_setup);
     }
 

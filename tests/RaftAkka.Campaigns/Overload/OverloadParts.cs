@@ -9,6 +9,7 @@ internal sealed class OverloadParts(IPEndPoint[] servers)
     // The ordinary load after an overload, as a share of the capacity.
     private const double AftermathShare = 0.3;
 
+    private static readonly TimeSpan WarmUpStep = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(20);
 
     private long _keys;
@@ -16,8 +17,10 @@ internal sealed class OverloadParts(IPEndPoint[] servers)
     /// <summary>Measures the capacity for commands to so many ids, and then exceeds it.</summary>
     public async Task<string[]> BurstAsync(int ids, TimeSpan length)
     {
-        // A cold service is slower, which would make the overload too light.
-        await MeasureAsync("warm-up", Next, length);
+        // A cold service is slower, which would make the overload too light. Few callers leave the cores to
+        // .NET's compiler, and many callers reach further code.
+        foreach (var callers in (int[])[ClosedLoad.Connections, servers.Length, servers.Length])
+            await MeasureAsync($"warm-up with {callers} callers", Next, WarmUpStep, callers);
         var capacity = await MeasureAsync("capacity", Next, length / 3);
 
         using var load = new OpenLoad(servers, Next);
@@ -51,10 +54,11 @@ internal sealed class OverloadParts(IPEndPoint[] servers)
 
     private static void Say(string text) => Console.WriteLine($"{DeployClock.Show(DeployClock.Now)} {text}");
 
-    private async Task<double> MeasureAsync(string name, Func<TicketCall> next, TimeSpan length)
+    private async Task<double> MeasureAsync(
+        string name, Func<TicketCall> next, TimeSpan length, int callers = ClosedLoad.Connections)
     {
         var end = DeployClock.Now + length;
-        return (await RunClosedAsync(name, () => DeployClock.Now < end ? next() : null)).Rate;
+        return (await RunClosedAsync(name, () => DeployClock.Now < end ? next() : null, callers)).Rate;
     }
 
     private async Task<string[]> PassAsync(string name, int count, Func<long, TicketCall> callOf)
@@ -65,10 +69,11 @@ internal sealed class OverloadParts(IPEndPoint[] servers)
         return successes == count ? [] : [$"{count - successes} of {count} {name} have failed"];
     }
 
-    private async Task<(long Successes, double Rate)> RunClosedAsync(string name, Func<TicketCall?> next)
+    private async Task<(long Successes, double Rate)> RunClosedAsync(
+        string name, Func<TicketCall?> next, int callers = ClosedLoad.Connections)
     {
         var began = DeployClock.Now;
-        var counts = await ClosedLoad.RunAsync(servers, next);
+        var counts = await ClosedLoad.RunAsync(servers, next, callers);
         var rate = counts.Successes / (DeployClock.Now - began).TotalSeconds;
         Say($"{name}: {rate:0} a second; {counts}");
         return (counts.Successes, rate);
