@@ -12,8 +12,11 @@ const string Usage = """
                                 both need the variable WALLETS to run a precompiled build
       application-sql [ROUNDS] [NAME[=DIR] NAME[=DIR]...]
                                 the service in tests/rivals: the first contender beside each other; DIR has
-                                another build of it (default: 3 entities npgsql)
-      entities [ROUNDS] [DIR]   the CPU time of that service's entities: commands with and without ids, reads
+                                another build of it (default: 3 aggregates npgsql)
+      aggregate-keys [KEYS]     its aggregates' writes with so many stored keys (default: 10000000)
+      aggregate-messages [ROUNDS]
+                                messages a second between its aggregates (default: 5)
+      entities [ROUNDS] [DIR]   the CPU time of the wallets' entities: commands with and without ids, reads
                                 with and without confirmation, and beside the builds in DIR (default: 7)
       serializer [ROUNDS]       the CPU time of typed values, beside Akka's JSON (default: 7 rounds)
       recovery [ACTORS] [DIR]   time and memory while actors of ten events recover (default: 1000000)
@@ -41,7 +44,13 @@ switch (args)
         await ApplicationRun.RunAsync(rounds, args.ElementAtOrDefault(2));
         return 0;
     case ["application-sql", ..] when args.Length != 3 && Number(1, 3) is > 0 and var rounds:
-        await RivalRun.RunAsync(rounds, args.Length > 3 ? args[2..] : ["entities", "npgsql"]);
+        await RivalRun.RunAsync(rounds, args.Length > 3 ? args[2..] : ["aggregates", "npgsql"]);
+        return 0;
+    case ["aggregate-keys", ..] when args.Length <= 2 && Number(1, 10_000_000) is >= 10_000 and var keys:
+        await RivalRun.RunWithKeysAsync(keys);
+        return 0;
+    case ["aggregate-messages", ..] when args.Length <= 2 && Number(1, 5) is > 0 and var rounds:
+        await MessageRun.RunAsync(rounds);
         return 0;
     case ["start", ..] when args.Length <= 2 && Number(1, 5) is > 0 and var rounds:
         await ApplicationRun.RunStartsAsync(rounds);

@@ -37,21 +37,42 @@ internal sealed class RivalRun(CounterService service, Action<string, double> ad
             foreach (var (number, title) in order)
             {
                 var own = number == 0 ? tables : [tables[number - 1]];
-                await MeasureAsync(
-                    new Contender(title),
-                    (row, value) => own.ForEach(table => table.Add(row, isLeft: number == 0, value)));
+                await WithServiceAsync(
+                    new Contender(title), service => new RivalRun(service, Add).MeasureAllAsync());
+
+                void Add(string row, double value) =>
+                    own.ForEach(table => table.Add(row, isLeft: number == 0, value));
             }
 
         tables.ForEach(table => table.Print());
     }
 
-    private static async Task MeasureAsync(Contender contender, Action<string, double> add)
+    /// <summary>The writes of one cluster of aggregates, before and after it has got many keys.</summary>
+    public static async Task RunWithKeysAsync(int keys)
+    {
+        var (table, isFilled) = (new PairedFigures($"{keys:N0} more keys", "before"), false);
+        await WithServiceAsync(new Contender("aggregates"), async service =>
+        {
+            var run = new RivalRun(service, (row, value) => table.Add(row, isLeft: isFilled, value));
+            await run._callers.FillAsync();
+            await run.MeasureWritesAsync();
+            await KeyFill.RunAsync(service.Servers, keys / Counters);
+            run._callers.OnAddedToEach(keys / Counters);
+            isFilled = true;
+            await run._callers.ReadAllAsync();
+            await run.MeasureWritesAsync();
+        });
+        table.Print();
+    }
+
+    /// <summary>Starts a contender for some work, and shows its logs after a failure.</summary>
+    public static async Task WithServiceAsync(Contender contender, Func<CounterService, Task> work)
     {
         using var service = new CounterService();
         try
         {
             await service.StartAsync(contender);
-            await new RivalRun(service, add).MeasureAllAsync();
+            await work(service);
         }
         catch
         {
@@ -75,6 +96,14 @@ internal sealed class RivalRun(CounterService service, Action<string, double> ad
 
         await _callers.ReadAllAsync();
         Console.Error.WriteLine("Each counter has exactly its acknowledged additions.");
+    }
+
+    // More turns than in a comparison, so that they include the engine's flushes and compactions.
+    private async Task MeasureWritesAsync()
+    {
+        await WarmUpAsync(tunings: 0);
+        for (var turn = 0; turn < 3 * Turns; turn++) await MeasureTurnAsync(Loads[0]);
+        await _callers.ReadAllAsync();
     }
 
     // .NET compiles busy methods twice more, in the background. Each tuning can have methods of its own.
@@ -123,6 +152,7 @@ internal sealed class RivalRun(CounterService service, Action<string, double> ad
 
     private async Task MeasureTurnAsync(CounterLoad load)
     {
+        var before = await service.ReadHeapsAsync();
         var (cpu, clock) = (new CpuShare(service.Processes), Stopwatch.StartNew());
         var latencies = await _callers.SendAsync(load, Turn);
         var (rate, cores) = (latencies.Count / clock.Elapsed.TotalSeconds, (cpu.All - cpu.Compiler) / 100);
@@ -131,5 +161,8 @@ internal sealed class RivalRun(CounterService service, Action<string, double> ad
         add($"{load.Name}: p99 ms", PairedFigures.Percentile(latencies, 99));
         add($"{load.Name}: µs of CPU", 1e6 * cores / rate);
         add($"{load.Name}: MB", ProcessMemory.MegabytesOf(service.Processes));
+        var after = await service.ReadHeapsAsync();
+        add($"{load.Name}: kB allocated", (after.Kilobytes - before.Kilobytes) / latencies.Count);
+        add($"{load.Name}: ms of pauses in a turn", after.PausedMs - before.PausedMs);
     }
 }

@@ -17,6 +17,8 @@ app.MapHealthChecks("/ready", new() { Predicate = check => check.Name is "starte
 app.MapPost("/counters/{id}", async (string id, [FromHeader(Name = "Idempotency-Key")] string key) =>
     new { Total = await contender.AddAsync(id, key) });
 app.MapGet("/counters/{id}", async (string id) => new { Total = await contender.ReadAsync(id) });
+app.MapGet("/heap", () =>
+    new[] { GC.GetTotalAllocatedBytes() / 1e3, GC.GetTotalPauseDuration().TotalMilliseconds });
 app.MapGet("/tunings", () => contender.Tunings);
 app.MapPut("/tunings/{number}", (int number) => contender.Tune(contender.Tunings[number]));
 

@@ -15,7 +15,7 @@ internal sealed class CounterCallers(IPEndPoint[] instances)
     private readonly int[] _acknowledged = new int[Counters];
 
     /// <summary>Writes each counter once. Some writes are sent twice, and must count once.</summary>
-    public Task FillAsync() => ForEachCounterAsync(async (connection, counter) =>
+    public Task FillAsync() => ForEachAsync(Counters, async (connection, counter) =>
     {
         var key = NewKey();
         await connection.AddAsync(counter, key);
@@ -44,9 +44,15 @@ internal sealed class CounterCallers(IPEndPoint[] instances)
     }
 
     public Task ReadAllAsync() =>
-        ForEachCounterAsync((connection, counter) => SendAsync(connection, counter, writes: false));
+        ForEachAsync(Counters, (connection, counter) => SendAsync(connection, counter, writes: false));
 
-    private static string NewKey() => $"{Random.Shared.NextInt64():x16}{Random.Shared.NextInt64():x16}";
+    /// <summary>Call it after additions that have not come from these callers.</summary>
+    public void OnAddedToEach(int count)
+    {
+        foreach (ref var total in _acknowledged.AsSpan()) total += count;
+    }
+
+    public static string NewKey() => $"{Random.Shared.NextInt64():x16}{Random.Shared.NextInt64():x16}";
 
     // No load mixes reads and writes, so a read has exactly one right answer.
     private async Task SendAsync(CounterConnection connection, int counter, bool writes)
@@ -61,10 +67,10 @@ internal sealed class CounterCallers(IPEndPoint[] instances)
                 $"Counter {counter} is {total}, after {_acknowledged[counter]} acknowledged additions.");
     }
 
-    private Task ForEachCounterAsync(Func<CounterConnection, int, Task> send) =>
+    public Task ForEachAsync(int counters, Func<CounterConnection, int, Task> send) =>
         ConnectAsync(ConnectionsMax, async (connection, number) =>
         {
-            for (var counter = number; counter < Counters; counter += ConnectionsMax)
+            for (var counter = number; counter < counters; counter += ConnectionsMax)
                 await send(connection, counter);
         });
 

@@ -21,6 +21,9 @@ internal sealed class CounterService : IDisposable
 
     public IPEndPoint[] Addresses => _ports[..3];
 
+    /// <summary>The addresses of Raft's servers.</summary>
+    public string[] Servers => [.. _ports.Skip(3).Select(port => $"{port}")];
+
     public int[] Processes => [.. _instances.Select(instance => instance.Id), .. _postgres.Processes];
 
     /// <summary>The last lines of each instance's log.</summary>
@@ -40,8 +43,8 @@ internal sealed class CounterService : IDisposable
             _instances.Add(new Child(
                 LogOf(number),
                 [
-                    "dotnet", contender.Program, "--Contender", contender.Name, "--urls", $"http://{address}",
-                    "--contentRoot", root, .. storage,
+                    "env", contender.Variable, "dotnet", contender.Program, "--Contender", contender.Name,
+                    "--urls", $"http://{address}", "--contentRoot", root, .. storage,
                 ]));
         }
 
@@ -62,6 +65,14 @@ internal sealed class CounterService : IDisposable
         }
     }
 
+    /// <summary>What the instances have allocated, and how long their collectors have paused them.</summary>
+    public async Task<(double Kilobytes, double PausedMs)> ReadHeapsAsync()
+    {
+        var heaps = await Task.WhenAll(
+            Addresses.Select(address => _http.GetFromJsonAsync<double[]>($"http://{address}/heap")));
+        return (heaps.Sum(heap => heap![0]), heaps.Sum(heap => heap![1]));
+    }
+
     public void Dispose()
     {
         _instances.ForEach(instance => instance.Dispose());
@@ -76,7 +87,8 @@ internal sealed class CounterService : IDisposable
     [
         "--RaftCluster:DataDirectory", _folder[$"data-{number}"],
         "--RaftCluster:Address", $"{_ports[3 + number]}",
-        "--RaftCluster:Servers", string.Join(',', _ports.Skip(3)),
+        "--RaftCluster:Servers", string.Join(',', Servers),
+        "--RaftCluster:ElectionTimeoutMin", "00:00:01", "--RaftCluster:ElectionTimeoutMax", "00:00:01.5",
     ];
 
     private async Task<bool> IsReadyAsync(IPEndPoint address)

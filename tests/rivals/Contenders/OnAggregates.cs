@@ -35,6 +35,7 @@ internal sealed class CounterAggregate : Aggregate<Total>
     public CounterAggregate() : base(new Total(0))
     {
         Handle<AddAmount, int>((_, add) => Store(new Added(add.Amount)).ThenAnswer(after => after.Value));
+        HandleMessage<AmountSent>((_, sent) => Store(new Added(sent.Amount)));
         HandleQuery<GetTotal, int>((total, _) => total.Value);
     }
 
