@@ -43,9 +43,6 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         var regions = types.ToDictionary(
             type => type.Class, type => new AggregateRegion(system, new(type, instance), calls, replies));
         PoolWork.Shared.RelieveDuring(new(TimeProvider.System, () => ThreadPool.CompletedWorkItemCount));
-
-        // Until then, the start blocks several threads of the pool.
-        Akka.Cluster.Cluster.Get(system).RegisterOnMemberUp(SpareThreads.Rest);
         _regions.SetResult(regions);
         _ = TickAsync([.. regions.Values], calls);
     }

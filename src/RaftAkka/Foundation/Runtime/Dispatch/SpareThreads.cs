@@ -14,7 +14,6 @@ internal static class SpareThreads
     private const int Count = 32;
 
     private static int _starts;
-    private static int _rests;
 
     /// <summary>Works once in a process, and leaves the pool's settings as they were.</summary>
     public static void Start()
@@ -41,29 +40,9 @@ internal static class SpareThreads
         if (Volatile.Read(ref _starts) > 0) return;
 
         Start();
-        RunAtOnce(aboveMin: 0);
-    }
-
-    /// <summary>
-    /// Lets the spare threads rest until the pool asks for them, once in a process. Otherwise all of them run
-    /// at full load, and leave little of the cores to the log, the timers and .NET's compiler.
-    /// </summary>
-    public static void Rest()
-    {
-        if (Volatile.Read(ref _starts) == 0 || Interlocked.Increment(ref _rests) > 1) return;
-
-        // The threads that work now may be blocked.
-        ThreadPool.GetMaxThreads(out var max, out _);
-        ThreadPool.GetAvailableThreads(out var available, out _);
-        RunAtOnce(aboveMin: max - available);
-    }
-
-    // A lower maximum lowers the number of threads that the pool aims at, and a higher one leaves it.
-    private static void RunAtOnce(int aboveMin)
-    {
         ThreadPool.GetMinThreads(out var min, out _);
         ThreadPool.GetMaxThreads(out var max, out var portsMax);
-        ThreadPool.SetMaxThreads(Math.Min(min + aboveMin, max), portsMax);
+        ThreadPool.SetMaxThreads(min, portsMax);
         ThreadPool.SetMaxThreads(max, portsMax);
     }
 }
