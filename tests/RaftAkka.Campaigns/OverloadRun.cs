@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using RaftAkka.Campaigns.Overload;
 
 namespace RaftAkka.Campaigns;
@@ -12,6 +13,10 @@ internal static class OverloadRun
         var folder = Directory.CreateTempSubdirectory("raftakka-overload-").FullName;
         Console.WriteLine($"the copies' logs stay in {folder}");
         using var cluster = new OverloadCluster(folder);
+
+        // The copies have sessions of their own, which a terminal's signals do not reach.
+        using var interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => cluster.Dispose());
+        using var terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => cluster.Dispose());
         var violations = new List<string>();
         try
         {
