@@ -92,6 +92,18 @@ public sealed class LoadTests : CartTest
     }
 
     [Fact]
+    public void Large_commands_reach_the_limit_of_bytes_first()
+    {
+        Link.Hold = new TaskCompletionSource().Task;
+        var large = new Add(new string('x', 100_000));
+
+        var calls = Enumerable.Range(0, 168).Select(_ => Send(large)).ToList();
+
+        Fails(calls[^1], Overloaded, "16 MiB");
+        Assert.Equal(167, Services.Instance.Waiting.Count);
+    }
+
+    [Fact]
     public void Retries_that_join_a_round_without_end_do_not_pile_up()
     {
         Link.Hold = new TaskCompletionSource().Task;
