@@ -36,7 +36,7 @@ internal static class BlockedThreads
     // The other half is for the rest of the process, and for the threads that the pool adds by itself.
     private static readonly long? SystemMax = ThreadPool.ThreadCount + (new ThreadLimits("/").Free() / 2);
 
-    private static readonly Lock Changing = new();
+    private static readonly Lock Changing = SpareThreads.Limits;
     private static readonly List<Waiter> Waiters = [];
 
     // The minimum that the application has chosen, and the one that this class has left.

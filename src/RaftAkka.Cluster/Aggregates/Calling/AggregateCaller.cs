@@ -91,6 +91,10 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         var failure = thrown is null or AggregateCallException
             ? (thrown as AggregateCallException)?.Failure
             : AggregateFailure.OutcomeUnknown;
+
+        // A caller with a thread of its own does not flood the pool.
+        if (failure == AggregateFailure.Overloaded && Thread.CurrentThread.IsThreadPoolThread)
+            services.Scheduler.Floods?.OnRefusal();
         services.Metrics.OnCall(kind, failure, services.Scheduler.Now - start);
         if (span is null) return;
 

@@ -8,11 +8,11 @@ namespace RaftAkka.Cluster.Aggregates.Requests;
 /// <param name="random">Makes the ids of calls, and generated keys.</param>
 internal sealed class WorkScheduler(TimeProvider clock, Action<Action> post, Random random)
 {
-    // A thread's own queue comes first, so in an overload, accepted calls go on before new requests.
-    public static readonly WorkScheduler OfThreadPool = new(
-        TimeProvider.System,
-        static action => ThreadPool.UnsafeQueueUserWorkItem(static run => run(), action, preferLocal: true),
-        Random.Shared);
+    public static readonly WorkScheduler OfThreadPool =
+        new(TimeProvider.System, FloodControl.Shared.Post, Random.Shared) { Floods = FloodControl.Shared };
+
+    /// <summary>Null without real threads.</summary>
+    public FloodControl? Floods { get; private init; }
 
     public TimeProvider Clock => clock;
 

@@ -15,6 +15,9 @@ internal static class SpareThreads
 
     private static int _starts;
 
+    /// <summary>Guards the pool's limits while the process serves.</summary>
+    public static Lock Limits { get; } = new();
+
     /// <summary>Works once in a process, and leaves the pool's settings as they were.</summary>
     public static void Start()
     {
@@ -40,9 +43,25 @@ internal static class SpareThreads
         if (Volatile.Read(ref _starts) > 0) return;
 
         Start();
+        Rest();
+    }
+
+    /// <summary>Makes the pool run only its minimum of threads at once, until it learns otherwise.</summary>
+    public static void Rest()
+    {
+        using var changing = Limits.EnterScope();
         ThreadPool.GetMinThreads(out var min, out _);
         ThreadPool.GetMaxThreads(out var max, out var portsMax);
         ThreadPool.SetMaxThreads(min, portsMax);
         ThreadPool.SetMaxThreads(max, portsMax);
+    }
+
+    /// <summary>Lets the pool run all its threads at once again, for work that blocks some.</summary>
+    public static void Wake()
+    {
+        using var changing = Limits.EnterScope();
+        ThreadPool.GetMinThreads(out var min, out var portsMin);
+        ThreadPool.SetMinThreads(Math.Max(min, ThreadPool.ThreadCount), portsMin);
+        ThreadPool.SetMinThreads(min, portsMin);
     }
 }
