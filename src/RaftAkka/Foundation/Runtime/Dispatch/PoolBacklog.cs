@@ -1,3 +1,6 @@
+// It measures the queue of real threads, which the simulator does not have.
+#pragma warning disable RS0030
+
 namespace RaftAkka.Dispatch;
 
 /// <summary>
