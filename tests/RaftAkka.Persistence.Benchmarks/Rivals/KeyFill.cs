@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Decisions;
-using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Benchmarks.Rivals;

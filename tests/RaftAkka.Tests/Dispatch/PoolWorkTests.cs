@@ -1,4 +1,5 @@
 using RaftAkka.Dispatch;
+using RaftAkka.Testing;
 
 namespace RaftAkka.Tests.Dispatch;
 

@@ -1,6 +1,5 @@
 using RaftAkka.Cluster;
 using RaftAkka.Cluster.Aggregates;
-using RaftAkka.Typed;
 
 namespace Rivals.Contenders;
 

@@ -1,6 +1,5 @@
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Dispatch;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Engine;
 
