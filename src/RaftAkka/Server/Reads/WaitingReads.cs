@@ -3,6 +3,7 @@ using RaftAkka.Machine;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Server.State;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Server.Reads;
 
@@ -28,6 +29,10 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     private TimeSpan? _lastPoll;
     private TimeSpan? _behindSince;
     private bool _isCatchingUp;
+    private bool _hasWarnedOfInitialState;
+
+    /// <summary>Whether the cluster may have no data yet, so that the initial state is right.</summary>
+    public Func<bool> MayBeNewCluster { get; init; } = static () => false;
 
     /// <summary>Whether polls or an endpoint's calls wait for this server's state.</summary>
     public bool WantsCommits =>
@@ -35,10 +40,6 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
 
     /// <summary>Whether a read waits for entries that were not passed to the machine yet.</summary>
     public bool WaitsForEntries => _ahead.Count > 0;
-
-    // The machine has got neither a snapshot nor an entry, so all data would look deleted. An empty log
-    // is no exception: the server may have lost its disk, or may be about to join.
-    private bool IsUnloaded => _dispatched == LogIndex.Zero;
 
     /// <summary>
     /// Call when a follower has handled a message of its leader. If it stays behind, it gives up its polls, so
@@ -86,7 +87,16 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     /// <summary>Lets the machine answer a read from its current state, which may be stale.</summary>
     public void AnswerStale(SendQueries read, IActorRef from)
     {
-        if (TryAdmit(read, from, out var queued)) GiveToMachine(LogIndex.Zero, [queued]);
+        if (!TryAdmit(read, from, out var queued)) return;
+
+        GiveToMachine(LogIndex.Zero, [queued]);
+        if (_hasWarnedOfInitialState || !MeetsUnloadedState(read)) return;
+
+        _hasWarnedOfInitialState = true;
+        server.Events.Warn(
+            LogId.InitialStateRead,
+            "the server answers stale reads from its initial state, because it has no data and has heard of "
+            + "no cluster. Unless the cluster is new, check its volume, and start the other servers.");
     }
 
     /// <summary>Lets the machine answer reads after it has applied the log up to an index.</summary>
@@ -186,11 +196,15 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
         server.Refuse(reader, batch, suspension is null ? RefusalReason.NotLeader : RefusalReason.Busy, suspension ?? "");
     }
 
+    // The machine has got neither a snapshot nor an entry, so all data would look deleted.
+    private bool MeetsUnloadedState(SendQueries read) => _dispatched == LogIndex.Zero
+        && read is { Consistency: ReadConsistency.Stale, AcceptsUnloadedState: false };
+
     // A read does not wait here if another server can answer it. An impaired leader hands over by itself.
     private string? ObstacleTo(SendQueries read)
     {
         if (server.MachineHealth.Suspension is { } suspension) return suspension;
-        if (IsUnloaded && read is { Consistency: ReadConsistency.Stale, AcceptsUnloadedState: false })
+        if (MeetsUnloadedState(read) && !MayBeNewCluster())
             return $"{server.Id} has not loaded its state yet: it waits for committed entries from a leader";
         if (server.View.Current.Leader == server.Id) return null;
         if (server.MachineHealth.IsImpaired)

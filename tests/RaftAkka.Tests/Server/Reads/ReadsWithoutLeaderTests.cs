@@ -49,9 +49,30 @@ public sealed class ReadsWithoutLeaderTests : ServerStory
     }
 
     [Fact]
-    public void A_server_without_entries_refuses_stale_reads()
+    public void A_server_without_entries_answers_stale_reads_once_it_has_listened_for_a_cluster_in_vain()
     {
         Follows(term: 0);
+        Cora.Reads(batch: 1, ReadConsistency.Stale);
+        Assert.Equal((1, RefusalReason.Busy), Refusal(Cora.Hears<ProposalRefused>()));
+
+        Wait(1000);
+
+        DropsWithOneWarning("from its initial state", () => Times(2, () =>
+        {
+            Cora.Reads(batch: 2, ReadConsistency.Stale);
+            Assert.Equal(2, Assert.Single(Answers()).Batch);
+        }));
+    }
+
+    [Theory, InlineData("joins"), InlineData("has a leader"), InlineData("has heard a member")]
+    public void A_server_without_entries_refuses_stale_reads_if_its_cluster_exists(string proof)
+    {
+        Settings = Settings with { Joins = proof == "joins" };
+        Follows(term: 0);
+        Wait(1000);
+        if (proof == "has a leader") Ann.Beats(term: 4, Id(9, 4), commit: 9);
+        var header = new MessageHeader(Cluster, Group, Ann.Id, new(4)) { Founding = new(7) };
+        if (proof == "has heard a member") Ann.Says(new RequestPreVote(header, new(5), Id(9, 4)));
 
         Cora.Reads(batch: 1, ReadConsistency.Stale);
 
