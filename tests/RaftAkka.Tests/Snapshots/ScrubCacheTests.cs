@@ -1,5 +1,6 @@
 using RaftAkka.Log;
 using RaftAkka.Snapshots;
+using RaftAkka.Tests.Log;
 
 namespace RaftAkka.Tests.Snapshots;
 
@@ -21,6 +22,22 @@ public sealed class ScrubCacheTests
 
         Assert.InRange(cached.Max(), 0, MiB);
         Assert.Equal(0, cached[^1]);
+    }
+
+    [Fact]
+    public void The_scrub_leaves_only_the_active_segment_in_the_page_cache()
+    {
+        var log = new LogRig(segmentBytes: 4096);
+        log.Open();
+        log.WriteEach(Enumerable.Range(1, 9).Select(index => LogRig.Entry(index, 1, payloadBytes: 1000)));
+        using var disk = new CachingDisk(log.Disk);
+        var scrub = log.SegmentedLog.Segments with { Disk = disk };
+
+        Assert.NotEqual(0, scrub.Read(scrub.Oldest).Sum());
+        Assert.Empty(disk.Reads);
+
+        Assert.NotEqual(0, scrub.Read(scrub.Active).Sum());
+        Assert.NotEmpty(disk.Reads);
     }
 
     private sealed class CachingDisk(IDisk disk) : IDisk

@@ -29,11 +29,14 @@ internal sealed record SegmentScrub(IDisk Disk, LogIdentity Identity, long Oldes
             if (!scanner.TryRead(offset, out var header, out _))
                 throw errors.Damaged(
                     segment.Name, offset, "a record is invalid", "It was valid when it was written.");
-            if (header.Kind == LogRecords.Seal) yield break;
+            if (header.Kind == LogRecords.Seal) break;
 
             offset += header.RecordBytes;
             yield return header.RecordBytes;
         }
+
+        // Otherwise each pass would bring the whole log into the page cache. Backups still read its end.
+        if (number != Active) segment.File.Evict();
     }
 }
 
