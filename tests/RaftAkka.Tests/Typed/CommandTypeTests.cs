@@ -48,6 +48,27 @@ public sealed class CommandTypeTests : TimerlessTestKit
         await ExpectMsgAsync("no more");
     }
 
+    [Fact]
+    public async Task A_subtype_causes_no_warning_even_if_its_base_was_renamed()
+    {
+        Sys.EventStream.Subscribe(TestActor, typeof(Warning));
+        var raft = new Connected("TicketCommand", new TypeWarnings().LogTo(Sys.Log, "client"));
+
+        await new StateMachineClient<SeatCommand, int>(raft).ExecuteAsync(new Cancel(7));
+
+        TestActor.Tell("no warning");
+        await ExpectMsgAsync("no warning");
+    }
+
+    [Fact, Needs(Need.RealTime)]
+    public async Task A_subtype_that_the_machine_lacks_is_refused()
+    {
+        await using var cluster = await StartAsync(() => new Counter<Reserve>());
+        var client = new StateMachineClient<SeatCommand, int>(cluster.Client);
+
+        await Assert.ThrowsAsync<CommandNotAppliedException>(() => client.ExecuteAsync(new Cancel(7)));
+    }
+
     [Fact, Needs(Need.RealTime)]
     public async Task An_only_command_gets_a_base_in_the_way_that_the_refusal_names()
     {

@@ -97,10 +97,14 @@ public class StateMachineClient<TCommand, TResult>
         }
     }
 
+    // The servers refuse a name that they do not know, so the name of the base does not matter.
+    private bool IsSentByName(Type command) =>
+        _codec is JsonStateMachineCodec && command.IsSubclassOf(typeof(TCommand));
+
     private async Task<T> ReplyAsync<T>(Task<ReadOnlyMemory<byte>> call, Type? command = null)
     {
         var reply = await call.ConfigureAwait(false);
-        if (command is not null) CommandTypeCheck.Run(command, _raft);
+        if (command is not null && !IsSentByName(command)) CommandTypeCheck.Run(command, _raft);
         if (reply.Span.StartsWith(Envelope.LostResult.Span))
             throw new UnexpectedReplyException(typeof(T), reply.Span[Envelope.HeaderBytes..]);
         if (!Envelope.TryUnwrap(reply.Span, out var body)) throw new UnexpectedReplyException();
