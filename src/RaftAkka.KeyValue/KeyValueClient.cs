@@ -171,6 +171,12 @@ public sealed partial class KeyValueClient : IKeyValueClient
         ReplyReader.Status(reply) switch
         {
             ReplyStatus.Done => reply,
+            null when reply.Span.SequenceEqual(Typed.Envelope.Refusal.Span) => throw new KeyValueException(
+                $"The cluster refused {request}, because it runs a typed state machine, not the key-value " +
+                "store. Nothing was changed. Use that machine's own client, or check the address and group.")
+            {
+                IsDefinite = true,
+            },
             null => throw NoAnswerTo(request),
             ReplyStatus.Compacted => throw KeyValueRefusedException.Compacted(ReplyReader.Revision(reply) ?? 0),
             ReplyStatus.FutureRevision => throw KeyValueRefusedException.FutureRevision(),
@@ -189,6 +195,6 @@ public sealed partial class KeyValueClient : IKeyValueClient
 
     internal static KeyValueException NoAnswerTo(string request) => new(
         $"The cluster sent an invalid answer to {request}. " +
-        "A change may have been applied. " +
+        "If that was a change, it may have been applied. " +
         "Check that the servers run KeyValueMachine in this version.");
 }

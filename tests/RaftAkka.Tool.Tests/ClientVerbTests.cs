@@ -1,4 +1,5 @@
 using System.Text;
+using RaftAkka.KeyValue;
 using RaftAkka.Settings;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Cluster;
@@ -199,6 +200,17 @@ public sealed class ClientVerbTests
         var called = _call.With(["put", "k", "v", .. At]);
 
         Assert.Equal((3, "", "raftakka: It may have been applied.\n"), (called.Status, called.Out, called.Error));
+    }
+
+    [Fact]
+    public void The_refusal_of_a_typed_state_machine_is_a_definite_failure()
+    {
+        _call.Cluster.Failure = Record.Exception(() => KeyValueClient.Done(Typed.Envelope.Refusal, "a get"));
+
+        var called = _call.With(["get", "k", .. At]);
+
+        Assert.Equal(1, called.Status);
+        Assert.Matches("typed state machine.*Nothing was changed", called.Error);
     }
 
     [Fact]

@@ -40,6 +40,7 @@ internal static class Failures
         NotPermittedException denied => (ExitCode.NotPermitted, denied.Message),
         RaftClientException refused => (ExitCode.Failed, refused.Message),
         KeyValueRefusedException refused => (ExitCode.Failed, refused.Message),
+        KeyValueException { IsDefinite: true } refused => (ExitCode.Failed, refused.Message),
         // The answer is invalid, so the change may have been made.
         KeyValueException odd => (ExitCode.Unknown, odd.Message),
         _ => AkkaRefusals.Explain(exception) is { } setting ? Explain(setting) : null,
