@@ -1,5 +1,7 @@
+using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Coordination.Store;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Telemetry;
@@ -14,17 +16,20 @@ namespace RaftAkka.Cluster.Formation;
 /// <param name="rolesOf">
 /// The roles of a lease's owner; null unless it is a member that is up. In a hand-over, it no longer is.
 /// </param>
+/// <param name="isWanted">Whether the actor that has asked for a lease still runs.</param>
 /// <param name="log">Gets one warning for each conflict.</param>
 internal sealed class LeaseConflicts(
-    IReadOnlySet<string> ownRoles, Func<string, IReadOnlySet<string>?> rolesOf, ILoggingAdapter log)
+    IReadOnlySet<string> ownRoles, Func<string, IReadOnlySet<string>?> rolesOf, Func<string, bool> isWanted,
+    ILoggingAdapter log)
 {
     private static readonly ProblemCode Conflict = new("lease-conflict");
 
-    private readonly Dictionary<string, string> _byLease = [];
+    private readonly Dictionary<string, (string Holder, string Text)> _byLease = [];
 
     public static void Watch(Akka.Cluster.Cluster cluster, LeaseStore leases, ILoggingAdapter log)
     {
-        var conflicts = new LeaseConflicts(cluster.SelfRoles, RolesOf, log);
+        var conflicts = new LeaseConflicts(
+            cluster.SelfRoles, RolesOf, lease => HasManager(cluster.System, lease), log);
         leases.OnSingletonAttempt = conflicts.OnAttempt;
         NodeRuntime.Of(cluster.System).Health.Add(conflicts.Problems);
 
@@ -42,18 +47,31 @@ internal sealed class LeaseConflicts(
             _byLease.Remove(lease, out var reported);
             if (holder is null || rolesOf(holder) is not { } roles || roles.SetEquals(ownRoles)) return;
 
-            var text = _byLease[lease] =
+            var text =
                 $"This instance, with the roles {Listed(ownRoles)}, cannot start the singleton or shard "
                 + $"coordinator of the lease '{lease}': {holder}, with the roles {Listed(roles)}, holds it. "
                 + "A lease's name has no role. If each role needs its own singleton or region, give them "
                 + "different names.";
-            if (text != reported) log.Warning(LogId.LeaseConflict, "{0}", text);
+            _byLease[lease] = (holder, text);
+            if (text != reported.Text) log.Warning(LogId.LeaseConflict, "{0}", text);
         }
     }
 
     public IEnumerable<Problem> Problems()
     {
-        lock (_byLease) return [.. _byLease.Values.Select(text => Conflict.Degraded(text))];
+        // A manager that has stopped, or that is leaving, makes no attempt that would end its conflict.
+        lock (_byLease)
+            return [.. _byLease.Where(one => isWanted(one.Key) && rolesOf(one.Value.Holder) is not null)
+                .Select(one => Conflict.Degraded(one.Value.Text))];
+    }
+
+    // Akka names the lease after the path of the singleton's manager.
+    private static bool HasManager(ExtendedActorSystem system, string lease)
+    {
+        if (lease.Split('/') is not [_, _, _, var root, .. var names]) return false;
+
+        var actor = root == "user" ? ActorTree.UserGuardianOf(system) : ActorTree.SystemGuardianOf(system);
+        return names.Aggregate<string, IActorRef?>(actor, ActorTree.ChildOf) is not null;
     }
 
     private static string Listed(IEnumerable<string> roles) =>

@@ -14,12 +14,32 @@ namespace RaftAkka.Cluster.Tests.Formation;
 public sealed class LeaseConflictTests
 {
     private readonly RecordedLog _log = new();
+    private readonly HashSet<string> _wanted = ["scheduler"];
+    private readonly Dictionary<string, HashSet<string>> _up =
+        new() { ["a"] = ["billing"], ["b"] = ["shipping"] };
     private readonly LeaseConflicts _conflicts;
 
-    public LeaseConflictTests()
+    public LeaseConflictTests() =>
+        _conflicts = new(_up["b"], owner => _up.GetValueOrDefault(owner), _wanted.Contains, _log);
+
+    [Fact]
+    public void A_conflict_ends_without_another_attempt_when_the_holder_leaves()
     {
-        Dictionary<string, HashSet<string>> up = new() { ["a"] = ["billing"], ["b"] = ["shipping"] };
-        _conflicts = new LeaseConflicts(up["b"], owner => up.GetValueOrDefault(owner), _log);
+        _conflicts.OnAttempt("scheduler", "a");
+
+        _up.Remove("a");
+
+        Assert.Empty(_conflicts.Problems());
+    }
+
+    [Fact]
+    public void A_conflict_ends_when_this_instance_stops_its_singleton()
+    {
+        _conflicts.OnAttempt("scheduler", "a");
+
+        _wanted.Clear();
+
+        Assert.Empty(_conflicts.Problems());
     }
 
     [Fact]
