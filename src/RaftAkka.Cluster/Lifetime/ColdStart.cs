@@ -58,8 +58,7 @@ internal sealed class ColdStart
         clientTimeout != JournalDefaults.Raft.GetTimeSpan("raft.client.timeout")
         || new[] { JournalDefaults.Journal, JournalDefaults.SnapshotStore }
             .Select(plugin => $"{plugin}.circuit-breaker.call-timeout")
-            .Any(path => config.HasPath(path)
-                && config.GetTimeSpan(path) < JournalDefaults.Plugins.GetTimeSpan(path));
+            .Any(path => config.HasPath(path) && config.GetTimeSpan(path) <= clientTimeout);
 
     private void ExtendDefaultTimeout(Akka.Actor.Settings settings)
     {

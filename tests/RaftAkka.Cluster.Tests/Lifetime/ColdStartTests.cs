@@ -58,6 +58,31 @@ public sealed class ColdStartTests : IDisposable
         Assert.False(recovery.IsCompleted);
     }
 
+    [Theory, InlineData("60 s"), InlineData("20 minutes")]
+    public async Task A_recovery_also_waits_with_a_call_timeout_above_the_clients(string timeout)
+    {
+        await using var early = await StartAsync(1, $"""
+            akka.persistence.journal.raft.circuit-breaker.call-timeout = {timeout}
+            akka.persistence.snapshot-store.raft.circuit-breaker.call-timeout = {timeout}
+            """);
+
+        var recovery = RecoverAsync(early);
+
+        await AwaitLogAsync(early, "wait to recover until", times: 1);
+        Assert.False(recovery.IsCompleted);
+    }
+
+    [Fact]
+    public async Task A_call_timeout_below_the_clients_ends_a_recovery()
+    {
+        await using var early =
+            await StartAsync(1, "akka.persistence.snapshot-store.raft.circuit-breaker.call-timeout = 50 ms");
+
+        var recovery = RecoverAsync(early);
+
+        await Within.Eventually("the recovery fails", () => recovery.IsFaulted);
+    }
+
     [Fact]
     public async Task The_applications_own_timeout_for_calls_ends_a_recovery()
     {
