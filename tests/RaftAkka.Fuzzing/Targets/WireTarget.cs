@@ -63,8 +63,14 @@ internal sealed class WireTarget() : FuzzTarget("wire")
         yield return new SendCommands(2, batch);
         yield return new SendQueries(3, batch, ReadConsistency.Stale);
         yield return new BatchResults(2, [new CommandResult(new(1), CommandStatus.Done, new byte[] { 7, 8 })]);
+        var view = new ClusterView(new(7), new ServerId("n2"), [new(new("n1"), "192.0.2.1:4051")]);
+        yield return new ClientConnected(new("n1"), view, 1088 * 1024, 64) { CommandType = "SeatCommand" };
+        yield return new ServerStatus(new("n1"), ServerRole.Follower, view, new(43), new(42), new(41))
+        {
+            IsSuspended = true,
+        };
         yield return new MembersReport(
-            new("n1"), new ClusterView(new(7), new ServerId("n2"), [new(new("n1"), "192.0.2.1:4051")]), new(41), true, members,
+            new("n1"), view, new(41), true, members,
             new(43), [new(new("n2"), new(42), null, 7)]);
     }
 

@@ -121,6 +121,10 @@ internal static class WireMessages
         if (type == typeof(BackupOpened)) return RandomBackup(random);
         if (type == typeof(BackupChunk)) return new BackupChunk(Number(random), new byte[random.Next(1, 400)]);
         if (type == typeof(ConnectClient)) return new ConnectClient(new(Name(random)), new(Name(random)), Name(random));
+        if (type == typeof(ClientConnected))
+            return (ClientConnected)Value(type, random) with { CommandType = Text(random) };
+        if (type == typeof(ServerStatus))
+            return (ServerStatus)Value(type, random) with { IsSuspended = random.Next(2) == 0 };
         if (type == typeof(AskToJoin))
             return new AskToJoin(
                 Header, Address(random), random.Next(3) == 0 ? null : (JoinRequest)Value(typeof(JoinRequest), random))
