@@ -37,6 +37,9 @@ internal sealed class NodeActors(IActorContext node, SnapshotStore snapshots)
     /// <summary>Null without a backup target.</summary>
     public IActorRef? BackupStop => _backups?.Stop;
 
+    /// <summary>Null if the scrub is off.</summary>
+    public IActorRef? Files { get; private set; }
+
     public bool HasStateOnDisk => _features is { IsValueCreated: true, Value.Disk: not null };
 
     /// <returns>The number of actors.</returns>
@@ -90,7 +93,7 @@ internal sealed class NodeActors(IActorContext node, SnapshotStore snapshots)
         if (parts.Scrubs && settings.ScrubInterval > TimeSpan.Zero)
         {
             Start(Scrubber.Props(store, log, Server, settings), "scrub");
-            Start(FileWatch.Props(store, log, Server), "files");
+            Files = Start(FileWatch.Props(store, log, Server), "files");
         }
 
         _backups?.Start(Start, Server, log, store);
@@ -129,6 +132,7 @@ internal sealed class NodeActors(IActorContext node, SnapshotStore snapshots)
         Snapshots.Dispose();
         _backups?.Dispose();
         _backups = null;
+        Files = null;
     }
 
     /// <summary>Gives the next actors a new store in place of the closed one.</summary>

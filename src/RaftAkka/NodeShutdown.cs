@@ -6,18 +6,28 @@ using Akka.Actor;
 using Akka.Remote;
 using RaftAkka.Server.Archiving;
 using RaftAkka.Server.Messages;
+using RaftAkka.Snapshots;
 
 namespace RaftAkka;
 
-/// <summary>Lets a node complete its backups before it stops.</summary>
+/// <summary>Lets a node complete its backups and its files before it stops.</summary>
 internal static class NodeShutdown
 {
     /// <summary>The longest time that <see cref="FinishBackupsAsync"/> takes.</summary>
     public static readonly TimeSpan BackupsLimit = BackupStop.Limit + TimeSpan.FromMilliseconds(500);
 
+    /// <summary>The same for <see cref="FinishFilesAsync"/>. It is part of a host's 5 s for a stop.</summary>
+    public static readonly TimeSpan FilesLimit = TimeSpan.FromSeconds(3);
+
     /// <summary>Never fails. Without an answer, the node has stopped or hangs.</summary>
     public static Task FinishBackupsAsync(IActorRef node) =>
         Task.WhenAny(node.Ask(new FinishBackups(), BackupsLimit), node.WatchAsync());
+
+    /// <summary>
+    /// Replaces deleted files. Never fails. Call it after the backups, because it may compact the log.
+    /// </summary>
+    public static Task FinishFilesAsync(IActorRef node) =>
+        Task.WhenAny(node.Ask(new FinishFiles(), FilesLimit), node.WatchAsync());
 
     /// <summary>For a node without a host. Akka's timeout of the phase limits it, too.</summary>
     public static void Add(ActorSystem system, IActorRef node) => CoordinatedShutdown.Get(system).AddTask(
@@ -27,9 +37,14 @@ internal static class NodeShutdown
             return Done.Instance;
         });
 
-    /// <summary>Completes the backups, unless the node outlives the shutdown.</summary>
-    public static Task FinishInShutdownAsync(ActorSystem system, IActorRef node) =>
-        OutlivesShutdown(system) ? Task.CompletedTask : FinishBackupsAsync(node);
+    /// <summary>Completes the backups and the files, unless the node outlives the shutdown.</summary>
+    public static async Task FinishInShutdownAsync(ActorSystem system, IActorRef node)
+    {
+        if (OutlivesShutdown(system)) return;
+
+        await FinishBackupsAsync(node).ConfigureAwait(false);
+        await FinishFilesAsync(node).ConfigureAwait(false);
+    }
 
     // Akka's own transport runs the coordinated shutdown when a TLS handshake fails. With node.conf, the node
     // serves on, and so must still be able to lead.

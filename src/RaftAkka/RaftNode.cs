@@ -94,7 +94,7 @@ public sealed class RaftNode : UntypedActor
         if (_parts.IsUnhosted && !CheckFit()) return;
 
         Begin();
-        if (_parts is { IsUnhosted: true, BackupTarget: not null }) NodeShutdown.Add(Context.System, Self);
+        if (_parts.IsUnhosted) NodeShutdown.Add(Context.System, Self);
 
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(AssociationErrorEvent));
@@ -154,6 +154,10 @@ public sealed class RaftNode : UntypedActor
                 stop.Forward(message);
                 break;
             case PrepareToStop or FinishBackups: Sender.Tell(ReadyToStop.Instance); break;
+            case FinishFiles when _life.IsRunning && _actors.Files is { } files:
+                files.Forward(message);
+                break;
+            case FinishFiles: Sender.Tell(new FilesFinished()); break;
             case ServerReady: OnReady(); break;
             case RestartAs restart when _life.IsRunning: Restart(_healer.OnRestartAs(restart, Condition)); break;
             case RestartDue due when _life.IsStartDue(due.Restarts): StartActors(); break;

@@ -11,7 +11,7 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Hosting.Tests;
 
-/// <summary>However a server is hosted, its backups have its last write when it has stopped.</summary>
+/// <summary>However a server is hosted, its backups and files are complete when it has stopped.</summary>
 [Needs(Need.RealTime | Need.Sockets)]
 public sealed class OrderlyStopTests : HostedApplication
 {
@@ -21,13 +21,14 @@ public sealed class OrderlyStopTests : HostedApplication
     private BackupCatalogue Backups =>
         BackupCatalogue.Read(new FolderTarget(PathOf("backups")), new("raft"), default);
 
+    private string[] Snapshots => Directory.GetFiles(PathOf(""), "*.raft", SearchOption.AllDirectories);
+
     [Theory, InlineData("AddRaft"), InlineData("WithRaft"), InlineData("WithRaftInSharedSystem")]
     public async Task A_host_stores_the_log_before_it_stops(string hosting)
     {
-        using var host = Host(services => Add(services, hosting));
+        using var host = Host(services => Add(services, hosting, BackedUp));
         await host.StartAsync();
-        var client = host.Services.GetService<ActorSystem>()?.GetRaftClient()
-            ?? host.Services.GetRequiredService<RaftClient>();
+        var client = ClientOf(host.Services);
         await FirstBackupAsync();
         await new KeyValueClient(client).PutAsync("last", "write");
         var written = (await client.StatusAsync(timeout: Patience.Limit)).Servers[0].Status!.CommitIndex;
@@ -35,6 +36,21 @@ public sealed class OrderlyStopTests : HostedApplication
         await host.StopAsync();
 
         Assert.True(Backups.PlansForLatest()[0].Pieces[^1].Last.Index >= written);
+    }
+
+    [Theory, InlineData("AddRaft"), InlineData("WithRaft"), InlineData("WithRaftInSharedSystem")]
+    public async Task A_host_writes_a_deleted_snapshot_again_before_it_stops(string hosting)
+    {
+        using var host = Host(services => Add(services, hosting, Server));
+        await host.StartAsync();
+        var client = ClientOf(host.Services);
+        await new KeyValueClient(client).PutAsync("last", "write");
+        await client.TakeSnapshotAsync(Address, Patience.Limit);
+        File.Delete(Assert.Single(Snapshots));
+
+        await host.StopAsync();
+
+        Assert.Single(Snapshots);
     }
 
     [Fact]
@@ -64,17 +80,20 @@ public sealed class OrderlyStopTests : HostedApplication
         Assert.True(Backups.PlansForLatest()[0].Pieces[^1].Last.Index.Value >= written);
     }
 
+    private static RaftClient ClientOf(IServiceProvider services) =>
+        services.GetService<ActorSystem>()?.GetRaftClient() ?? services.GetRequiredService<RaftClient>();
+
     private Task FirstBackupAsync() => Within.Eventually(
         "the first full backup is stored", () => Directory.Exists(PathOf("backups")) && Backups.Ranges.Any());
 
-    private void Add(IServiceCollection services, string hosting)
+    private void Add(IServiceCollection services, string hosting, Action<RaftOptions> server)
     {
         if (hosting == "AddRaft")
-            services.AddRaft(BackedUp);
+            services.AddRaft(server);
         else if (hosting == "WithRaft")
-            services.AddPatientAkka("app", akka => akka.WithRaft(BackedUp).WithRaftClient());
+            services.AddPatientAkka("app", akka => akka.WithRaft(server).WithRaftClient());
         else
-            services.AddPatientAkka("raftakka", akka => akka.WithRaftInSharedSystem(BackedUp)
+            services.AddPatientAkka("raftakka", akka => akka.WithRaftInSharedSystem(server)
                 .WithRaftClientInSharedSystem(
                     Patience.ForClient(new() { Cluster = new("hosted"), Seeds = [Address] }), null));
     }

@@ -88,6 +88,22 @@ public sealed class ScrubTests : DamagedFiles
         await IsSoundAsync(1);
     }
 
+    [TheoryOn(Systems.Unix), Needs(Need.LongRun)]
+    [InlineData("", "*.seg"), InlineData("snapshots", "*.raft"), InlineData("state", "CONTENTS")]
+    public async Task Files_that_are_deleted_right_before_a_stop_are_replaced(string folder, string pattern)
+    {
+        ScrubInterval = TimeSpan.FromHours(1);
+        await BeginAsync(servers: 1);
+        await Client.ExecuteAsync(new byte[] { 99 }, Patience.Limit);
+
+        Array.ForEach(
+            Directory.GetFiles(PathOf(1, folder), pattern, SearchOption.AllDirectories), File.Delete);
+        await RestartAsync(1);
+
+        await IsSoundAsync(1);
+        Assert.Equal(1, (await Client.QueryAsync(new byte[] { 99 }, timeout: Patience.Limit)).Length);
+    }
+
     [Theory]
     [InlineData(true, ".sst")]   // The live state shares the table, and no other server has a copy.
     [InlineData(false, ".seg")]

@@ -72,6 +72,53 @@ public sealed class FileWatchTests() : TimerlessTestKit(DurableLogTests.Config)
         Assert.Matches("7.sst .* is missing", Assert.IsType<FilesMissing>(Check(watch, snapshot)).Facts);
     }
 
+    [Fact]
+    public void A_stop_waits_until_a_missing_snapshot_is_back()
+    {
+        var (watch, snapshot) = (Start(_rig.Store), _rig.Write(5));
+        _segments.Put(SegmentHeader.NameOf(1), []);
+        _rig.Disk.Remove(SnapshotRig.NameOf(5));
+        var host = BeginStop(watch);
+
+        Assert.Null(Check(watch, snapshot));
+        Assert.True(Assert.IsType<FilesMissing>(Check(watch, snapshot)).IsStopping);
+        Assert.False(host.HasMessages);
+
+        Check(watch, _rig.Write(5));
+        host.ExpectMsg<FilesFinished>();
+    }
+
+    [Fact]
+    public void A_stop_writes_nothing_into_a_wiped_directory()
+    {
+        var (watch, snapshot) = (Start(_rig.Store), _rig.Write(5));
+        _rig.Disk.Remove(SnapshotRig.NameOf(5));
+        var host = BeginStop(watch);
+
+        Assert.Null(Check(watch, snapshot));
+
+        host.ExpectMsg<FilesFinished>();
+    }
+
+    [Fact]
+    public void A_stop_does_not_wait_for_a_server_that_replaces_no_files()
+    {
+        var watch = Start(_rig.Store);
+        var host = BeginStop(watch);
+
+        watch.Tell(new CannotReplaceFiles());
+
+        host.ExpectMsg<FilesFinished>();
+    }
+
+    private TestProbe BeginStop(IActorRef watch)
+    {
+        var host = CreateTestProbe();
+        watch.Tell(new FinishFiles(), host);
+        ExpectMsg<FileCheckDue>();
+        return host;
+    }
+
     private IActorRef Start(SnapshotStore store) => Sys.ActorOf(FileWatch.Props(store, TestActor, TestActor));
 
     /// <returns>The report of one check; null if it has none.</returns>

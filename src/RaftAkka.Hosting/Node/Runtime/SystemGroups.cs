@@ -48,10 +48,9 @@ internal sealed class SystemGroups(ActorSystem application, NodeRuntime runtime)
         _servers[settings.Group.Value] = server;
         runtime.Add(server);
         runtime.OnStop(StopSteps.TransferLeadership, server.HandOverAsync, server.HandOverLimit);
-        if (settings.BackupTarget is not null)
-            runtime.OnStop(
-                StopSteps.FinishBackups, () => NodeShutdown.FinishInShutdownAsync(application, server.Node),
-                server.BackupsLimit);
+        runtime.OnStop(
+            StopSteps.FinishBackups, () => NodeShutdown.FinishInShutdownAsync(application, server.Node),
+            server.BackupsLimit + NodeShutdown.FilesLimit);
         return server;
     }
 

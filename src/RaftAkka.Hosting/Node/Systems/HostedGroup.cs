@@ -183,6 +183,7 @@ internal sealed class HostedGroup : IRaftServer
         if (IsStopped) return;
 
         await StepDownAsync(handsOver ? HandOverLimit : null).ConfigureAwait(false);
+        if (!_nodeEnded.IsCompleted) await NodeShutdown.FinishFilesAsync(Node).ConfigureAwait(false);
         _ready.TrySetCanceled();
         if (isForGood && Share!.LeaveIfLast() is not null) return;   // The node ends with the host.
 

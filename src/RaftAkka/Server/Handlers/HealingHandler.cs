@@ -33,6 +33,9 @@ internal sealed class HealingHandler(RoleContext context) : IMessageHandler
             case DiskNotReserved failed:
                 context.Applicant.Reservation.OnNotReserved(failed);
                 return true;
+            case FileCheckDue when !role.HearsPeers:
+                Sender.Tell(new CannotReplaceFiles());
+                return true;
             case IScrubReport report:
                 if (role.HearsPeers && context.Scrub.Receive(report, Sender, role.Tolerance))
                     role.OnCompacted();

@@ -10,10 +10,12 @@ namespace RaftAkka.Server.Healing;
 /// <summary>
 /// Reports what the <see cref="FileWatch"/> misses, and writes a state in memory to a snapshot again.
 /// Replacing a checkpoint or a segment deletes other files, so the scrub does that after a longer absence.
+/// A stop cannot wait for the scrub, because it discards the live state.
 /// </summary>
 internal sealed class LostFiles(ServerContext server, SnapshotKeeper snapshots)
 {
     private TimeSpan _nextSnapshot;
+    private StoredSnapshot? _triedAtStop;
 
     /// <summary>What the operator should know; null if no file is missing.</summary>
     public string? Problem { get; private set; }
@@ -24,8 +26,41 @@ internal sealed class LostFiles(ServerContext server, SnapshotKeeper snapshots)
         var needed = snapshots.Obstacle is null ? snapshots.Newest : null;
         if (report is FileCheckDue) watch.Tell(new CheckFiles(needed));
         if (report is FilesComplete) Problem = null;
-        if (report is FilesMissing missing && (missing.Of is null || ReferenceEquals(missing.Of, needed)))
-            OnMissing(missing);
+        if (report is not FilesMissing missing) return;
+        if (missing.Of is not null && !ReferenceEquals(missing.Of, needed)) return;
+
+        if (missing.IsStopping) OnMissingAtStop(missing, watch);
+        else OnMissing(missing);
+    }
+
+    private void OnMissingAtStop(FilesMissing missing, IActorRef watch)
+    {
+        Report(
+            $"The server stops, and lacks a file for its next start: {missing.Facts}. "
+            + (server.Settings.Heals ? "It tries to replace the file first. " : "")
+            + "If that start fails, put the file back, or replace the server, or restore a backup if it is "
+            + "the only one.");
+        if (!server.Settings.Heals)
+        {
+            watch.Tell(new CannotReplaceFiles());
+        }
+        else if (missing.Segment is { } number)
+        {
+            var failure = new ReadFailure(ReadFailureKind.Missing, missing.Facts);
+            server.Parts.Log.Tell(new FindSegment(number, failure, Drops: true));
+        }
+        else if (!snapshots.IsTaking)
+        {
+            if (ReferenceEquals(missing.Of, _triedAtStop)) watch.Tell(new CannotReplaceFiles());
+            else snapshots.Take();
+            _triedAtStop = missing.Of;
+        }
+    }
+
+    private void Report(string problem)
+    {
+        if (problem != Problem) server.Events.Warn(LogId.FilesMissing, problem);
+        Problem = problem;
     }
 
     private void OnMissing(FilesMissing missing)
@@ -34,9 +69,7 @@ internal sealed class LostFiles(ServerContext server, SnapshotKeeper snapshots)
         var next = rewrites ? "It writes the snapshot again."
             : server.Settings.Heals ? "Put the file back, or wait until the scrub has replaced it."
             : "Put the file back, or replace the server, or back up its state if it is the only one.";
-        var problem = $"The server lacks a file for its next start: {missing.Facts}. Keep it running. {next}";
-        if (problem != Problem) server.Events.Warn(LogId.FilesMissing, problem);
-        Problem = problem;
+        Report($"The server lacks a file for its next start: {missing.Facts}. Keep it running. {next}");
         if (!rewrites || snapshots.IsTaking || server.Now < _nextSnapshot) return;
 
         _nextSnapshot = server.Now + SnapshotPolicy.RetryAfter;

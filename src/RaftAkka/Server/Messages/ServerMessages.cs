@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Akka.Actor;
+using Akka.Event;
 using RaftAkka.Machine;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
@@ -46,7 +47,7 @@ internal sealed class PrepareToStop : INoSerializationVerificationNeeded
 /// The node is about to stop, and has no more use for its server. Answered with <see cref="ReadyToStop"/>
 /// when the backup target has the writes that the server has acknowledged, or after a time limit.
 /// </summary>
-internal sealed record FinishBackups : INoSerializationVerificationNeeded;
+internal sealed record FinishBackups : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
 /// <summary>That step before the stop has ended, whether it has succeeded or not.</summary>
 internal sealed class ReadyToStop : INoSerializationVerificationNeeded

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using RaftAkka.Dispatch;
 using RaftAkka.Log;
 
@@ -8,9 +9,13 @@ namespace RaftAkka.Snapshots;
 /// Checks every second that the files of a restart still have their names: the newest snapshot, its
 /// checkpoint, and the sealed segments. A running server rarely opens them, and a pass of the
 /// <see cref="Scrubber"/> may take days. The log watches its current segment itself.
+/// Before a stop, it checks at once, and again until the server has replaced what is missing.
 /// </summary>
 internal sealed class FileWatch(SnapshotStore store, IActorRef log, IActorRef server) : UntypedActor
 {
+    private static readonly TimeSpan StoppingInterval = TimeSpan.FromMilliseconds(100);
+
+    private readonly List<IActorRef> _stoppingHosts = [];
     private ICancelable? _due;
     private bool _awaitsLog;
     private StoredSnapshot? _newest;
@@ -18,12 +23,13 @@ internal sealed class FileWatch(SnapshotStore store, IActorRef log, IActorRef se
     private FilesMissing? _previous;
     private bool _hasReported;
 
+    private bool IsStopping => _stoppingHosts.Count > 0;
+
     public static Props Props(SnapshotStore store, IActorRef log, IActorRef server) =>
         Akka.Actor.Props.Create(() => new FileWatch(store, log, server))
             .WithDispatcher(SnapshotWriter.Dispatcher);
 
-    protected override void PreStart() =>
-        _due = Context.System.Scheduler.TellEvery(DirectoryWatch.Interval, Self, new FileCheckDue());
+    protected override void PreStart() => CheckEvery(DirectoryWatch.Interval);
 
     protected override void PostStop() => _due?.Cancel();
 
@@ -35,17 +41,44 @@ internal sealed class FileWatch(SnapshotStore store, IActorRef log, IActorRef se
             case FileCheckDue: server.Tell(message); break;
             case CheckFiles check: OnCheck(check.Newest); break;
             case SegmentScrub segments: OnSegments(segments); break;
+            case FinishFiles: OnFinish(); break;
+            case CannotReplaceFiles: AllowStop(); break;
             default: Unhandled(message); break;
         }
     }
 
-    private static FilesMissing? FindIn(SegmentScrub segments)
+    private void CheckEvery(TimeSpan interval)
+    {
+        _due?.Cancel();
+        _due = Context.System.Scheduler.TellEvery(interval, Self, new FileCheckDue());
+    }
+
+    private void OnFinish()
+    {
+        _stoppingHosts.Add(Sender);
+        CheckEvery(StoppingInterval);
+        Self.Tell(new FileCheckDue());
+    }
+
+    private void AllowStop()
+    {
+        if (!IsStopping) return;
+
+        foreach (var host in _stoppingHosts) host.Tell(new FilesFinished());
+        _stoppingHosts.Clear();
+        CheckEvery(DirectoryWatch.Interval);
+    }
+
+    // The newest comes first, because the snapshot that replaces it also replaces the older ones.
+    private FilesMissing? FindIn(SegmentScrub segments)
     {
         var names = segments.Disk.List().ToHashSet();
-        for (var number = segments.Oldest; number < segments.Active; number++)
+        var newest = IsStopping ? segments.Active : segments.Active - 1;
+        for (var number = newest; number >= segments.Oldest; number--)
         {
             var name = SegmentHeader.NameOf(number);
-            if (!names.Contains(name)) return new($"{name} is not in {segments.Disk.Location}");
+            if (!names.Contains(name))
+                return new($"{name} is not in {segments.Disk.Location}") { Segment = number };
         }
 
         return null;
@@ -65,11 +98,14 @@ internal sealed class FileWatch(SnapshotStore store, IActorRef log, IActorRef se
         _awaitsLog = false;
         try
         {
-            Report((_newest is null ? null : FindIn(_newest)) ?? FindIn(segments));
+            // A server whose directory was wiped is meant to start empty.
+            if (IsStopping && !segments.Disk.List().Any(SetAside.IsOfLog)) AllowStop();
+            else Report((_newest is null ? null : FindIn(_newest)) ?? FindIn(segments));
         }
         catch (Exception)
         {
             // A failed read says nothing about a name, and must not stop the node. The scrub reports it.
+            AllowStop();
         }
     }
 
@@ -78,7 +114,7 @@ internal sealed class FileWatch(SnapshotStore store, IActorRef log, IActorRef se
     {
         if (missing is not null && missing == _previous)
         {
-            server.Tell(missing);
+            server.Tell(missing with { IsStopping = IsStopping });
             _hasReported = true;
         }
         else if (missing is null && _hasReported)
@@ -88,6 +124,7 @@ internal sealed class FileWatch(SnapshotStore store, IActorRef log, IActorRef se
         }
 
         _previous = missing;
+        if (missing is null) AllowStop();
     }
 
     private FilesMissing? FindIn(StoredSnapshot snapshot)
@@ -123,9 +160,27 @@ internal sealed record FileCheckDue : IScrubReport;
 internal sealed record CheckFiles(StoredSnapshot? Newest) : INoSerializationVerificationNeeded;
 
 /// <summary>The watch repeats this with each check that misses a file.</summary>
-/// <param name="Facts">Names the first such file.</param>
+/// <param name="Facts">Names one such file.</param>
 /// <param name="Of">The snapshot that lacks it; null for a segment.</param>
-internal sealed record FilesMissing(string Facts, StoredSnapshot? Of = null) : IScrubReport;
+internal sealed record FilesMissing(string Facts, StoredSnapshot? Of = null) : IScrubReport
+{
+    /// <summary>The number of the segment; null for a snapshot.</summary>
+    public long? Segment { get; init; }
+
+    /// <summary>Whether a stop waits for the file's replacement.</summary>
+    public bool IsStopping { get; init; }
+}
 
 /// <summary>The files that the watch has missed are back, or are no longer needed.</summary>
 internal sealed record FilesComplete : IScrubReport;
+
+/// <summary>A stop need not wait: the server still recovers, does not heal, or has tried in vain.</summary>
+internal sealed record CannotReplaceFiles : INoSerializationVerificationNeeded;
+
+/// <summary>
+/// The node is about to stop. It answers <see cref="FilesFinished"/>; the sender limits the wait.
+/// </summary>
+internal sealed record FinishFiles : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+
+/// <summary>No file is missing that the server could replace.</summary>
+internal sealed record FilesFinished : INoSerializationVerificationNeeded;
