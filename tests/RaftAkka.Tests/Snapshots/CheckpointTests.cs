@@ -55,6 +55,20 @@ public sealed class CheckpointTests : IDisposable
     }
 
     [Fact]
+    public void A_checkpoint_whose_snapshot_was_moved_away_stays_until_it_has_a_successor()
+    {
+        Checkpoint(7);
+        _rig.Store.Prune(keep: 1, inUse: []);
+        _rig.Disk.Remove(NameOf(7));
+
+        Checkpoint(9);
+        Assert.Contains(Last(7).Index, _engine.ListCheckpoints());
+
+        _rig.Store.Prune(keep: 1, inUse: []);
+        Assert.Equal([Last(9).Index], _engine.ListCheckpoints());
+    }
+
+    [Fact]
     public void A_full_backup_scans_its_checkpoint_once()
     {
         for (var key = 0; key < 5; key++) _copy.Put([1, (byte)key], Pattern(700_000, key));

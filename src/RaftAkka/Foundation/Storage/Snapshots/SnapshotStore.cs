@@ -28,6 +28,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     private readonly List<IDisk> _deleted = [];   // Directories that other threads may still use.
     private volatile OpenedStore? _opened;
     private JournalEndFile? _end;
+    private LogIndex? _newestAtPrune;
 
     /// <summary>Whether a server writes a file of this name beside its snapshots.</summary>
     public static bool IsOwnFile(string name) =>
@@ -172,7 +173,9 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     public CheckpointManifest Checkpoint(IWorkingCopy copy, EntryId last)
     {
         using var naming = State.Naming.EnterScope();
-        DeleteUnnamedCheckpoints();
+
+        // If the newest snapshot's file was moved away, putting it back must help until it has a successor.
+        DeleteUnnamedCheckpoints(spared: _newestAtPrune == last.Index ? null : _newestAtPrune);
 
         // Its snapshot could not be read for a while, and the log may already depend on it.
         if (State.Engine.ListCheckpoints().Contains(last.Index))
@@ -216,6 +219,8 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         var names = Disk.List();
         var finished = Finished(names).Where(last => !_unreadable.Contains(last)).ToList();
         if (finished.Count == 0) return 0;
+
+        _newestAtPrune = finished[0].Index;
 
         // An imported snapshot is as large as the state, and a later checkpoint makes it needless.
         var checkpoints = State.HasEngine ? State.Engine.ListCheckpoints() : [];
@@ -371,10 +376,11 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     }
 
     // One thread takes checkpoints and deletes them, and a received one gets its snapshot under the lock.
-    private void DeleteUnnamedCheckpoints()
+    private void DeleteUnnamedCheckpoints(LogIndex? spared = null)
     {
         using var naming = State.Naming.EnterScope();
         HashSet<LogIndex> named = [.. Finished(Disk.List()).Select(last => last.Index)];
+        if (spared is { } index) named.Add(index);
         lock (_readers) named.UnionWith(_readers.Select(reader => reader.Snapshot.Last.Index));
         foreach (var checkpoint in State.Engine.ListCheckpoints().Except(named)) State.Engine.Delete(checkpoint);
     }
