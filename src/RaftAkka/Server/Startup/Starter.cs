@@ -57,6 +57,7 @@ internal sealed class Starter
     public bool MayBeNewCluster => _server.View.Current.Leader is null && Facts is
     {
         Log: OwnLog.Empty, HasListened: true, News: ClusterNews.None, Target: not TargetState.HasBackups,
+        Restore: not RestoreSetting.Required,
     };
 
     private string Target => _server.Settings.BackupTarget!;

@@ -65,12 +65,15 @@ public sealed class ReadsWithoutLeaderTests : ServerStory
     }
 
     [Theory, InlineData("joins"), InlineData("has a leader"), InlineData("has heard a member")]
+    [InlineData("must restore"), InlineData("is refused")]
     public void A_server_without_entries_refuses_stale_reads_if_its_cluster_exists(string proof)
     {
         Settings = Settings with { Joins = proof == "joins" };
+        if (proof == "must restore") Settings = Settings with { BackupRestore = "2026-03-01T12:00:00Z" };
         Follows(term: 0);
         Wait(1000);
         if (proof == "has a leader") Ann.Beats(term: 4, Id(9, 4), commit: 9);
+        if (proof == "is refused") Assert.All(Peers, peer => peer.Refuses(term: 0, SamsDisk));
         var header = new MessageHeader(Cluster, Group, Ann.Id, new(4)) { Founding = new(7) };
         if (proof == "has heard a member") Ann.Says(new RequestPreVote(header, new(5), Id(9, 4)));
 
