@@ -3,6 +3,7 @@ using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Cluster.Formation;
 using RaftAkka.Cluster.Tests.Guarantees;
 using RaftAkka.Cluster.Tests.Lifetime;
@@ -82,6 +83,12 @@ public sealed class LeaseConflictTests
         // A region without its coordinator delays the start.
         await shipping.AwaitHealthAsync(
             "raft-cluster", Unhealthy, "/scheduler'", "/jobsCoordinator'", "[billing], holds it");
+
+        var manager = await shipping.Services.GetRequiredService<ActorSystem>()
+            .ActorSelection("/user/scheduler").ResolveOne(Patience.Limit);
+        await manager.GracefulStop(Patience.Limit);
+        var report = await shipping.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+        Assert.DoesNotContain("/scheduler'", report.Entries["raft-cluster"].Description);
 
         await copies.StopAsync(billing);
         await shipping.AwaitHealthAsync("raft-cluster", Healthy);

@@ -81,6 +81,8 @@ public sealed class ColdStartTests : IDisposable
         var recovery = RecoverAsync(early);
 
         await Within.Eventually("the recovery fails", () => recovery.IsFaulted);
+        Assert.True(recovery.Exception!.InnerException is TimeoutException or OperationCanceledException,
+            $"{recovery.Exception}");
     }
 
     [Fact]

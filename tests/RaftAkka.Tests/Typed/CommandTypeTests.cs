@@ -60,10 +60,12 @@ public sealed class CommandTypeTests : TimerlessTestKit
         await ExpectMsgAsync("no warning");
     }
 
-    [Fact, Needs(Need.RealTime)]
-    public async Task A_subtype_that_the_machine_lacks_is_refused()
+    [Theory, Needs(Need.RealTime)]
+    [InlineData(typeof(Counter<Reserve>)), InlineData(typeof(Counter<Book>))]
+    [InlineData(typeof(Counter<RoomCommand>))]
+    public async Task A_subtype_that_the_machine_lacks_is_refused(Type machine)
     {
-        await using var cluster = await StartAsync(() => new Counter<Reserve>());
+        await using var cluster = await StartAsync(() => (IStateMachine)Activator.CreateInstance(machine)!);
         var client = new StateMachineClient<SeatCommand, int>(cluster.Client);
 
         await Assert.ThrowsAsync<CommandNotAppliedException>(() => client.ExecuteAsync(new Cancel(7)));
@@ -124,6 +126,12 @@ public sealed class CommandTypeTests : TimerlessTestKit
     private sealed record Reserve(int Seat) : SeatCommand;
 
     private sealed record Cancel(int Seat) : SeatCommand;
+
+    private abstract record RoomCommand;
+
+    private record Book(int Seat) : RoomCommand;
+
+    private sealed record BookSuite(int Seat) : Book(Seat);
 
     [StoredName("CommandTypeTests.Cancel")]
     private abstract record Renamed;
