@@ -212,7 +212,7 @@ public static class SharedSystemHosting
 
         builder.AddHocon(ApplicationSystem.Additions, HoconAddMode.Append);
         if (early.BackupTarget is not null)
-            StopSteps.FinishBackups.ExtendPhase(builder, NodeShutdown.BackupsLimit);
+            StopSteps.FinishBackups.ExtendPhase(builder, NodeShutdown.BackupsLimit + NodeShutdown.FilesLimit);
         var call = new DeclaredGroups((_, hocon, files) => [atStart(hocon, files)]);
         call.AddTo(builder);
         return builder.WithStart((system, registry) =>

@@ -39,6 +39,7 @@ public sealed class OrderlyStopTests : HostedApplication
     }
 
     [Theory, InlineData("AddRaft"), InlineData("WithRaft"), InlineData("WithRaftInSharedSystem")]
+    [Needs(Need.LongRun)]
     public async Task A_host_writes_a_deleted_snapshot_again_before_it_stops(string hosting)
     {
         using var host = Host(services => Add(services, hosting, Server));

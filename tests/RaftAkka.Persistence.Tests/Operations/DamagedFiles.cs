@@ -103,6 +103,10 @@ public abstract class DamagedFiles : IAsyncLifetime, IDisposable
                 "all are equal", () => new RaftAdminClient(Client).VerifyAsync(), all => all.AreEqual);
     }
 
+    /// <summary>Leaves its client running, whose session would end with an entry.</summary>
+    protected Task StopServerAsync(int server) =>
+        _hosts[server].Services.GetRequiredService<IRaftServer>().StopAsync();
+
     protected async Task RestartAsync(int server, Action? meanwhile = null)
     {
         await _hosts[server].StopAsync();

@@ -104,6 +104,19 @@ public sealed class ScrubTests : DamagedFiles
         Assert.Equal(1, (await Client.QueryAsync(new byte[] { 99 }, timeout: Patience.Limit)).Length);
     }
 
+    [FactOn(Systems.Unix), Needs(Need.LongRun)]
+    public async Task A_stop_also_replaces_a_checkpoint_after_which_nothing_was_applied()
+    {
+        ScrubInterval = TimeSpan.FromHours(1);
+        await BeginAsync(servers: 1);
+        var contents = Path.Combine(Newest(1, "state", "checkpoint-*"), "CONTENTS");
+
+        File.Delete(contents);
+        await StopServerAsync(1);
+
+        Assert.True(File.Exists(Path.Combine(Newest(1, "state", "checkpoint-*"), "CONTENTS")));
+    }
+
     [Theory]
     [InlineData(true, ".sst")]   // The live state shares the table, and no other server has a copy.
     [InlineData(false, ".seg")]

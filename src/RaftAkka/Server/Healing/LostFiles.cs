@@ -20,41 +20,43 @@ internal sealed class LostFiles(ServerContext server, SnapshotKeeper snapshots)
     /// <summary>What the operator should know; null if no file is missing.</summary>
     public string? Problem { get; private set; }
 
-    public void Receive(IScrubReport report, IActorRef watch)
+    /// <returns>The snapshot that the server must replace now, because it stops; otherwise null.</returns>
+    public SnapshotUnverified? Receive(IScrubReport report, IActorRef watch)
     {
         // A state that is being repaired or restored may do without its snapshot.
         var needed = snapshots.Obstacle is null ? snapshots.Newest : null;
         if (report is FileCheckDue) watch.Tell(new CheckFiles(needed));
         if (report is FilesComplete) Problem = null;
-        if (report is not FilesMissing missing) return;
-        if (missing.Of is not null && !ReferenceEquals(missing.Of, needed)) return;
+        if (report is not FilesMissing missing) return null;
+        if (missing.Of is not null && !ReferenceEquals(missing.Of, needed)) return null;
+        if (missing.IsStopping) return OnMissingAtStop(missing, watch);
 
-        if (missing.IsStopping) OnMissingAtStop(missing, watch);
-        else OnMissing(missing);
+        OnMissing(missing);
+        return null;
     }
 
-    private void OnMissingAtStop(FilesMissing missing, IActorRef watch)
+    private SnapshotUnverified? OnMissingAtStop(FilesMissing missing, IActorRef watch)
     {
         Report(
             $"The server stops, and lacks a file for its next start: {missing.Facts}. "
             + (server.Settings.Heals ? "It tries to replace the file first. " : "")
             + "If that start fails, put the file back, or replace the server, or restore a backup if it is "
             + "the only one.");
-        if (!server.Settings.Heals)
+        if (snapshots.IsTaking) return null;
+
+        if (!server.Settings.Heals || (missing.Of is not null && ReferenceEquals(missing.Of, _triedAtStop)))
         {
             watch.Tell(new CannotReplaceFiles());
+            return null;
         }
-        else if (missing.Segment is { } number)
-        {
-            var failure = new ReadFailure(ReadFailureKind.Missing, missing.Facts);
-            server.Parts.Log.Tell(new FindSegment(number, failure, Drops: true));
-        }
-        else if (!snapshots.IsTaking)
-        {
-            if (ReferenceEquals(missing.Of, _triedAtStop)) watch.Tell(new CannotReplaceFiles());
-            else snapshots.Take();
-            _triedAtStop = missing.Of;
-        }
+
+        var failure = new ReadFailure(ReadFailureKind.Missing, missing.Facts);
+        if (missing.Segment is { } number)
+            server.Parts.Log.Tell(new FindSegment(number, failure, Drops: true) { IsUrgent = true });
+        if (missing.Of is not { } snapshot) return null;
+
+        _triedAtStop = snapshot;
+        return new SnapshotUnverified(snapshot.Last, failure, missing.IsGone) { Absence = Absence.Lasting };
     }
 
     private void Report(string problem)

@@ -57,7 +57,7 @@ internal sealed class ScrubFindings(
     /// <returns>Whether the log was compacted.</returns>
     public bool Receive(IScrubReport report, IActorRef scrubber, FailureTolerance? tolerance)
     {
-        _lost.Receive(report, scrubber);
+        if (_lost.Receive(report, scrubber) is { } lost) OnSnapshot(lost, tolerance);
         if (report is ScrubDue) scrubber.Tell(new BeginScrub(snapshots.Newest?.Last));
         if (report is ScrubEnded ended) OnEnded(ended.Bytes);
         if (report is SnapshotUnverified snapshot) OnSnapshot(snapshot, tolerance);

@@ -156,6 +156,20 @@ public sealed class ScrubFindingsTests
         _sam.Machine.HearsNothing();
     }
 
+    [Fact]
+    public void A_stop_replaces_a_snapshot_that_lacks_a_file_like_the_scrub_and_waits_for_that()
+    {
+        HasSnapshot();
+        var missing = new FilesMissing("7.sst is gone", _parts.Keeper.Newest) { IsStopping = true };
+
+        Receives(missing);
+        Receives(missing);
+
+        Assert.Equal(Id(3, 5), _sam.Snapshots.Hears<SetSnapshotAside>().Last);
+        WritesSnapshot();
+        _scrubber.HearsNothing();
+    }
+
     private void AssertChangesNothing(SnapshotUnverified found, string advice)
     {
         HasSnapshot();

@@ -53,7 +53,8 @@ internal sealed partial class DurableLog
 
     private void OnFindSegment(OpenedLog log, FindSegment find, bool hasSpace)
     {
-        if (!find.IsRepeated && log.Dropping.Contains(find.Number)) return;
+        var hasTimer = !find.IsRepeated && log.Dropping.Contains(find.Number);
+        if (hasTimer && !find.IsUrgent) return;
 
         var (segmented, contents) = (log.SegmentedLog, log.SegmentedLog.Contents);
         if (find.Drops && hasSpace)
@@ -66,6 +67,8 @@ internal sealed partial class DurableLog
             .Select(segment => segment.Last).LastOrDefault(contents.Base.Index);
         var exists = segmented.HasSegmentsBefore(find.Number + 1);
         log.Server.Tell(new SegmentFound(find, exists ? last : null));
+        if (hasTimer) return;
+
         if (!exists || !find.Drops)
         {
             log.Dropping.Remove(find.Number);

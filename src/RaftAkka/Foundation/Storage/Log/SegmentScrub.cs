@@ -58,6 +58,9 @@ internal sealed record FindSegment(long Number, ReadFailure Failure, bool Drops)
     /// <summary>Whether the log has sent this to itself.</summary>
     public bool IsRepeated { get; init; }
 
+    /// <summary>Whether a stop waits, so that the log reports at once, even between two repeats.</summary>
+    public bool IsUrgent { get; init; }
+
     /// <summary>Whether a read has failed, and not the scrub.</summary>
     public bool IsFromRead { get; init; }
 }

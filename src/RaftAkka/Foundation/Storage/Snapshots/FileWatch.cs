@@ -130,7 +130,8 @@ internal sealed class FileWatch(SnapshotStore store, IActorRef log, IActorRef se
     private FilesMissing? FindIn(StoredSnapshot snapshot)
     {
         var name = SnapshotFileNames.Of(snapshot.Last);
-        if (!HasSnapshot(name)) return new($"{name} is not in {store.Disk.Location}", snapshot);
+        if (!HasSnapshot(name))
+            return new($"{name} is not in {store.Disk.Location}", snapshot) { IsGone = true };
         if (!snapshot.IsCheckpoint || store.StateDirectory is not { } directory) return null;
 
         // The paths say nothing about the files of a directory that was moved.
@@ -166,6 +167,9 @@ internal sealed record FilesMissing(string Facts, StoredSnapshot? Of = null) : I
 {
     /// <summary>The number of the segment; null for a snapshot.</summary>
     public long? Segment { get; init; }
+
+    /// <summary>Whether the snapshot's own file is missing, and not one of its checkpoint.</summary>
+    public bool IsGone { get; init; }
 
     /// <summary>Whether a stop waits for the file's replacement.</summary>
     public bool IsStopping { get; init; }
