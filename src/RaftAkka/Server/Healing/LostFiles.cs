@@ -50,7 +50,9 @@ internal sealed class LostFiles(ServerContext server, SnapshotKeeper snapshots)
             return null;
         }
 
-        var failure = new ReadFailure(ReadFailureKind.Missing, missing.Facts);
+        // As in the scrub, a checkpoint that lacks one of its files is damaged.
+        var kind = missing.Of is null || missing.IsGone ? ReadFailureKind.Missing : ReadFailureKind.Damaged;
+        var failure = new ReadFailure(kind, missing.Facts);
         if (missing.Segment is { } number)
             server.Parts.Log.Tell(new FindSegment(number, failure, Drops: true) { IsUrgent = true });
         if (missing.Of is not { } snapshot) return null;
