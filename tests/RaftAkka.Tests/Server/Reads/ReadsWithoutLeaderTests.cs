@@ -73,7 +73,7 @@ public sealed class ReadsWithoutLeaderTests : ServerStory
         Follows(term: 0);
         Wait(1000);
         if (proof == "has a leader") Ann.Beats(term: 4, Id(9, 4), commit: 9);
-        if (proof == "is refused") Assert.All(Peers, peer => peer.Refuses(term: 0, SamsDisk));
+        if (proof == "is refused") Assert.All(Peers, peer => peer.Refuses(term: 0, DiskId.Unknown));
         var header = new MessageHeader(Cluster, Group, Ann.Id, new(4)) { Founding = new(7) };
         if (proof == "has heard a member") Ann.Says(new RequestPreVote(header, new(5), Id(9, 4)));
 
