@@ -5,6 +5,7 @@ using Akka.Event;
 using RaftAkka.Coordination.Store;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.KeyValue.Data;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Coordination;
 
@@ -142,11 +143,13 @@ public sealed class RaftLease : Lease
         try
         {
             if (callback is not null) callback(new LeaseException(loss, cause));
-            else if (!_store.IsDisposed) _store.Log.Warning(cause, "{0}", loss);
+            else if (!_store.IsDisposed) _store.Log.Warning(LogId.LeaseLost, cause, "{0}", loss);
         }
         catch (Exception thrown)
         {
-            _store.Log.Error(thrown, "The callback for a lost lease threw an exception. {0}", loss);
+            _store.Log.Error(
+                LogId.LeaseCallbackFailed, thrown,
+                "The callback for a lost lease threw an exception. {0}", loss);
         }
     }
 

@@ -7,6 +7,7 @@ using RaftAkka.Client;
 using RaftAkka.Coordination.Store;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.KeyValue;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Coordination;
 
@@ -44,6 +45,7 @@ public sealed class RaftLeases : IExtension
         Resolver = new ResolverLease(system);
         if (Resolver.IsUsed)
             log.Warning(
+                LogId.SettingDoubtful,
                 "The Split Brain Resolver uses lease-majority. A node that is downed during a pause, and wakes up more "
                 + "than release-after ({0} s) later, gets the lease and continues as a second cluster. Prefer "
                 + "keep-majority, and keep the lease for singletons and shards.", Resolver.ReleaseAfter.TotalSeconds);
@@ -129,6 +131,7 @@ public sealed class RaftLeases : IExtension
             catch (LeaseException failure)
             {
                 Store.Log.Warning(
+                    LogId.LeaseTestFailed,
                     "The Raft lease failed its self-test, which runs again in {0} s. Until it passes, its singletons and shards "
                     + "do not start. {1}", SelfTestRetryDelay.TotalSeconds, failure.Message);
             }

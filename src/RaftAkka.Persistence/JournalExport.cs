@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Persistence.Moving;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Persistence;
 
@@ -53,6 +54,7 @@ public sealed class JournalExport(ActorSystem system, string sourcePluginId = Ra
             var result = CopyTo(target, cancellationToken);
             if (target.HasDroppedCommandIds)
                 Logging.GetLogger(system, typeof(JournalExport)).Warning(
+                    LogId.ExportWithoutKeys,
                     "The export to SQL has left out the ids of commands, for which the tables have no "
                     + "column. It has all events, but cannot tell a repeated command from a new one. To keep "
                     + "the ids, also export to a file.");

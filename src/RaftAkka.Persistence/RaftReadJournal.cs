@@ -12,6 +12,7 @@ using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Queries;
+using RaftAkka.Telemetry;
 using Decider = Akka.Streams.Supervision.Decider;
 using Of = RaftAkka.Persistence.Formats.Source;
 
@@ -185,6 +186,7 @@ public sealed class RaftReadJournal :
         if (decider(unreadable) == Akka.Streams.Supervision.Directive.Stop) throw unreadable;
 
         _log.Warning(
+            LogId.QuerySkipsEvent,
             failure.Cause, "A query skips the unreadable event at offset {0}, number {1} of \"{2}\".",
             offset, failure.SequenceNr, failure.PersistenceId);
         return [];

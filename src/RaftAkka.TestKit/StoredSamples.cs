@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Event;
+using RaftAkka.Telemetry;
 using RaftAkka.Typed;
 using RaftAkka.Typed.Shapes;
 
@@ -88,7 +89,8 @@ public sealed class StoredSamples
             .. ClassesOf(storedTypes).Where(type => !HasSample(type)).Select(type =>
                 $"{type.Display()} has no sample. Add one, and run the test."),
         ];
-        foreach (var text in _warnings) system.Log.Warning("raft {0}: stored sample {1}", system.Name, text);
+        foreach (var text in _warnings)
+            system.Log.Warning(LogId.TypeChanged, "raft {0}: stored sample {1}", system.Name, text);
         if (problems.Count > 0) throw new StoredSamplesException(_directory, problems, _warnings);
     }
 

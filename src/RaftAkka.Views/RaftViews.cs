@@ -12,6 +12,7 @@ using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Settings;
+using RaftAkka.Telemetry;
 using RaftAkka.Views.Checking;
 using RaftAkka.Views.Files;
 using RaftAkka.Views.Following;
@@ -101,7 +102,8 @@ public sealed class RaftViews : IExtension
         if (!_started.TryAdd(name, view))
             throw new ArgumentException($"This actor system has started the view '{name}' already.");
 
-        foreach (var warning in contexts.Warnings) log.Warning("The view {0}: {1}", name, warning);
+        foreach (var warning in contexts.Warnings)
+            log.Warning(LogId.ViewModelDoubtful, "The view {0}: {1}", name, warning);
         if (hasBatchHandler && contexts.BatchObstacle is { } obstacle)
             log.Info("The view {0} handles one event at a time, because its model has {1}.", name, obstacle);
         view.Start(_system);

@@ -5,6 +5,7 @@ using Akka.Hosting;
 using Manual;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using RaftAkka.Telemetry;
 using RaftAkka.Testing;
 using LogLevel = Microsoft.Extensions.Logging.LogLevel;
 
@@ -93,6 +94,21 @@ public sealed class HostLogTests : HostedApplication
         host.Services.GetRequiredService<ActorSystem>().Log.Warning("out of coffee");
 
         Assert.Equal(LogLevel.Warning, (await LineAsync("out of coffee")).Level);
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_warning_of_an_entity_has_its_id_and_its_path_and_no_group()
+    {
+        using var host = Host(services => Add(services, inApplicationSystem: true, Server));
+        await host.StartAsync();
+        var system = host.Services.GetRequiredService<ActorSystem>();
+        var entity = new BusLogging(system.EventStream, "akka://app/user/orders/7", typeof(UntypedActor), system.Settings.LogFormatter);
+
+        entity.Warning(LogId.RefusalUnheard, "out of tea");
+
+        var line = await LineAsync("out of tea");
+        Assert.Equal((LogLevel.Warning, 1203, "akka://app/user/orders/7: out of tea"), (line.Level, line.Id.Id, line.Text));
         await host.StopAsync();
     }
 

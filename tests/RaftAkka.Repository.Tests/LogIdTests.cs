@@ -22,6 +22,7 @@ public sealed partial class LogIdTests
         | `raftakka node` | standard error; `--log-format json` adds the event's id and name |
         | `AddRaft`, `WithRaft`, and their clients | your `ILogger`, with event ids, in categories that begin with `RaftAkka` |
         | `WithRaftInSharedSystem`, `WithRaftClientInSharedSystem` | the loggers of your actor system |
+        | aggregates, entities, reminders, projections, views and leases | the same; `RaftLogger` adds their event ids |
 
         `--log-level` sets how much a server process logs. SIGUSR1 switches a running server to `debug`, and the next one switches back.
         Under systemd, each line has its priority, so `journalctl -p warning` works.
@@ -81,6 +82,14 @@ public sealed partial class LogIdTests
     public void Every_line_above_the_level_debug_has_an_event_id() => Assert.Empty(
         Repository.Files(Repository.PathOf("src", "RaftAkka"), ".cs")
             .Where(file => LineWithoutId().IsMatch(File.ReadAllText(file))).Select(Repository.Shown));
+
+    [Fact]
+    public void Every_warning_and_error_of_every_package_has_an_event_id() => Assert.Empty(
+        Repository.Files(Repository.PathOf("src"), ".cs")
+            .Where(file => WarningWithoutId().IsMatch(File.ReadAllText(file))).Select(Repository.Shown));
+
+    [GeneratedRegex(@"([lL]og|GetLogger\(.*\))\s*\.(Warning|Error)\((?!\s*(LogId\.|id,))")]
+    private static partial Regex WarningWithoutId();
 
     [GeneratedRegex(@"([lL]og|GetLogger\(\))\.(Info|Warning|Error)\((?!\s*(LogId\.|id,))")]
     private static partial Regex LineWithoutId();

@@ -8,6 +8,7 @@ using RaftAkka.Persistence.AkkaInternals;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Entities;
 using RaftAkka.Settings;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Entities;
 
@@ -137,7 +138,7 @@ internal sealed class EntityDispatcher<TState>(
         const string Mistake =
             "Store, Answer or RefuseCommand was called outside the entity's handler, and has had no effect. "
             + "Await your tasks in an async handler, without ConfigureAwait(false), or use PipeTo.";
-        log.Error(Mistake);
+        log.Error(LogId.CalledOutsideHandler, Mistake);
         return _tasks.IncludeCaller ? throw new InvalidOperationException(Mistake) : false;
     }
 
@@ -150,7 +151,7 @@ internal sealed class EntityDispatcher<TState>(
         if (Current is not { HasErasedEntity: true, Write: not null }) return;
 
         var failure = _failures.OfWriteBesideErase();
-        context.GetLogger().Warning("{0}", failure.Message);
+        context.GetLogger().Warning(LogId.WriteBesideErase, "{0}", failure.Message);
         if (Current.Request.UnstoredId is not null) replies.Fail(Current, failure);
     }
 

@@ -249,6 +249,7 @@ internal sealed class EntityRecovery<TState>(
         }
 
         context.GetLogger().Warning(
+            LogId.SnapshotUnconfirmed,
             "The entity \"{0}\" starts from snapshot {1}, which is not known to have the present shape and "
             + "version of its state. If those have changed, its state may differ from a replay. {2}",
             MessageText.Line(entity.PersistenceId), metadata.SequenceNr, _obstacle);

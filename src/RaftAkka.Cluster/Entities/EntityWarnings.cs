@@ -14,22 +14,22 @@ internal sealed class EntityWarnings(ILoggingAdapter log)
     private readonly ConcurrentDictionary<(Type Subject, string Template), bool> _logged = new();
 
     public void OfChangedMessage(Type message, string change) => Once(
-        message, change,
+        LogId.ChangedInTransit, message, change,
         "A {0} would arrive changed on another node, so its requests fail between nodes. {1} "
         + EntityValues.WayOut);
 
     public void OfChangedSnapshot(Type state, string change) => Once(
-        state, change,
+        LogId.SnapshotsUnused, state, change,
         "A snapshot does not bring a {0} back, so such an entity replays all its events at each start. {1} "
         + $"To use such snapshots anyway, {ReadBackCheck.HowToTurnOff}.");
 
     public void OfOtherSnapshotStore(Type state, string plugin) => Once(
-        state, plugin,
+        LogId.SnapshotUnconfirmed, state, plugin,
         "The snapshot store {1} cannot record the shape of a {0}, so its entities trust each snapshot. After "
         + "a change of that type or of Apply, delete the snapshots, or use RaftAkka's snapshot store.");
 
     public void OfWriteWithoutId(Type message, string persistenceId) => Once(
-        message, persistenceId,
+        LogId.WriteWithoutKey, message, persistenceId,
         "A {0} without a sender has made the entity \"{1}\" store events, after a command with an id was "
         + "left without an Answer. If those are that command's events, they lack its id, and a repetition "
         + "stores them again. Keep the sender, as PipeTo(Self, Sender) does.");
@@ -80,10 +80,5 @@ internal sealed class EntityWarnings(ILoggingAdapter log)
     private void Once(LogId id, Type subject, string fact, string template)
     {
         if (_logged.TryAdd((subject, template), true)) log.Warning(id, template, subject.Display(), fact);
-    }
-
-    private void Once(Type subject, string fact, string template)
-    {
-        if (_logged.TryAdd((subject, template), true)) log.Warning(template, subject.Display(), fact);
     }
 }

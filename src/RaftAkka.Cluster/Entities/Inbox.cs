@@ -3,6 +3,7 @@ using Akka.Event;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Settings;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Entities;
 
@@ -20,6 +21,7 @@ internal sealed class Inbox(ActorSystem system, ILoggingAdapter log)
     public static string PrefixOf(Reminder reminder) => MessageKeys.PrefixOf(reminder.Key);
 
     public void WarnOfMissingHandler(Reminder reminder) => log.Warning(
+        LogId.ReminderUnhandled,
         "The entity has no handler for the {0} in {1}, which stays pending. Add one with Reminded.",
         reminder.Message.GetType().Name, ReminderText.Of(reminder.Stored));
 
@@ -62,6 +64,7 @@ internal sealed class Inbox(ActorSystem system, ILoggingAdapter log)
     private static bool IsMessage(Reminder reminder) => MessageKeys.IsMessage(reminder.Key);
 
     private void WarnOfRepetition(Reminder reminder, RaftClientException cause) => log.Warning(
+        LogId.ReminderMayRepeat,
         "The entity has not finished {0}, which may come again: {1}", ReminderText.Of(reminder.Stored),
         MessageText.Line(cause.Message));
 }

@@ -5,6 +5,7 @@ using Akka.Persistence;
 using RaftAkka.AkkaInternals;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Entities;
 
@@ -165,7 +166,10 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
 
         Current.IsRefused = true;
         if (Current.Caller is not null) _replies.Refuse(Current, reason);
-        else Log.Warning("The entity has refused a message that has no sender to tell: {0}", reason);
+        else
+            Log.Warning(
+                LogId.RefusalUnheard,
+                "The entity has refused a message that has no sender to tell: {0}", reason);
     }
 
     /// <summary>

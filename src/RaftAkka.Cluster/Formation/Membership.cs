@@ -169,7 +169,9 @@ internal sealed class Membership(
             var isEvicted = view.Evicted.Contains(other);
             if (status == MemberStatus.Exiting || (view.Nodes.Contains(other) && !isEvicted)) continue;
 
-            log.Warning("Downing {0}: {1}.", other, isEvicted ? "it is evicted" : AbsenceOf(other));
+            log.Warning(
+                LogId.DowningMember,
+                "Downing {0}: {1}.", other, isEvicted ? "it is evicted" : AbsenceOf(other));
             node.Down(other);
         }
 
@@ -191,7 +193,8 @@ internal sealed class Membership(
 
     private void End(string reason)
     {
-        if (_ending is null) log.Error("{0} The node downs itself. Restart its process.", reason);
+        if (_ending is null)
+            log.Error(LogId.DowningItself, "{0} The node downs itself. Restart its process.", reason);
         _ending ??= reason;
         node.Down(node.Name);
     }

@@ -7,6 +7,7 @@ using RaftAkka.Coordination;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Settings;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Formation;
 
@@ -123,7 +124,7 @@ public sealed class RaftFormation : IExtension
             {
                 quietSince = TimeProvider.System.GetTimestamp();
                 _log.Warning(
-                    "{0} It keeps trying. The store's last error: {1}",
+                    LogId.FormationWaits, "{0} It keeps trying. The store's last error: {1}",
                     Obstacle ?? "This node cannot check the other members.", e.Message);
             }
             catch (Exception e)

@@ -5,6 +5,7 @@ using Akka.Event;
 using RaftAkka.Coordination;
 using RaftAkka.Coordination.Store;
 using RaftAkka.Settings;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Formation;
 
@@ -78,7 +79,9 @@ public sealed class RaftServiceDiscovery : ServiceDiscovery
             catch (Exception e)
             {
                 if (!hasWarned && !_store.IsDisposed)
-                    _store.Log.Warning("Could not announce {0}, and keeps trying: {1}", address, e.Message);
+                    _store.Log.Warning(
+                        LogId.AddressNotAnnounced,
+                        "Could not announce {0}, and keeps trying: {1}", address, e.Message);
                 hasWarned = true;
             }
         }

@@ -5,6 +5,7 @@ using Akka.Configuration;
 using Akka.Event;
 using RaftAkka.AkkaInternals;
 using RaftAkka.Hocon;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Formation;
 
@@ -48,6 +49,7 @@ internal sealed class RemovalMargins(ActorSystem system)
         if (isChosen || provider.DownRemovalMargin != DefaultMargin) return;
 
         log.Warning(
+            LogId.SettingDoubtful,
             "{0} is {1}, which has one margin for all, so all singletons and shards wait {2} s for a downed "
             + "node. If all of them have a lease, set {3} = 1 s.",
             DowningProviderHook.ProviderKey, provider.GetType().FullName, DefaultMargin.TotalSeconds,

@@ -5,6 +5,7 @@ using RaftAkka.KeyValue;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Wire;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Groups;
 
@@ -41,14 +42,14 @@ internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggi
             }
             catch (RaftClientException e) when (e is NotPermittedException || e.Kind == FailureKind.Permanent)
             {
-                log.Warning("This node bootstraps no Raft group: {0}", e.Message);
+                log.Warning(LogId.GroupsNotFounded, "This node bootstraps no Raft group: {0}", e.Message);
                 return;
             }
             catch (Exception e)
             {
                 // A lost answer is usual while the others start.
                 if (!leases.IsDisposed && e is not OutcomeUnknownException)
-                    log.Warning("The Raft groups do not serve yet: {0}", e.Message);
+                    log.Warning(LogId.GroupsNotServing, "The Raft groups do not serve yet: {0}", e.Message);
             }
 
             await Task.Delay(RetryDelay).ConfigureAwait(false);

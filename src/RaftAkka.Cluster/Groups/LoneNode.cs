@@ -4,6 +4,7 @@ using Akka.DependencyInjection;
 using Akka.Event;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Persistence;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Groups;
 
@@ -28,6 +29,7 @@ internal static class LoneNode
     {
         if (!IsInDevelopment(system))
             log.Warning(
+                LogId.SettingDoubtful,
                 "This node has no list of servers, and its environment is {0}. Each instance that starts "
                 + "like this is a cluster of its own, with its own journal. Give WithRaftCluster or "
                 + "{1}.servers the list, even if it has only this node. For development, set "

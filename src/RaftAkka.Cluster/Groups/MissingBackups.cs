@@ -1,5 +1,6 @@
 using Akka.Event;
 using RaftAkka.Hosting.Systems;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Groups;
 
@@ -13,6 +14,7 @@ internal static class MissingBackups
     {
         if (journal is HostedGroup { Settings.BackupTarget: null })
             log.Warning(
+                LogId.BackupsOff,
                 "This cluster takes no backups, so the loss of all volumes would lose its journal. Set "
                 + "{0}.backup.target, or the option BackupTarget, to a folder that all servers share, or to "
                 + "s3://bucket/prefix.", ClusterPlan.Section);

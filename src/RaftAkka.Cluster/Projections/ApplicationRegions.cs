@@ -4,6 +4,7 @@ using Akka.Cluster.Sharding;
 using Akka.Event;
 using Akka.Hosting;
 using RaftAkka.AkkaInternals;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Projections;
 
@@ -48,6 +49,7 @@ internal sealed class ApplicationRegions
 
         foreach (var name in NewRememberingRegions())
             _log.Error(
+                LogId.SettingDoubtful,
                 "The region {0} remembers its entities in memory only, so a restart of all nodes forgets "
                 + "them. It has started after a projection, and only the first region of a role can make "
                 + "Akka's replicator durable. Start it first, or set remember-entities-store = eventsourced.",

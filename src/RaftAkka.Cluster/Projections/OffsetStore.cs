@@ -8,6 +8,7 @@ using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.State;
 using RaftAkka.Settings;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Projections;
 
@@ -102,7 +103,7 @@ internal sealed class OffsetStore(ProjectionPlan plan, int worker, WorkerClaim c
             {
                 plan.WorkerError = ProjectionText.MessageOf(e);
                 plan.Log.Warning(
-                    "Worker {0} of the projection {1} waits to store its offset: {2}",
+                    LogId.OffsetNotStored, "Worker {0} of the projection {1} waits to store its offset: {2}",
                     worker, plan.Name, ProjectionText.MessageOf(e));
                 if (!isReported)
                     isReported = await TryReportAsync(handled[0].Event, e, stop).ConfigureAwait(false);

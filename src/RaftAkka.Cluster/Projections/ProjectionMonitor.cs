@@ -53,6 +53,7 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
                 {
                     if (e.GetType() != Failure?.GetType())
                         plan.Log.Error(
+                            LogId.ProjectionCannotRun,
                             ProjectionText.ForLog(e), "The projection {0} cannot run, and waits: {1}",
                             plan.Name, ProjectionText.MessageOf(e));
                     Latest.TryRemove(this, out _);
@@ -121,6 +122,7 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
 
         _warnedOfDeletes = true;
         plan.Log.Warning(
+            LogId.ProjectionMissedEvents,
             "The projection {0} may have missed {1} events: they were deleted or erased before it had "
             + "stored their offset. Delete events only after projections have passed them.",
             plan.Name, status.Deleted);

@@ -1,6 +1,7 @@
 using Akka.Event;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Projections;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Projections;
 
@@ -51,7 +52,7 @@ internal sealed class ProjectionWorker : IWatchedWorker
             {
                 _plan.WorkerError = ProjectionText.MessageOf(e);
                 _plan.Log.Warning(
-                    ProjectionText.ForLog(e),
+                    LogId.ProjectionRestarts, ProjectionText.ForLog(e),
                     "Worker {0} of the projection {1} starts again from its stored offset: {2}",
                     _index, _plan.Name, ProjectionText.MessageOf(e));
                 _reader.UseSmallPages();
@@ -73,6 +74,7 @@ internal sealed class ProjectionWorker : IWatchedWorker
 
         if (claimed.FollowsLoss)
             _plan.Log.Warning(
+                LogId.ProjectionAfterRestore,
                 "The journal was restored or recovered. The projection {0} continues with the offsets, "
                 + "totals and emitted events that survived. Other effects may include lost events.",
                 _plan.Name);

@@ -3,6 +3,7 @@ using Akka.Cluster.Sharding;
 using Akka.Event;
 using RaftAkka.AkkaInternals;
 using RaftAkka.Settings;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Reminders;
 
@@ -60,6 +61,7 @@ internal sealed class EntityRoute(IActorRef region, ILoggingAdapter log)
 
         if (!Interlocked.Exchange(ref _hasWarned, true))
             log.Warning(
+                LogId.ExtractorDoubtful,
                 "The extractor of the proxy for {0} {1}. If the region has the same extractor, its reminders "
                 + "stay pending. {2}.", MessageText.Line(reminder.Recipient.Name), fact, fault.Remedy);
         return envelope;
@@ -116,6 +118,7 @@ internal sealed class EntityRoute(IActorRef region, ILoggingAdapter log)
         if (trial.FindDoubt() is not { } doubt) return;
 
         log.Warning(
+            LogId.ExtractorDoubtful,
             "The extractor of the shard region {0} {1}. Reminders are delivered, each in a ShardingEnvelope. "
             + "If an entity's own messages get another shard than that, a reminder starts the entity "
             + "a second time. Otherwise nothing needs to change.",

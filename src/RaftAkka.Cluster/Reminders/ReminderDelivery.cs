@@ -4,6 +4,7 @@ using System.Text;
 using Akka.Event;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Reminders;
 
@@ -48,6 +49,7 @@ internal sealed class ReminderDelivery(
             {
                 if (!_isFailing && !stop.IsCancellationRequested)
                     log.Warning(
+                        LogId.RemindersWait,
                         "The reminders of {0} wait, and this node keeps trying: {1}", MessageText.Line(queue),
                         MessageText.Line(e.Message));
                 _isFailing = true;
@@ -150,7 +152,9 @@ internal sealed class ReminderDelivery(
                 OnClaimed?.Invoke(oldest.Reminder);
             var failures = claim.Reminders.Select(TrySend).OfType<Exception>().ToList();
             if (failures is [var first, ..])
-                log.Error("{0} reminders were not sent. {1}", failures.Count, first.Message);
+                log.Error(
+                    LogId.RemindersNotSent,
+                    "{0} reminders were not sent. {1}", failures.Count, first.Message);
             return claim;
         }
         finally

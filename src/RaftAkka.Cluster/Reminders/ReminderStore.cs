@@ -5,6 +5,7 @@ using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Reminders;
 
@@ -198,7 +199,7 @@ internal sealed class ReminderStore(
         catch (Exception e)
         {
             log.Warning(
-                "Up to {0} acknowledged reminders may come again: {1}", edits.Count,
+                LogId.ReminderMayRepeat, "Up to {0} acknowledged reminders may come again: {1}", edits.Count,
                 MessageText.Line(e.Message));
         }
     }

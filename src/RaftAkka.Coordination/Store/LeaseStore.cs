@@ -5,6 +5,7 @@ using System.Text;
 using Akka.Coordination;
 using Akka.Event;
 using RaftAkka.KeyValue;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Coordination.Store;
 
@@ -78,7 +79,7 @@ internal sealed class LeaseStore : IAsyncDisposable
             }
             catch (LeaseException failure)
             {
-                Log.Warning("{0}", failure.Message);
+                Log.Warning(LogId.LeaseNotReleased, "{0}", failure.Message);
             }
         }
     }

@@ -4,6 +4,7 @@ using RaftAkka.Client;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Persistence.Connections;
 
@@ -37,6 +38,7 @@ internal static class EmbeddedAddress
         catch (RaftClientException e)
         {
             Logging.GetLogger(system, typeof(EmbeddedAddress)).Warning(
+                LogId.AddressesDiffer,
                 "raft {0}: could not write its new address to the log: {1} Run "
                 + "'raftakka-journal member update {0} {2}' before other servers join.",
                 settings.Server, e.Message, address);

@@ -13,6 +13,7 @@ using RaftAkka.Persistence.Entities;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Persistence.Wire;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Persistence.Connections;
 
@@ -82,7 +83,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         catch (Exception e)
         {
             Logging.GetLogger(application, typeof(JournalConnection))
-                .Error(e, "The journal {0} did not start: {1}", plugin, e.Message);
+                .Error(LogId.JournalNotStarted, e, "The journal {0} did not start: {1}", plugin, e.Message);
         }
 
         return this;

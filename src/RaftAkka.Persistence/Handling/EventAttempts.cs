@@ -1,6 +1,7 @@
 using Akka.Event;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Persistence.Handling;
 
@@ -65,5 +66,7 @@ internal sealed class EventAttempts(HandlerPlan plan)
     }
 
     private void Warn(Exception error, string text) =>
-        plan.Log.Warning(ProjectionText.ForLog(error), "The {0} {1} {2}", plan.Noun, plan.Name, text);
+        plan.Log.Warning(
+            LogId.EventHandlerFailed, ProjectionText.ForLog(error),
+            "The {0} {1} {2}", plan.Noun, plan.Name, text);
 }

@@ -6,6 +6,7 @@ using Akka.Persistence.Journal;
 using Akka.Serialization;
 using Akka.Util;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Telemetry;
 using RaftAkka.Typed;
 using RaftAkka.Typed.Shapes;
 
@@ -81,6 +82,7 @@ internal sealed class EventTypeFilter(
             return decoded.OrThrow();
 
         log.Warning(
+            LogId.EventClassMissing,
             "A projection or a view passes over the events of the class {0}, which this process lacks. "
             + "If you have renamed one of its EventTypes, give it [StoredName] with typed values, or "
             + "convert the old events with WithEventMender.",

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Akka.Event;
 using RaftAkka.Persistence.Projections;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Persistence.Handling;
 
@@ -76,7 +77,8 @@ internal sealed class HandlerWatch(
         if (batch.Running is not var (running, time) || time < _longTime || time < _nextWarning) return;
 
         _nextWarning = time * 4;
-        plan.Log.Warning("The {0} {1} {2}", plan.Noun, plan.Name, Describe(running, time));
+        plan.Log.Warning(
+            LogId.EventHandlerSlow, "The {0} {1} {2}", plan.Noun, plan.Name, Describe(running, time));
     }
 
     private async Task<Interruption?> CheckAsync(CancellationToken stop)

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Akka.Event;
 using Akka.Persistence.Query;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Persistence.Handling;
 
@@ -63,6 +64,7 @@ internal abstract class ScopedHandler(HandlerPlan plan, int worker)
         plan.Handlers.Abandon(worker, _canceledAt?.Offset, disposed);
         var isStopping = stop.IsCancellationRequested;
         plan.Log.Warning(
+            LogId.EventHandlerHangs,
             "{0} {1} its handler{2}, which has not ended or is not disposed {3} s after its token was "
             + "canceled. {4}",
             plan.Subject(worker), isStopping ? "stops, and waits for" : "continues without",
@@ -149,7 +151,7 @@ internal abstract class ScopedHandler(HandlerPlan plan, int worker)
     }
 
     private void Warn(string verb, Exception error) => plan.Log.Warning(
-        ProjectionText.ForLog(error),
+        LogId.EventHandlerNotDisposed, ProjectionText.ForLog(error),
         "{0} has failed to {1} a handler that it no longer uses: {2}.",
         plan.Subject(worker), verb, ProjectionText.Of(error));
 }

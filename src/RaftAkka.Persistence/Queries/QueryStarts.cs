@@ -1,6 +1,7 @@
 using System.Text;
 using Akka.Event;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Persistence.Queries;
 
@@ -35,6 +36,7 @@ internal sealed class QueryStarts(ILoggingAdapter log)
     }
 
     public void WarnOfEnd(long after, long head) => log.Warning(
+        LogId.QueryStartDoubtful,
         "A query starts after offset {0}, but the journal ends at {1}, so it skips the events in between. Is "
         + "the offset from another journal?",
         after, head);
@@ -43,6 +45,7 @@ internal sealed class QueryStarts(ILoggingAdapter log)
     {
         HasWarned = true;
         log.Warning(
+            LogId.QueryStartDoubtful,
             "A query starts after event {0} of \"{1}\", which may be newer than an erase, a restore or a "
             + "forced recovery. If its reader has that number from before, it skips events: rebuild it. "
             + "Further queries of this kind are not logged.",

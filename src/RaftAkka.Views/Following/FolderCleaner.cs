@@ -1,6 +1,7 @@
 using Akka.Event;
 using Microsoft.Data.Sqlite;
 using RaftAkka.Persistence.Handling;
+using RaftAkka.Telemetry;
 using RaftAkka.Views.Files;
 
 namespace RaftAkka.Views.Following;
@@ -48,7 +49,8 @@ internal sealed class FolderCleaner(ViewPlan plan, ViewFolder folder, ViewFile f
             || (e is SqliteException && !SqliteText.IsDamage(e)))
         {
             var failure = $"It has old data left, and tries again to remove it: {ProjectionText.Of(e)}.";
-            if (failure != Failure) plan.Log.Warning("The view {0}: {1}", plan.Name, failure);
+            if (failure != Failure)
+                plan.Log.Warning(LogId.ViewNotCleaned, "The view {0}: {1}", plan.Name, failure);
             Failure = failure;
             _failedAt = plan.Clock.GetTimestamp();
         }

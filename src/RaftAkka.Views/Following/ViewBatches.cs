@@ -7,6 +7,7 @@ using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Views;
+using RaftAkka.Telemetry;
 using RaftAkka.Views.Files;
 
 namespace RaftAkka.Views.Following;
@@ -131,6 +132,7 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
 
         _hasWarnedOfOrder = true;
         plan.Log.Warning(
+            LogId.ViewBatchSplit,
             "The view {0} repeats the batch from offset {1} to {2} one event at a time, because {3}. It does "
             + "so with each such batch, which slows a build down.",
             plan.Name, events[0].Offset, events[^1].Offset, disorder.Message);
@@ -142,6 +144,7 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
             ? $"has failed: {ProjectionText.Of(Explain(error)).TrimEnd('.')}"
             : $"has not ended within {_size.TimeLimit:c}";
         plan.Log.Warning(
+            LogId.ViewBatchSplit,
             "The view {0} handles the events from offset {1} to {2} one at a time, because their batch {3}.",
             plan.Name, events[0].Offset, events[^1].Offset, outcome);
         _size.OnFailed(events[^1]);

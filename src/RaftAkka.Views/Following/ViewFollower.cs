@@ -3,6 +3,7 @@ using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Views;
+using RaftAkka.Telemetry;
 using RaftAkka.Views.Files;
 using RaftAkka.Views.Reading;
 
@@ -161,6 +162,7 @@ internal sealed class ViewFollower(
         {
             foreach (var (table, count) in file.Orphans.Remove())
                 plan.Log.Warning(
+                    LogId.ViewRowsOrphaned,
                     "The view {0} has {1} rows in {2} whose parent row is missing, perhaps after an erase. "
                     + "It has deleted them, or cleared their optional foreign key.",
                     plan.Name, count, table);

@@ -4,6 +4,7 @@ using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Views;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Views.Following;
 
@@ -27,6 +28,7 @@ internal static class ViewRegistration
         foreach (var other in holds.Where(one => one.Name.SequenceEqual(plan.Key)))
             if (!other.Selection.Encode().SequenceEqual(plan.Selection.Encode()))
                 plan.Log.Warning(
+                    LogId.ViewKeepsEvents,
                     "For another release of the view {0}, the journal keeps deleted events of '{1}'. Once "
                     + "you will not go back to it, free them with 'raftakka-journal views remove'.",
                     plan.Name, other.Selection);

@@ -1,6 +1,7 @@
 using Akka.Event;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Handling;
+using RaftAkka.Telemetry;
 using RaftAkka.Views.Files;
 using RaftAkka.Views.Reading;
 
@@ -161,7 +162,8 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
             isKept = obstacle is null;
             if (isKept) return file;
 
-            plan.Log.Warning("The view {0} cannot continue {1}: {2}.", plan.Name, file.Path, obstacle);
+            plan.Log.Warning(
+                LogId.ViewRebuilt, "The view {0} cannot continue {1}: {2}.", plan.Name, file.Path, obstacle);
             _buildReason = $"it cannot continue its file: {obstacle}";
             return null;
         }
@@ -209,7 +211,8 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
     private void Discard(string fault)
     {
         var line = ProjectionText.Line(fault, bytesMax: 800).TrimEnd('.');
-        plan.Log.Warning("The view {0} drops its file, and builds another: {1}.", plan.Name, line);
+        plan.Log.Warning(
+            LogId.ViewRebuilt, "The view {0} drops its file, and builds another: {1}.", plan.Name, line);
         DropFile();
         progress.Restart(offset: 0);
         _follower = null;
@@ -229,7 +232,7 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
             progress.OnPurged(long.MaxValue);
         if (progress.SetFailure($"It cannot run, and waits: {ProjectionText.Of(error)}."))
             plan.Log.Error(
-                ProjectionText.ForLog(error), "The view {0} cannot run, and waits: {1}",
+                LogId.ViewCannotRun, ProjectionText.ForLog(error), "The view {0} cannot run, and waits: {1}",
                 plan.Name, ProjectionText.MessageOf(error));
     }
 }

@@ -2,6 +2,7 @@ using Akka;
 using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Hosts;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Hosting.Runtime;
 
@@ -89,6 +90,7 @@ internal sealed class NodeStop(ActorSystem system)
         if (Task.WaitAny([all], longest.Limit) < 0) LogOverdue(longest);
         else if (all.Exception?.InnerException is { } failure)
             Logging.GetLogger(system, typeof(NodeStop)).Warning(
+                LogId.StopStepFailed,
                 failure, "The step {0} has failed. The node continues to stop.", longest.Step.Name);
     }
 

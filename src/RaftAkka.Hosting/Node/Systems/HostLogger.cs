@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Event;
 using Microsoft.Extensions.Logging;
 using RaftAkka.Hosts;
@@ -26,8 +27,15 @@ internal static class HostLogger
 
         var (message, cause) = (logged.Message?.ToString(), logged.Cause is { } failure ? UserFailure.Printable(failure) : null);
         var id = LogIds.Of(logged) is { } known ? new EventId((int)known, known.ToString()) : default;
-        log.Log(level, id, cause, "{Message}", GroupOf(logged) + message);
+        log.Log(level, id, cause, "{Message}", (EntityOf(logged) ?? GroupOf(logged)) + message);
     }
+
+    // An entity logs our warnings under the application's class, and only its path tells which one it is.
+    private static string? EntityOf(LogEvent logged) =>
+        LogIds.Of(logged) is not null && logged.LogClass.IsSubclassOf(typeof(ActorBase))
+        && logged.LogClass.Assembly != typeof(RaftNode).Assembly
+            ? $"{logged.LogSource}: "
+            : null;
 
     // An ILogger does not get the actor's path, and the groups of a process usually have the same server ids.
     private static string GroupOf(LogEvent logged)
@@ -45,7 +53,7 @@ internal static class HostLogger
         _ when RemotingNoise.Includes(logged) => LogLevel.Debug,
         Akka.Event.LogLevel.ErrorLevel => LogLevel.Error,
         Akka.Event.LogLevel.DebugLevel => LogLevel.Debug,
-        _ when logged.LogClass.Namespace?.StartsWith("Akka", StringComparison.Ordinal) == true => LogLevel.Debug,
+        _ when LogIds.Of(logged) is null && logged.LogClass.Namespace?.StartsWith("Akka", StringComparison.Ordinal) == true => LogLevel.Debug,
         Akka.Event.LogLevel.WarningLevel => LogLevel.Warning,
         _ => LogLevel.Information,
     };

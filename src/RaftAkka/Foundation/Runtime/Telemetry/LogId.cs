@@ -13,6 +13,7 @@ internal enum LogId
     SettingsMissing = 104, // The application's actor system lacks settings that Raft needs.
     SettingDoubtful = 105, // A setting works, but is probably a mistake.
     TimerFailed = 106, // The action of a timer met an unexpected error.
+    StopStepFailed = 107, // A step of the stop has failed, and the stop continues.
 
     Campaigning = 200, // The server starts an election.
     Elected = 201, // The server has become the leader.
@@ -90,6 +91,7 @@ internal enum LogId
     BackupsWorking = 613, // That failure has ended.
     BackupsUnfinished = 614, // The server stops before the backup target has all that it acknowledged.
     BackupsLost = 615, // Objects are missing in the backup target, so some times are no longer restorable.
+    BackupsOff = 616, // An application's cluster has no backup target.
     RestoredAtStart = 620, // All servers were empty, and this one has restored the backups.
     RestoreIgnored = 621, // backup.restore names a time, but the server has data, and restores nothing.
     RestoredFromOtherCluster = 629, // A restore to a time has taken the backups of another cluster.
@@ -151,4 +153,53 @@ internal enum LogId
     TlsFilesUnusable = 901, // The TLS files are unusable, or others will probably refuse them.
     CertificateExpiry = 902, // The certificate or a CA expires soon, or has expired.
     RevocationListStale = 903, // A revocation list is out of date.
+
+    GroupsNotFounded = 1000, // An instance does not bootstrap the application's groups, and says why.
+    GroupsNotServing = 1001, // The application's groups do not serve yet.
+    FormationWaits = 1002, // An instance cannot join the Akka cluster or check its members, and retries.
+    AddressNotAnnounced = 1003, // An instance cannot announce its address for discovery, and retries.
+    DowningMember = 1004, // An instance downs another.
+    DowningItself = 1005, // An instance downs itself, and needs a restart.
+    LeaseLost = 1010, // An Akka lease is lost.
+    LeaseCallbackFailed = 1011, // The callback for a lost lease has thrown.
+    LeaseTestFailed = 1012, // The self-test of the leases has failed, so singletons and shards wait.
+    LeaseNotReleased = 1013, // The release of a lease has failed.
+
+    JournalNotStarted = 1100, // The journal's plugin did not start.
+    QueryStartDoubtful = 1101, // A query starts at a position that may make it skip events.
+    QuerySkipsEvent = 1102, // A query skips an unreadable event.
+    ExportWithoutKeys = 1103, // An export to SQL has left out the idempotency keys.
+
+    CalledOutsideHandler = 1200, // An entity has stored or answered outside its handler, without effect.
+    WriteBesideErase = 1201, // One handler has erased its entity, and has begun a write.
+    WriteWithoutKey = 1202, // An entity may have stored a command's events without its idempotency key.
+    RefusalUnheard = 1203, // An entity has refused a message that has no sender.
+    ChangedInTransit = 1204, // A command or an answer would arrive changed at another instance.
+    SnapshotsUnused = 1205, // Snapshots would change an entity's state, so it replays all its events.
+    SnapshotUnconfirmed = 1206, // An entity trusts a snapshot whose state may differ from a replay.
+
+    RemindersWait = 1300, // An instance cannot claim due reminders, and retries.
+    RemindersNotSent = 1301, // Due reminders could not be sent to their recipient.
+    ReminderUnhandled = 1302, // An entity has no handler for a reminder, which stays pending.
+    ReminderMayRepeat = 1303, // The journal did not answer, so a reminder may come again.
+    ExtractorDoubtful = 1304, // A shard region's extractor may route reminders wrongly.
+    ReminderHandlerFailed = 1305, // An entity's handler has thrown for a reminder or message.
+
+    EventHandlerFailed = 1400, // The handler of a projection or a view has failed for an event.
+    EventHandlerSlow = 1401, // The handler of a projection or a view has run for a long time.
+    EventHandlerHangs = 1402, // Such a handler has not ended after its token was canceled.
+    EventHandlerNotDisposed = 1403, // Canceling or disposing such a handler has failed.
+    EventClassMissing = 1404, // A projection or a view passes over events whose class this process lacks.
+    ProjectionCannotRun = 1410, // A projection cannot run, and waits.
+    ProjectionRestarts = 1411, // A projection's worker starts again from its stored offset.
+    ProjectionMissedEvents = 1412, // Events were deleted or erased before a projection had passed them.
+    ProjectionAfterRestore = 1413, // A projection continues after a restore or a forced recovery.
+    OffsetNotStored = 1414, // A projection's worker waits to store its offset.
+    ViewCannotRun = 1420, // A view cannot run, and waits.
+    ViewRebuilt = 1421, // A view cannot continue its file, and builds another.
+    ViewBatchSplit = 1422, // A view handles a batch one event at a time.
+    ViewRowsOrphaned = 1423, // A view had rows whose parent row was missing.
+    ViewNotCleaned = 1424, // A view cannot remove its old data, and retries.
+    ViewKeepsEvents = 1425, // The journal keeps deleted events for another release of a view.
+    ViewModelDoubtful = 1426, // A view's model works, but is probably a mistake.
 }
