@@ -25,6 +25,12 @@ internal sealed class Inbox(ActorSystem system, ILoggingAdapter log)
         "The entity has no handler for the {0} in {1}, which stays pending. Add one with Reminded.",
         reminder.Message.GetType().Name, ReminderText.Of(reminder.Stored));
 
+    // Akka logs the exception with its stack, but without the reminder.
+    public void WarnOfFailure(Reminder reminder, Exception cause) => log.Warning(
+        LogId.ReminderHandlerFailed, "The entity's handler has thrown {0} for the {1} in {2}: {3}",
+        cause.GetType().Name, reminder.Message.GetType().Name, ReminderText.Of(reminder.Stored),
+        MessageText.Line(cause.Message));
+
     /// <returns>
     /// The reminder itself, or an earlier message of its sender. Null if it has ended, or that is unknown.
     /// </returns>

@@ -56,6 +56,11 @@ internal sealed class ReminderReceiver<TState>(
         {
             await RunHandlerAsync(handler, next, handling).ConfigureAwait(true);
         }
+        catch (Exception e)
+        {
+            _inbox.WarnOfFailure(next, e);
+            throw;
+        }
         finally
         {
             if (handling.IsStashed) _pace.Backoff.Unblock(arrived);

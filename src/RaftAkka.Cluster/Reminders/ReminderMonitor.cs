@@ -77,8 +77,8 @@ internal sealed class ReminderMonitor(
             ? "No node has tried to send it. Check that a node has its recipient, and that the recipient "
                 + "acknowledges the reminders before it."
             : $"It is not acknowledged after attempt {oldest.Attempts}. Check that a node has its "
-                + "recipient, that the recipient acknowledges it, and whether that node's log says "
-                + "\"reminders were not sent\".";
+                + "recipient, and that the recipient acknowledges it. If its handler throws, the log of the "
+                + "recipient's node has the exception.";
         return $"The oldest overdue reminder is {(long)LatenessOf(oldest).TotalSeconds} s late: "
             + $"{ReminderText.Of(oldest)}. {cure} Or run 'raftakka-journal reminders cancel RECIPIENT KEY'.";
     }

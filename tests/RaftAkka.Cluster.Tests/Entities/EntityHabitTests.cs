@@ -118,6 +118,19 @@ public sealed class EntityHabitTests(TwoNodes nodes)
     }
 
     [Fact]
+    public async Task A_reminder_whose_handler_throws_is_named_with_the_exception()
+    {
+        var entity = nodes.Start<Diary>(Habit.RemindedThrows);
+
+        await entity.RemindAsync("a");
+        await entity.AskAsync(new Read());
+
+        Assert.Contains(
+            nodes.Home.LinesWith("has thrown FormatException for the String in the reminder"),
+            line => line.Contains($"{entity.Id}/", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_stashed_reminder_stays_pending_until_the_earlier_behaviour_handles_it()
     {
         var entity = nodes.Start<Diary>(Habit.Pauses);
