@@ -16,7 +16,9 @@ internal static class TraceRoots
 
         try
         {
-            return RequestDecoder.Decode(call.Body) is ActorCommand;
+            // An aggregate's write without a trace belongs to a request that was not sampled.
+            return RequestFrame.Decode(call.Body).Kind != FrameKind.StoreDecisions
+                && RequestDecoder.Decode(call.Body) is ActorCommand;
         }
         catch (InvalidDataException)
         {

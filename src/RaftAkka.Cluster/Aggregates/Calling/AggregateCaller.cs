@@ -63,7 +63,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
                 var timeout = Type.Options.CallTimeout;
                 var request = new AggregateRequest(
                     callId, kind, id, key is null ? calls.NewKey(firstId, timeout) : new CommandKey(key),
-                    fingerprint, start + timeout, span?.Context ?? default);
+                    fingerprint, start + timeout, Spans.ContextOf(span));
                 using var call = new OpenCall(request, send, services.Scheduler)
                 {
                     QueueTime = calls.Budget.Count * QueueTimePerCall,

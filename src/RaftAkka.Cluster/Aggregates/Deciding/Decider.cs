@@ -6,6 +6,7 @@ using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
@@ -113,7 +114,8 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
     {
         var write = batch.ToWrite(cache.Name, services.Type.Options.AnswerRetention);
         progress.Enter(Phase.Writing);
-        using var spans = Spans.Start("write", batch.Works, static work => work.Trace);
+        using var spans =
+            Traces.IsListening ? Spans.Start("write", batch.Works, static work => work.Trace) : null;
         try
         {
             OnReply(batch, await cache.WriteAsync(write, batch.State).ConfigureAwait(false));

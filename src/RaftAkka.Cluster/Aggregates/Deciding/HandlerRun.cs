@@ -13,6 +13,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
 {
     private readonly TimeSpan _start = services.Scheduler.Now;
     private readonly CancellationTokenSource _limit = new();
+    private volatile Spans? _span;
 
     public Work Work => work;
 
@@ -26,7 +27,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
     public async ValueTask<Proposal> RunAsync(CommittedState state)
     {
         RecordWait();
-        using var span = Traces.IsListening ? StartSpan() : null;
+        using var span = _span = Traces.IsListening ? StartSpan() : null;
         object? input = null;
         try
         {
@@ -61,11 +62,12 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
     /// <summary>Gives up on an overdue run.</summary>
     public Failed TimeOut()
     {
-        Cancel();
         var reason = FormattableString.Invariant(
             $"{Subject} has not ended within {services.Type.Options.HandlerTimeout.TotalSeconds} s, ")
             + "so its result is ignored. Pass its CancellationToken to its calls, or raise HandlerTimeout.";
-        services.Warnings.Add(LogId.AggregateHandlerHangs, reason);
+        _span?.Abandon(reason);
+        Cancel();
+        services.Warnings.Add(LogId.AggregateHandlerHangs, reason + Spans.Mention(work.Trace));
         return new Failed(AggregateFailure.Faulted, reason);
     }
 

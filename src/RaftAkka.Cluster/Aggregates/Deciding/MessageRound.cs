@@ -1,3 +1,4 @@
+using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Decisions;
@@ -95,7 +96,8 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
         var text = $"The {services.Type.Describe(cache.Id)} cannot handle the {message.Name} with the key "
             + $"\"{MessageText.Line(message.Stored.Key)}\". {failed.Reason} It comes again after a pause, "
             + "and its sender's later messages wait. Mend the cause, or drop it with 'raftakka-journal "
-            + $"reminders cancel' for the recipient \"{MessageText.Line(message.Stored.Recipient)}\".";
+            + $"reminders cancel': give it the recipient \"{MessageText.Line(message.Stored.Recipient)}\" "
+            + $"and that key, in single quotes.{Spans.Mention(message.Trace)}";
         services.FailingMessages.Add(message.Stored, text);
         services.Metrics.OnMessage(failed.Failure);
         services.Warnings.Add(LogId.AggregateMessageFailed, text, failed.Cause);

@@ -1,3 +1,4 @@
+using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Telemetry;
@@ -146,7 +147,8 @@ internal sealed class RequestQueue(string id, EngineServices services)
         if (outcome is Failed { Cause: { } cause } failed)
             services.Warnings.Add(
                 LogId.AggregateHandlerFailed,
-                $"The {request.Name} for the {services.Type.Describe(id)} has failed. {failed.Reason}",
+                $"The {request.Name} for the {services.Type.Describe(id)} has failed. {failed.Reason}"
+                + Spans.Mention(request.Trace),
                 cause);
         foreach (var caller in request.Callers)
         {

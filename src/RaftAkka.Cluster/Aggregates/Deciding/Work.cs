@@ -8,6 +8,7 @@ using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
@@ -16,7 +17,7 @@ internal abstract class Work(InputKind kind, ActivityContext trace, TimeSpan arr
 {
     public InputKind Kind => kind;
 
-    public ActivityContext Trace => trace;
+    public virtual ActivityContext Trace => trace;
 
     /// <summary>Null once its handler has begun for the first time.</summary>
     public TimeSpan? WaitsSince { get; set; } = arrival;
@@ -90,11 +91,15 @@ internal readonly record struct Caller(
 internal sealed class PendingMessage : Work
 {
     private readonly Lazy<object> _input;
+    private readonly Lazy<ActivityContext>? _ownTrace;
 
     public PendingMessage(StoredReminder stored, TimeSpan noticed, EngineServices services)
         : base(InputKind.Message, Spans.Decode(stored.Trace), noticed)
     {
         Stored = stored;
+        if (Traces.IsListening && !MessageKeys.IsMessage(stored.Key))
+            _ownTrace = new(
+                () => Spans.BeginReminder(services.Type.Name, base.Trace, services.Scheduler.Now - noticed));
         _input = new(() =>
         {
             var manifest = default(RepeatedText);
@@ -112,6 +117,8 @@ internal sealed class PendingMessage : Work
     }
 
     public StoredReminder Stored { get; }
+
+    public override ActivityContext Trace => _ownTrace?.Value ?? base.Trace;
 
     /// <summary>The same for the messages that must keep their order.</summary>
     public string Sender => field ??= MessageKeys.PrefixOf(Stored.Key);

@@ -53,14 +53,39 @@ internal sealed class AggregateMetrics(string system, string name)
     public void StopObserving() => Live.TryRemove(this, out _);
 
     public void OnCall(InputKind kind, AggregateFailure? failure, TimeSpan duration) =>
-        Calls.Record(duration.TotalSeconds, _system, _name, KindOf(kind), OutcomeOf(failure));
+        Record(Calls, duration, _system, _name, KindOf(kind), OutcomeOf(failure));
 
     public void OnWait(InputKind kind, TimeSpan duration) =>
-        Waits.Record(duration.TotalSeconds, _system, _name, KindOf(kind));
+        Record(Waits, duration, _system, _name, KindOf(kind));
 
-    public void OnLoad() => Loads.Add(1, _system, _name);
+    public void OnLoad() => Count(Loads, _system, _name);
 
-    public void OnMessage(AggregateFailure? failure) => Messages.Add(1, _system, _name, OutcomeOf(failure));
+    public void OnMessage(AggregateFailure? failure) => Count(Messages, _system, _name, OutcomeOf(failure));
+
+    private static void Record(
+        Histogram<double> metric, TimeSpan duration, params ReadOnlySpan<KeyValuePair<string, object?>> tags)
+    {
+        try
+        {
+            metric.Record(duration.TotalSeconds, tags);
+        }
+        catch (Exception)
+        {
+            // A listener is the application's code, and must not fail a stored command.
+        }
+    }
+
+    private static void Count(Counter<long> metric, params ReadOnlySpan<KeyValuePair<string, object?>> tags)
+    {
+        try
+        {
+            metric.Add(1, tags);
+        }
+        catch (Exception)
+        {
+            // A listener is the application's code, and must not stop an aggregate.
+        }
+    }
 
     private static KeyValuePair<string, object?> OutcomeOf(AggregateFailure? failure) =>
         new("raft.outcome", NameOf(failure));

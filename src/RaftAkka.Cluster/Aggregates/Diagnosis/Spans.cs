@@ -6,7 +6,7 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Cluster.Aggregates.Diagnosis;
 
 /// <summary>
-/// One step, as a span in the trace of each request that shares it. The last span is current until the
+/// One step, as a span in the trace of each request that shares it. One span is current until the
 /// disposal, so the calls and log lines of that step belong to it.
 /// </summary>
 internal sealed class Spans : IDisposable
@@ -15,11 +15,14 @@ internal sealed class Spans : IDisposable
 
     private readonly List<Activity> _all;
     private readonly Activity? _outer = Activity.Current;
+    private bool _hasEnded;
 
     private Spans(List<Activity> all)
     {
         _all = all;
-        Activity.Current = all[^1];
+
+        // Below a span that is not sampled, the step's calls would be in no trace at all.
+        Activity.Current = all.FindLast(static span => span.Recorded) ?? all[^1];
     }
 
     public ActivityContext Context => _all[^1].Context;
@@ -31,10 +34,43 @@ internal sealed class Spans : IDisposable
     {
         if (!Traces.IsListening) return null;
 
-        var all = requests.Select(traceOf).Where(parent => parent != default)
-            .Select(parent => Traces.Start(name, kind, parent)).OfType<Activity>().ToList();
+        // A lambda would allocate its closure before that check.
+        var all = new List<Activity>();
+        foreach (var parent in requests.Select(traceOf))
+            if (parent != default && Traces.Start(name, kind, parent) is { } span) all.Add(span);
         return all is [] ? null : new Spans(all);
     }
+
+    /// <summary>
+    /// The context that a request carries. A sampler may create no span for a call. Its handler still needs
+    /// the caller's trace: otherwise its log lines lack the id, and its own calls begin new traces.
+    /// </summary>
+    public static ActivityContext ContextOf(Activity? call) =>
+        Traces.IsListening && (call ?? Activity.Current) is { } span ? AsRemote(span.Context) : default;
+
+    /// <summary>
+    /// Begins the trace of a due reminder, with a link to the handler that has scheduled it. If it continued
+    /// that handler's trace, a reminder that schedules the next would make one trace without an end.
+    /// </summary>
+    public static ActivityContext BeginReminder(string aggregate, ActivityContext scheduled, TimeSpan waited)
+    {
+        if (!Traces.IsListening) return default;
+
+        var outer = Activity.Current;
+        Activity.Current = null;
+        var noticed = TimeProvider.System.GetUtcNow() - waited;
+        var root = Traces.Start($"{aggregate} reminder", ActivityKind.Internal, parent: default, noticed);
+        Activity.Current = outer;
+        if (root is null) return default;
+
+        if (scheduled != default) root.AddLink(new ActivityLink(scheduled));
+        Traces.End(root);
+        return AsRemote(root.Context);
+    }
+
+    /// <summary>A sentence for the end of a warning; empty unless the trace is sampled.</summary>
+    public static string Mention(ActivityContext trace) =>
+        trace.TraceFlags.HasFlag(ActivityTraceFlags.Recorded) ? $" Its trace is {trace.TraceId}." : "";
 
     /// <summary>The bytes of a context in a request or with a message. The default has none.</summary>
     public static byte[] Encode(ActivityContext trace)
@@ -58,12 +94,27 @@ internal sealed class Spans : IDisposable
             : default;
     }
 
-    public void Fail(Exception cause) =>
+    public void Fail(Exception cause)
+    {
+        if (Volatile.Read(ref _hasEnded)) return;
+
         _all.ForEach(span => span.SetStatus(ActivityStatusCode.Error, cause.Message).AddException(cause));
+    }
+
+    /// <summary>Ends the spans of a step that hangs, from any thread. An open span is not exported.</summary>
+    public void Abandon(string reason)
+    {
+        if (!Interlocked.Exchange(ref _hasEnded, true))
+            _all.ForEach(span => Traces.End(span.SetStatus(ActivityStatusCode.Error, reason)));
+    }
 
     public void Dispose()
     {
-        _all.ForEach(span => Traces.End(span));
+        if (!Interlocked.Exchange(ref _hasEnded, true)) _all.ForEach(span => Traces.End(span));
         Activity.Current = _outer;
     }
+
+    // OpenTelemetry passes an unsampled trace on only below a remote parent. Local calls must do the same.
+    private static ActivityContext AsRemote(ActivityContext trace) =>
+        new(trace.TraceId, trace.SpanId, trace.TraceFlags, trace.TraceState, isRemote: true);
 }

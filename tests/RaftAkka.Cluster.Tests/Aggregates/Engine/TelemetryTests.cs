@@ -1,0 +1,215 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
+using RaftAkka.Client;
+using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Cluster.Aggregates.Calling;
+using RaftAkka.Cluster.Aggregates.Diagnosis;
+using RaftAkka.Persistence.Connections;
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Cluster.Tests.Aggregates.Engine;
+
+internal sealed record Repeat : ICommand;
+
+internal sealed record GetTraceId : ICommand<string>;
+
+internal sealed class TracedCart : Cart
+{
+    public TracedCart()
+    {
+        Handle<Repeat>((_, repeat) => ScheduleReminder("next", repeat, TimeSpan.Zero));
+        HandleMessage<Repeat>((_, repeat) => ScheduleReminder("next", repeat, TimeSpan.Zero));
+        Handle<GetTraceId, string>((_, _) => Answer($"{Activity.Current?.TraceId}"));
+    }
+}
+
+/// <summary>Listeners concern the whole process, so these tests run alone.</summary>
+[Collection(nameof(TelemetryTests))]
+[CollectionDefinition(nameof(TelemetryTests), DisableParallelization = true)]
+public sealed class TelemetryTests : CartTest
+{
+    private readonly ConcurrentQueue<Activity> _ended = new();
+
+    [Fact]
+    public void A_hanging_handler_has_one_ended_span_which_its_warning_names()
+    {
+        using var listener = Listen();
+        Start<PayingCart>();
+        _ = Send(new Pay("tea"));
+
+        Pass(seconds: 11);
+
+        var span = Ended("handle cart Pay").Single();
+        Assert.Matches($"{span.TraceId}", Services.Warnings.FindRecent(LogId.AggregateHandlerHangs));
+        Do(() => Provider.Calls[0].End.SetCanceled());
+        Assert.Matches("has not ended within 10 s", Ended("handle cart Pay").Single().StatusDescription);
+    }
+
+    [Fact]
+    public void A_failed_command_or_message_names_the_trace_that_has_its_exception()
+    {
+        using var listener = Listen();
+
+        Fails(Send(new Err(Mistake.Throws)), AggregateFailure.Faulted);
+        Execute(new Give("bob", "bad"));
+        Notify(Pending());
+
+        var (command, message) = (Ended("handle cart Err").Single(), Ended("handle cart Gift").Single());
+        Assert.All([command, message], span => Assert.Equal("exception", span.Events.Single().Name));
+        Assert.Matches($"{command.TraceId}", Services.Warnings.FindRecent(LogId.AggregateHandlerFailed));
+        Assert.Matches(
+            $"\"cart/bob\" and that key.*{Ended("cart Give").Single().TraceId}",
+            End(Services.FailingMessages.FindPendingAsync(default)));
+    }
+
+    [Fact]
+    public void Each_reminder_of_a_chain_has_its_own_trace_with_a_link_to_the_one_before()
+    {
+        using var listener = Listen();
+        StartTracedCart();
+
+        Execute(new Repeat());
+        Notify(Pending());
+        Notify(Pending());
+
+        var (handlers, roots) = (Ended("handle cart Repeat"), Ended("cart reminder"));
+        Assert.Equal(3, handlers.DistinctBy(span => span.TraceId).Count());
+        Assert.Equal(roots.Select(root => root.SpanId), handlers[1..].Select(span => span.ParentSpanId));
+        Assert.Equal(
+            handlers[..2].Select(span => span.SpanId),
+            roots.Select(root => root.Links.Single().Context.SpanId));
+    }
+
+    [Fact]
+    public void An_unsampled_trace_reaches_the_handler_and_is_not_stored()
+    {
+        using var listener = Listen();
+        StartTracedCart();
+        var request = new Activity("request").Start();
+        var call = Send(new GetTraceId());
+        Execute(new Give("bob", "tea"), id: "cy", request);
+
+        Assert.Equal($"{request.TraceId}", End(call));
+        Assert.Empty(StoredTrace());
+    }
+
+    [Fact]
+    public void A_write_without_a_trace_begins_none()
+    {
+        var write = RequestEncoder.Encode(
+            new StoreDecisions("cart-ann"u8.ToArray(), 0, 0, default) { KnownOffset = 0, Retention = 1 });
+
+        Assert.IsType<StoreDecisions>(RequestDecoder.Decode(write));
+        Assert.False(TraceRoots.Contains(new ClientCall(ClientCallKind.Command, write, Seconds(1))));
+    }
+
+    [Fact]
+    public void The_calls_of_a_shared_step_belong_to_a_sampled_trace()
+    {
+        using var listener = Listen();
+        var sampled = NewTrace(ActivityTraceFlags.Recorded);
+
+        using var write = Spans.Start("write", [sampled, NewTrace(ActivityTraceFlags.None)], trace => trace);
+
+        Assert.Equal(sampled.TraceId, Activity.Current?.TraceId);
+    }
+
+    [Theory]
+    [InlineData(false, 0), InlineData(true, 57)]
+    public void A_message_of_a_sampled_request_stores_its_trace_only_with_a_listener(bool listens, int bytes)
+    {
+        using var listener = listens ? Listen() : null;
+        var request = new Activity("request") { ActivityTraceFlags = ActivityTraceFlags.Recorded }.Start();
+
+        Execute(new Give("bob", "tea"), id: "cy", request);
+
+        Assert.Equal(bytes, StoredTrace().Length);
+    }
+
+    [Fact]
+    public void Without_a_listener_spans_and_metrics_allocate_nothing()
+    {
+        ActivityContext[] traces = [NewTrace(ActivityTraceFlags.Recorded)];
+        Observe();
+        var before = GC.GetAllocatedBytesForCurrentThread();
+
+        Observe();
+
+        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
+
+        void Observe()
+        {
+            using var spans = Spans.Start("write", traces, static trace => trace);
+            Spans.Decode(Spans.Encode(default));
+            Services.Metrics.OnCall(InputKind.Command, failure: null, default);
+            Services.Metrics.OnWait(InputKind.Command, default);
+            Services.Metrics.OnMessage(failure: null);
+            Services.Metrics.OnLoad();
+        }
+    }
+
+    [Fact]
+    public void A_listener_that_throws_fails_no_command_and_no_message()
+    {
+        using var spans = Listen();
+        spans.ActivityStopped = _ => throw new IOException("No collector.");
+        using var meters = new MeterListener();
+        meters.InstrumentPublished = (metric, own) =>
+        {
+            if (metric.Meter.Name == RaftTelemetry.MeterName) own.EnableMeasurementEvents(metric);
+        };
+        meters.SetMeasurementEventCallback<long>((_, _, _, _) => throw new IOException("No collector."));
+        meters.SetMeasurementEventCallback<double>((_, _, _, _) => throw new IOException("No collector."));
+        meters.Start();
+
+        Execute(new Give("bob", "tea"));
+        Notify(Pending());
+
+        Assert.Equal(["tea"], ItemsOf("bob"));
+    }
+
+    private static ActivityContext NewTrace(ActivityTraceFlags flags) =>
+        new(ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom(), flags, isRemote: true);
+
+    // The handler runs on this thread, where it must not find the caller's activity.
+    private void Execute(ICommand command, string id, Activity request)
+    {
+        var call = Caller.CallAsync<NoAnswer>(InputKind.Command, id, command, key: null, default);
+        request.Dispose();
+        End(call);
+    }
+
+    private void StartTracedCart()
+    {
+        Start<TracedCart>();
+        var calls = new CallTable(Services.Scheduler);
+        Caller = new AggregateCaller(Services, calls, request => Shard.Receive(request, calls.OnReply));
+    }
+
+    private byte[] StoredTrace() =>
+        End(Journal.Client.QueryAsync(new ReadMessages(Pending()[0].Name(), 1), default)).Single().Trace;
+
+    private List<Activity> Ended(string name) => [.. _ended.Where(span => span.DisplayName == name)];
+
+    // It samples as OpenTelemetry does by default.
+    private ActivityListener Listen()
+    {
+        var listener = new ActivityListener
+        {
+            ShouldListenTo = source => source.Name == RaftTelemetry.ActivitySourceName,
+            Sample = (ref span) => span.Parent switch
+            {
+                var parent when parent == default => ActivitySamplingResult.AllDataAndRecorded,
+                { TraceFlags: ActivityTraceFlags.Recorded } => ActivitySamplingResult.AllDataAndRecorded,
+                { IsRemote: true } => ActivitySamplingResult.PropagationData,
+                _ => ActivitySamplingResult.None,
+            },
+            ActivityStopped = _ended.Enqueue,
+        };
+        ActivitySource.AddActivityListener(listener);
+        return listener;
+    }
+}
