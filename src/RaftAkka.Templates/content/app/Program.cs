@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Akka.Hosting;
 using OpenTelemetry;
+using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
 using RaftAkka.Cluster;
 using RaftAkka.Hosting;
@@ -57,10 +58,15 @@ builder.Services.AddProblemDetails().ConfigureHttpJsonOptions(http =>
     http.SerializerOptions.Converters.Add(new JsonStringEnumConverter());
 });
 
+// Without names of their own, the instances would overwrite each other's metrics.
+var instance = builder.Configuration["RaftCluster:Address"] ?? Environment.MachineName;
 if (!string.IsNullOrEmpty(builder.Configuration["OTEL_EXPORTER_OTLP_ENDPOINT"]))
     builder.Services.AddOpenTelemetry()
+        .ConfigureResource(resource => resource.AddService("shop", serviceInstanceId: instance)
+            .AddEnvironmentVariableDetector())   // OTEL_SERVICE_NAME and Aspire's names take precedence.
         .WithLogging(configureBuilder: null, logs => logs.IncludeFormattedMessage = true)
-        .WithMetrics(metrics => metrics.AddMeter(RaftTelemetry.MeterName, "Microsoft.AspNetCore.Hosting"))
+        .WithMetrics(metrics =>
+            metrics.AddMeter(RaftTelemetry.MeterName, "Microsoft.AspNetCore.Hosting", "System.Runtime"))
         .WithTracing(traces => traces.AddSource(RaftTelemetry.ActivitySourceName)
             .AddAspNetCoreInstrumentation(requests =>
                 requests.Filter = http => http.Request.Path.Value is not ("/ready" or "/live" or "/health")))
