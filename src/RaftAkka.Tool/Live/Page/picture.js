@@ -67,7 +67,7 @@ class ServerNode {
     this.#ring.setAttribute('r', radius);
     this.#ring.style.strokeDashoffset = 100 - completeness(server, cluster);
 
-    place(this.#name, server.id.length > 9 ? `${server.id.slice(0, 8)}…` : server.id, 0);
+    place(this.#name, labelOf(server.id, cluster.servers), 0);
     place(this.#role, isSilent ? 'silent' : server.member === 'voter' ? server.role.replace('pre-', '') : server.member, 16);
     const [note, isProblem] = noteOf(server, isLeader, usualLag);
     place(this.#note, note, radius + 20);
@@ -85,6 +85,15 @@ class ServerNode {
     this.#group.remove();
   }
 }
+
+// An application's ids are addresses, which do not fit into a disc. The label ends with the last part in which they differ.
+const labelOf = (id, servers) => {
+  if (id.length <= 7) return id;
+  const partsOf = text => text.split(/(?=[.-])/);
+  const last = partsOf(id).findLastIndex((part, at) => servers.some(other => partsOf(other.id)[at] !== part));
+  const name = last < 0 ? id : partsOf(id).slice(0, last + 1).join('');
+  return name.length <= 7 ? name : `…${name.slice(-5)}`;
+};
 
 // Entries that are on their way do not count as lag: those of the last second.
 const noteOf = (server, isLeader, usualLag) => {
