@@ -61,7 +61,7 @@ public sealed class TemplateTests(PackedFeed feed)
         await UntilAsync(() => Task.FromResult(collector.Has("traces", "order Place")));
         await UntilAsync(() => Task.FromResult(collector.Has("metrics", "raft.aggregate")));
         Assert.True(collector.Has("metrics", "service.instance.id"));
-        Assert.True(collector.Has("metrics", "dotnet.gc.pause.time"));
+        await UntilAsync(() => Task.FromResult(collector.Has("metrics", "dotnet.gc.pause.time")));
         await UntilAsync(() => Task.FromResult(collector.Has("logs", "Now listening on")));
     }
 

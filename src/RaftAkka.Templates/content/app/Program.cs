@@ -68,6 +68,7 @@ if (!string.IsNullOrEmpty(builder.Configuration["OTEL_EXPORTER_OTLP_ENDPOINT"]))
         .WithMetrics(metrics =>
             metrics.AddMeter(RaftTelemetry.MeterName, "Microsoft.AspNetCore.Hosting", "System.Runtime"))
         .WithTracing(traces => traces.AddSource(RaftTelemetry.ActivitySourceName)
+            .AddSource(BackgroundCalls.Source).AddProcessor<BackgroundCalls>()
             .AddAspNetCoreInstrumentation(requests =>
                 requests.Filter = http => http.Request.Path.Value is not ("/ready" or "/live" or "/health")))
         .UseOtlpExporter();
