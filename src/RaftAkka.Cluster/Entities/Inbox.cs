@@ -4,6 +4,7 @@ using RaftAkka.Client;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
+using RaftAkka.UserCode;
 
 namespace RaftAkka.Cluster.Entities;
 
@@ -29,7 +30,7 @@ internal sealed class Inbox(ActorSystem system, ILoggingAdapter log)
     public void WarnOfFailure(Reminder reminder, Exception cause) => log.Warning(
         LogId.ReminderHandlerFailed, "The entity's handler has thrown {0} for the {1} in {2}: {3}",
         cause.GetType().Name, reminder.Message.GetType().Name, ReminderText.Of(reminder.Stored),
-        MessageText.Line(cause.Message));
+        MessageText.Line(UserFailure.Printable(cause).Message));
 
     /// <returns>
     /// The reminder itself, or an earlier message of its sender. Null if it has ended, or that is unknown.

@@ -77,10 +77,11 @@ internal sealed class ReminderMonitor(
             ? "No node has tried to send it. Check that a node has its recipient, and that the recipient "
                 + "acknowledges the reminders before it."
             : $"It is not acknowledged after attempt {oldest.Attempts}. Check that a node has its "
-                + "recipient, and that the recipient acknowledges it. If its handler throws, the log of the "
-                + "recipient's node has the exception.";
+                + "recipient, and that the recipient acknowledges it. If its handler or its delivery fails, "
+                + "one node's log has the cause.";
         return $"The oldest overdue reminder is {(long)LatenessOf(oldest).TotalSeconds} s late: "
-            + $"{ReminderText.Of(oldest)}. {cure} Or run 'raftakka-journal reminders cancel RECIPIENT KEY'.";
+            + $"{ReminderText.Of(oldest)}. {cure} Or run 'raftakka-journal reminders cancel RECIPIENT KEY', "
+            + "with the key in single quotes, which loses its effect for good.";
     }
 
     private async Task MeasureAsync()

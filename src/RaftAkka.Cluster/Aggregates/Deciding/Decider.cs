@@ -71,8 +71,11 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
             await services.Scheduler.Switch();
             return state;
         }
-        catch (UnusableHistoryException)
+        catch (Exception e)
         {
+            spans?.Fail(e);
+            if (e is not UnusableHistoryException) throw;
+
             // A retry needs no state to get its stored outcome.
             await KeyLookup.RunAsync(services.Journal, cache.Name, works).ConfigureAwait(false);
             throw;

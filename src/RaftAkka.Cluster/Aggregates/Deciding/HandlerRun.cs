@@ -65,8 +65,11 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
         var reason = FormattableString.Invariant(
             $"{Subject} has not ended within {services.Type.Options.HandlerTimeout.TotalSeconds} s, ")
             + "so its result is ignored. Pass its CancellationToken to its calls, or raise HandlerTimeout.";
-        _span?.Abandon(reason);
-        Cancel();
+        services.Scheduler.Post(() =>
+        {
+            _span?.Abandon(reason);   // Listeners must not run under the shard's lock.
+            Cancel();
+        });
         services.Warnings.Add(LogId.AggregateHandlerHangs, reason + Spans.Mention(work.Trace));
         return new Failed(AggregateFailure.Faulted, reason);
     }

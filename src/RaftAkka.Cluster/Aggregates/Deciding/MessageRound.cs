@@ -95,7 +95,8 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
         queue.Remove(message.Sender);
         var text = $"The {services.Type.Describe(cache.Id)} cannot handle the {message.Name} with the key "
             + $"\"{MessageText.Line(message.Stored.Key)}\". {failed.Reason} It comes again after a pause, "
-            + "and its sender's later messages wait. Mend the cause, or drop it with 'raftakka-journal "
+            + "and only its sender's later messages wait. Mend the cause. 'raftakka-journal reminders' lists "
+            + "all that are pending. To drop this one, and lose its effect for good, use 'raftakka-journal "
             + $"reminders cancel': give it the recipient \"{MessageText.Line(message.Stored.Recipient)}\" "
             + $"and that key, in single quotes.{Spans.Mention(message.Trace)}";
         services.FailingMessages.Add(message.Stored, text);

@@ -21,8 +21,19 @@ internal sealed class QueryLoop(StateCache cache, EngineServices services, Lock 
         try
         {
             CommittedState state;
-            using (Spans.Start("read", queries, static query => query.Trace))
-                state = await Cache.ReadConfirmedAsync().ConfigureAwait(false);
+            using (var spans = Spans.Start("read", queries, static query => query.Trace))
+            {
+                try
+                {
+                    state = await Cache.ReadConfirmedAsync().ConfigureAwait(false);
+                }
+                catch (Exception e) when (spans is not null)
+                {
+                    spans.Fail(e);
+                    throw;
+                }
+            }
+
             await Services.Scheduler.Switch();
             foreach (var query in queries)
             {

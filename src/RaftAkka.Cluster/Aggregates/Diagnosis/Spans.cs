@@ -98,7 +98,15 @@ internal sealed class Spans : IDisposable
     {
         if (Volatile.Read(ref _hasEnded)) return;
 
-        _all.ForEach(span => span.SetStatus(ActivityStatusCode.Error, cause.Message).AddException(cause));
+        try
+        {
+            foreach (var span in _all)
+                span.SetStatus(ActivityStatusCode.Error, cause.Message).AddException(cause);
+        }
+        catch (Exception)
+        {
+            // The exception's members and the listeners are the application's code.
+        }
     }
 
     /// <summary>Ends the spans of a step that hangs, from any thread. An open span is not exported.</summary>

@@ -66,6 +66,19 @@ public sealed class TelemetryTests : CartTest
     }
 
     [Fact]
+    public void A_failed_load_fails_the_read_of_a_command_and_of_a_query()
+    {
+        End(Send(new Add("poison")));
+        Start<LoudCart>();
+        using var listener = Listen();
+
+        Fails(Send(new Add("tea")), AggregateFailure.Faulted);
+        Assert.Throws<AggregateCallException>(() => ItemsOf());
+
+        Assert.Equal(2, Ended("read").Count(span => span.Status == ActivityStatusCode.Error));
+    }
+
+    [Fact]
     public void Each_reminder_of_a_chain_has_its_own_trace_with_a_link_to_the_one_before()
     {
         using var listener = Listen();
@@ -156,6 +169,7 @@ public sealed class TelemetryTests : CartTest
     {
         using var spans = Listen();
         spans.ActivityStopped = _ => throw new IOException("No collector.");
+        spans.ExceptionRecorder = (_, _, ref _) => throw new IOException("No collector.");
         using var meters = new MeterListener();
         meters.InstrumentPublished = (metric, own) =>
         {
@@ -169,6 +183,7 @@ public sealed class TelemetryTests : CartTest
         Notify(Pending());
 
         Assert.Equal(["tea"], ItemsOf("bob"));
+        Fails(Send(new Err(Mistake.Throws)), AggregateFailure.Faulted, "It fails.");
     }
 
     private static ActivityContext NewTrace(ActivityTraceFlags flags) =>
