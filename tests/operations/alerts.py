@@ -12,7 +12,8 @@ import tempfile
 
 DOCS = pathlib.Path(__file__).resolve().parents[2] / "docs"
 
-# Words of the alert's meaning; series with a value for each minute; the labels that fire after ten minutes.
+# Words of the alert's meaning; series with a value for each minute; the labels that fire after ten minutes,
+# or at the given time.
 CASES = [
     ("knows a leader",
      {'raft_leader_known{raft_cluster="shop",raft_group="raft",raft_server="a"}': "0x10",
@@ -21,6 +22,10 @@ CASES = [
       'raft_leader_known{raft_cluster="shop",raft_group="leases",raft_server="b"}': "0x10"},
      {"raft_cluster": "shop", "raft_group": "raft"}),
     ("knows a leader", {}, {}),
+    ("full within a day",
+     {'raft_disk_free_bytes{raft_server="filling"}': "9000-100x70",
+      'raft_disk_free_bytes{raft_server="new"}': "_x65 9000-100x5"},
+     {"raft_server": "filling"}, "70m"),
     ("calls to aggregates fail",
      {'raft_aggregate_call_duration_seconds_count{raft_aggregate="order",raft_outcome="%s"}' % outcome: "0+60x10"
       for outcome in ["done", "refused", "overloaded"]},
@@ -70,12 +75,12 @@ def queries():
     return [{"record": f"query{number}", "expr": text} for number, text in enumerate(texts)]
 
 
-def test_of(words, series, labels):
+def test_of(words, series, labels, time="10m"):
     [name] = [rule["alert"] for rule in alerts() if words in rule["alert"]]
     return {
         "interval": "1m",
         "input_series": [{"series": one, "values": values} for one, values in series.items()],
-        "alert_rule_test": [{"eval_time": "10m", "alertname": name, "exp_alerts": [{"exp_labels": labels}]}],
+        "alert_rule_test": [{"eval_time": time, "alertname": name, "exp_alerts": [{"exp_labels": labels}]}],
     }
 
 
