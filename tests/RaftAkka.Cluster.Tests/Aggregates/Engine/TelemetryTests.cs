@@ -142,7 +142,7 @@ public sealed class TelemetryTests : CartTest
         Assert.Equal(bytes, StoredTrace().Length);
     }
 
-    [Fact]
+    [Fact, Needs(Need.Machine)]
     public void Without_a_listener_spans_and_metrics_allocate_nothing()
     {
         ActivityContext[] traces = [NewTrace(ActivityTraceFlags.Recorded)];
