@@ -53,7 +53,8 @@ internal static class HostLogger
         _ when RemotingNoise.Includes(logged) => LogLevel.Debug,
         Akka.Event.LogLevel.ErrorLevel => LogLevel.Error,
         Akka.Event.LogLevel.DebugLevel => LogLevel.Debug,
-        _ when LogIds.Of(logged) is null && logged.LogClass.Namespace?.StartsWith("Akka", StringComparison.Ordinal) == true => LogLevel.Debug,
+        _ when LogIds.Of(logged) is null
+            && logged.LogClass.Namespace?.StartsWith("Akka", StringComparison.Ordinal) == true => LogLevel.Debug,
         Akka.Event.LogLevel.WarningLevel => LogLevel.Warning,
         _ => LogLevel.Information,
     };
