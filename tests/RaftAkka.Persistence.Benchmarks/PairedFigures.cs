@@ -28,5 +28,19 @@ internal sealed class PairedFigures(string left, string right)
         }
     }
 
+    /// <summary>Adds the ratios of neighbouring turns, which a drifting machine disturbs least.</summary>
+    public void PrintWithPairs()
+    {
+        Console.WriteLine($"| | {left} | {right} | ratio in pairs |\n|---|---:|---:|---:|");
+        foreach (var (row, (ones, others)) in _rows)
+        {
+            var ratios = ones.Zip(others, (one, other) => one / other).ToList();
+            Console.WriteLine($"| {row} | {Spread(ones)} | {Spread(others)} | {Spread(ratios)} |");
+        }
+    }
+
+    private static string Spread(List<double> values) =>
+        $"{Text(Percentile(values, 50))} ({Text(values.Min())} to {Text(values.Max())})";
+
     private static string Text(double value) => value < 100 ? $"{value:F2}" : $"{value:N0}";
 }

@@ -43,7 +43,7 @@ switch (args)
     case ["application", ..] when args.Length <= 3 && Number(1, 3) is > 0 and var rounds:
         await ApplicationRun.RunAsync(rounds, args.ElementAtOrDefault(2));
         return 0;
-    case ["application-sql", ..] when args.Length != 3 && Number(1, 3) is > 0 and var rounds:
+    case ["application-sql", ..] when args.Length != 3 && Number(1, 9) is > 0 and var rounds:
         await RivalRun.RunAsync(rounds, args.Length > 3 ? args[2..] : ["aggregates", "npgsql"]);
         return 0;
     case ["aggregate-keys", ..] when args.Length <= 2 && Number(1, 10_000_000) is >= 10_000 and var keys:

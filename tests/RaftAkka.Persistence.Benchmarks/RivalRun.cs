@@ -8,7 +8,8 @@ namespace RaftAkka.Persistence.Benchmarks;
 /// <summary>One HTTP service on RaftAkka, beside plain SQL on replicated PostgreSQL.</summary>
 internal sealed class RivalRun(CounterService service, Action<string, double> add)
 {
-    private const int Turns = 3;
+    // Enough to include the engine's flushes and compactions.
+    private const int TurnsWithKeys = 9;
     private const int WarmUpsMax = 30;
     private const double WarmCompilerPercent = 5;
 
@@ -26,25 +27,26 @@ internal sealed class RivalRun(CounterService service, Action<string, double> ad
     private readonly CounterCallers _callers = new(service.Addresses);
 
     /// <summary>
-    /// Compares the first contender with each other. One runs at a time, because even an idle cluster takes
-    /// CPU time. Each round reverses their order.
+    /// Compares the first contender with each other. A machine's speed drifts within minutes, so all stay
+    /// started and take short turns, whose order each round reverses.
     /// </summary>
     public static async Task RunAsync(int rounds, string[] contenders)
     {
         var tables = contenders.Skip(1).Select(other => new PairedFigures(contenders[0], other)).ToList();
-        var order = contenders.Index().ToList();
-        for (var round = 0; round < rounds; round++, order.Reverse())
-            foreach (var (number, title) in order)
+        await StartOthersAsync([]);
+        tables.ForEach(table => table.PrintWithPairs());
+
+        Task StartOthersAsync(List<RivalRun> runs) => runs.Count == contenders.Length
+            ? TakeTurnsAsync(runs, rounds)
+            : WithServiceAsync(new Contender(contenders[runs.Count]), async service =>
             {
-                var own = number == 0 ? tables : [tables[number - 1]];
-                await WithServiceAsync(
-                    new Contender(title), service => new RivalRun(service, Add).MeasureAllAsync());
-
-                void Add(string row, double value) =>
-                    own.ForEach(table => table.Add(row, isLeft: number == 0, value));
-            }
-
-        tables.ForEach(table => table.Print());
+                var own = runs.Count == 0 ? tables : [tables[runs.Count - 1]];
+                var run = new RivalRun(
+                    service, (row, value) => own.ForEach(table => table.Add(row, runs.Count == 0, value)));
+                await run._callers.FillAsync();
+                await run.WarmUpAsync((await service.ListTuningsAsync()).Length);
+                await StartOthersAsync([.. runs, run]);
+            });
     }
 
     /// <summary>The writes of one cluster of aggregates, before and after it has got many keys.</summary>
@@ -82,27 +84,32 @@ internal sealed class RivalRun(CounterService service, Action<string, double> ad
         }
     }
 
-    private async Task MeasureAllAsync()
+    private static async Task TakeTurnsAsync(List<RivalRun> runs, int rounds)
     {
-        var tunings = await service.ListTuningsAsync();
-        await _callers.FillAsync();
-        await WarmUpAsync(tunings.Length);
         foreach (var load in Loads)
         {
-            if (tunings.Length > 0)
-                Console.Error.WriteLine($"{load.Name}: {tunings[await TuneAsync(load, tunings.Length)]}");
-            for (var turn = 0; turn < Turns; turn++) await MeasureTurnAsync(load);
+            foreach (var run in runs) await run.PrepareAsync(load);
+            for (var round = 0; round < rounds; round++, runs.Reverse())
+                foreach (var run in runs) await run.MeasureTurnAsync(load);
         }
 
-        await _callers.ReadAllAsync();
+        foreach (var run in runs) await run._callers.ReadAllAsync();
         Console.Error.WriteLine("Each counter has exactly its acknowledged additions.");
     }
 
-    // More turns than in a comparison, so that they include the engine's flushes and compactions.
+    private async Task PrepareAsync(CounterLoad load)
+    {
+        // While the others had their turns, idle entities and aggregates may have left the memory.
+        if (load.Counters > 1) await _callers.ReadAllAsync();
+        if (await service.ListTuningsAsync() is { Length: > 0 } tunings)
+            Console.Error.WriteLine($"{load.Name}: {tunings[await TuneAsync(load, tunings.Length)]}");
+        await _callers.SendAsync(load, Turn / 3);
+    }
+
     private async Task MeasureWritesAsync()
     {
         await WarmUpAsync(tunings: 0);
-        for (var turn = 0; turn < 3 * Turns; turn++) await MeasureTurnAsync(Loads[0]);
+        for (var turn = 0; turn < TurnsWithKeys; turn++) await MeasureTurnAsync(Loads[0]);
         await _callers.ReadAllAsync();
     }
 
