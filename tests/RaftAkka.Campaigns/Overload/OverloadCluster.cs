@@ -15,12 +15,12 @@ internal sealed class OverloadCluster : IDisposable
     // As in the template's appsettings.json.
     private const string ElectionTimeouts = "akka.raft-cluster.election-timeout { min = 1 s, max = 1500 ms }";
 
-    // Unlike the service's project, the template keeps ASP.NET Core's collector. And its data is not below
-    // the content root, where ASP.NET Core watches each write.
+    // Unlike the service's project, the template keeps ASP.NET Core's collector and .NET's profiling compiler.
+    // Its data is not below the content root, where ASP.NET Core watches each write.
     private static readonly string[] Variables =
     [
         "DOTNET_GCHeapHardLimit=0x10000000", "DOTNET_gcServer=1", "AsTemplate=true", "Jobs=false",
-        "DOTNET_hostBuilder__reloadConfigOnChange=false",
+        "DOTNET_hostBuilder__reloadConfigOnChange=false", "DOTNET_TieredPGO=1",
     ];
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });

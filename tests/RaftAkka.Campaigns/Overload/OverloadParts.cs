@@ -9,7 +9,7 @@ internal sealed class OverloadParts(IPEndPoint[] servers)
     // The ordinary load after an overload, as a share of the capacity.
     private const double AftermathShare = 0.3;
 
-    private static readonly TimeSpan WarmUpStep = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan WarmUpStep = TimeSpan.FromSeconds(35);
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(20);
 
     private long _keys;

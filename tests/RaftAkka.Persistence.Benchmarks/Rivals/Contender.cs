@@ -10,9 +10,6 @@ internal sealed record Contender(string Title)
 
     public bool NeedsPostgres => Name.Equals("npgsql", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>The template turns the profile-guided compiler off. Plain SQL keeps that advantage.</summary>
-    public string[] Variables => NeedsPostgres ? ["DOTNET_TieredPGO=1"] : [];
-
     public string Program =>
         Path.GetFullPath(Path.Combine(Title.Split('=', 2).ElementAtOrDefault(1) ?? OwnBuild, "Rivals.dll"));
 

@@ -43,7 +43,7 @@ internal sealed class CounterService : IDisposable
             _instances.Add(new Child(
                 LogOf(number),
                 [
-                    "env", .. contender.Variables, "dotnet", contender.Program, "--Contender", contender.Name,
+                    "dotnet", contender.Program, "--Contender", contender.Name,
                     "--urls", $"http://{address}", "--contentRoot", root, .. storage,
                 ]));
         }
