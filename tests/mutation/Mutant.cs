@@ -20,6 +20,14 @@ internal sealed record Mutant(string Id, SyntaxNode Node, string Change)
 
     public string File => Path.GetFileName(Node.SyntaxTree.FilePath);
 
+    /// <summary>The names that choose it: its id, its file, and its method or property as "File.cs:Member".</summary>
+    public IEnumerable<string> Names => Node.FirstAncestorOrSelf<MemberDeclarationSyntax>() switch
+    {
+        MethodDeclarationSyntax method => [Id, File, $"{File}:{method.Identifier}"],
+        PropertyDeclarationSyntax property => [Id, File, $"{File}:{property.Identifier}"],
+        _ => [Id, File],
+    };
+
     /// <summary>All mutants of a file, including those that do not compile.</summary>
     public static IEnumerable<Mutant> In(SyntaxTree file) =>
         from node in file.GetRoot().DescendantNodes(parent => !IsLeftOut(parent))

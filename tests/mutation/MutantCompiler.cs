@@ -10,12 +10,13 @@ namespace RaftAkka.Mutation;
 internal sealed class MutantCompiler : IAnalyzerAssemblyLoader
 {
     // One switch for the whole process, so that actors on other threads see it and count for the running test.
+    // Only a run without a mutant records what it reaches.
     private const string Switch = """
         internal static class MutantSwitch
         {
             public static volatile string? On;
             public static readonly System.Collections.Concurrent.ConcurrentDictionary<string, bool> Reached = new();
-            public static bool IsOn(string mutant) => Reached.GetOrAdd(mutant, true) && mutant == On;
+            public static bool IsOn(string mutant) => On is "" ? !Reached.GetOrAdd(mutant, true) : mutant == On;
         }
         """;
 

@@ -3,7 +3,11 @@ namespace RaftAkka.Mutation;
 /// <summary>Decides whether the tests notice a mutant.</summary>
 internal sealed class MutantJudge(TestProcess process)
 {
+    // A test that has killed one mutant of a file often kills the next, so it runs as if it were this much faster.
+    private const int KillerAdvantage = 30;
+
     private readonly List<TestRun> _baseline = [];
+    private readonly HashSet<(string File, string Test)> _killers = [];
 
     public int PassingTests => _baseline.Count;
 
@@ -21,7 +25,8 @@ internal sealed class MutantJudge(TestProcess process)
     /// <summary>Returns the mutant's fate, and the test that decided it.</summary>
     public async Task<Verdict> Judge(Mutant mutant)
     {
-        var reaching = _baseline.Where(run => run.Reached.Contains(mutant.Id)).OrderBy(run => run.Duration).ToList();
+        var reaching = _baseline.Where(run => run.Reached.Contains(mutant.Id))
+            .OrderBy(run => run.Duration / (_killers.Contains((mutant.File, run.Test)) ? KillerAdvantage : 1)).ToList();
         string? undecided = null;
         foreach (var (test, _, duration, processorTime, _) in reaching)
         {
@@ -34,7 +39,11 @@ internal sealed class MutantJudge(TestProcess process)
 
             // A busy machine, or what an earlier mutant left in the host, also makes tests fail.
             if (await RunWith(null) != TestEnd.Passed) await process.Start();
-            else if (await RunWith(mutant) == TestEnd.Failed) return new(MutantFate.Killed, test);
+            else if (await RunWith(mutant) == TestEnd.Failed)
+            {
+                _killers.Add((mutant.File, test));
+                return new(MutantFate.Killed, test);
+            }
             undecided = test;
         }
 

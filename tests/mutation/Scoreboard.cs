@@ -1,12 +1,11 @@
 namespace RaftAkka.Mutation;
 
 /// <summary>The verdict on each mutant of a run, after all tests that it has met so far.</summary>
-internal sealed class Scoreboard(List<Mutant> mutants, HashSet<string> equivalentIds)
+internal sealed class Scoreboard(List<Mutant> mutants, Dictionary<string, MutantFate> excused)
 {
     private readonly Dictionary<Mutant, Verdict> _verdicts = mutants.ToDictionary(
         mutant => mutant,
-        mutant => new Verdict(
-            equivalentIds.Contains(mutant.Id) ? MutantFate.Equivalent : MutantFate.Unreached));
+        mutant => new Verdict(excused.GetValueOrDefault(mutant.Id, MutantFate.Unreached)));
 
     public List<Mutant> Unsettled => mutants.FindAll(mutant => !_verdicts[mutant].IsSettled);
 
@@ -23,7 +22,7 @@ internal sealed class Scoreboard(List<Mutant> mutants, HashSet<string> equivalen
 
     public string DescribeScore()
     {
-        var score = 100 * (mutants.Count - Unsettled.Count) / mutants.Count;
+        var score = 100 * _verdicts.Values.Count(verdict => verdict.Scores) / mutants.Count;
         var counts = _verdicts.Values.CountBy(verdict => verdict.Fate).OrderByDescending(count => count.Key)
             .Select(count => $"{count.Value} {count.Key}");
         return $"{score}% of {mutants.Count} ({string.Join(", ", counts)})";

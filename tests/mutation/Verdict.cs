@@ -6,6 +6,9 @@ internal enum MutantFate
     Unreached,
     Survived,
     Undecided,
+
+    /// <summary>Its listed effect loses no data. That passes a check, but does not raise a score.</summary>
+    Harmless,
     Killed,
     Equivalent,
 }
@@ -13,5 +16,7 @@ internal enum MutantFate
 /// <summary>A mutant's fate, and the test that decided it.</summary>
 internal sealed record Verdict(MutantFate Fate, string? Test = null)
 {
-    public bool IsSettled => Fate is MutantFate.Killed or MutantFate.Equivalent;
+    public bool Scores => Fate is MutantFate.Killed or MutantFate.Equivalent;
+
+    public bool IsSettled => Scores || Fate == MutantFate.Harmless;
 }

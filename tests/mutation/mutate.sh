@@ -3,17 +3,18 @@
 #
 #   tests/mutation/mutate.sh AREA --sample COUNT        a new sample, whose seed it prints
 #   tests/mutation/mutate.sh AREA --seed SEED COUNT     that sample again
-#   tests/mutation/mutate.sh AREA NAME...               mutants by their ids, or whole files: VoteRule.cs
+#   tests/mutation/mutate.sh AREA NAME...               by id, file or member: VoteRule.cs Leader.cs:TryHear
+#   tests/mutation/mutate.sh AREA --critical            all mutants of the code in critical/AREA.txt
 #
 # AREA is protocol, server, log, sessions, aggregates or journal.
 # TESTS replaces the area's unit tests, and STORIES its tests with the simulator. Each is a regular expression for
-# the full names of test methods.
+# the full names of test methods. An empty STORIES leaves the simulator out.
 set -eu -o pipefail
 cd "$(dirname "$0")/../.."
 
 refuse() { echo "$*" >&2; exit 2; }
 
-[ $# -ge 2 ] || refuse "usage: mutate.sh AREA (--sample COUNT | --seed SEED COUNT | NAME...)"
+[ $# -ge 2 ] || refuse "usage: mutate.sh AREA (--sample COUNT | --seed SEED COUNT | --critical | NAME...)"
 project=RaftAkka
 test_projects=(RaftAkka.Tests)
 story_projects=(RaftAkka.Simulation)
@@ -46,7 +47,14 @@ project=$PWD/src/$project
 for source in "${sources[@]}"; do
   [ -e "$project/$source" ] || refuse "the sources of '$1' are no longer in $project/$source: mend $0"
 done
-shift
+choice=("${@:2}")
+if [ "${choice[*]}" = --critical ]; then
+  list=tests/mutation/critical/$1.txt
+  [ -f "$list" ] || refuse "the area '$1' has no list of critical code: write $list"
+  # A line is a file's name, and then the members that count, unless all do.
+  mapfile -t choice < <(awk '!/^#/ { if (NF == 1) print $1; for (i = 2; i <= NF; i++) print $1 ":" $i }' "$list")
+fi
+[ -n "${STORIES-default}" ] || story_projects=()
 
 # A test that plants a bug fails if a mutant hides that bug, which does not show that the mutant is wrong.
 stories="^(?!.*(planted|is_caught|brought_is_found|known_bugs|finds_a_bug)).*($stories)"
@@ -70,4 +78,4 @@ dotnet msbuild "$project" "${options[@]}" '-t:PrepareResources;Compile' -getItem
 
 # Tests that a mutant ends early leave their files behind.
 TMPDIR=$folder dotnet "$runner" "$project" "${sources[*]}" "$folder" \
-  "${test_projects[*]}" "${TESTS:-$tests}" "${story_projects[*]}" "${STORIES:-$stories}" "$@"
+  "${test_projects[*]}" "${TESTS:-$tests}" "${story_projects[*]}" "${STORIES:-$stories}" "${choice[@]}"
