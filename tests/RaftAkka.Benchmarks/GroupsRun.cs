@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Hosting;
 using RaftAkka.Testing.Disks;
+using RaftAkka.Testing.Harness;
 using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Benchmarks;
@@ -27,36 +28,32 @@ internal static class GroupsRun
         using var folder = new TempFolder();
         string[] addresses = [.. FreePorts.Find(3).Select(port => $"127.0.0.1:{port}")];
         var (program, clock) = (typeof(GroupsRun).Assembly.Location, Stopwatch.StartNew());
-        List<Process> nodes = [.. Enumerable.Range(1, 3).Select(Start)];
-        try
+        using var nodes = new NodeGroup();
+        for (var node = 1; node <= 3; node++)
         {
-            foreach (var node in nodes)
-                while (await node.StandardOutput.ReadLineAsync() is var line and not Ready)
-                    Console.Error.WriteLine(line ?? throw new InvalidOperationException("A node has ended."));
-            var start = clock.Elapsed;
-            var (first, later) = (await CpuAsync(nodes, FirstMinute), await CpuAsync(nodes, Later));
-            var files = new DirectoryInfo(folder["n1"]).GetFiles("*", SearchOption.AllDirectories);
-            Console.WriteLine(
-                "| groups | threads | resident MiB | disk MiB | CPU, first minute | later | start |");
-            Console.WriteLine("|---:|---:|---:|---:|---:|---:|---:|");
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
-                $"| {groups} | {nodes.Max(node => node.Threads.Count)} "
-                + $"| {nodes.Max(node => node.WorkingSet64) >> 20} | {files.Sum(file => file.Length) >> 20} "
-                + $"| {first:P1} | {later:P1} | {start.TotalSeconds:0} s |"));
-        }
-        finally
-        {
-            nodes.ForEach(node => node.Kill());
-            foreach (var node in nodes) await node.WaitForExitAsync();
+            string[] words = [NodeCommand, $"n{node}", folder.Path, $"{groups}", $"{slower}", .. addresses];
+            nodes.Start(node, new(["dotnet", program, .. words]) { Consume = ShowUnlessReady });
         }
 
-        Process Start(int node) => Process.Start(new ProcessStartInfo(
-            "dotnet",
-            [program, NodeCommand, $"n{node}", folder.Path, $"{groups}", $"{slower}", .. addresses])
+        await nodes.AllSayAsync(Ready, Timeout.InfiniteTimeSpan);
+        var start = clock.Elapsed;
+        var (first, later) = (await CpuAsync(nodes, FirstMinute), await CpuAsync(nodes, Later));
+        var files = new DirectoryInfo(folder["n1"]).GetFiles("*", SearchOption.AllDirectories);
+        Console.WriteLine(
+            "| groups | threads | resident MiB | disk MiB | CPU, first minute | later | start |");
+        Console.WriteLine("|---:|---:|---:|---:|---:|---:|---:|");
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
+            $"| {groups} | {Most(node => node.Threads.Count)} "
+            + $"| {Most(node => node.WorkingSet64) >> 20} | {files.Sum(file => file.Length) >> 20} "
+            + $"| {first:P1} | {later:P1} | {start.TotalSeconds:0} s |"));
+
+        long Most(Func<Process, long> figure) => nodes.Processes.Max(node => node.Measure(figure));
+
+        static bool ShowUnlessReady(string line)
         {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-        })!;
+            if (line != Ready) Console.Error.WriteLine(line);
+            return line != Ready;
+        }
     }
 
     /// <summary>Runs one of the processes, until its input ends.</summary>
@@ -85,12 +82,13 @@ internal static class GroupsRun
     }
 
     // The share of a core that one process takes.
-    private static async Task<double> CpuAsync(List<Process> nodes, TimeSpan time)
+    private static async Task<double> CpuAsync(NodeGroup nodes, TimeSpan time)
     {
-        var before = nodes.Average(node => node.TotalProcessorTime / time);
+        var before = Used();
         await Task.Delay(time);
-        nodes.ForEach(node => node.Refresh());
-        return nodes.Average(node => node.TotalProcessorTime / time) - before;
+        return Used() - before;
+
+        double Used() => nodes.Processes.Average(node => node.Measure(one => one.TotalProcessorTime) / time);
     }
 
     private static void Add(

@@ -1,14 +1,12 @@
 using RaftAkka.Campaigns.Counting;
 using RaftAkka.Campaigns.Deploys;
-using RaftAkka.Campaigns.Shopping;
+using RaftAkka.Testing.Harness;
 
 namespace RaftAkka.Campaigns;
 
 /// <summary>The counters of the service in <c>tests/wallets</c> under faults.</summary>
 internal static class CounterRun
 {
-    public const string InsideVerb = "counters-inside";
-
     private const string Unconfirmed = "unconfirmed";
     private const string OnlyEntities = "entities";
 
@@ -19,9 +17,11 @@ internal static class CounterRun
         words.Except([Unconfirmed, OnlyEntities]).ToList() is [_, ..] faults
         && faults.All(word => Faults.ContainsKey(word) || CountIn(word) > 0);
 
-    public static async Task<int> RunInsideAsync(int seed, string[] words)
+    public static Task<int> RunAsync(int seed, string[] words) =>
+        NodeNetwork.RunAsync(DeploySetup.Servers, network => RunAsync(network, seed, words));
+
+    private static async Task<int> RunAsync(NodeNetwork network, int seed, string[] words)
     {
-        using var network = new CampaignNetwork(DeploySetup.Servers);
         var random = new Random(seed);
         var faults = words.SelectMany(word => FaultsOf(word, random)).ToList();
         var setup = SetUp(network, DeploySetup.Servers, seed);
@@ -50,15 +50,11 @@ internal static class CounterRun
         return passed == faults.Count ? 0 : 1;
     }
 
-    public static DeploySetup SetUp(CampaignNetwork network, int copies, int seed)
+    public static DeploySetup SetUp(NodeNetwork network, int copies, int seed)
     {
-        var hosts = Enumerable.Range(0, copies).Select(copy => new CopyHost(
-            Http: $"{CampaignNetwork.HostOf(copy)}:8080",
-            Cluster: $"{CampaignNetwork.HostOf(copy)}:4051",
-            Prefix: network.Enter(copy)));
         var folder = Directory.CreateTempSubdirectory("raftakka-counters-").FullName;
         Console.WriteLine($"seed {seed}; the copies' logs, failures.log and the histories stay in {folder}");
-        return new DeploySetup(folder, [.. hosts]).WithTemplateRuntime();
+        return new DeploySetup(folder, DeploySetup.OnNetwork(network, copies)).WithTemplateRuntime();
     }
 
     private static int CountIn(string word) => int.TryParse(word, out var count) ? count : 0;

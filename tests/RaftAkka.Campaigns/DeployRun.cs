@@ -1,14 +1,12 @@
 using RaftAkka.Campaigns.Deploys;
 using RaftAkka.Campaigns.Servers;
-using RaftAkka.Campaigns.Shopping;
+using RaftAkka.Testing.Harness;
 
 namespace RaftAkka.Campaigns;
 
 /// <summary>The service in <c>tests/wallets</c> under deploys and faults, also on stock Akka.</summary>
 internal static class DeployRun
 {
-    public const string InsideVerb = "deploys-inside";
-
     private const string Stock = "stock";
     private const string Partition = "partition";
     private const string Events = "events";
@@ -29,19 +27,10 @@ internal static class DeployRun
             || (DeploySteps.Parts.Contains(word) && !words.Contains(Stock)));
 
     /// <summary>Runs the steps on loopback. Partitions need a network of their own, and so root.</summary>
-    public static async Task<int> RunAsync(string[] words) => StepsIn(words).Contains(Partition)
-        ? CampaignNetwork.RunInOwnNamespace([InsideVerb, .. words])
-        : await RunAsync(words, DeploySetup.OnLoopback(), "127.0.0.1");
-
-    public static async Task<int> RunInsideAsync(string[] words)
-    {
-        using var network = new CampaignNetwork(DeploySetup.CopiesMax);
-        var hosts = Enumerable.Range(0, DeploySetup.CopiesMax).Select(copy => new CopyHost(
-            Http: $"{CampaignNetwork.HostOf(copy)}:8080",
-            Cluster: $"{CampaignNetwork.HostOf(copy)}:4051",
-            Prefix: network.Enter(copy)));
-        return await RunAsync(words, [.. hosts], CampaignNetwork.OwnHost);
-    }
+    public static Task<int> RunAsync(string[] words) => StepsIn(words).Contains(Partition)
+        ? NodeNetwork.RunAsync(DeploySetup.CopiesMax, network =>
+            RunAsync(words, DeploySetup.OnNetwork(network, DeploySetup.CopiesMax), NodeNetwork.OwnHost))
+        : RunAsync(words, DeploySetup.OnLoopback(), "127.0.0.1");
 
     private static async Task<int> RunAsync(string[] words, CopyHost[] hosts, string ownHost)
     {
@@ -95,8 +84,8 @@ internal static class DeployRun
         "pause" => [steps.Pause(ShortFault), steps.Pause(LongFault)],
         Partition =>
         [
-            steps.Partition(ShortFault, CampaignNetwork.Cut),
-            steps.Partition(LongFault, CampaignNetwork.Cut),
+            steps.Partition(ShortFault, NodeNetwork.Unplug),
+            steps.Partition(LongFault, NodeNetwork.Unplug),
         ],
         _ when DeploySteps.Parts.Contains(word) => [steps.Add(release: 1, word), steps.Remove(word)],
         _ => Enumerable.Range(0, DeploysIn(word)).Select(at => steps.Deploy(Releases[at % Releases.Length]))

@@ -1,5 +1,5 @@
 using RaftAkka.Campaigns.Links;
-using RaftAkka.Campaigns.Shopping;
+using RaftAkka.Testing.Harness;
 
 namespace RaftAkka.Campaigns;
 
@@ -8,16 +8,19 @@ internal static class LinkRun
 {
     public const string Word = "links";
 
+    private const int Copies = LinkFault.Client + 1;
+
     public static bool Accepts(string[] numbers) =>
         numbers.All(word => int.TryParse(word, out var at) && at > 0 && at <= LinkFault.All.Count);
 
-    public static async Task<int> RunInsideAsync(int seed, string[] numbers)
+    public static Task<int> RunAsync(int seed, string[] numbers) =>
+        NodeNetwork.RunAsync(Copies, network => RunAsync(network, seed, numbers));
+
+    private static async Task<int> RunAsync(NodeNetwork network, int seed, string[] numbers)
     {
         int[] chosen = numbers is []
             ? [.. Enumerable.Range(1, LinkFault.All.Count)]
             : [.. numbers.Select(int.Parse).Distinct()];
-        const int Copies = LinkFault.Client + 1;
-        using var network = new CampaignNetwork(Copies);
         await using var campaign = new LinkCampaign(CounterRun.SetUp(network, Copies, seed), network);
         var verdicts = new List<LinkVerdict[]>();
         try

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using RaftAkka.Coordination.Tests.Nodes;
+using RaftAkka.Testing.Harness;
 
 namespace RaftAkka.Coordination.Tests;
 
@@ -130,18 +131,18 @@ public sealed class ClusterScenarios
     private static async Task PauseFirstNodeAsync(ClusterSetup setup, ApplicationCluster cluster, Func<bool>? until = null)
     {
         var (since, minutes) = (Stopwatch.GetTimestamp(), setup.HasDefaultTimings ? 3 : 0);
-        cluster[cluster.Nodes[0]].Signal("STOP");
+        cluster[cluster.Nodes[0]].Signal(Signals.Stop);
         await cluster.WaitUntilAllRunOnAsync(cluster.Nodes[1..]);
         await cluster.WaitUntilAsync(
             "the pause is over", () => Stopwatch.GetElapsedTime(since).TotalMinutes >= minutes && until?.Invoke() != false);
-        cluster[cluster.Nodes[0]].Signal("CONT");
+        cluster[cluster.Nodes[0]].Signal(Signals.Continue);
     }
 
-    private static Task<string> KillAsync(ClusterSetup setup) => SignalAsync(setup, "KILL");
+    private static Task<string> KillAsync(ClusterSetup setup) => SignalAsync(setup, Signals.Kill);
 
-    private static Task<string> LeaveAsync(ClusterSetup setup) => SignalAsync(setup, "TERM");
+    private static Task<string> LeaveAsync(ClusterSetup setup) => SignalAsync(setup, Signals.Terminate);
 
-    private static Task<string> SignalAsync(ClusterSetup setup, string signal) => ApplicationCluster.RunAsync(setup, async cluster =>
+    private static Task<string> SignalAsync(ClusterSetup setup, int signal) => ApplicationCluster.RunAsync(setup, async cluster =>
     {
         cluster[cluster.Nodes[0]].Signal(signal);
 

@@ -95,7 +95,7 @@ public sealed class AllLimitsTests : IAsyncLifetime, IDisposable
 
     // Only the first store has an etcd endpoint.
     private async Task AssertRefusesAndLivesAsync(
-        RunningTool process, params (TestClient[] Clients, string Data, int Keys)[] stores)
+        ChildProcess process, params (TestClient[] Clients, string Data, int Keys)[] stores)
     {
         using var end = new CancellationTokenSource();
         var load = Task.WhenAll(
@@ -117,7 +117,7 @@ public sealed class AllLimitsTests : IAsyncLifetime, IDisposable
     }
 
     // The first sync of the first snapshot takes an hour, so that snapshot keeps the whole old state.
-    private static RunningTool StartWithStuckSnapshots(string[] directories, params string[] command)
+    private static ChildProcess StartWithStuckSnapshots(string[] directories, params string[] command)
     {
         var files =
             from data in directories

@@ -1,6 +1,4 @@
-using System.Collections.Concurrent;
 using RaftAkka.Campaigns.Deploys;
-using RaftAkka.Campaigns.Servers;
 
 namespace RaftAkka.Processes;
 
@@ -17,7 +15,6 @@ public sealed class ApplicationSignalTests : IDisposable
     private const string EndlessDelay = "akka.raft-cluster.stop-delay = 3600 s";
 
     private readonly TempFolder _folder = new();
-    private readonly ConcurrentQueue<string> _log = new();
     private readonly DeploySetup _setup;
 
     public ApplicationSignalTests() =>
@@ -30,16 +27,14 @@ public sealed class ApplicationSignalTests : IDisposable
     {
         using (var first = Start())
         {
-            await AwaitLineAsync("Singleton manager started singleton actor");
-            first.Signal("KILL");
-            await first.WaitForExitAsync().WaitAsync(Patience.Limit);
+            await first.SaysAsync("Singleton manager started singleton actor");
+            await first.KillAsync();
         }
 
-        _log.Clear();
         using var second = Start();
 
-        await AwaitLineAsync("Singleton manager started singleton actor");
-        Assert.Contains(_log, line => line.Contains("leases of a dead process", StringComparison.Ordinal));
+        await second.SaysAsync("Singleton manager started singleton actor");
+        Assert.Contains("leases of a dead process", second.Out, StringComparison.Ordinal);
     }
 
     [FactOn(Systems.Linux)]
@@ -47,13 +42,13 @@ public sealed class ApplicationSignalTests : IDisposable
     public async Task Sigterm_during_the_start_ends_the_process_cleanly()
     {
         using var copy = Start(_setup with { Hocon = EndlessDelay });
-        await AwaitLineAsync("This node hosts Raft servers");
+        await copy.SaysAsync("This node hosts Raft servers");
 
-        copy.Signal("TERM");
+        copy.Signal(Signals.Terminate);
 
-        await copy.WaitForExitAsync().WaitAsync(Patience.Limit);
-        Assert.DoesNotContain(_log, line => line.Contains("Unhandled exception", StringComparison.Ordinal));
-        Assert.DoesNotContain(_log, line => line.Contains("failed to start", StringComparison.Ordinal));
+        await copy.EndedAsync();
+        Assert.DoesNotContain("Unhandled exception", copy.Out + copy.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("failed to start", copy.Out + copy.Error, StringComparison.Ordinal);
         Assert.Equal(0, copy.ExitCode);
     }
 
@@ -61,12 +56,12 @@ public sealed class ApplicationSignalTests : IDisposable
     public async Task The_last_copy_does_not_wait_for_the_load_balancer()
     {
         using var copy = Start(_setup with { Hocon = EndlessDelay });
-        await AwaitLineAsync("Now listening on");
+        await copy.SaysAsync("Now listening on");
         await AwaitReadinessAsync();
 
-        copy.Signal("TERM");
+        copy.Signal(Signals.Terminate);
 
-        await copy.WaitForExitAsync().WaitAsync(Patience.Limit);
+        await copy.EndedAsync();
         Assert.Equal(0, copy.ExitCode);
     }
 
@@ -75,11 +70,11 @@ public sealed class ApplicationSignalTests : IDisposable
     public async Task Sighup_stops_the_copy_in_order_as_it_does_in_Akka()
     {
         using var copy = Start();
-        await AwaitLineAsync("Application started");
+        await copy.SaysAsync("Application started");
 
-        copy.Signal("HUP");
+        copy.Signal(Signals.HangUp);
 
-        await copy.WaitForExitAsync().WaitAsync(Patience.Limit);
+        await copy.EndedAsync();
         Assert.Equal(0, copy.ExitCode);
     }
 
@@ -87,24 +82,22 @@ public sealed class ApplicationSignalTests : IDisposable
     public async Task A_copy_with_its_own_handler_for_sighup_goes_on()
     {
         using var copy = Start(_setup, "--Reloads=true");
-        await AwaitLineAsync("Application started");
+        await copy.SaysAsync("Application started");
 
-        copy.Signal("HUP");
+        copy.Signal(Signals.HangUp);
 
         // The application's handler is the last to run.
-        await AwaitLineAsync("has reloaded");
+        await copy.SaysAsync("has reloaded");
         await AwaitReadinessAsync();
     }
 
-    private Child Start() => Start(_setup);
+    private ChildProcess Start() => Start(_setup);
 
     // Under nohup, a copy would inherit that SIGHUP is ignored.
-    private Child Start(DeploySetup setup, params string[] flags) => new(
-        _folder["copy.log"], ["env", "--default-signal=HUP", .. setup.CommandOf(0, release: 1), .. flags],
-        line =>
+    private ChildProcess Start(DeploySetup setup, params string[] flags) => new(
+        new Launch(["env", "--default-signal=HUP", .. setup.CommandOf(0, release: 1), .. flags])
         {
-            _log.Enqueue(line);
-            return false;
+            Folder = _folder.Path,
         });
 
     private async Task AwaitReadinessAsync()
@@ -115,7 +108,4 @@ public sealed class ApplicationSignalTests : IDisposable
             "it is ready", () => http.GetAsync($"http://{_setup.Hosts[0].Http}/ready"),
             answer => answer.IsSuccessStatusCode);
     }
-
-    private Task AwaitLineAsync(string text) => Within.Eventually(
-        $"the log says '{text}'", () => _log.Any(line => line.Contains(text, StringComparison.Ordinal)));
 }

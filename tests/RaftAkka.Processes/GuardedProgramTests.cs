@@ -18,7 +18,7 @@ public sealed class GuardedProgramTests(SharedServer server) : IClassFixture<Sha
             $"for s in HUP USR1 USR2; do trap \"echo got $s\" $s; done; trap 'exit 7' TERM; {Idles}"));
         await holder.SaysAsync("running");
 
-        holder.Signal(RunningTool.HangUp);
+        holder.Signal(Signals.HangUp);
         await holder.SaysAsync("got HUP");
         holder.Signal(10);
         await holder.SaysAsync("got USR1");
@@ -26,7 +26,7 @@ public sealed class GuardedProgramTests(SharedServer server) : IClassFixture<Sha
         await holder.SaysAsync("got USR2");
         Assert.Equal(1, (await RunningTool.RunAsync(["lock", _name, "--no-wait", .. server.Seed])).Status);
 
-        holder.Signal(RunningTool.Terminate);
+        holder.Signal(Signals.Terminate);
         Assert.Equal(new Ended(7, "running\ngot HUP\ngot USR1\ngot USR2\n", ""), await holder.EndedAsync());
     }
 
@@ -37,7 +37,7 @@ public sealed class GuardedProgramTests(SharedServer server) : IClassFixture<Sha
         using var holder = RunningTool.StartProgram("setsid", [Built.Executable, .. Lock(script)]);
         await holder.SaysAsync("running");
 
-        holder.Signal(RunningTool.Terminate);
+        holder.Signal(Signals.Terminate);
 
         Assert.Equal(new Ended(0, "got USR1\nrunning\n", ""), await holder.EndedAsync());
     }
@@ -53,11 +53,11 @@ public sealed class GuardedProgramTests(SharedServer server) : IClassFixture<Sha
 
         holder.Signal(10);
         await holder.SaysAsync("got TERM 1");
-        holder.Signal(RunningTool.HangUp);
+        holder.Signal(Signals.HangUp);
         await holder.SaysAsync("got HUP");
         Assert.Equal("running\ngot TERM 1\ngot HUP\n", holder.Out);
 
-        holder.Signal(RunningTool.Terminate);
+        holder.Signal(Signals.Terminate);
         await holder.SaysAsync("got TERM 2");
     }
 
@@ -80,7 +80,7 @@ public sealed class GuardedProgramTests(SharedServer server) : IClassFixture<Sha
         using var holder = RunningTool.Start(Lock($"(trap 'echo stopping; read go; exit' TERM; {Idles}); :"));
         await holder.SaysAsync("running");
 
-        holder.Signal(RunningTool.Terminate);
+        holder.Signal(Signals.Terminate);
         await holder.SaysAsync("stopping");
         Assert.Equal(1, (await RunningTool.RunAsync(["lock", _name, "--no-wait", .. server.Seed])).Status);
 
@@ -105,9 +105,9 @@ public sealed class GuardedProgramTests(SharedServer server) : IClassFixture<Sha
         using var holder = RunningTool.Start(Lock("echo $$ running; exec sleep 100", "--ttl", "10s"));
         await holder.SaysAsync("running");
 
-        holder.Signal(RunningTool.Stop);
+        holder.Signal(Signals.Stop);
         var next = await RunningTool.RunAsync(Lock($"grep State /proc/{holder.Out.Split(' ')[0]}/status"));
-        holder.Signal(RunningTool.Continue);
+        holder.Signal(Signals.Continue);
 
         // .NET stops a process, looks for its children, and then kills it.
         Assert.Matches("stopped|zombie", next.Out);

@@ -166,7 +166,7 @@ public sealed class HostileFramesTests
 
     private static string Of(string message) => $"Akka.Dispatch.SysMsg.{message}, Akka";
 
-    private static async Task<RunningTool> StartAsync(OneServer server)
+    private static async Task<ChildProcess> StartAsync(OneServer server)
     {
         var node = RunningTool.StartProgram("env", Heap, Built.Executable, "node", server.NodeFile);
         await node.SaysAsync("raft node n1 is ready");

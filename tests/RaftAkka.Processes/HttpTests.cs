@@ -63,7 +63,7 @@ public sealed class HttpTests : IDisposable
         while (await events.ReadLineAsync() is { } line)
             if (line.Contains("\"leader\":\"n1\"", StringComparison.Ordinal)) break;
 
-        node.Signal(RunningTool.Terminate);
+        node.Signal(Signals.Terminate);
         Assert.Equal(0, (await node.EndedAsync(within: TimeSpan.FromSeconds(5))).Status);
     }
 

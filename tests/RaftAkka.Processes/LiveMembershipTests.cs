@@ -115,7 +115,7 @@ public sealed class LiveMembershipTests : IDisposable
     private void KeepFile(string id) => File.WriteAllText(
         _folder[$"{id}-left.conf"], File.ReadAllText(_folder["cluster.conf"]) + $"raft {{ id = {id}, data-directory = {id} }}\n");
 
-    private async Task<RunningTool> UpAsync(int nodes)
+    private async Task<ChildProcess> UpAsync(int nodes)
     {
         var up = RunningTool.Start("up", "--nodes", $"{nodes}", "--dir", _folder[""]);
         await up.ComplainsAsync("in other terminals, use");
@@ -123,21 +123,21 @@ public sealed class LiveMembershipTests : IDisposable
     }
 
     // The change of members begins when the new server is ready, and has the full load.
-    private async Task AddAsync(RunningTool up, Recorder recorder, string id)
+    private async Task AddAsync(ChildProcess up, Recorder recorder, string id)
     {
         up.Type("add");
         await recorder.SlowUntilAsync(up.ComplainsAsync($"{id} is ready at "));
         await DoneAsync(up, recorder);
     }
 
-    private Task RemoveAsync(RunningTool up, Recorder recorder, string id)
+    private Task RemoveAsync(ChildProcess up, Recorder recorder, string id)
     {
         up.Type($"remove {id}");
         return DoneAsync(up, recorder);
     }
 
     /// <summary>Waits for the last command line, and checks that the cluster still serves.</summary>
-    private async Task DoneAsync(RunningTool up, Recorder recorder)
+    private async Task DoneAsync(ChildProcess up, Recorder recorder)
     {
         var step = $"step-{++_steps}";
         up.Type($"get {step}");
@@ -154,7 +154,7 @@ public sealed class LiveMembershipTests : IDisposable
             .Select(member => member.GetProperty("id").GetString()!)];
     }
 
-    private static async Task EndedAsync(RunningTool up)
+    private static async Task EndedAsync(ChildProcess up)
     {
         up.EndInput();
         await up.EndedAsync();

@@ -44,7 +44,7 @@ public sealed class LogTests
         node.Signal(User1);
         await node.ComplainsAsync("the log level is now info");
 
-        node.Signal(RunningTool.Terminate);
+        node.Signal(Signals.Terminate);
         Assert.Equal(0, (await node.EndedAsync()).Status);
         Assert.DoesNotContain(" error ", node.Error, StringComparison.Ordinal);
         Assert.Contains("raft n1: stopped", node.Error, StringComparison.Ordinal);

@@ -13,7 +13,7 @@ public sealed class NodeStartTests
         using var server = new OneServer(more: Patience.Elections);   // They also set the limit for a slow disk.
         using var node = await server.StartAsync("--log-level", "warning");
 
-        node.Signal(RunningTool.Terminate);
+        node.Signal(Signals.Terminate);
         var ended = await node.EndedAsync();
 
         Assert.Equal(
@@ -27,7 +27,7 @@ public sealed class NodeStartTests
         using var server = new OneServer();
         using var node = await server.StartAsync();
 
-        node.Signal(RunningTool.Interrupt);
+        node.Signal(Signals.Interrupt);
 
         Assert.Equal(0, (await node.EndedAsync()).Status);
     }
@@ -38,7 +38,7 @@ public sealed class NodeStartTests
         using var server = new OneServer(more: Patience.Elections);   // They also set the limit for a slow disk.
         using var node = await server.StartAsync("--log-level", "warning");
 
-        node.Signal(RunningTool.HangUp);
+        node.Signal(Signals.HangUp);
 
         var ended = await node.EndedAsync();
         Assert.Equal((0, ""), (ended.Status, ended.Error));
@@ -51,10 +51,10 @@ public sealed class NodeStartTests
         using var node = RunningTool.StartProgram("nohup", Built.Executable, "node", server.NodeFile);
         await node.SaysAsync("raft node n1 is ready");
 
-        node.Signal(RunningTool.HangUp);
+        node.Signal(Signals.HangUp);
 
         Assert.Equal(0, (await EmbeddedTool.RunAsync("put", "k", "v", "--config", server.ClientFile)).Status);
-        node.Signal(RunningTool.Terminate);
+        node.Signal(Signals.Terminate);
         Assert.Equal(0, (await node.EndedAsync()).Status);
     }
 
@@ -114,7 +114,7 @@ public sealed class NodeStartTests
         using var server = new OneServer();
         using (var node = await server.StartAsync())
         {
-            node.Signal(RunningTool.Terminate);
+            node.Signal(Signals.Terminate);
             await node.EndedAsync();
         }
         using var stranger = new OneServer(clusterName: "another");
@@ -134,7 +134,7 @@ public sealed class NodeStartTests
         using (var node = await server.StartAsync())
         {
             await EmbeddedTool.RunAsync("put", "k", "v", "--config", server.ClientFile);
-            node.Signal(RunningTool.Terminate);
+            node.Signal(Signals.Terminate);
             await node.EndedAsync();
         }
         var segment = Directory.GetFiles(server.Data, "*.seg").Order(StringComparer.Ordinal).First();

@@ -21,7 +21,7 @@ public sealed class OneFileTests : IDisposable
         var sample = await File.ReadAllTextAsync(Path.Combine(Built.Hocon, "local.conf"));
         await File.WriteAllTextAsync(
             Settings, $"{sample}\nraft.servers = \"{servers}\"{Patient.Node}{Patient.Attempts}");
-        using RunningTool first = Node(0), second = Node(1), third = Node(2);
+        using ChildProcess first = Node(0), second = Node(1), third = Node(2);
 
         var founded = await RunAsync("init");
         Assert.True(founded.Status == 0, $"{founded}\n{first}\n{second}\n{third}");
@@ -39,7 +39,7 @@ public sealed class OneFileTests : IDisposable
         Assert.Equal("hello", (await RunAsync("get", "greeting")).Out);
     }
 
-    private RunningTool Node(int number) =>
+    private ChildProcess Node(int number) =>
         RunningTool.Start("node", Settings, "--port", $"{_ports[number]}", "--data", _folder[$"{number}"]);
 
     private Task<Ended> RunAsync(params string[] words) =>

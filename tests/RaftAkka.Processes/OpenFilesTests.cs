@@ -90,7 +90,7 @@ public sealed class OpenFilesTests : IDisposable
 
     public void Dispose() => _connections.ForEach(connection => connection.Dispose());
 
-    private static bool HasThread(RunningTool node, string name)
+    private static bool HasThread(ChildProcess node, string name)
     {
         try
         {
@@ -103,7 +103,7 @@ public sealed class OpenFilesTests : IDisposable
         }
     }
 
-    private static void SetLimit(RunningTool node, long files) =>
+    private static void SetLimit(ChildProcess node, long files) =>
         Assert.Equal(0, SetResourceLimit(node.Id, resource: 7, [files, Limit], before: 0));
 
     [DllImport("libc", EntryPoint = "prlimit")]

@@ -28,10 +28,10 @@ public abstract class PausedLeaderTests(string settings)
         reader.Ask("key");
         Assert.True(RawReader.Says(await reader.AnswerAsync(), "old"u8));
 
-        cluster[leader].Signal(RunningTool.Stop);
+        cluster[leader].Signal(Signals.Stop);
         await client.Keys.PutAsync("key", "new");
         for (var read = 0; read < Reads; read++) reader.Ask("key");   // They wait in its sockets until it wakes.
-        cluster[leader].Signal(RunningTool.Continue);
+        cluster[leader].Signal(Signals.Continue);
 
         for (var read = 0; read < Reads; read++)
         {
@@ -53,9 +53,9 @@ public abstract class PausedLeaderTests(string settings)
         var history = await recorder.DuringEachAsync(Enumerable.Range(1, 3), Some, async _ =>
         {
             var leader = await client.LeaderAsync();
-            cluster[leader].Signal(RunningTool.Stop);
+            cluster[leader].Signal(Signals.Stop);
             await recorder.MoreAcknowledgedAsync(Some);
-            cluster[leader].Signal(RunningTool.Continue);
+            cluster[leader].Signal(Signals.Continue);
         });
 
         AssertHistory.IsLinearizable(history);

@@ -74,7 +74,7 @@ public sealed class TerminalTests : IDisposable
     }
 
     // Before each prompt, the editor asks the terminal for the position of the cursor.
-    private static async Task PressAtPromptAsync(RunningTool terminal, string after, string keys)
+    private static async Task PressAtPromptAsync(ChildProcess terminal, string after, string keys)
     {
         await terminal.SaysAsync(after);
         var start = terminal.Out.LastIndexOf(after, StringComparison.Ordinal);
@@ -84,7 +84,7 @@ public sealed class TerminalTests : IDisposable
         terminal.Press(keys);
     }
 
-    private RunningTool StartAtTerminal(string environment = "", string size = "rows 0 cols 0")
+    private ChildProcess StartAtTerminal(string environment = "", string size = "rows 0 cols 0")
     {
         try
         {

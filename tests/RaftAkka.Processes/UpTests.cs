@@ -81,8 +81,8 @@ public sealed class UpTests : IDisposable
     }
 
     [TheoryOn(Systems.Unix)]
-    [InlineData(RunningTool.Terminate, 143)]
-    [InlineData(RunningTool.Interrupt, 130)]
+    [InlineData(Signals.Terminate, 143)]
+    [InlineData(Signals.Interrupt, 130)]
     public async Task A_signal_ends_the_shell_and_all_servers(int signal, int status)
     {
         using var up = Start("--nodes", "2");
@@ -136,7 +136,7 @@ public sealed class UpTests : IDisposable
         using var page = RunningTool.Start("page", "--config", _folder["client.conf"]);
         await page.SaysAsync("\n");
         await EventAsync(page.Out.Trim(), "n1 leads in term");
-        page.Signal(RunningTool.Interrupt);
+        page.Signal(Signals.Interrupt);
 
         up.Type("kill n1");
         await EventAsync(url, "n1 does not answer");
@@ -167,7 +167,7 @@ public sealed class UpTests : IDisposable
         AssertNothingRuns();
     }
 
-    private RunningTool Start(params IEnumerable<string> options) =>
+    private ChildProcess Start(params IEnumerable<string> options) =>
         RunningTool.Start(["up", "--dir", _folder.Path, .. options]);
 
     private Task<Ended> RunAsync(params string[] lines) => RunAsync([], lines);

@@ -44,7 +44,7 @@ public sealed partial class FolderTests
 
     private static readonly Dictionary<string, string> LayersOfTests = new()
     {
-        ["RaftAkka.Testing"] = "Disks Judging Model Network .",
+        ["RaftAkka.Testing"] = "Disks Judging Model Network . Harness",
         ["RaftAkka.Tests"] = """
             . Access Backups Client.Connections Client Dispatch Hocon Inbound Machine Digests Operations Peers
             Platform Server Server.Leadership Server.Membership Server.Reads Server.Roles Server.State

@@ -84,7 +84,7 @@ public sealed partial class PackageTests(PackedFeed feed)
     }
 
     [SkippableFact]
-    public void The_state_machine_tutorial_runs_word_for_word_as_a_single_file_beside_Akka_Cluster_and_cannot_be_trimmed()
+    public async Task The_state_machine_tutorial_runs_word_for_word_as_a_single_file_beside_Akka_Cluster_and_cannot_be_trimmed()
     {
         TutorialReader.RequireCurl();
         var (folder, ports) = (feed.NewFolder("tutorial/reader"), FreePorts.Find(7));
@@ -92,10 +92,11 @@ public sealed partial class PackageTests(PackedFeed feed)
         var page = MarkdownPage.Read(TutorialScript.StateMachinePage).Text;
         var steps = TutorialScript.Steps(TutorialScript.Adapted(page, feed.Packages, ports));
 
-        using var reader = TutorialReader.Follow(
+        using var reader = await TutorialReader.FollowAsync(
             feed, folder, [$"export Raft__Client__Timeout=60s Shop__SeedPort={ports[6]}", .. steps]);
 
-        Assert.EndsWith("3 of 3 servers answer", reader.WaitFor("leader n"), StringComparison.Ordinal);
+        Assert.EndsWith(
+            "3 of 3 servers answer", await reader.RestOfLineAsync("leader n"), StringComparison.Ordinal);
         Assert.All(["n1.log", "n2.log", "n3.log"], log => Assert.Contains("Packed order A-1", File.ReadLines(Path.Combine(folder, log))));
         Assert.Empty(Directory.EnumerateFiles(Path.Combine(folder, "v2"), "*.dll"));
         Assert.Contains(
@@ -106,14 +107,14 @@ public sealed partial class PackageTests(PackedFeed feed)
     }
 
     [Fact]
-    public void The_tutorial_for_nodes_a_client_and_probes_runs_word_for_word()
+    public async Task The_tutorial_for_nodes_a_client_and_probes_runs_word_for_word()
     {
         var page = MarkdownPage.Read(TutorialScript.ActorsPage).Text;
         var steps = TutorialScript.Steps(TutorialScript.Adapted(page, feed.Packages, FreePorts.Find(3)));
 
-        using var reader = TutorialReader.Follow(feed, feed.NewFolder("actors/reader"), steps);
+        using var reader = await TutorialReader.FollowAsync(feed, feed.NewFolder("actors/reader"), steps);
 
-        Assert.Matches("Failed: +0, Passed: +1,", reader.WaitFor("Passed!"));
+        Assert.Matches("Failed: +0, Passed: +1,", await reader.RestOfLineAsync("Passed!"));
     }
 
     [Fact]

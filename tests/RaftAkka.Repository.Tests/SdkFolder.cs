@@ -1,10 +1,13 @@
-using System.Diagnostics;
+using RaftAkka.Testing.Harness;
 
 namespace RaftAkka.Repository.Tests;
 
 /// <summary>A temporary folder in which tests run the SDK, and the programs that it builds.</summary>
 public class SdkFolder : IDisposable
 {
+    /// <summary>The limit of a wait for a line of a launched program, which may build first.</summary>
+    public static readonly TimeSpan LineTimeout = TimeSpan.FromMinutes(3);
+
     private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(5);
 
     // The one that runs this test, where there are several.
@@ -43,55 +46,27 @@ public class SdkFolder : IDisposable
     }
 
     /// <summary>Starts a program in a folder, and leaves it running.</summary>
-    public RunningApplication Launch(string folder, string program, params string[] arguments) =>
-        LaunchIn(folder, StartInfo(Path.Combine(folder, program), arguments));
+    internal ChildProcess Launch(string folder, string program, params string[] arguments) =>
+        new(LaunchOf(folder, Path.Combine(folder, program), arguments));
 
     /// <summary>Starts a command of the SDK in a folder, and leaves it running.</summary>
-    public RunningApplication LaunchDotNet(string folder, params string[] arguments) =>
-        LaunchIn(folder, StartInfo(DotNet, arguments));
+    internal ChildProcess LaunchDotNet(string folder, params string[] arguments) =>
+        new(LaunchOf(folder, DotNet, arguments));
 
-    private static RunningApplication LaunchIn(string folder, ProcessStartInfo start)
+    private Launch LaunchOf(string folder, string program, string[] arguments) => new([program, .. arguments])
     {
-        start.WorkingDirectory = folder;
-        return new RunningApplication(start);
-    }
-
-    private ProcessStartInfo StartInfo(string program, string[] arguments)
-    {
-        var start = new ProcessStartInfo(program, arguments)
+        Folder = folder,
+        Variables =
         {
-            WorkingDirectory = Root,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            RedirectStandardInput = true,
-        };
-
-        // 'dotnet test' sets variables that lead another MSBuild astray.
-        foreach (var name in start.Environment.Keys.Where(IsOfBuild).ToList()) start.Environment.Remove(name);
-        start.Environment["NUGET_PACKAGES"] = Path.Combine(Root, "installed");
-        start.Environment["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1";
-        start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
-        return start;
-    }
+            ["NUGET_PACKAGES"] = Path.Combine(Root, "installed"),
+            ["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1",
+            ["MSBUILDDISABLENODEREUSE"] = "1",
+        },
+    };
 
     private (int Status, string Output) Start(string program, string[] arguments)
     {
-        using var process = Process.Start(StartInfo(program, arguments))!;
-        process.StandardInput.Close();
-        var errors = process.StandardError.ReadToEndAsync();
-        var output = process.StandardOutput.ReadToEndAsync();
-        if (!process.WaitForExit(WaitMax))
-        {
-            process.Kill(entireProcessTree: true);
-            process.WaitForExit();
-            throw new TimeoutException(
-                $"{program} {string.Join(' ', arguments)} did not end within {WaitMax}.");
-        }
-
-        return (process.ExitCode, output.GetAwaiter().GetResult() + errors.GetAwaiter().GetResult());
+        var ended = ChildProcess.Run(LaunchOf(Root, program, arguments), WaitMax);
+        return (ended.Status, ended.Out + ended.Error);
     }
-
-    private static bool IsOfBuild(string name) =>
-        name.StartsWith("MSBUILD", StringComparison.OrdinalIgnoreCase)
-        || name.StartsWith("VSTEST", StringComparison.Ordinal);
 }

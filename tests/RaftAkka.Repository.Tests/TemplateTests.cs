@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Xml.Linq;
+using RaftAkka.Testing.Harness;
 using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Repository.Tests;
@@ -74,7 +75,7 @@ public sealed class TemplateTests(PackedFeed feed)
         using var alone = Run(
             folder, payWithin: "01:00:00", $"--RaftCluster:Servers={string.Join(',', servers)}",
             $"--RaftCluster:Address={servers[0]}");
-        using var http = ClientOf(alone);
+        using var http = await ClientOfAsync(alone);
 
         var answers = await Task.WhenAll(PlaceAsync(http, "apples", 30), http.GetAsync("orders"));
 
@@ -97,7 +98,7 @@ public sealed class TemplateTests(PackedFeed feed)
 
     // The first block makes the application and runs its tests, as the first test does.
     [SkippableFact]
-    public void The_tutorial_deploys_upgrades_and_restores_a_new_application()
+    public async Task The_tutorial_deploys_upgrades_and_restores_a_new_application()
     {
         TutorialReader.RequireCurl();
         var folder = NewApplication("Shop", inPlaceOfNuGetOrg: feed.Downloaded);
@@ -110,7 +111,7 @@ public sealed class TemplateTests(PackedFeed feed)
             ? TutorialScript.WithWaitForBackups(page)
             : page.Replace("$PWD/backups", bucket, StringComparison.Ordinal);
 
-        using var reader = TutorialReader.Follow(feed, folder, TutorialScript.Steps(page)[1..]);
+        using var reader = await TutorialReader.FollowAsync(feed, folder, TutorialScript.Steps(page)[1..]);
 
         Assert.Equal(bucket is null, Directory.Exists(Path.Combine(folder, "../shop-site/backups")));
     }
@@ -200,15 +201,15 @@ public sealed class TemplateTests(PackedFeed feed)
     private static Task<HttpResponseMessage> PayAsync(HttpClient http, string id) =>
         http.PostAsync($"orders/{id}/pay", null);
 
-    private static HttpClient ClientOf(RunningApplication application) =>
+    private static async Task<HttpClient> ClientOfAsync(ChildProcess application) =>
         new(new SocketsHttpHandler { UseProxy = false, Expect100ContinueTimeout = WaitMax })
         {
-            BaseAddress = new Uri(application.WaitFor("Now listening on: ")),
+            BaseAddress = new(await application.RestOfLineAsync("Now listening on: ", SdkFolder.LineTimeout)),
         };
 
-    private static async Task<HttpClient> ClientOfReadyAsync(RunningApplication application)
+    private static async Task<HttpClient> ClientOfReadyAsync(ChildProcess application)
     {
-        var http = ClientOf(application);
+        var http = await ClientOfAsync(application);
         await UntilAsync(async () => (await http.GetAsync("ready")).IsSuccessStatusCode);
         return http;
     }
@@ -220,7 +221,7 @@ public sealed class TemplateTests(PackedFeed feed)
         while (!await holds()) await poll.WaitForNextTickAsync(limit.Token);
     }
 
-    private RunningApplication Run(string folder, string payWithin, params string[] settings) =>
+    private ChildProcess Run(string folder, string payWithin, params string[] settings) =>
         feed.LaunchDotNet(folder,
         [
             "run", "--no-build", "--project", "app", "--", "--urls=http://127.0.0.1:0",

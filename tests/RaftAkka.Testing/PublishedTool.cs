@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using System.Reflection;
+using RaftAkka.Testing.Harness;
 
 namespace RaftAkka.Testing;
 
@@ -26,29 +26,15 @@ internal static class PublishedTool
         var project = Path.Combine(Path.GetDirectoryName(tool)!, source);
         var directory = Path.Combine(AppContext.BaseDirectory, "published");
         Console.Error.WriteLine("dotnet publish: the nodes' executable");
-        var start = new ProcessStartInfo(
-            "dotnet",
-            [
-                "publish", project, "-c", "Release", "-o", directory, "-v", "quiet", "-nologo", "-nodeReuse:false",
-                "-p:RunAnalyzers=false",   // The build has run them.
-            ])
-        {
-            RedirectStandardOutput = true,
-        };
-
-        // 'dotnet test' sets variables that lead another MSBuild astray.
-        foreach (var name in start.Environment.Keys.Where(IsOfBuild).ToList()) start.Environment.Remove(name);
-
-        using var publish = Process.Start(start)!;
-        var said = await publish.StandardOutput.ReadToEndAsync();
-        await publish.WaitForExitAsync();
-        return publish.ExitCode == 0
+        var publish = new Launch(
+            "dotnet", "publish", project, "-c", "Release", "-o", directory, "-v", "quiet", "-nologo",
+            "-nodeReuse:false", "-p:RunAnalyzers=false");   // The build has run them.
+        var (status, said, _) =
+            await ChildProcess.RunAsync(publish with { ShowsErrors = true }, Timeout.InfiniteTimeSpan);
+        return status == 0
             ? Path.Combine(directory, OperatingSystem.IsWindows() ? $"{executable}.exe" : executable)
             : throw new InvalidOperationException(
                 $"dotnet publish {project} failed:{Environment.NewLine}{said}"
                 + $"It needs NuGet's ahead-of-time compiler. To run another executable, put its path in {variable}.");
     }
-
-    private static bool IsOfBuild(string name) =>
-        name.StartsWith("MSBUILD", StringComparison.OrdinalIgnoreCase) || name.StartsWith("VSTEST", StringComparison.Ordinal);
 }

@@ -2,6 +2,8 @@ using System.Globalization;
 using RaftAkka.Campaigns.Fleet;
 using RaftAkka.Campaigns.Long;
 using RaftAkka.Campaigns.Watch;
+using RaftAkka.Testing;
+using RaftAkka.Testing.Harness;
 using RaftAkka.Tool.Cli;
 
 namespace RaftAkka.Benchmarks.Heal;
@@ -13,12 +15,13 @@ internal static class HealRun
 
     public static async Task<int> ShowAsync(Arguments arguments)
     {
-        if (NodeNetwork.Obstacle() is { } obstacle)
-        {
-            Console.Error.WriteLine(obstacle);
-            return 2;
-        }
+        // Publishing needs NuGet, which the run's own network does not reach.
+        Environment.SetEnvironmentVariable("RAFTAKKA", await PublishedTool.PathAsync());
+        return await NodeNetwork.RunAsync(nodes: 3, network => ShowAsync(network, arguments));
+    }
 
+    private static async Task<int> ShowAsync(NodeNetwork network, Arguments arguments)
+    {
         var (runs, seconds) = (arguments.At(1, 5), arguments.Number("--seconds", 10));
         var only = arguments.Option("--only")?.Split(',');
         using var signals = new StopSignals();
@@ -27,7 +30,8 @@ internal static class HealRun
             var checks = new Checks();
             var measured = new List<(HealCase Case, IReadOnlyList<HealTimes> Times)>();
             foreach (var one in HealCase.All.Where(one => only?.Contains(one.Name) ?? true))
-                measured.Add((one, await RunAsync(one, runs, TimeSpan.FromSeconds(seconds), signals.Token)));
+                measured.Add(
+                    (one, await RunAsync(network, one, runs, TimeSpan.FromSeconds(seconds), signals.Token)));
             Write(measured, runs, seconds);
             foreach (var (one, times) in measured)
                 checks.Expect(
@@ -42,10 +46,10 @@ internal static class HealRun
     }
 
     private static async Task<IReadOnlyList<HealTimes>> RunAsync(
-        HealCase one, int runs, TimeSpan length, CancellationToken stop)
+        NodeNetwork network, HealCase one, int runs, TimeSpan length, CancellationToken stop)
     {
-        using var network = new NodeNetwork(nodes: 3);
-        using var nodes = await NodeFleet.StartAsync(count: 3, places: network.Places);
+        using var nodes =
+            await NodeFleet.StartAsync(count: 3, places: new(NodeNetwork.HostOf, network.Enter));
         await using var partition = new Partition(network, nodes);
         var times = new List<HealTimes>();
         for (var run = 1; run <= runs; run++)

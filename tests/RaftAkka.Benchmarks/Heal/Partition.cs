@@ -3,6 +3,7 @@ using Akka.Actor;
 using RaftAkka.Campaigns.Fleet;
 using RaftAkka.Client;
 using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Testing.Harness;
 using RaftAkka.Tool.Cluster;
 
 namespace RaftAkka.Benchmarks.Heal;
@@ -38,12 +39,12 @@ internal sealed class Partition : IAsyncDisposable
         using var fresh = RaftCommands.StartSystem(new ClientFile(settings, Akka.Configuration.Config.Empty));
 
         var cut = Stopwatch.GetTimestamp();
-        if (one.FromClients) _network.Cut(cutOff);
-        else _network.CutFromNodes(cutOff);
+        if (one.FromClients) _network.CutFromAll(cutOff);
+        else _network.CutFromNodes(cutOff, rejects: false);
         await Task.Delay(length, stop);
         var before = await LeaderAsync(_raft, stop);
 
-        _network.Heal(cutOff);
+        _network.Reconnect(cutOff);
         var healed = Stopwatch.GetTimestamp();
         await using var raft = RaftClient.Start(fresh, settings);
         var writing = FirstWriteAsync(raft, healed, stop);

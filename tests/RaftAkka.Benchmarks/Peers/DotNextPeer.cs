@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
-using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using RaftAkka.Testing.Harness;
 using RaftAkka.Tool.Bench;
 using RaftAkka.Tool.Up;
 
@@ -24,13 +24,14 @@ internal sealed class DotNextPeer : IPeer, IBenchTarget
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
 
     private readonly string _directory = Directory.CreateTempSubdirectory("raftakka-bench-dotnext-").FullName;
-    private readonly List<Process> _nodes = [];
+    private readonly NodeGroup _nodes = new();
     private readonly TaskCompletionSource<Reading>?[] _calls = new TaskCompletionSource<Reading>?[CallersMax];
     private Frames? _leader;
 
     public string Name => Kind.Name;
 
-    public IEnumerable<(string Name, int Process)> Processes => _nodes.Select((node, at) => ($"d{at + 1}", node.Id));
+    public IEnumerable<(string Name, int Process)> Processes =>
+        _nodes.Processes.Select((node, at) => ($"d{at + 1}", node.Id));
 
     public IBenchTarget Target => this;
 
@@ -41,11 +42,7 @@ internal sealed class DotNextPeer : IPeer, IBenchTarget
         {
             var ports = FreePorts.Find(2 * Nodes).ToArray();
             for (var node = 0; node < Nodes; node++) peer.StartNode(node, ports);
-            foreach (var node in peer._nodes)
-            {
-                if (await node.StandardOutput.ReadLineAsync() is null)
-                    throw new InvalidOperationException("A dotNext node stopped before it was ready.");
-            }
+            await peer._nodes.AllSayAsync("ready");
             peer._leader = await LeaderAsync(ports[..Nodes]);
             _ = peer._leader.ReadAsync(peer.OnAnswer);
             return peer;
@@ -68,16 +65,12 @@ internal sealed class DotNextPeer : IPeer, IBenchTarget
 
     public BenchFailure? Classify(Exception failure) => failure is IOException ? BenchFailure.Unknown : null;
 
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         _leader?.Dispose();
-        foreach (var node in _nodes)
-        {
-            if (!node.HasExited) node.Kill();
-            await node.WaitForExitAsync();
-            node.Dispose();
-        }
+        _nodes.Dispose();
         Directory.Delete(_directory, recursive: true);
+        return ValueTask.CompletedTask;
     }
 
     private Task<Reading> Call(int caller, DotNextCall call, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
@@ -101,16 +94,13 @@ internal sealed class DotNextPeer : IPeer, IBenchTarget
     private void StartNode(int node, int[] ports)
     {
         string Text(int number) => number.ToString(CultureInfo.InvariantCulture);
-        var start = new ProcessStartInfo("dotnet",
+        var start = new Launch(
         [
-            typeof(DotNextPeer).Assembly.Location, NodeCommand, Path.Combine(_directory, $"d{node + 1}"), Text(node),
-            Text(ports[node]), .. ports[Nodes..].Select(Text),
-        ])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-        };
-        _nodes.Add(Process.Start(start) ?? throw new InvalidOperationException("A dotNext node did not start."));
+            "dotnet", typeof(DotNextPeer).Assembly.Location, NodeCommand,
+            Path.Combine(_directory, $"d{node + 1}"), Text(node), Text(ports[node]),
+            .. ports[Nodes..].Select(Text),
+        ]);
+        _nodes.Start(node, start with { ShowsErrors = true });
     }
 
     private static async Task<Frames> LeaderAsync(int[] ports)

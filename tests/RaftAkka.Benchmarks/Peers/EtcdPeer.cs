@@ -4,6 +4,7 @@ using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
 using RaftAkka.Campaigns.Fleet;
+using RaftAkka.Testing.Harness;
 using RaftAkka.Tool.Bench;
 using RaftAkka.Tool.Up;
 
@@ -26,7 +27,7 @@ internal sealed class EtcdPeer : IPeer, IBenchTarget
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
 
     private readonly string _directory = Directory.CreateTempSubdirectory("raftakka-bench-etcd-").FullName;
-    private readonly List<Process> _members = [];
+    private readonly NodeGroup _members = new();
     private EtcdClient[] _clients = [];
     private int[] _ports = [];
     private NodeFleet? _fleet;
@@ -34,13 +35,12 @@ internal sealed class EtcdPeer : IPeer, IBenchTarget
     public string Name => (_fleet is null ? Kind : KindOfEndpoint).Name;
 
     public IEnumerable<(string Name, int Process)> Processes =>
-        _fleet?.Processes ?? _members.Select((member, at) => ($"m{at + 1}", member.Id));
+        _fleet?.Processes ?? _members.Processes.Select((member, at) => ($"m{at + 1}", member.Id));
 
     public IBenchTarget Target => this;
 
     /// <summary>Whether etcd is installed.</summary>
-    public static bool IsInstalled =>
-        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(folder => File.Exists(Path.Combine(folder, "etcd")));
+    public static bool IsInstalled => SearchPath.Has("etcd");
 
     public static Task<IPeer> StartAsync() => StartAsync(peer =>
     {
@@ -92,12 +92,10 @@ internal sealed class EtcdPeer : IPeer, IBenchTarget
     public async Task<TimeSpan> RestartFollowerAsync()
     {
         var member = (Array.IndexOf(_ports, await LeaderAsync(_ports[..Members])) + 1) % Members;
-        using var killed = _members[member];
-        killed.Kill();
-        await killed.WaitForExitAsync();
+        _members.Kill(member);
 
         var watch = Stopwatch.StartNew();
-        _members[member] = Process.Start(killed.StartInfo)!;
+        StartMember(member, _ports);
 
         // Over HTTP, because the backoff of a gRPC client would count as etcd's time.
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
@@ -128,17 +126,13 @@ internal sealed class EtcdPeer : IPeer, IBenchTarget
 
     public BenchFailure? Classify(Exception failure) => failure is RpcException ? BenchFailure.Unknown : null;
 
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         foreach (var client in _clients) client.Dispose();
         _fleet?.Dispose();
-        foreach (var member in _members)
-        {
-            if (!member.HasExited) member.Kill();
-            await member.WaitForExitAsync();
-            member.Dispose();
-        }
+        _members.Dispose();
         Directory.Delete(_directory, recursive: true);
+        return ValueTask.CompletedTask;
     }
 
     private static EtcdClient Connect(int port) =>
@@ -149,16 +143,14 @@ internal sealed class EtcdPeer : IPeer, IBenchTarget
         string Client(int at) => $"http://127.0.0.1:{ports[at]}";
         string Peer(int at) => $"http://127.0.0.1:{ports[Members + at]}";
         string Id(int at) => $"m{at + 1}";
-        var start = new ProcessStartInfo("etcd",
-        [
-            "--name", Id(member), "--data-dir", Path.Combine(_directory, Id(member)),
+        var start = new Launch(
+            "etcd", "--name", Id(member), "--data-dir", Path.Combine(_directory, Id(member)),
             "--listen-client-urls", Client(member), "--advertise-client-urls", Client(member),
             "--listen-peer-urls", Peer(member), "--initial-advertise-peer-urls", Peer(member),
             "--initial-cluster", string.Join(',', Enumerable.Range(0, Members).Select(at => $"{Id(at)}={Peer(at)}")),
             "--initial-cluster-token", Path.GetFileName(_directory), "--logger", "zap", "--log-level", "error",
-            "--quota-backend-bytes", "8589934592",
-        ]);
-        _members.Add(Process.Start(start) ?? throw new InvalidOperationException("etcd did not start."));
+            "--quota-backend-bytes", "8589934592");
+        _members.Start(member, start with { ShowsErrors = true });
     }
 
     private static async Task<int> LeaderAsync(int[] ports)

@@ -1,13 +1,13 @@
 using RaftAkka.Campaigns.Deploys;
-using RaftAkka.Campaigns.Shopping;
 using RaftAkka.Testing;
+using RaftAkka.Testing.Harness;
 using static RaftAkka.Campaigns.Counting.CounterKind;
 
 namespace RaftAkka.Campaigns.Counting;
 
 /// <summary>Takes three copies through faults. Each fault has new counters, and its own history.</summary>
 internal sealed class CounterCampaign(
-    DeploySetup setup, CampaignNetwork network, bool confirms, bool hasAggregates) : IAsyncDisposable
+    DeploySetup setup, NodeNetwork network, bool confirms, bool hasAggregates) : IAsyncDisposable
 {
     /// <summary>This release writes typed values, as the template does.</summary>
     public const int Release = 3;
@@ -139,7 +139,7 @@ internal sealed class CounterCampaign(
 
     private async Task KillAsync(int victim, List<CounterLoad> loads, bool restartsAtOnce)
     {
-        await _copies.KillAsync(victim);
+        _copies.Kill(victim);
         loads.ForEach(load => load.OnFaultBegun());
         if (!restartsAtOnce) await AwaitTakeoverAsync(loads);
         _copies.Start(victim, Release, _parts);
@@ -192,7 +192,7 @@ internal sealed class CounterCampaign(
         "all counters answer",
         async () =>
         {
-            await _copies.RestartEndedAsync();
+            _copies.RestartEnded();
             return await Task.WhenAll(counters.Select((id, at) => ask(id, at % DeploySetup.Servers)));
         },
         answers => answers.All(answer => answer is not null),
@@ -214,13 +214,12 @@ internal sealed class CounterCampaign(
         return AwaitAsync("all copies are ready", () => _balancer.AreReady(_copies.Running, since));
     }
 
-    private async Task AwaitAsync(string what, Func<bool> holds) => await Within.Eventually(
+    private Task AwaitAsync(string what, Func<bool> holds) => Within.Eventually(
         what,
-        async () =>
+        () =>
         {
-            await _copies.RestartEndedAsync();
+            _copies.RestartEnded();
             return holds();
         },
-        seen => seen,
         RecoveryTimeout);
 }

@@ -1,4 +1,5 @@
 using System.Reflection;
+using RaftAkka.Testing.Harness;
 using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Campaigns.Deploys;
@@ -38,6 +39,14 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
     public string? Builds { get; init; }
 
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromSeconds(1);
+
+    public static CopyHost[] OnNetwork(NodeNetwork network, int copies) =>
+    [
+        .. Enumerable.Range(0, copies).Select(copy => new CopyHost(
+            Http: $"{NodeNetwork.HostOf(copy)}:8080",
+            Cluster: $"{NodeNetwork.HostOf(copy)}:4051",
+            Prefix: network.Enter(copy))),
+    ];
 
     public static CopyHost[] OnLoopback() =>
     [

@@ -179,7 +179,7 @@ internal sealed class DeploySteps(ServiceCopies copies, ReadinessBalancer balanc
     private async Task<string> KillAndRestartAsync(int[] victims, IReadOnlyCollection<string> wallets)
     {
         var release = Release;
-        await copies.KillAsync(victims);
+        copies.Kill(victims);
         var started = victims.Select(copy => copies.Start(copy, release)).ToList();
         var began = started[0].Began;
         var probing = _reader.ProbeAsync(wallets, RecoveryTimeout);
@@ -213,13 +213,12 @@ internal sealed class DeploySteps(ServiceCopies copies, ReadinessBalancer balanc
         return AwaitAsync("the time is over", () => DeployClock.Now >= end);
     }
 
-    private async Task AwaitAsync(string what, Func<bool> holds) => await Testing.Within.Eventually(
+    private Task AwaitAsync(string what, Func<bool> holds) => Testing.Within.Eventually(
         what,
-        async () =>
+        () =>
         {
-            await copies.RestartEndedAsync();
+            copies.RestartEnded();
             return holds();
         },
-        seen => seen,
         RecoveryTimeout);
 }

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
-using RaftAkka.Campaigns.Servers;
+using RaftAkka.Testing.Harness;
 
 namespace RaftAkka.Campaigns.Deploys;
 
 /// <summary>One process of a copy.</summary>
-internal sealed record CopyProcess(int Copy, int Release, Child Child, TimeSpan Began)
+internal sealed record CopyProcess(int Copy, int Release, ChildProcess Child, TimeSpan Began)
 {
     /// <summary>When its host had started, and its web server listened.</summary>
     public required Task<TimeSpan> Listening { get; init; }
@@ -15,12 +15,13 @@ internal sealed record CopyProcess(int Copy, int Release, Child Child, TimeSpan 
 
 internal sealed record CopyExit(int Copy, int Status);
 
-/// <summary>Starts, signals and restarts the copies, as systemd or Kubernetes would.</summary>
+/// <summary>Supervises the copies as Kubernetes would, and records their work, pauses and exits.</summary>
 internal sealed class ServiceCopies(DeploySetup setup) : IDisposable
 {
     // The default of Kubernetes.
     private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(30);
 
+    private readonly NodeGroup _nodes = new();
     private readonly SortedDictionary<int, CopyProcess> _running = [];
     private readonly ConcurrentQueue<JobRecord> _work = new();
     private readonly List<CopyPause> _pauses = [];
@@ -38,7 +39,11 @@ internal sealed class ServiceCopies(DeploySetup setup) : IDisposable
         var listening = new TaskCompletionSource<TimeSpan>();
         var began = DeployClock.Now;
         Note(copy, string.Join(" + ", adds.Prepend($"starting release {release}")));
-        var child = new Child(LogOf(copy), setup.CommandOf(copy, release, adds), line =>
+        var launch = new Launch(setup.CommandOf(copy, release, adds)) { Log = LogOf(copy), Consume = Read };
+        var child = _nodes.Start(copy, launch);
+        return _running[copy] = new(copy, release, child, began) { Listening = listening.Task, Adds = adds };
+
+        bool Read(string line)
         {
             if (line.Contains("Application started.", StringComparison.Ordinal))
                 listening.TrySetResult(DeployClock.Now);
@@ -46,46 +51,41 @@ internal sealed class ServiceCopies(DeploySetup setup) : IDisposable
 
             _work.Enqueue(record);
             return true;
-        });
-        return _running[copy] = new(copy, release, child, began) { Listening = listening.Task, Adds = adds };
+        }
     }
 
-    /// <summary>Sends SIGTERM, and SIGKILL after the grace period, and waits for the exit.</summary>
     public async Task StopAsync(int copy)
     {
-        var child = _running[copy].Child;
         var began = DeployClock.Now;
-        child.Signal("TERM");
-        await child.WaitForExitAsync().WaitAsync(GracePeriod)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        child.Signal("KILL");
-        await RemoveAsync(copy);
+        await _nodes[copy].StopAsync(GracePeriod);
+        Kill(copy);
         Note(copy, $"it had got SIGTERM at {DeployClock.Show(began)}");
     }
 
-    public async Task KillAsync(params int[] copies)
+    /// <summary>Kills those of the copies that still run, and records the exits of all.</summary>
+    public void Kill(params int[] copies)
     {
-        foreach (var copy in copies) _running[copy].Child.Signal("KILL");
-        foreach (var copy in copies) await RemoveAsync(copy);
+        _nodes.Kill(copies);
+        Array.ForEach(copies, RecordExit);
     }
 
     public async Task PauseAsync(int copy, Func<Task> meanwhile)
     {
-        var child = _running[copy].Child;
         var from = DeployClock.Now;
-        child.Signal("STOP");
+        _nodes.Pause(copy, isPaused: true);
         await meanwhile();
         _pauses.Add(new(copy, from, DeployClock.Now));
-        child.Signal("CONT");
+        _nodes.Pause(copy, isPaused: false);
     }
 
     /// <summary>Restarts each copy that has ended by itself, as a downed one does.</summary>
-    public async Task RestartEndedAsync()
+    public void RestartEnded()
     {
-        foreach (var ended in Running.Where(process => process.Child.ExitCode is not null))
+        foreach (var (copy, _) in _nodes.RemoveEnded())
         {
-            await RemoveAsync(ended.Copy);
-            Start(ended.Copy, ended.Release, ended.Adds);
+            var ended = _running[copy];
+            RecordExit(copy);
+            Start(copy, ended.Release, ended.Adds);
         }
     }
 
@@ -97,19 +97,12 @@ internal sealed class ServiceCopies(DeploySetup setup) : IDisposable
         return exits;
     }
 
-    public void Dispose()
-    {
-        foreach (var process in _running.Values) process.Child.Dispose();
-        _running.Clear();
-    }
+    public void Dispose() => _nodes.Dispose();
 
-    private async Task RemoveAsync(int copy)
+    private void RecordExit(int copy)
     {
-        var child = _running[copy].Child;
-        await child.WaitForExitAsync();
-        var status = child.ExitCode!.Value;
+        var status = _running[copy].Child.ExitCode!.Value;
         _running.Remove(copy);
-        child.Dispose();
         _exits.Add(new(copy, status));
         Note(copy, $"ended with status {status}");
     }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -6,6 +5,7 @@ using Akka.Configuration;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
 using RaftAkka.Testing;
+using RaftAkka.Testing.Harness;
 using RaftAkka.Tls;
 using RaftAkka.Tool.Bench;
 using RaftAkka.Tool.Certificates;
@@ -18,7 +18,7 @@ namespace RaftAkka.Campaigns.Fleet;
 internal sealed class NodeFleet : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("raftakka-bench-").FullName;
-    private readonly List<Process?> _nodes = [];
+    private readonly NodeGroup _nodes = new();
     private readonly List<int> _ports = [];
     private readonly string _settings;
     private readonly Places _places;
@@ -30,7 +30,7 @@ internal sealed class NodeFleet : IDisposable
 
     public IReadOnlyList<string> Addresses => [.. _ports.Select((port, node) => $"{_places.HostOf(node)}:{port}")];
 
-    public int Count => _nodes.Count;
+    public int Count => _ports.Count;
 
     public static async Task<NodeFleet> StartAsync(
         int count, string settings = "", Places? places = null, Func<int, string[]>? options = null)
@@ -89,7 +89,7 @@ internal sealed class NodeFleet : IDisposable
     /// <summary>Sets up another node, to join those that run.</summary>
     public int Join()
     {
-        AddPlaces(1);
+        _ports.AddRange(FreePorts.Find(1));
         WriteConfig(Count - 1, "join = on");
         return Count - 1;
     }
@@ -111,69 +111,34 @@ internal sealed class NodeFleet : IDisposable
     {
         var executable = _places.Executable ?? await PublishedTool.PathAsync();
         string[] command = [.. _places.PrefixOf(node), executable, "node", ConfigOf(node), "--log-level", "warning"];
-        var process = new Process
-        {
-            StartInfo = new ProcessStartInfo(command[0], [.. command[1..], .. options])
-            {
-                RedirectStandardOutput = true,
-                WorkingDirectory = _directory,
-            },
-        };
-        process.Start();
-        _nodes[node] = process;
-        var line = await process.StandardOutput.ReadLineAsync();
-        await Task.Yield();   // Leaves the thread that serves all pipes and sockets, because the caller may block.
-        if (line is null) throw new InvalidOperationException($"{IdOf(node)} stopped before it was ready.");
+        await _nodes.Start(node, new([.. command, .. options]) { Folder = _directory, ShowsErrors = true })
+            .SaysAsync("is ready", within: Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>kill −9.</summary>
-    public void Kill(int node)
-    {
-        var process = _nodes[node]!;
-        process.Kill();
-        process.WaitForExit();
-    }
+    public void Kill(int node) => _nodes.Kill(node);
 
-    /// <summary>SIGTERM, and waits until the node has stopped.</summary>
-    public async Task StopAsync(int node)
-    {
-        await SignalAsync(node, "TERM");
-        await _nodes[node]!.WaitForExitAsync();
-    }
+    public Task StopAsync(int node) => _nodes[node].StopAsync(grace: Timeout.InfiniteTimeSpan);
 
-    /// <summary>Sends a signal by its name: STOP pauses a node, CONT resumes it.</summary>
-    public async Task SignalAsync(int node, string signal)
-    {
-        using var kill = Process.Start("kill", [$"-{signal}", $"{_nodes[node]!.Id}"]);
-        await kill.WaitForExitAsync();
-    }
+    public void Pause(int node, bool isPaused) => _nodes.Pause(node, isPaused);
 
     /// <summary>The size of a node's files.</summary>
     public long DiskBytes(int node) => new DirectoryInfo(DataOf(node))
         .EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Exists ? file.Length : 0);
 
     /// <summary>The memory that a node's process has.</summary>
-    public long ResidentBytes(int node)
-    {
-        _nodes[node]!.Refresh();
-        return _nodes[node]!.HasExited ? 0 : _nodes[node]!.WorkingSet64;
-    }
+    public long ResidentBytes(int node) =>
+        IsRunning(node) ? _nodes[node].Measure(process => process.WorkingSet64) : 0;
 
     /// <summary>Whether a node's process still runs.</summary>
-    public bool IsRunning(int node) => _nodes[node] is { HasExited: false };
+    public bool IsRunning(int node) => _nodes.IsRunning(node);
 
     /// <summary>The nodes' processes.</summary>
-    public IEnumerable<(string Name, int Process)> Processes => _nodes.Select((node, at) => (IdOf(at), node!.Id));
+    public IEnumerable<(string Name, int Process)> Processes =>
+        _nodes.Nodes.Select(node => (IdOf(node), _nodes[node].Id));
 
     public void Dispose()
     {
-        foreach (var node in _nodes.OfType<Process>())
-        {
-            if (!node.HasExited) node.Kill();
-            node.WaitForExit();
-            node.Dispose();
-        }
-
+        _nodes.Dispose();
         Directory.Delete(_directory, recursive: true);
     }
 
@@ -182,7 +147,7 @@ internal sealed class NodeFleet : IDisposable
 
     private Task StartAllAsync(int count)
     {
-        AddPlaces(count);
+        _ports.AddRange(FreePorts.Find(count));
         for (var i = 0; i < count; i++) WriteConfig(i);
         return Task.WhenAll(Enumerable.Range(0, count).Select(StartNodeAsync));
     }
@@ -190,12 +155,6 @@ internal sealed class NodeFleet : IDisposable
     private string DataOf(int node) => _places.DataOf(node) ?? Path.Combine(_directory, IdOf(node));
 
     private string ConfigOf(int node) => Path.Combine(_directory, $"{IdOf(node)}.conf");
-
-    private void AddPlaces(int count)
-    {
-        _ports.AddRange(FreePorts.Find(count));
-        _nodes.AddRange(new Process?[count]);
-    }
 
     private void WriteConfig(int node, string more = "")
     {

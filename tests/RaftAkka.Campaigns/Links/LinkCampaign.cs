@@ -1,12 +1,12 @@
 using RaftAkka.Campaigns.Counting;
 using RaftAkka.Campaigns.Deploys;
-using RaftAkka.Campaigns.Shopping;
 using RaftAkka.Testing;
+using RaftAkka.Testing.Harness;
 
 namespace RaftAkka.Campaigns.Links;
 
 /// <summary>Breaks one link at a time under a light load, and restarts each copy that ends.</summary>
-internal sealed class LinkCampaign(DeploySetup setup, CampaignNetwork network) : IAsyncDisposable
+internal sealed class LinkCampaign(DeploySetup setup, NodeNetwork network) : IAsyncDisposable
 {
     private const int Counters = 12;
 
@@ -21,7 +21,7 @@ internal sealed class LinkCampaign(DeploySetup setup, CampaignNetwork network) :
     private static readonly TimeSpan ExpiryTime = TimeSpan.FromSeconds(20);
 
     private readonly ServiceCopies _copies = new(setup);
-    private readonly GroupLeaders _leaders = new(setup, CampaignNetwork.OwnHost);
+    private readonly GroupLeaders _leaders = new(setup, NodeNetwork.OwnHost);
     private readonly List<int> _ended = [];
 
     private readonly ReadinessBalancer _balancer =
@@ -70,7 +70,7 @@ internal sealed class LinkCampaign(DeploySetup setup, CampaignNetwork network) :
             }
         }
 
-        await RestartEndedAsync();
+        RestartEnded();
         int[] ended = [.. _ended];
         _ended.Clear();
         return [VerdictOf(entities, []), VerdictOf(aggregates, audit)];
@@ -131,7 +131,7 @@ internal sealed class LinkCampaign(DeploySetup setup, CampaignNetwork network) :
     {
         var readsStore = cut.Fault.SparesRaft || cut.Fault.StoreLeader == LinkEnd.Third;
         var words = readsStore
-            ? $"no answer from akka.tcp://wallets@{CampaignNetwork.HostOf(cut.PeerOf(copy))}:"
+            ? $"no answer from akka.tcp://wallets@{NodeNetwork.HostOf(cut.PeerOf(copy))}:"
             : "has not joined";
         var health = await Within.Eventually(
             $"copy {copy} says \"{words}\"", () => HealthOfAsync(copy),
@@ -172,7 +172,7 @@ internal sealed class LinkCampaign(DeploySetup setup, CampaignNetwork network) :
         "all copies but a restarted one are ready, and each counter takes a write through each of those",
         async () =>
         {
-            await RestartEndedAsync();
+            RestartEnded();
             var ready = _copies.Running.Where(one => _balancer.IsReady(one.Copy, one.Began)).ToList();
             if (ready.Count < _copies.Running.Length - Math.Min(_ended.Count, 1)) return false;
 
@@ -183,31 +183,30 @@ internal sealed class LinkCampaign(DeploySetup setup, CampaignNetwork network) :
         seen => seen,
         RecoveryTimeout);
 
-    private Task<bool> PassAsync(TimeSpan time)
+    private Task PassAsync(TimeSpan time)
     {
         var end = DeployClock.Now + time;
         return AwaitAsync("the time passes", () => DeployClock.Now >= end);
     }
 
-    private Task<bool> AwaitReadyAsync()
+    private Task AwaitReadyAsync()
     {
         var since = DeployClock.Now;
         return AwaitAsync("all copies are ready", () => _balancer.AreReady(_copies.Running, since));
     }
 
-    private Task<bool> AwaitAsync(string what, Func<bool> holds) => Within.Eventually(
+    private Task AwaitAsync(string what, Func<bool> holds) => Within.Eventually(
         what,
-        async () =>
+        () =>
         {
-            await RestartEndedAsync();
+            RestartEnded();
             return holds();
         },
-        seen => seen,
         RecoveryTimeout);
 
-    private async Task RestartEndedAsync()
+    private void RestartEnded()
     {
-        await _copies.RestartEndedAsync();
+        _copies.RestartEnded();
         foreach (var exit in _copies.TakeExits())
         {
             Say($"  copy {exit.Copy} has ended with {exit.Status}");

@@ -1,5 +1,5 @@
 using RaftAkka.Campaigns.Deploys;
-using RaftAkka.Campaigns.Shopping;
+using RaftAkka.Testing.Harness;
 
 namespace RaftAkka.Campaigns.Links;
 
@@ -20,13 +20,13 @@ internal sealed record LinkCut(LinkFault Fault, int Sender, int Receiver, int Th
 
     public int PeerOf(int end) => end == Sender ? Receiver : Sender;
 
-    public void Begin(CampaignNetwork network)
+    public void Begin(NodeNetwork network)
     {
         Block(network, Sender, Receiver);
         if (!Fault.IsOneWay) Block(network, Receiver, Sender);
     }
 
-    public void End(CampaignNetwork network)
+    public void End(NodeNetwork network)
     {
         network.Reconnect(Sender);
         network.Reconnect(Receiver);
@@ -36,13 +36,13 @@ internal sealed record LinkCut(LinkFault Fault, int Sender, int Receiver, int Th
         $"{Fault}; copies {Sender} and {Receiver}; {CopyAt(Fault.StoreLeader)} leads the store, and "
         + $"{CopyAt(Fault.JournalLeader)} the journal";
 
-    private void Block(CampaignNetwork network, int from, int to)
+    private void Block(NodeNetwork network, int from, int to)
     {
-        var ports = Fault.SparesRaft ? CampaignNetwork.AkkasPorts : "";
+        var ports = Fault.SparesRaft ? NodeNetwork.AkkasPorts : "";
         string[] rules = Fault.Damage switch
         {
             LinkDamage.Dropped => [$"{ports} -j DROP"],
-            LinkDamage.Reset => [$"{ports} {CampaignNetwork.Rejection}"],
+            LinkDamage.Reset => [$"{ports} {NodeNetwork.Rejection}"],
             _ =>
             [
                 .. network.ConnectionsOf(to, from)

@@ -34,7 +34,7 @@ internal static class SteadyRun
 
         // Only after some load, so that its connections and queues are those of a follower at work.
         await RunAsync(target, settings with { Duration = TimeSpan.FromSeconds(3), Verify = false }, NoProgress.Instance, signals);
-        if (isStopped) await nodes.SignalAsync(follower, "STOP");
+        if (isStopped) nodes.Pause(follower, isPaused: true);
         else if (isKilled) nodes.Kill(follower);
         Console.WriteLine($"three servers, {settings.InFlight} writes of {settings.ValueBytes} bytes in flight, "
             + $"{NodeFleet.IdOf(leads)} leads"
@@ -69,7 +69,7 @@ internal static class SteadyRun
         NodeFleet nodes, RaftTarget target, int follower, bool isStopped, Checks checks, CancellationToken stop)
     {
         var watch = Stopwatch.StartNew();
-        if (isStopped) await nodes.SignalAsync(follower, "CONT");
+        if (isStopped) nodes.Pause(follower, isPaused: false);
         else await nodes.StartNodeAsync(follower);
         while (!await IsCaughtUpAsync(target, follower) && watch.Elapsed < CatchUpMax && !stop.IsCancellationRequested)
             await Task.Delay(50, CancellationToken.None);

@@ -1,4 +1,5 @@
 using RaftAkka.Testing;
+using RaftAkka.Testing.Harness;
 using RaftAkka.Tiers;
 using RaftAkka.Tool.Up;
 
@@ -18,7 +19,7 @@ internal sealed class JournalCluster : IDisposable
     private readonly string _directory;
     private readonly int _founders;
     private readonly string[] _addresses;
-    private readonly Dictionary<int, Child> _servers = [];
+    private readonly NodeGroup _servers = new();
 
     public JournalCluster(string directory, int founders = 3)
     {
@@ -41,10 +42,12 @@ internal sealed class JournalCluster : IDisposable
     public IEnumerable<string> Seeds => _addresses.Take(_founders);
 
     /// <summary>The most resident memory that a running server has had, in millions of bytes.</summary>
-    public double PeakMegabytes => _servers.Values.Max(server => server.PeakMegabytes);
+    public double PeakMegabytes =>
+        _servers.Processes.Max(server => server.Measure(process => process.PeakWorkingSet64)) / 1e6;
 
     /// <summary>The processor time of all running servers.</summary>
-    public double CpuSeconds => _servers.Values.Sum(server => server.Cpu.TotalSeconds);
+    public double CpuSeconds =>
+        _servers.Processes.Sum(server => server.Measure(process => process.TotalProcessorTime.TotalSeconds));
 
     private Task<string> Program => IsStore ? PublishedTool.PathAsync() : Executable.Value;
 
@@ -75,22 +78,13 @@ internal sealed class JournalCluster : IDisposable
               {{Settings}}
             }
             """);
-        var (log, ready) = (Path.ChangeExtension(file, "log"), new TaskCompletionSource());
-        var child = _servers[server] = new Child(log, [await Program, "node", file], line =>
-        {
-            if (line.Contains("ready", StringComparison.Ordinal)) ready.TrySetResult();
-            return false;
-        });
-        if (await Task.WhenAny(ready.Task, child.WaitForExitAsync()).WaitAsync(StartTimeout) != ready.Task)
-            throw new InvalidOperationException($"n{server} has ended: {File.ReadAllText(log)}");
+        var launch = new Launch(await Program, "node", file) { Log = Path.ChangeExtension(file, "log") };
+        await _servers.Start(server, launch).SaysAsync("is ready", within: StartTimeout);
     }
 
-    public void Kill(int server)
-    {
-        if (_servers.Remove(server, out var child)) child.Dispose();
-    }
+    public void Kill(int server) => _servers.Kill(server);
 
-    public void KillAll() => _servers.Keys.ToList().ForEach(Kill);
+    public void KillAll() => _servers.Kill(_servers.Nodes);
 
-    public void Dispose() => KillAll();
+    public void Dispose() => _servers.Dispose();
 }

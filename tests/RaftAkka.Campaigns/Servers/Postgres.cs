@@ -1,5 +1,6 @@
 using Npgsql;
 using RaftAkka.Testing;
+using RaftAkka.Testing.Harness;
 using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Campaigns.Servers;
@@ -19,7 +20,7 @@ internal sealed class Postgres(string host = "127.0.0.1") : IDisposable
 
     private readonly string _directory = Directory.CreateTempSubdirectory("raftakka-postgres-").FullName;
     private readonly int _port = FreePorts.Find(1)[0];
-    private Child? _server;
+    private ChildProcess? _server;
 
     public string ConnectionString => $"Host={host};Port={_port};Username=postgres;Max Auto Prepare=50";
 
@@ -42,16 +43,18 @@ internal sealed class Postgres(string host = "127.0.0.1") : IDisposable
             : throw new InvalidOperationException(
                 $"{Installed} is missing: install Debian's package postgresql");
         var data = Path.Combine(_directory, "data");
-        if (Environment.IsPrivilegedProcess) await RunAsync(["chown", "postgres", _directory]);
+        if (Environment.IsPrivilegedProcess) Run(["chown", "postgres", _directory]);
         string[] create = Primary is null
             ? [$"{programs}/initdb", "-A", "trust"]
             : [$"{programs}/pg_basebackup", "-h", host, "-p", $"{Primary._port}", "-R", "-c", "fast"];
-        await RunAsync([.. AsUser, .. create, "-U", "postgres", "-D", data]);
+        Run([.. AsUser, .. create, "-U", "postgres", "-D", data]);
         File.AppendAllLines(Path.Combine(data, "pg_hba.conf"), [$"host all all {host}/24 trust"]);
-        _server = new Child(
-            Log,
-            [.. AsUser, $"{programs}/postgres", "-D", data, "-h", host, "-p", $"{_port}", "-k", "",
-                "-N", "200", .. Settings.Select(setting => $"--{setting}")]);
+        string[] serve =
+        [
+            .. AsUser, $"{programs}/postgres", "-D", data, "-h", host, "-p", $"{_port}", "-k", "",
+            "-N", "200", .. Settings.Select(setting => $"--{setting}"),
+        ];
+        _server = new ChildProcess(new(serve) { Log = Log });
         return (await Within.Eventually("PostgreSQL answers", DescribeAsync, text => text is not null))!;
     }
 
@@ -61,14 +64,7 @@ internal sealed class Postgres(string host = "127.0.0.1") : IDisposable
         Directory.Delete(_directory, recursive: true);
     }
 
-    private async Task RunAsync(string[] command)
-    {
-        using var child = new Child(Log, command);
-        await child.WaitForExitAsync();
-        if (child.ExitCode != 0)
-            throw new InvalidOperationException(
-                $"'{string.Join(' ', command)}' failed: {File.ReadAllText(Log)}");
-    }
+    private void Run(string[] command) => ChildProcess.RunChecked(new(command) { Log = Log });
 
     private async Task<string?> DescribeAsync()
     {

@@ -120,13 +120,13 @@ internal sealed class ShardingCampaign(
 
     private Task KillAsync(params int[] nodes)
     {
-        foreach (var node in nodes) cluster.Kill(node);
+        cluster.Kill(nodes);
         return Task.Delay(TimeSpan.FromSeconds(_random.Next(nodes.Length == 1 ? 12 : 2)));
     }
 
     private async Task RecoverAsync()
     {
-        foreach (var node in All) cluster.Kill(node);
+        cluster.Kill(All);
         cluster.Writes = false;
         history.Recovered.Clear();
         await cluster.HealAsync();

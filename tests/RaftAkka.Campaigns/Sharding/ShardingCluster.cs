@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
-using RaftAkka.Campaigns.Servers;
 using RaftAkka.Coordination.Tests.Nodes;
 using RaftAkka.Testing;
+using RaftAkka.Testing.Harness;
 
 namespace RaftAkka.Campaigns.Sharding;
 
@@ -13,7 +13,7 @@ internal sealed class ShardingCluster : IDisposable
 
     private readonly ProxyNetwork _network = new();
     private readonly ProxiedPort[] _akkaPorts, _raftPorts;
-    private readonly Dictionary<int, Child> _nodes = [];
+    private readonly NodeGroup _nodes = new();
     private readonly ConcurrentDictionary<int, bool> _seeAll = [];
     private readonly string _directory;
     private readonly WordHistory _history;
@@ -33,10 +33,7 @@ internal sealed class ShardingCluster : IDisposable
     /// <summary>How often Akka has downed a node.</summary>
     public int Downed { get; private set; }
 
-    public void Kill(int node)
-    {
-        if (_nodes.Remove(node, out var child)) child.Dispose();
-    }
+    public void Kill(int[] nodes) => _nodes.Kill(nodes);
 
     /// <summary>Cuts a node's cluster member and its server from those of other nodes.</summary>
     public Task CutAsync(int node, IEnumerable<int> from, TimeSpan duration) =>
@@ -62,11 +59,11 @@ internal sealed class ShardingCluster : IDisposable
         return Within.Eventually("all nodes are members", StartMissing, TimeSpan.FromMinutes(3));
     }
 
-    public void AskForStates() => _nodes[0].Tell("states");
+    public void AskForStates() => _nodes[0].Type("states");
 
     public void Dispose()
     {
-        foreach (var node in All) Kill(node);
+        _nodes.Dispose();
         _network.Dispose();
     }
 
@@ -79,17 +76,15 @@ internal sealed class ShardingCluster : IDisposable
 
     private bool StartMissing()
     {
-        foreach (var (node, child) in _nodes.Where(pair => pair.Value.ExitCode is not null).ToList())
+        foreach (var (node, status) in _nodes.RemoveEnded())
         {
-            if (child.ExitCode != 0)
-                throw new InvalidOperationException($"n{node} ended with {child.ExitCode}");
+            if (status != 0) throw new InvalidOperationException($"n{node} ended with {status}");
             Downed++;
-            Kill(node);
         }
 
         // Only the first node may found a cluster, or there would be two.
-        foreach (var node in All.Except(_nodes.Keys).ToList())
-            Start(node, _nodes.Count == 0 ? [node] : [.. All.Except([node])]);
+        foreach (var node in All.Except(_nodes.Nodes))
+            Start(node, _nodes.Nodes is [] ? [node] : [.. All.Except([node])]);
         return _seeAll.Count == All.Length;
     }
 
@@ -99,9 +94,10 @@ internal sealed class ShardingCluster : IDisposable
         var json =
             JsonSerializer.Serialize(new ShardingNode(node, _akkaPorts, _raftPorts, seeds, data, Writes));
         _seeAll.Clear();
-        _nodes[node] = new Child(
-            $"{data}.log",
-            [Environment.ProcessPath!, "node", json],
-            line => line == ShardingNode.Whole ? _seeAll[node] = true : _history.Read(line));
+        _nodes.Start(node, new(Environment.ProcessPath!, "node", json)
+        {
+            Log = $"{data}.log",
+            Consume = line => line == ShardingNode.Whole ? _seeAll[node] = true : _history.Read(line),
+        });
     }
 }

@@ -12,6 +12,9 @@ namespace RaftAkka.Campaigns.Shopping;
 /// <summary>A copy of the sample's shop, with a customer that pays every second order.</summary>
 internal sealed class CampaignNode(ActorSystem system, string stopFile)
 {
+    /// <summary>The fourth node is not in the list, so it is a client.</summary>
+    public const string Servers = "192.0.2.{1..3}:4051";
+
     public const string Acknowledged = "acknowledged: ";
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
@@ -26,7 +29,7 @@ internal sealed class CampaignNode(ActorSystem system, string stopFile)
         // The input closes when the campaign dies.
         new Thread(() => Environment.Exit(Console.In.ReadToEnd().Length)) { IsBackground = true }.Start();
         var builder = Host.CreateEmptyApplicationBuilder(null);
-        ShopSetup.Add(builder.Services, directory, CampaignNetwork.Servers, address: null);
+        ShopSetup.Add(builder.Services, directory, Servers, address: null);
         using var host = builder.Build();
         await host.StartAsync();
 

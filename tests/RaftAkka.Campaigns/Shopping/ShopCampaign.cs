@@ -7,19 +7,21 @@ using Akka.Streams;
 using Akka.Streams.Dsl;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Persistence;
+using RaftAkka.Testing.Harness;
 
 namespace RaftAkka.Campaigns.Shopping;
 
 /// <summary>Kills, pauses and partitions copies of the sample's shop, and restarts each that ends.</summary>
-internal sealed class ShopCampaign(int seed) : IDisposable
+internal sealed class ShopCampaign(NodeNetwork network, int seed) : IDisposable
 {
+    public const int NodeCount = 4;
+
     private static readonly TimeSpan RecoveryTimeout = TimeSpan.FromMinutes(3);
 
     private readonly Random _random = new(seed);
     private readonly Stopwatch _time = Stopwatch.StartNew();
     private readonly string _folder = Directory.CreateTempSubdirectory("raftakka-campaign-").FullName;
-    private readonly CampaignNetwork _network = new();
-    private readonly Process?[] _nodes = new Process?[CampaignNetwork.NodeCount];
+    private readonly NodeGroup _nodes = new();
     private readonly ConcurrentQueue<string> _acknowledged = new();
 
     public async Task<int> RunAsync(TimeSpan length)
@@ -43,28 +45,24 @@ internal sealed class ShopCampaign(int seed) : IDisposable
             violations.Add(e.Message);
         }
 
-        Kill([.. Enumerable.Range(0, _nodes.Length)]);
+        _nodes.Kill(_nodes.Nodes);
         violations.Take(20).ToList().ForEach(Say);
         Say(violations.Count == 0 ? "passed" : $"failed with {violations.Count} violations");
         if (violations.Count == 0) Directory.Delete(_folder, recursive: true);
         return violations.Count == 0 ? 0 : 1;
     }
 
-    public void Dispose()
-    {
-        Kill([.. Enumerable.Range(0, _nodes.Length)]);
-        _network.Dispose();
-    }
+    public void Dispose() => _nodes.Dispose();
 
     private Func<Task>[] Faults()
     {
         Func<Task>[] faults =
         [
             () => KillAsync(Pick(1)),
-            () => KillAsync(Pick(_random.Next(2, _nodes.Length + 1))),
-            () => HoldAsync("pause", Pick(_random.Next(1, 3)), _random.Next(3, 20), Pause),
-            () => HoldAsync("partition", Pick(_random.Next(1, 3)), _random.Next(3, 30), CampaignNetwork.Cut),
-            () => HoldAsync("partition only Akka of", Pick(1), 30, _network.CutAkka),
+            () => KillAsync(Pick(_random.Next(2, NodeCount + 1))),
+            () => HoldAsync("pause", Pick(_random.Next(1, 3)), _random.Next(3, 20), _nodes.Pause),
+            () => HoldAsync("partition", Pick(_random.Next(1, 3)), _random.Next(3, 30), NodeNetwork.Unplug),
+            () => HoldAsync("partition only Akka of", Pick(1), 30, network.CutAkka),
             OutliveAsync,
         ];
         _random.Shuffle(faults);
@@ -72,24 +70,24 @@ internal sealed class ShopCampaign(int seed) : IDisposable
     }
 
     private int[] Pick(int count) =>
-        [.. Enumerable.Range(0, _nodes.Length).OrderBy(_ => _random.Next()).Take(count)];
+        [.. Enumerable.Range(0, NodeCount).OrderBy(_ => _random.Next()).Take(count)];
 
     private Task KillAsync(int[] nodes)
     {
         Say($"kill {string.Join(", ", nodes)}");
-        Kill(nodes);
+        _nodes.Kill(nodes);
         return Task.Delay(TimeSpan.FromSeconds(_random.Next(4)));
     }
 
     // The last node of the old cluster sleeps while a new cluster forms, and then wakes up beside it.
     private async Task OutliveAsync()
     {
-        var nodes = Pick(_nodes.Length);
+        var nodes = Pick(NodeCount);
         Say($"pause {nodes[0]} until the others have been killed and work again");
-        Pause(nodes[0], isOn: true);
-        Kill(nodes[1..]);
+        _nodes.Pause(nodes[0], isPaused: true);
+        _nodes.Kill(nodes[1..]);
         await AwaitWorkAsync();
-        Pause(nodes[0], isOn: false);
+        _nodes.Pause(nodes[0], isPaused: false);
     }
 
     private async Task HoldAsync(string name, int[] nodes, int seconds, Action<int, bool> set)
@@ -100,38 +98,30 @@ internal sealed class ShopCampaign(int seed) : IDisposable
         Array.ForEach(nodes, node => set(node, false));
     }
 
-    private void Pause(int node, bool isOn)
-    {
-        if (_nodes[node] is { HasExited: false } process)
-            CampaignNetwork.Run($"kill -{(isOn ? "STOP" : "CONT")} {process.Id} || true");
-    }
-
-    private void Kill(int[] nodes)
-    {
-        foreach (var node in nodes) _nodes[node]?.Kill();
-        foreach (var node in nodes) _nodes[node]?.WaitForExit();
-        foreach (var node in nodes) _nodes[node] = null;
-    }
-
     private Task SuperviseAsync()
     {
-        for (var node = 0; node < _nodes.Length; node++)
+        foreach (var (node, status) in _nodes.RemoveEnded()) Say($"  {node} has ended with {status}");
+        foreach (var node in Enumerable.Range(0, NodeCount).Except(_nodes.Nodes))
         {
-            if (_nodes[node] is { HasExited: false }) continue;
-
-            if (_nodes[node] is { } ended) Say($"  {node} has ended with {ended.ExitCode}");
-            var log = Path.Combine(_folder, $"{node}.log");
-            var process = _nodes[node] = _network.StartNode(node, Path.Combine(_folder, $"{node}"));
-            process.OutputDataReceived += (_, line) =>
+            var (program, data) = (typeof(ShopCampaign).Assembly.Location, Path.Combine(_folder, $"{node}"));
+            _nodes.Start(node, new([.. network.Enter(node), "dotnet", program, "shop-node", data])
             {
-                if (line.Data?.StartsWith(CampaignNode.Acknowledged, StringComparison.Ordinal) is true)
-                    _acknowledged.Enqueue(line.Data[CampaignNode.Acknowledged.Length..]);
-                else lock (_acknowledged) File.AppendAllLines(log, [line.Data ?? "The process has ended."]);
-            };
-            process.BeginOutputReadLine();
+                Folder = Environment.CurrentDirectory,
+                Log = $"{data}.log",
+                Consume = ReadAcknowledgement,
+                ShowsErrors = true,
+            });
         }
 
         return Task.Delay(TimeSpan.FromSeconds(1));
+    }
+
+    private bool ReadAcknowledgement(string line)
+    {
+        if (!line.StartsWith(CampaignNode.Acknowledged, StringComparison.Ordinal)) return false;
+
+        _acknowledged.Enqueue(line[CampaignNode.Acknowledged.Length..]);
+        return true;
     }
 
     private async Task AwaitWorkAsync()
@@ -154,7 +144,7 @@ internal sealed class ShopCampaign(int seed) : IDisposable
 
         using var system = ActorSystem.Create("judge", ConfigurationFactory.ParseString($$"""
             akka.loglevel = ERROR
-            akka.persistence.journal.raft { cluster-id = shop, servers = "{{CampaignNetwork.Servers}}" }
+            akka.persistence.journal.raft { cluster-id = shop, servers = "{{CampaignNode.Servers}}" }
             """).WithFallback(RaftPersistence.DefaultConfiguration()));
         var queries = system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier);
         var (verdict, projected) = (new CampaignVerdict([]), 0m);

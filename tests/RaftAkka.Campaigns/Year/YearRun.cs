@@ -58,7 +58,7 @@ internal sealed class YearRun(ShopSite site, int seed)
             Report([e.Message, .. site.Health.TakeFaults()]);
             _summary.Add($"The year has ended early. {e.Message}");
             ShowFailures(site.Load.Answers);
-            Say((await Transcript.RunAsync(site.Tool("status"))).Output);
+            Say((await Transcript.RunAsync(site.Tool("status"))).Out);
         }
 
         Console.WriteLine($"\n{"step",-20} seconds requests failed longest wait faults");

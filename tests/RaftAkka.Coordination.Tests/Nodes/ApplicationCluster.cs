@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json;
 using RaftAkka.Testing.Disks;
+using RaftAkka.Testing.Harness;
 
 namespace RaftAkka.Coordination.Tests.Nodes;
 
@@ -11,7 +12,7 @@ internal sealed class ApplicationCluster : IDisposable
     private readonly TempFolder _folder = new();
     private readonly ProxyNetwork _network = new();
     private readonly ConcurrentQueue<SideEffect> _effects = new();
-    private readonly List<ChildProcess> _nodes = [];
+    private readonly NodeGroup _nodes = new();
     private readonly string[] _hosts;
     private readonly TimeSpan _deadline;
     private ExternalServers? _servers;
@@ -48,7 +49,7 @@ internal sealed class ApplicationCluster : IDisposable
         }
         catch (Exception failure)
         {
-            var logs = cluster._nodes.Select((node, number) => $"\n--- node {number}:\n{node}");
+            var logs = cluster._nodes.Processes.Select((node, number) => $"\n--- node {number}:\n{node}");
             throw new InvalidOperationException(failure.Message + string.Concat(logs), failure);
         }
     }
@@ -75,11 +76,11 @@ internal sealed class ApplicationCluster : IDisposable
 
     public Task WaitUntilEndedAsync(int[] side) => WaitUntilAsync($"nodes {string.Join(' ', side)} end", () => HaveEnded(side));
 
-    public bool HaveEnded(int[] side) => !side.Any(node => _nodes[node].IsRunning);
+    public bool HaveEnded(int[] side) => !side.Any(_nodes.IsRunning);
 
     public void Dispose()
     {
-        _nodes.ForEach(node => node.Dispose());
+        _nodes.Dispose();
         _servers?.Dispose();
         _network.Dispose();
         _folder.Dispose();
@@ -93,16 +94,22 @@ internal sealed class ApplicationCluster : IDisposable
 
         var (akka, raft) = (Array.ConvertAll(_hosts, _network.AddPort), _servers?.Ports ?? Array.ConvertAll(_hosts, _network.AddPort));
         int[] all = [.. Enumerable.Range(0, setup.Nodes)];
-        _nodes.AddRange(all.Select(number => Start(new ApplicationNode(setup, number, akka, raft, _folder[$"n{number}"]))));
+        foreach (var number in all) Start(new(setup, number, akka, raft, _folder[$"n{number}"]));
         await WaitUntilAllRunOnAsync(all);
         Nodes = [.. all.Prepend(WritesOf(ApplicationNode.Singleton).Last().Node).Distinct()];
     }
 
-    private ChildProcess Start(ApplicationNode node) => new("RaftAkka.Coordination.Tests", ["node", JsonSerializer.Serialize(node)], line =>
+    private void Start(ApplicationNode node)
     {
-        if (SideEffect.Parse(line, node.Number) is not { } effect) return false;
+        var program = Path.Combine(AppContext.BaseDirectory, "RaftAkka.Coordination.Tests");
+        _nodes.Start(node.Number, new(program, "node", JsonSerializer.Serialize(node)) { Consume = Read });
 
-        _effects.Enqueue(effect);
-        return true;
-    });
+        bool Read(string line)
+        {
+            if (SideEffect.Parse(line, node.Number) is not { } effect) return false;
+
+            _effects.Enqueue(effect);
+            return true;
+        }
+    }
 }

@@ -1,4 +1,5 @@
 using RaftAkka.Testing.Disks;
+using RaftAkka.Testing.Harness;
 
 namespace RaftAkka.Coordination.Tests.Nodes;
 
@@ -8,28 +9,27 @@ internal sealed class ExternalServers : IDisposable
     public const string ClusterName = "leases";
 
     private readonly TempFolder _folder = new();
-    private readonly List<ChildProcess> _processes;
+    private readonly NodeGroup _servers = new();
 
     public ExternalServers(ProxyNetwork network, int count)
     {
         Ports = [.. Enumerable.Range(0, count).Select(_ => network.AddPort(network.AddHost()))];
-        _processes = [.. Ports.Select(Start)];
+        foreach (var (number, port) in Ports.Index()) _servers.Start(number, LaunchOf(port, number));
     }
 
     public ProxiedPort[] Ports { get; }
 
     public IEnumerable<string> Hosts => Ports.Select(port => port.Host);
 
-    public Task WaitUntilReadyAsync() =>
-        Within.Eventually("the servers are ready", () => _processes.TrueForAll(server => server.HasLogged("is ready")));
+    public Task WaitUntilReadyAsync() => _servers.AllSayAsync("is ready");
 
     public void Dispose()
     {
-        _processes.ForEach(server => server.Dispose());
+        _servers.Dispose();
         _folder.Dispose();
     }
 
-    private ChildProcess Start(ProxiedPort own, int number)
+    private Launch LaunchOf(ProxiedPort own, int number)
     {
         var members = Ports.Select((port, at) => $$"""{ id = n{{at}}, address = "{{port.Address}}" }""");
         File.WriteAllText(_folder[$"n{number}.conf"], $$"""
@@ -43,6 +43,7 @@ internal sealed class ExternalServers : IDisposable
             }
             {{Patience.Akka}}
             """);
-        return new ChildProcess("RaftAkka.Tool", ["node", _folder[$"n{number}.conf"]]);
+        return new(
+            Path.Combine(AppContext.BaseDirectory, "RaftAkka.Tool"), "node", _folder[$"n{number}.conf"]);
     }
 }

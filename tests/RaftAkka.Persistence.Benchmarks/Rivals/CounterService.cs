@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Http.Json;
-using RaftAkka.Campaigns.Servers;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
+using RaftAkka.Testing.Harness;
 using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Persistence.Benchmarks.Rivals;
@@ -15,7 +15,7 @@ internal sealed class CounterService : IDisposable
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
     private readonly TempFolder _folder = new();
     private readonly ReplicatedPostgres _postgres = new();
-    private readonly List<Child> _instances = [];
+    private readonly NodeGroup _instances = new();
     private readonly IPEndPoint[] _ports =
         [.. FreePorts.Find(6).Select(port => new IPEndPoint(IPAddress.Loopback, port))];
 
@@ -24,11 +24,11 @@ internal sealed class CounterService : IDisposable
     /// <summary>The addresses of Raft's servers.</summary>
     public string[] Servers => [.. _ports.Skip(3).Select(port => $"{port}")];
 
-    public int[] Processes => [.. _instances.Select(instance => instance.Id), .. _postgres.Processes];
+    public int[] Processes => [.. _instances.Processes.Select(one => one.Id), .. _postgres.Processes];
 
     /// <summary>The last lines of each instance's log.</summary>
     public IEnumerable<string> LogEnds =>
-        _instances.SelectMany((_, number) => File.ReadLines(LogOf(number)).TakeLast(20));
+        _instances.Nodes.SelectMany(number => File.ReadLines(LogOf(number)).TakeLast(20));
 
     public async Task StartAsync(Contender contender)
     {
@@ -40,12 +40,12 @@ internal sealed class CounterService : IDisposable
         {
             var storage =
                 contender.NeedsPostgres ? ["--Postgres", _postgres.ConnectionString] : RaftOf(number);
-            _instances.Add(new Child(
-                LogOf(number),
-                [
-                    "dotnet", contender.Program, "--Contender", contender.Name,
-                    "--urls", $"http://{address}", "--contentRoot", root, .. storage,
-                ]));
+            string[] command =
+            [
+                "dotnet", contender.Program, "--Contender", contender.Name,
+                "--urls", $"http://{address}", "--contentRoot", root, .. storage,
+            ];
+            _instances.Start(number, new(command) { Log = LogOf(number) });
         }
 
         foreach (var address in Addresses)
@@ -75,7 +75,7 @@ internal sealed class CounterService : IDisposable
 
     public void Dispose()
     {
-        _instances.ForEach(instance => instance.Dispose());
+        _instances.Dispose();
         _postgres.Dispose();
         _http.Dispose();
         _folder.Dispose();
@@ -93,7 +93,7 @@ internal sealed class CounterService : IDisposable
 
     private async Task<bool> IsReadyAsync(IPEndPoint address)
     {
-        if (_instances.Exists(instance => instance.ExitCode is not null))
+        if (!_instances.Nodes.All(_instances.IsRunning))
             throw new InvalidOperationException("An instance has ended during its start.");
 
         try

@@ -1,6 +1,6 @@
 using System.Net.Http.Json;
 using RaftAkka.Campaigns.Deploys;
-using RaftAkka.Campaigns.Servers;
+using RaftAkka.Testing.Harness;
 
 namespace RaftAkka.Persistence.Benchmarks.Serving;
 
@@ -12,7 +12,7 @@ internal sealed class WalletService : IDisposable
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
     private readonly DeploySetup _setup;
-    private readonly Child[] _copies;
+    private readonly NodeGroup _copies = new();
     private readonly TimeSpan _began = DeployClock.Now;
 
     /// <summary>Starts a copy on each host.</summary>
@@ -22,25 +22,25 @@ internal sealed class WalletService : IDisposable
 
         // ASP.NET Core watches all files below its content root, by default also the data and logs.
         var root = Directory.CreateDirectory(Path.Combine(setup.Folder, "content")).FullName;
-        _copies =
-        [
-            .. setup.Hosts.Select((_, copy) => new Child(
-                Path.Combine(setup.Folder, $"copy-{copy}.log"),
-                [.. setup.CommandOf(copy, release, adds), "--Jobs", "false", "--contentRoot", root])),
-        ];
+        for (var copy = 0; copy < setup.Hosts.Count; copy++)
+        {
+            string[] command =
+                [.. setup.CommandOf(copy, release, adds), "--Jobs", "false", "--contentRoot", root];
+            _copies.Start(copy, new(command) { Log = Path.Combine(setup.Folder, $"copy-{copy}.log") });
+        }
     }
 
     public TimeSpan Age => DeployClock.Now - _began;
 
-    public int[] Processes => [.. _copies.Select(copy => copy.Id)];
+    public int[] Processes => [.. _copies.Processes.Select(copy => copy.Id)];
 
     public async Task WaitUntilReadyAsync()
     {
-        for (var copy = 0; copy < _copies.Length; copy++)
+        foreach (var copy in _copies.Nodes)
         {
             while (!await IsReadyAsync(copy))
             {
-                if (Age > StartTimeout || _copies[copy].ExitCode is not null)
+                if (Age > StartTimeout || !_copies.IsRunning(copy))
                     throw new InvalidOperationException(
                         $"Copy {copy} has not become ready. Its log is in {_setup.Folder}.");
 
@@ -53,7 +53,7 @@ internal sealed class WalletService : IDisposable
     public async Task<AcknowledgedDeposit> DepositAsync(string wallet, long request)
     {
         using var response = await _http.PostAsJsonAsync(
-            UrlOf((int)(request % _copies.Length), "/deposits"), new { wallet, request, cents = 100 });
+            UrlOf((int)(request % _setup.Hosts.Count), "/deposits"), new { wallet, request, cents = 100 });
         var receipt = await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<Receipt>();
         return new(wallet, request, receipt!.Number);
     }
@@ -61,7 +61,7 @@ internal sealed class WalletService : IDisposable
     /// <summary>The same for a request without a body, which may have an idempotency key.</summary>
     public async Task SendAsync(int request, HttpMethod method, string path, string? key)
     {
-        using var message = new HttpRequestMessage(method, UrlOf(request % _copies.Length, path));
+        using var message = new HttpRequestMessage(method, UrlOf(request % _setup.Hosts.Count, path));
         if (key is not null) message.Headers.Add("Idempotency-Key", key);
         using var response = await _http.SendAsync(message);
         response.EnsureSuccessStatusCode();
@@ -77,7 +77,7 @@ internal sealed class WalletService : IDisposable
     /// <summary>Kills the copies.</summary>
     public void Dispose()
     {
-        foreach (var copy in _copies) copy.Dispose();
+        _copies.Dispose();
         _http.Dispose();
     }
 

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using RaftAkka.Processes.Support;
 
 namespace RaftAkka.Processes.S3;
 
@@ -56,7 +55,7 @@ public sealed class CaBundleTests : IDisposable
         return request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
     }
 
-    private RunningTool StartListing() => LoopbackS3.StartTool(
+    private ChildProcess StartListing() => LoopbackS3.StartTool(
         _bucket.Port,
         [
             .. LoopbackS3.Keys, $"AWS_ENDPOINT_URL=https://127.0.0.1:{_bucket.Port}", "AWS_MAX_ATTEMPTS=1",

@@ -43,7 +43,7 @@ public sealed class DistantBucketTests(Seaweed bucket)
     private static async Task<DateTimeOffset?> LastRestorableAsync(TestClient client) =>
         (await client.Raft.StatusAsync(Patience.Limit)).Servers[0].Status?.LastRestorable;
 
-    private RunningTool Start(params string[] arguments) =>
+    private ChildProcess Start(params string[] arguments) =>
         LoopbackS3.StartTool(_port, LoopbackS3.Keys, arguments);
 
     // The first full backup is then a multipart upload.

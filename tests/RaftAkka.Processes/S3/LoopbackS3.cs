@@ -34,7 +34,7 @@ internal static class LoopbackS3
     /// <param name="port">The server's port.</param>
     /// <param name="variables">The source of credentials, and further variables, as NAME=VALUE.</param>
     /// <param name="arguments">The command line.</param>
-    public static RunningTool StartTool(int port, IEnumerable<string> variables, params string[] arguments)
+    public static ChildProcess StartTool(int port, IEnumerable<string> variables, params string[] arguments)
     {
         RequireIsolation();
         var inherited = Environment.GetEnvironmentVariables().Keys.Cast<string>()

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Amazon.Runtime;
 using RaftAkka.Tool.Up;
 
@@ -16,7 +15,7 @@ public sealed class Seaweed : IAsyncLifetime, IDisposable
     ];
 
     private readonly TempFolder _folder = new();
-    private Process? _server;
+    private ChildProcess? _server;
     private int _port;
 
     /// <summary>The server's port. Skips the test if there is no server.</summary>
@@ -32,13 +31,11 @@ public sealed class Seaweed : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync()
     {
-        var program = Environment.GetEnvironmentVariable("PATH")!.Split(Path.PathSeparator)
-            .Select(place => Path.Combine(place, "weed")).FirstOrDefault(File.Exists);
-        if (program is null || !LoopbackS3.IsIsolated) return;
+        if (!SearchPath.Has("weed") || !LoopbackS3.IsIsolated) return;
 
         var ports = FreePorts.Find(PortOptions.Length);
         _port = ports[0];
-        _server = Start(program, ports);
+        _server = Start(ports);
         await Within.Eventually("SeaweedFS stores an object", TryStoreAsync, isStored => isStored);
     }
 
@@ -46,13 +43,11 @@ public sealed class Seaweed : IAsyncLifetime, IDisposable
 
     public void Dispose()
     {
-        _server?.Kill();
-        _server?.WaitForExit();
         _server?.Dispose();
         _folder.Dispose();
     }
 
-    private Process Start(string program, IReadOnlyList<int> ports)
+    private ChildProcess Start(IReadOnlyList<int> ports)
     {
         string[] arguments =
         [
@@ -62,21 +57,16 @@ public sealed class Seaweed : IAsyncLifetime, IDisposable
             $"-s3.localSocket={_folder["s3.sock"]}", $"-filer.localSocket={_folder["filer.sock"]}",
             .. PortOptions.Zip(ports, (option, port) => $"-{option}={port}"),
         ];
-        var server = Process.Start(new ProcessStartInfo(program, arguments)
+        return new(new Launch(["weed", .. arguments])
         {
-            WorkingDirectory = _folder.Path,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            Environment =
+            Folder = _folder.Path,
+            Variables =
             {
                 ["AWS_ACCESS_KEY_ID"] = LoopbackS3.AccessKey,
                 ["AWS_SECRET_ACCESS_KEY"] = LoopbackS3.Secret,
                 ["AWS_EC2_METADATA_DISABLED"] = "true",
             },
-        })!;
-        server.BeginOutputReadLine();
-        server.BeginErrorReadLine();
-        return server;
+        });
     }
 
     private async Task<bool> TryStoreAsync()

@@ -61,7 +61,7 @@ public sealed class StalledServiceTests : IDisposable
         await service.FirstRequestAsync();
         await node.SaysAsync("raft node n1 is ready");
 
-        node.Signal(RunningTool.Terminate);
+        node.Signal(Signals.Terminate);
 
         Assert.Equal(0, (await node.EndedAsync()).Status);
     }
@@ -98,7 +98,7 @@ public sealed class StalledServiceTests : IDisposable
     }
 
     // An empty server would wait for a listing before it bootstraps its cluster, so it gets the target later.
-    private async Task<RunningTool> StartAsync(StallingServer service, string[] variables)
+    private async Task<ChildProcess> StartAsync(StallingServer service, string[] variables)
     {
         LoopbackS3.RequireIsolation();
         using (await _server.StartAsync())
@@ -108,7 +108,7 @@ public sealed class StalledServiceTests : IDisposable
         return LoopbackS3.StartTool(service.Port, variables, "node", _server.NodeFile, "--http", _http);
     }
 
-    private async Task AssertServesAsync(RunningTool node)
+    private async Task AssertServesAsync(ChildProcess node)
     {
         await node.SaysAsync("raft node n1 is ready");
         await using var client = new TestClient(_server.ClientFile);

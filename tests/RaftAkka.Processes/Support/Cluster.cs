@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using RaftAkka.Tool.Up;
@@ -22,9 +23,13 @@ internal sealed partial class Cluster : IDisposable
 {
     private const int SampleServers = 5;
 
+    // Exit statuses: 128 and the signal. An unhandled exception aborts.
+    private const int Aborted = 128 + 6;
+    private const int SegmentationFault = 128 + 11;
+
     private readonly TempFolder _folder = new();
-    private readonly Dictionary<string, RunningTool> _nodes = [];
-    private readonly List<RunningTool> _crashed = [];
+    private readonly NodeGroup _nodes = new();
+    private readonly ConcurrentQueue<ChildProcess> _started = [];
 
     private IReadOnlyList<int> _ports = [];
 
@@ -41,7 +46,7 @@ internal sealed partial class Cluster : IDisposable
     /// <summary>A file beside the servers' files.</summary>
     public string this[string name, string extension] => _folder[Path.Combine(_files, $"{name}.{extension}")];
 
-    public RunningTool this[string id] => _nodes[id];
+    public ChildProcess this[string id] => _nodes[NumberOf(id)];
 
     /// <summary>Starts all five servers and waits until each says that it is ready.</summary>
     public static Task<Cluster> StartAsync(Timing timing = Timing.Patient) =>
@@ -106,7 +111,7 @@ internal sealed partial class Cluster : IDisposable
     }
 
     /// <summary>The port of a server.</summary>
-    public int PortOf(string id) => _ports[id[^1] - '1'];
+    public int PortOf(string id) => _ports[NumberOf(id)];
 
     /// <summary>A server's data directory.</summary>
     public string DataOf(string id) => _folder[Path.Combine("data", id)];
@@ -121,25 +126,25 @@ internal sealed partial class Cluster : IDisposable
     /// <summary>Starts a server that does not run, and waits until it is ready.</summary>
     public async Task StartAsync(string id)
     {
-        if (_nodes.Remove(id, out var before)) End(before);
         string[] options = OperatingSystem.IsWindows() ? ["--stop-on-stdin-eof"] : [];   // Windows has no SIGTERM.
-        var node = _nodes[id] = RunningTool.Start(["node", FileOf(id), .. options]);
+        var node = _nodes.Start(NumberOf(id), RunningTool.LaunchOf(["node", FileOf(id), .. options]));
+        _started.Enqueue(node);
         await node.SaysAsync($"raft node {id} is ready");
     }
 
     /// <summary>Asks a server to stop, which it does with exit status 0.</summary>
     public async Task StopAsync(string id, TimeSpan? within = null)
     {
-        if (OperatingSystem.IsWindows()) _nodes[id].EndInput();
-        else _nodes[id].Signal(RunningTool.Terminate);
-        var ended = await _nodes[id].EndedAsync(within);
+        if (OperatingSystem.IsWindows()) this[id].EndInput();
+        else this[id].Signal(Signals.Terminate);
+        var ended = await this[id].EndedAsync(within);
         Assert.Equal(0, ended.Status);
 
         // Warnings may be there: on a busy machine a leader can miss its followers for half a second.
         Assert.DoesNotContain(" error ", ended.Error, StringComparison.Ordinal);
     }
 
-    public Task KillAsync(string id) => _nodes[id].KillAsync();
+    public Task KillAsync(string id) => this[id].KillAsync();
 
     public Task KillAsync(IEnumerable<string> ids) => Task.WhenAll(ids.Select(KillAsync));
 
@@ -171,16 +176,13 @@ internal sealed partial class Cluster : IDisposable
 
     public void Dispose()
     {
-        foreach (var node in _nodes.Values) End(node);
+        _nodes.Dispose();
         _folder.Dispose();
-        if (_crashed.Count > 0) throw new InvalidOperationException($"Servers crashed:\n{string.Join('\n', _crashed)}");
+        if (_started.Where(node => node.ExitCode is Aborted or SegmentationFault).ToList() is [_, ..] crashed)
+            throw new InvalidOperationException($"Servers crashed:\n{string.Join('\n', crashed)}");
     }
 
-    private void End(RunningTool node)
-    {
-        node.Dispose();
-        if (node.HasCrashed) lock (_crashed) _crashed.Add(node);
-    }
+    private static int NumberOf(string id) => id[^1] - '1';
 
     private void CopyFiles()
     {

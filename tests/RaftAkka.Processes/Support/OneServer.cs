@@ -40,7 +40,7 @@ internal sealed class OneServer : IDisposable
 
     public string Data => _folder["data"];
 
-    public async Task<RunningTool> StartAsync(params IEnumerable<string> arguments)
+    public async Task<ChildProcess> StartAsync(params IEnumerable<string> arguments)
     {
         var node = RunningTool.Start(["node", NodeFile, .. arguments]);
         await node.SaysAsync("raft node n1 is ready");

@@ -4,7 +4,7 @@ namespace RaftAkka.Processes.Support;
 public sealed class SharedServer : IAsyncLifetime, IDisposable
 {
     private readonly OneServer _server = new();
-    private RunningTool? _node;
+    private ChildProcess? _node;
 
     public int Port => _server.Port;
 

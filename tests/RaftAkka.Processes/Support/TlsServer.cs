@@ -12,7 +12,7 @@ public sealed class TlsServer : IAsyncLifetime, IDisposable
     private readonly TempFolder _folder = new();
     private readonly CertificateDirectory _certificates;
     private readonly OneServer _server;
-    private RunningTool? _node;
+    private ChildProcess? _node;
 
     public TlsServer()
     {
@@ -40,7 +40,7 @@ public sealed class TlsServer : IAsyncLifetime, IDisposable
 
     public string ClientFile => _server.ClientFile;
 
-    internal RunningTool Node => _node!;
+    internal ChildProcess Node => _node!;
 
     /// <summary>The client's certificate or a bad one: foreign, expired, revoked, or elsewhere (for another host).</summary>
     public X509Certificate2 CertificateOf(string name) =>

@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using System.Globalization;
+using RaftAkka.Testing.Harness;
 
 namespace RaftAkka.Testing.Disks;
 
@@ -67,7 +67,7 @@ internal sealed class SmallDisk : IDisposable
     {
         // Of the space that is left now, since a server may reserve some meanwhile; then the rest in small pieces.
         for (var bytes = new DriveInfo(Root).AvailableFreeSpace; bytes >= 4096; bytes /= 2)
-            while (TryRun("fallocate", "-o", Text($"{Length(Ballast)}"), "-l", Text($"{bytes}"), Ballast) is null)
+            while (TryRun("fallocate", "-o", Text($"{Length(Ballast)}"), "-l", Text($"{bytes}"), Ballast))
             {
             }
     }
@@ -116,24 +116,9 @@ internal sealed class SmallDisk : IDisposable
 
     private static long Length(string file) => File.Exists(file) ? new FileInfo(file).Length : 0;
 
-    private static void Run(string program, params string[] words)
-    {
-        if (TryRun(program, words) is { } error)
-            throw new InvalidOperationException($"'{program} {string.Join(' ', words)}' failed: {error}");
-    }
+    private static void Run(params string[] command) => ChildProcess.RunChecked(new(command));
 
-    /// <returns>What went wrong; null if nothing did.</returns>
-    private static string? TryRun(string program, params string[] words)
-    {
-        using var process = Process.Start(new ProcessStartInfo(program, words)
-        {
-            RedirectStandardError = true, RedirectStandardOutput = true,
-        })!;
-        _ = process.StandardOutput.ReadToEndAsync();
-        var error = process.StandardError.ReadToEnd();
-        process.WaitForExit();
-        return process.ExitCode == 0 ? null : error.Trim();
-    }
+    private static bool TryRun(params string[] command) => ChildProcess.Run(new(command)).Status == 0;
 
     private static bool IsInstalled(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
         .Append("/usr/sbin").Append("/sbin").Any(folder => File.Exists(Path.Combine(folder, program)));

@@ -1,4 +1,4 @@
-using RaftAkka.Campaigns.Servers;
+using RaftAkka.Testing.Harness;
 using static RaftAkka.Campaigns.Year.Running.Transcript;
 
 namespace RaftAkka.Campaigns.Year.Running;
@@ -10,8 +10,7 @@ internal sealed class ShopMachine(int index) : IDisposable
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(90);
 
     private readonly Lock _lock = new();
-    private Child? _process;
-    private string[]? _command;
+    private ChildProcess? _process;
 
     public int Index => index;
 
@@ -40,8 +39,7 @@ internal sealed class ShopMachine(int index) : IDisposable
     {
         lock (_lock)
         {
-            _command = command;
-            _process = new Child(Path.GetFullPath($"{Name}.log"), command);
+            _process = new ChildProcess(new(command) { Log = Path.GetFullPath($"{Name}.log") });
             Started = DateTime.UtcNow;
         }
     }
@@ -54,18 +52,18 @@ internal sealed class ShopMachine(int index) : IDisposable
             if (Started is null || _process?.ExitCode is not { } status) return null;
 
             _process.Dispose();
-            Start(_command!);
+            Start(_process.Launch.Command);
             return status;
         }
     }
 
     public async Task StopAsync()
     {
-        if (await EndAsync("TERM") is not 0 and var status)
+        if (await EndAsync("TERM", process => process.StopAsync(StopTimeout)) is not 0 and var status)
             throw new StepFailedException($"After SIGTERM, {Name} has ended with the status {status}.");
     }
 
-    public Task KillAsync() => EndAsync("KILL");
+    public Task KillAsync() => EndAsync("KILL", process => process.KillAsync());
 
     public void Dispose()
     {
@@ -73,18 +71,14 @@ internal sealed class ShopMachine(int index) : IDisposable
         {
             Started = null;
             _process?.Dispose();
-            _process = null;
         }
     }
 
-    private async Task<int> EndAsync(string signal)
+    private async Task<int> EndAsync(string signal, Func<ChildProcess, Task<Ended>> end)
     {
         lock (_lock) Started = null;
         Say($"$ kill -{signal} {Name}");
-        _process!.Signal(signal);
-        await _process.WaitForExitAsync().WaitAsync(StopTimeout);
-        var status = _process.ExitCode!.Value;
-        Dispose();
-        return status;
+        using var process = _process!;
+        return (await end(process)).Status;
     }
 }

@@ -52,9 +52,9 @@ internal sealed class ShopReader(ShopSite site) : IDisposable
     private async Task<SeenReminder[]> ReadRemindersAsync()
     {
         var result = await RunAsync(site.Tool("reminders", "--json"));
-        if (result.Status != 0) throw new StepFailedException($"No list of reminders: {result.Errors}");
+        if (result.Status != 0) throw new StepFailedException($"No list of reminders: {result.Error}");
 
-        var lines = result.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var lines = result.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         return [.. lines.Select(line => JsonSerializer.Deserialize<SeenReminder>(line, Json)!)];
     }
 

@@ -152,6 +152,6 @@ internal sealed class ShopSite : IAsyncDisposable
     // The journal comes first. Without a leader, there are no groups.
     private async Task<JsonNode[]> ReadGroupsAsync() =>
         await RunAsync(Tool("member", "list", "--json")) is { Status: 0 } result
-            ? [.. JsonNode.Parse(result.Output)!["groups"]!.AsArray().OfType<JsonNode>()]
+            ? [.. JsonNode.Parse(result.Out)!["groups"]!.AsArray().OfType<JsonNode>()]
             : [];
 }

@@ -1,11 +1,10 @@
 using System.Diagnostics;
+using RaftAkka.Testing.Harness;
 
 namespace RaftAkka.Campaigns.Year.Running;
 
 /// <summary>The run cannot go on: a command has failed, or something awaited has not happened.</summary>
 internal sealed class StepFailedException(string message) : Exception(message);
-
-internal sealed record TypedCommand(int Status, string Output, string Errors);
 
 /// <summary>Runs commands and waits, and prints what it typed and what it saw.</summary>
 internal static class Transcript
@@ -25,28 +24,16 @@ internal static class Transcript
     {
         Say($"$ {string.Join(' ', command)}");
         var result = await RunAsync(command);
-        var lines = (result.Output + result.Errors).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var lines = (result.Out + result.Error).Split('\n', StringSplitOptions.RemoveEmptyEntries);
         foreach (var line in result.Status == 0 ? lines.Take(LinesMax) : lines) Say($"    {line}");
         return result.Status == 0
-            ? result.Output
+            ? result.Out
             : throw new StepFailedException($"{command[0]} has ended with the status {result.Status}.");
     }
 
     /// <summary>Runs a command, and prints nothing.</summary>
-    public static async Task<TypedCommand> RunAsync(params string[] command)
-    {
-        using var process = Process.Start(new ProcessStartInfo(command[0], command[1..])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
-        var output = process.StandardOutput.ReadToEndAsync();
-        var errors = process.StandardError.ReadToEndAsync();
-        using var timeout = new CancellationTokenSource(2 * Patience);
-        using var kill = timeout.Token.Register(process.Kill);
-        await process.WaitForExitAsync();
-        return new(process.ExitCode, await output, await errors);
-    }
+    public static Task<Ended> RunAsync(params string[] command) =>
+        ChildProcess.RunAsync(new(command), 2 * Patience);
 
     public static Task UntilAsync(string fact, Func<bool> holds) =>
         UntilAsync(fact, () => Task.FromResult(holds()));

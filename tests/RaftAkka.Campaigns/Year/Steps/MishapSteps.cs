@@ -110,7 +110,7 @@ internal static class MishapSteps
         var offset = Path.Combine(machine.Etc, "clock");
         await File.WriteAllTextAsync(offset, "+0");
         machine.Variables["LD_PRELOAD"] =
-            (await RunAsync("faketime", "now", "printenv", "LD_PRELOAD")).Output.Trim();
+            (await RunAsync("faketime", "now", "printenv", "LD_PRELOAD")).Out.Trim();
         machine.Variables["FAKETIME_TIMESTAMP_FILE"] = offset;
         machine.Variables["FAKETIME_CACHE_DURATION"] = "1";
         machine.Variables["FAKETIME_DONT_FAKE_MONOTONIC"] = "1";
@@ -123,7 +123,7 @@ internal static class MishapSteps
         site.Health.Excuse(ProblemTexts.OfWrongClock);
         await SetOffsetAsync(random.Next(2) == 0 ? ClockError : -ClockError);
         await UntilAsync("the status names the clock", async () =>
-            (await RunAsync(site.Tool("status"))).Output.Contains("Its clock is", StringComparison.Ordinal));
+            (await RunAsync(site.Tool("status"))).Out.Contains("Its clock is", StringComparison.Ordinal));
         await site.Health.AwaitProblemAsync(await site.LeaderAsync(), ProblemTexts.ClockDiffers);
         await site.Health.AwaitProblemAsync(machine, ProblemTexts.ClockDiffers);
         await TypeAsync(site.Tool("transfer", id));

@@ -107,7 +107,7 @@ internal static class UpkeepSteps
         if (site.HasForgottenRemovals)
         {
             var gone = site.Machines.Except(site.Servers).ToArray();
-            var lines = (await RunAsync(site.Tool("purge"))).Errors.Split('\n');
+            var lines = (await RunAsync(site.Tool("purge"))).Error.Split('\n');
             foreach (var line in lines.Where(line => gone.Any(machine => Names(line, machine))))
                 await TypeAsync(site.Tool(line.Split('\'')[^2].Split(' ')[1..]));
         }
@@ -125,5 +125,5 @@ internal static class UpkeepSteps
             && order.Placing.Sent < site.Load.Resumed);
 
     private static async Task<string> FilesWithAsync(ShopSite site, string text) =>
-        (await RunAsync(["grep", "-rlaF", text, .. site.Servers.Select(server => server.Disk)])).Output;
+        (await RunAsync(["grep", "-rlaF", text, .. site.Servers.Select(server => server.Disk)])).Out;
 }
