@@ -55,10 +55,9 @@ internal abstract class RoundLoop(StateCache cache, EngineServices services, Loc
         Requests.Finish(static request => request.IsTaken ? null : Moving);
     }
 
-    /// <summary>Replies to all requests now.</summary>
+    /// <summary>Replies to the open round's requests now. Call it after <see cref="Drain"/>.</summary>
     public void Stop()
     {
-        Drain();
         Outcome outcome = _progress.Phase == Phase.Writing ? Stopped : Moving;
         Handler?.Cancel();
         Abandon();
