@@ -10,7 +10,10 @@ namespace RaftAkka.Cluster.Aggregates.Requests;
 /// <param name="ahead">Runs work ahead of the pool's queue.</param>
 /// <param name="pause">Blocks for one step.</param>
 /// <param name="restThreads">Lets few of the pool's threads run.</param>
-/// <param name="wakeThreads">Undoes that.</param>
+/// <param name="wakeThreads">
+/// Undoes that. .NET ignores it while a thread of the pool blocks for a task, and then adds threads at its
+/// own pace.
+/// </param>
 internal sealed class FloodControl(PoolWork ahead, Action pause, Action restThreads, Action wakeThreads)
     : IThreadPoolWorkItem
 {
