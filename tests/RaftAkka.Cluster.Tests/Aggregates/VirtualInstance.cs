@@ -11,6 +11,7 @@ using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Mending;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Typed;
 
@@ -22,11 +23,15 @@ internal sealed class VirtualInstance : IDisposable
     private readonly EventAdapters _adapters;
 
     /// <param name="includes">Chooses the typed values among the types of the tests.</param>
-    public VirtualInstance(Func<Type, bool> includes)
+    /// <param name="mend">The event mender; null for none.</param>
+    /// <param name="settings">Further HOCON.</param>
+    public VirtualInstance(
+        Func<Type, bool> includes, Func<UnreadableEvent, object?>? mend = null, string settings = "")
     {
         var typed = new TypedValueOptions(typeof(VirtualInstance).Assembly) { Includes = includes };
-        System = TimerlessSystem.Create(
-            "virtual", typed.ToSetup().And(BootstrapSetup.Create().WithConfig("akka.loglevel = OFF")));
+        var setup = typed.ToSetup().And(BootstrapSetup.Create().WithConfig($"akka.loglevel=OFF\n{settings}"));
+        if (mend is not null) setup = setup.And(new EventMenderSetup(mend));
+        System = TimerlessSystem.Create("virtual", setup);
         (Payloads, Values) = (new Payloads(System, null), new InputValues(System));
         _adapters = EventAdapters.Create(System, Config.Empty);
     }
@@ -38,7 +43,8 @@ internal sealed class VirtualInstance : IDisposable
     public InputValues Values { get; }
 
     public EngineServices ServicesOf(
-        AggregateType type, IRaftClient journal, TimeProvider clock, Random random)
+        AggregateType type, IRaftClient journal, TimeProvider clock, Random random,
+        Func<bool>? isStopping = null)
     {
         var scheduler = new WorkScheduler(
             clock, action => clock.CreateTimer(_ => action(), null, default, Timeout.InfiniteTimeSpan),
@@ -51,7 +57,7 @@ internal sealed class VirtualInstance : IDisposable
             Now = clock.GetUtcNow,
             EncodeReminders = changes =>
                 ReminderEdit.Encode(changes.Select(one => EditOf(one, type, scheduler))),
-            IsStopping = () => false,
+            IsStopping = isStopping ?? (() => false),
         };
         return new EngineServices(type, instance) { Snapshots = { Interval = 3 } };
     }

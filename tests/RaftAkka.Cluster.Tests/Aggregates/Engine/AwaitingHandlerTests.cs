@@ -1,3 +1,5 @@
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Telemetry;
 using static RaftAkka.Cluster.Aggregates.AggregateFailure;
 
@@ -106,5 +108,75 @@ public sealed class AwaitingHandlerTests : CartTest
         Pass(seconds: 3);
 
         Fails(call, OutcomeUnknown, "It fails. Retry with the same key.");
+    }
+
+    [Fact]
+    public void A_generated_key_passes_on_another_key_than_a_callers_with_the_same_text()
+    {
+        OnTheWay = request => request with { Key = new CommandKey("k", request.Key.Expiry) };
+
+        Do(() => _ = (Send(new Pay("tea"), "k"), Send(new Pay("tea"))));
+        EndCall();
+
+        Assert.Equal(2, Provider.Calls.DistinctBy(call => call.Context.IdempotencyKey).Count());
+    }
+
+    [Fact]
+    public void A_handler_that_awaits_shares_its_write_with_no_later_command()
+    {
+        Do(() => _ = (Send(new Pay("tea")), Send(new Add("jam"))));
+
+        EndCall();
+
+        Assert.Equal([1, 1], Link.Writes);
+    }
+
+    [Fact]
+    public void The_late_end_of_a_hanging_handler_does_not_disturb_the_next_one()
+    {
+        Pass(seconds: 1);
+        var (hanging, next) = (Send(new Pay("tea")), Send(new Pay("jam")));
+        Pass(seconds: 9.9);
+        Assert.False(hanging.IsCompleted);
+        Pass(seconds: 0.1);
+
+        Do(Provider.Calls[0].End.SetResult);
+        EndCall();
+
+        Assert.Equal((1, 2), (End(next), Provider.Calls.Count));
+    }
+
+    [Fact]
+    public void The_commands_beside_a_blocked_one_are_decided_again_and_count_once()
+    {
+        Provider.Block = () => Pass(seconds: 11);
+
+        var (before, blocked, after) = (Send(new Add("a")), Send(new Weigh("b")), Send(new Add("c")));
+
+        Fails(blocked, Faulted, "has not ended");
+        Assert.Equal((1, 2), (End(before), End(after)));
+        Assert.Equal(2, Replies.Count(reply => reply is Postponed));
+        Assert.Equal([2], Link.Writes);
+    }
+
+    [Fact]
+    public void A_blocked_query_fails_alone()
+    {
+        Provider.Block = () => Pass(seconds: 11);
+
+        var (blocked, other) = (Ask(new Weigh("tea")), Ask(new GetItems()));
+
+        Fails(blocked, Faulted, "has not ended");
+        Assert.Empty(End(other));
+    }
+
+    [Fact]
+    public void The_commands_behind_a_hanging_one_still_share_a_write()
+    {
+        _ = (Send(new Pay("a")), Send(new Add("b")), Send(new Add("c")));
+
+        Pass(seconds: 11);
+
+        Assert.Equal([2], Link.Writes);
     }
 }

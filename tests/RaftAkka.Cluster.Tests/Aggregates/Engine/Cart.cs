@@ -22,7 +22,21 @@ internal sealed record Err(Mistake Mistake) : ICommand<string>;
 
 internal sealed record GetItems : IQuery<ImmutableList<string>>;
 
+/// <summary>Its handler throws unless the cart has so many items.</summary>
+internal sealed record AddAt(int Count, string Item) : ICommand<int>;
+
+internal sealed record Spill(int Events = 0, int Messages = 0, int ItemLength = 0) : ICommand<string?>;
+
+internal sealed record Deny(int Length) : ICommand<int>;
+
+/// <summary>Its handlers block.</summary>
+internal sealed record Weigh(string Item) : ICommand<int>, IQuery<int>;
+
+internal sealed record Remind(string Name, string Item, string? Cancels = null) : ICommand;
+
 internal sealed record Stall : ICommand;
+
+internal sealed record GetIgnored : IQuery<Add>;
 
 internal sealed record Gift(string Item);
 
@@ -52,6 +66,9 @@ public enum Mistake
     SendsInAnswer,
     SendsUnhandled,
     StoresIgnored,
+    SendsIgnored,
+    SendsToLongId,
+    SendsToAbsentClass,
 }
 
 /// <summary>A service whose calls the test ends.</summary>
@@ -81,13 +98,26 @@ internal class Cart : Aggregate<Contents>
         Handle<Give>((_, give) => Send(
             Recipient.Entity("cart", give.To), give.IsMailed ? new Parcel(give.Item) : new Gift(give.Item)));
         Handle<Err, string>((_, err) => Make(err.Mistake));
+        Handle<AddAt, int>((cart, add) => cart.Items.Count == add.Count
+            ? Put(add.Item).ThenAnswer(after => after.Items.Count)
+            : throw new IOException("Wrong place."));
+        Handle<Spill, string?>((_, spill) => Enumerable.Range(0, spill.Messages)
+            .Aggregate(
+                Store(Enumerable.Repeat(new Added([new string('x', spill.ItemLength)]), spill.Events)),
+                (changes, number) => changes.Send<Cart>("bob", new Gift($"{number}")))
+            .ThenAnswer<string?>(_ => null));
+        Handle<Deny, int>((_, deny) => Refuse("n", new string('o', deny.Length - 1)));
+        Handle<Remind>((_, remind) => ScheduleReminder(remind.Name, remind, TimeSpan.Zero));
+        HandleMessage<Remind>(
+            (_, due) => due.Cancels is null ? Put(due.Item) : Put(due.Item).CancelReminder(due.Cancels));
+        HandleQuery<GetIgnored, Add>((_, _) => new Add("tea") { User = "ann" });
         HandleQuery<GetItems, ImmutableList<string>>((cart, _) => cart.Items);
         HandleMessage<Gift>(
             (_, gift) => gift.Item == "bad" ? throw new IOException("Bad gift.") : Put(gift.Item));
     }
 
     protected override Contents Apply(Contents state, object stored) =>
-        new(state.Items.AddRange(((Added)stored).Items));
+        stored is Beep ? state : new(state.Items.AddRange(((Added)stored).Items));
 
     protected Changes Put(string item) => Store(new Added([item]));
 
@@ -115,6 +145,9 @@ internal class Cart : Aggregate<Contents>
                 first.ScheduleReminder("$from/x", new Gift("tea"), TimeSpan.Zero),
             Mistake.SendsUnhandled => first.Send(Recipient.Entity("cart", "bob"), new Add("tea")),
             Mistake.StoresIgnored => first.Store(new Add("tea") { User = "ann" }),
+            Mistake.SendsIgnored => first.Send(Recipient.Entity("log", "x"), new Add("tea") { User = "ann" }),
+            Mistake.SendsToLongId => first.Send<Cart>(new string('x', 257), new Gift("tea")),
+            Mistake.SendsToAbsentClass => first.Send<LoudCart>("bob", new Gift("tea")),
             _ => first,
         }).ThenAnswer(_ => new string('x', mistake == Mistake.AnswersTooMuch ? 120_000 : 1));
     }
@@ -129,6 +162,16 @@ internal sealed class PayingCart : Cart
             await provider.CallAsync(pay.Item, context);
             return Put(pay.Item).ThenAnswer(after => after.Items.Count);
         });
+        Handle<Weigh, int>((_, weigh) =>
+        {
+            provider.Block();
+            return Put(weigh.Item).ThenAnswer(after => after.Items.Count);
+        });
+        HandleQuery<Weigh, int>((cart, _) =>
+        {
+            provider.Block();
+            return cart.Items.Count;
+        });
         Handle<Stall>((_, _) => Send(Recipient.Entity("cart", "bob"), new Stall()));
         HandleMessage<Stall>((_, _) =>
         {
@@ -141,6 +184,18 @@ internal sealed class PayingCart : Cart
             return Put(parcel.Item);
         });
     }
+}
+
+/// <summary>It awaits, but has no services.</summary>
+internal sealed class CashCart : Cart
+{
+    public CashCart() => HandleAsync<Pay, int>(
+        (_, pay, _) => Task.FromResult(Put(pay.Item).ThenAnswer(after => after.Items.Count)));
+}
+
+internal sealed class BlockingCart : Cart
+{
+    public BlockingCart(Provider provider) => provider.Block();
 }
 
 /// <summary>Its <c>Apply</c> empties the list of each event.</summary>

@@ -7,13 +7,21 @@ using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Tests.Machine;
 using RaftAkka.TestKit.Engine;
+using RaftAkka.Typed;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Engine;
 
 /// <summary>One shard of carts and its caller in virtual time. Nothing runs until a test lets it.</summary>
 public abstract class CartTest : IDisposable
 {
-    private static readonly VirtualInstance Instance = new(type => type.Namespace == typeof(Cart).Namespace);
+    private const int StepsAtOneTimeMax = 10_000;
+
+    private protected static readonly byte[] Ann = "cart-ann"u8.ToArray();
+
+    // Its mender drops what it cannot read.
+    private protected static readonly VirtualInstance Instance = new(
+        type => type.Namespace == typeof(Cart).Namespace && type != typeof(Beep), mend: _ => null,
+        BeepSerializer.Settings);
 
     private readonly EventLoop _loop = new(seed: 1);
     private readonly Random _random = new(1);
@@ -49,8 +57,14 @@ public abstract class CartTest : IDisposable
     /// <summary>The time that each attempt takes to its shard.</summary>
     private protected TimeSpan Delay { get; set; }
 
+    private protected bool IsStopping { get; set; }
+
+    /// <summary>What the shards have replied to the attempts.</summary>
+    private protected List<Outcome> Replies { get; } = [];
+
     public void Dispose()
     {
+        Assert.False(Link.IsExhausted, "The engine repeats a request without end.");
         Assert.Empty(Journal.BrokenInvariants());
         Journal.Dispose();
         GC.SuppressFinalize(this);
@@ -61,6 +75,15 @@ public abstract class CartTest : IDisposable
     /// <summary>Routes all further attempts to a new shard. The old one goes on with what it has.</summary>
     private protected void Start<TCart>() => Shard = new AggregateShard(Services = ServicesOf<TCart>());
 
+    /// <summary>Routes the attempts of an action to another copy of the shard.</summary>
+    private protected void AtRival(Action action)
+    {
+        var own = (Shard, Services);
+        Start<Cart>();
+        action();
+        (Shard, Services) = own;
+    }
+
     private protected AggregateCaller NewCaller()
     {
         var calls = new CallTable(Services.Scheduler);
@@ -68,9 +91,15 @@ public abstract class CartTest : IDisposable
         {
             if (OnTheWay(request) is not { } sent) return;
 
-            if (Delay == default) Shard.Receive(sent, calls.OnReply);
-            else Clock.CreateTimer(_ => Shard.Receive(sent, calls.OnReply), null, Delay, period: default);
+            if (Delay == default) Shard.Receive(sent, OnReply);
+            else Clock.CreateTimer(_ => Shard.Receive(sent, OnReply), null, Delay, period: default);
         });
+
+        void OnReply(AggregateReply reply)
+        {
+            Replies.Add(reply.Outcome);
+            calls.OnReply(reply);
+        }
     }
 
     private protected Task<T> Send<T>(ICommand<T> command, string? key = null, string id = "ann") =>
@@ -79,8 +108,22 @@ public abstract class CartTest : IDisposable
     private protected void Execute(ICommand command, string? key = null, string id = "ann") =>
         End(Caller.CallAsync<NoAnswer>(InputKind.Command, id, command, key, default));
 
-    private protected ImmutableList<string> ItemsOf(string id = "ann") =>
-        End(Caller.CallAsync<ImmutableList<string>>(InputKind.Query, id, new GetItems(), null, default));
+    private protected Task<T> Ask<T>(IQuery<T> query, string id = "ann") =>
+        Caller.CallAsync<T>(InputKind.Query, id, query, null, default);
+
+    private protected ImmutableList<string> ItemsOf(string id = "ann") => End(Ask(new GetItems(), id));
+
+    /// <summary>Each item is its command's key, too.</summary>
+    private protected void AddEach(params string[] items) =>
+        Array.ForEach(items, item => End(Send(new Add(item), item)));
+
+    /// <summary>The names of the requests that the journal gets during an action.</summary>
+    private protected string RequestsOf(Action action)
+    {
+        var before = Link.Requests.Count;
+        action();
+        return string.Join(' ', Link.Requests[before..].Select(request => request.GetType().Name));
+    }
 
     /// <summary>Runs what is ready, without passing time, and returns the result of a call.</summary>
     private protected T End<T>(Task<T> call)
@@ -104,7 +147,16 @@ public abstract class CartTest : IDisposable
     {
         var runner = SynchronizationContext.Current;
         SynchronizationContext.SetSynchronizationContext(null);
-        _loop.RunFor(Seconds(seconds));
+
+        // A handler that blocks may pass more time than this call.
+        var end = _loop.Now + Seconds(seconds);
+        for (var (time, steps) = (_loop.Now, 0); _loop.Step(time > end ? time : end); time = _loop.Now)
+        {
+            steps = _loop.Now == time ? steps + 1 : 0;
+            Assert.True(steps < StepsAtOneTimeMax, "The engine repeats a round without end.");
+        }
+
+        _loop.RunUntil(end);
         SynchronizationContext.SetSynchronizationContext(runner);
     }
 
@@ -129,6 +181,7 @@ public abstract class CartTest : IDisposable
     private EngineServices ServicesOf<TCart>()
     {
         var services = new ServiceCollection().AddSingleton(Provider).BuildServiceProvider();
-        return Instance.ServicesOf(new(typeof(TCart), "cart", Options, services), Link, Clock, _random);
+        return Instance.ServicesOf(
+            new(typeof(TCart), "cart", Options, services), Link, Clock, _random, () => IsStopping);
     }
 }

@@ -2,6 +2,7 @@ using RaftAkka.Client;
 using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Moving;
 using static RaftAkka.Cluster.Aggregates.AggregateFailure;
@@ -194,6 +195,76 @@ public sealed class KeyTests : CartTest
         Execute(new Give("bob", "second"), id: "cy");
         Notify(Pending());
         Assert.Equal(["first", "second"], ItemsOf("bob"));
+    }
+
+    [Fact]
+    public void A_retry_gets_its_answer_although_its_handler_would_throw_now()
+    {
+        End(Send(new AddAt(0, "tea"), "k"));
+
+        var (retry, next) = (Send(new AddAt(0, "tea"), "k"), Send(new Add("jam")));
+
+        Assert.Equal((1, 2), (End(retry), End(next)));
+    }
+
+    [Fact]
+    public void A_retry_calls_no_service()
+    {
+        var calls = 0;
+        Provider.Block = () => calls++;
+        Start<PayingCart>();
+
+        Assert.Equal((1, 1, 1), (End(Send(new Weigh("tea"), "k")), End(Send(new Weigh("tea"), "k")), calls));
+    }
+
+    [Fact]
+    public void A_retry_runs_no_handler_that_awaits_even_without_services()
+    {
+        Start<CashCart>();
+        End(Send(new Pay("tea"), "k"));
+
+        Assert.Equal(nameof(ReadOutcomes), RequestsOf(() => End(Send(new Pay("tea"), "k"))));
+    }
+
+    [Fact]
+    public void Retries_get_outcomes_that_need_several_reads()
+    {
+        Start<PayingCart>();
+        AddEach("tea");
+        int[] lengths = [70_000, 10, 20];
+        Assert.Equal(lengths, DenyAll());
+
+        Assert.Equal("ReadOutcomes ReadOutcomes", RequestsOf(() => Assert.Equal(lengths, DenyAll())));
+
+        List<int> DenyAll() => lengths.Select(length => Send(new Deny(length), $"{length}")).ToList()
+            .ConvertAll(call => Fails(call, AggregateFailure.Refused).Message.Length + 1);
+    }
+
+    [Fact]
+    public void A_generated_key_has_expired_at_the_very_time_that_it_names()
+    {
+        AddEach("tea");
+        OnTheWay = request =>
+        {
+            OnTheWay = later => later;
+            return request with { Key = request.Key with { Expiry = Journal.Now.UtcTicks } };
+        };
+
+        Assert.Equal(2, End(Send(new Add("jam"))));
+
+        Assert.IsType<KeyExpired>(Replies[1]);
+    }
+
+    [Fact]
+    public void Messages_do_not_keep_a_retry_from_looking_its_key_up()
+    {
+        AddEach("tea");
+        Execute(new Give("ann", "jam"));
+        Link.BeforeNext<StoreDecisions>(() => Notify(Pending()));
+
+        AddEach("tea");
+
+        Assert.Equal(4, Link.Writes.Count);
     }
 
     // The log's time only moves with writes.

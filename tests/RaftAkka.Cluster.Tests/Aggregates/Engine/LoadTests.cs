@@ -1,6 +1,10 @@
 using RaftAkka.Client;
 using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Snapshots;
+using RaftAkka.Telemetry;
 using static RaftAkka.Cluster.Aggregates.AggregateFailure;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Engine;
@@ -113,6 +117,8 @@ public sealed class LoadTests : CartTest
         Pass(seconds: 31);
 
         Assert.Equal(1, Services.Instance.Waiting.Count);
+        _ = Send(new Add("jam"));
+        Assert.Equal(2, Services.Instance.Waiting.Count);
     }
 
     [Fact]
@@ -148,5 +154,122 @@ public sealed class LoadTests : CartTest
 
         Assert.Equal(0, Shard.Count);
         Assert.Equal(["tea"], ItemsOf());
+    }
+
+    [Fact]
+    public void An_aggregate_in_memory_needs_one_request_for_a_command_or_a_query()
+    {
+        Assert.Equal("ReadOutcomes StoreDecisions", RequestsOf(() => AddEach("tea")));
+        Pass(seconds: 119);
+
+        Assert.Equal("ReadIdStatus", RequestsOf(() => ItemsOf()));
+        Assert.Equal("StoreDecisions", RequestsOf(() => AddEach("jam")));
+        Assert.Equal(1, Shard.Count);
+        Pass(seconds: 61);
+        Assert.Equal("ReadOutcomes FindSnapshot ReadIdStatus", RequestsOf(() => ItemsOf()));
+    }
+
+    [Fact]
+    public void Only_the_round_after_a_used_key_looks_keys_up()
+    {
+        AddEach("tea");
+        Link.BeforeNext<ReadOutcomes>(() => _ = Send(new Add("jam")));
+
+        Assert.Equal("StoreDecisions ReadOutcomes StoreDecisions", RequestsOf(() => AddEach("tea")));
+        Link.BeforeNext<StoreDecisions>(() => _ = Send(new Deny(2)));
+        Assert.Equal("StoreDecisions StoreDecisions", RequestsOf(() => Execute(new Give("bob", "oil"))));
+    }
+
+    [Fact]
+    public void A_command_whose_time_ends_during_the_load_is_not_decided()
+    {
+        var load = Link.HoldNext<ReadOutcomes>();
+        _ = Send(new Add("tea"));
+        Pass(seconds: 30);
+
+        Do(load);
+
+        Assert.Empty(Link.Writes);
+        Assert.Equal((0, 0), (Shard.Count, Services.Instance.Waiting.Count));
+    }
+
+    [Fact]
+    public void A_retry_with_less_time_does_not_shorten_that_of_the_first_call()
+    {
+        var load = Link.HoldNext<ReadOutcomes>();
+        var first = Send(new Add("tea"), "k");
+        Options.CallTimeout = Seconds(1);
+        _ = Send(new Add("tea"), "k");
+        Pass(seconds: 1);
+        Assert.Equal(1, Services.Instance.Waiting.Count);
+
+        Do(load);
+
+        Assert.Equal(1, End(first));
+    }
+
+    [Fact]
+    public void A_retry_with_more_time_keeps_the_place_of_the_first_call()
+    {
+        var load = Link.HoldNext<ReadOutcomes>();
+        Options.CallTimeout = Seconds(1);
+        _ = Send(new Add("tea"), "k");
+        Options.CallTimeout = Seconds(5);
+        _ = (Send(new Add("jam")), Send(new Add("tea"), "k"));
+        Pass(seconds: 2);
+
+        Do(load);
+
+        Assert.Equal(["tea", "jam"], ItemsOf());
+    }
+
+    [Fact]
+    public void A_full_queue_of_handlers_that_await_takes_retries_and_other_commands()
+    {
+        Start<PayingCart>();
+        for (var key = 0; key < 100; key++) _ = Send(new Pay("tea"), $"{key}");
+
+        Do(() => _ = (Send(new Pay("tea"), "7"), Send(new Add("jam"))));
+
+        Assert.Empty(Replies);
+        Fails(Send(new Pay("oil")), Overloaded);
+        Assert.NotNull(Services.Warnings.FindRecent(LogId.AggregatesOverloaded));
+    }
+
+    [Fact]
+    public void A_waiting_command_counts_its_bytes_once_however_many_calls_join_it()
+    {
+        var (large, budget) = (new Add(new string('x', 1000)), Services.Instance.Waiting);
+        budget.TryTake(RequestBudget.BytesMax - 1500);
+
+        var (first, joined, other) = (Send(large, "k"), Send(large, "k"), Send(large));
+
+        Assert.Equal((1, 1), (End(first), End(joined)));
+        Fails(other, Overloaded, "16 MiB");
+    }
+
+    [Fact]
+    public void No_handler_or_replay_runs_in_the_thread_that_brings_the_journals_reply()
+    {
+        AtRival(() => AddEach("a"));
+        GoesOnLater<FindSnapshot>(() => _ = Ask(new GetItems()));
+        GoesOnLater<ReadIdStatus>(() => _ = Ask(new GetItems()));
+        GoesOnLater<ReadOutcomes>(() => _ = Send(new Spill(Events: 3, Messages: 1), id: "cy"));
+        GoesOnLater<ReadMessages>(() => Notify(Pending()));
+        Start<Cart>();
+        GoesOnLater<FindSnapshot>(() => _ = Ask(new GetItems(), id: "cy"));
+
+        void GoesOnLater<TRequest>(Action begin)
+        {
+            var reply = Link.HoldReplyToNext<TRequest>();
+            Do(begin);
+            var before = (Link.Requests.Count, Replies.Count);
+            Do(() =>
+            {
+                reply();
+                Assert.Equal(before, (Link.Requests.Count, Replies.Count));
+            });
+            Assert.NotEqual(before, (Link.Requests.Count, Replies.Count));
+        }
     }
 }

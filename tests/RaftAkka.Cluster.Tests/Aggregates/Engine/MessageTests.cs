@@ -1,4 +1,8 @@
+using RaftAkka.Client;
+using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Reminders;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Engine;
 
@@ -119,6 +123,159 @@ public sealed class MessageTests : CartTest
 
         Assert.Equal((1, now + Seconds(0.05).Ticks), (busy.Positions.Count, busy.First));
         Assert.Equal((0, now + Seconds(5).Ticks), (quiet.Positions.Count, quiet.First));
+    }
+
+    [Fact]
+    public void A_reminder_runs_only_at_its_own_notice()
+    {
+        Execute(new Remind("a", "replaced"));
+        var late = Pending();
+        Execute(new Remind("a", "tea"));
+        Execute(new Remind("ab", "jam"));
+
+        Notify(late);
+        Assert.Empty(ItemsOf());
+
+        Notify(late[0], Pending()[0]);
+        Notify(late);
+        Assert.Equal(["tea"], ItemsOf());
+    }
+
+    [Fact]
+    public void A_reminder_that_an_earlier_one_of_its_round_cancels_does_not_run()
+    {
+        Execute(new Remind("a", "tea", Cancels: "b"));
+        Execute(new Remind("b", "jam"));
+        Execute(new Remind("c", "oil"));
+
+        Notify(Pending());
+
+        Assert.Equal(["tea", "oil"], ItemsOf());
+        Assert.Equal([2], Link.Writes[3..]);
+    }
+
+    [Fact]
+    public void Senders_take_turns_and_a_handler_that_awaits_sees_only_stored_state()
+    {
+        Execute(new Give("bob", "a1"));
+        Array.ForEach(["a2", "a3"], item => Execute(new Give("bob", item, IsMailed: true)));
+        Array.ForEach(["c1", "c2"], item => Execute(new Give("bob", item, IsMailed: true), id: "cy"));
+
+        Notify(Pending());
+        Assert.Equal(["a1"], ItemsOf("bob"));
+        for (var call = 0; call < 4; call++) EndCall();
+
+        Assert.Equal(["a1", "c1", "a2", "c2", "a3"], ItemsOf("bob"));
+        Assert.Equal([64, 64, 64, 64, 1, 1, 1], Link.Requests.OfType<ReadMessages>().Select(r => r.CountMax));
+    }
+
+    [Fact]
+    public void Notices_that_arrive_backwards_or_during_a_round_leave_no_message_waiting()
+    {
+        Array.ForEach(["a", "b", "c", "d"], item => Execute(new Give("bob", item, IsMailed: true)));
+        var pending = Pending();
+
+        Notify(pending[0]);
+        Notify(pending[3], pending[1]);
+        for (var call = 0; call < 4; call++) EndCall();
+
+        Assert.Equal(["a", "b", "c", "d"], ItemsOf("bob"));
+    }
+
+    [Theory]
+    [InlineData(1, 2), InlineData(2, 3)]
+    public void Only_a_message_that_had_a_back_off_takes_all_later_ones_along(int claims, int handled)
+    {
+        Array.ForEach(["a", "b", "c"], item => Execute(new Give("bob", item, IsMailed: true)));
+        for (var claim = 0; claim < claims; claim++, Journal.Now += Seconds(1))
+            Journal.Apply(new ClaimReminders("cart/"u8.ToArray(), Journal.Now.UtcTicks, 10, 1, 1));
+
+        Notify(Pending()[0]);
+        EndCall();
+        EndCall();
+
+        Assert.Equal(handled, Provider.Calls.Count);
+    }
+
+    [Theory]
+    [InlineData(0, 1), InlineData(1, 0)]
+    public void The_notice_of_a_failed_message_counts_beside_a_later_one(int first, int second)
+    {
+        Execute(new Stall());
+        Execute(new Give("bob", "tea"));
+        var pending = Pending();
+        Provider.Block = () => throw new IOException("Not yet.");
+        Notify(pending);
+        Assert.NotNull(Services.Warnings.FindRecent(LogId.AggregateMessageFailed));
+
+        Provider.Block = () => { };
+        Notify(pending[first], pending[second]);
+
+        Assert.Equal(["tea"], ItemsOf("bob"));
+        Assert.False(Services.FailingMessages.Contains(pending[0]));
+    }
+
+    [Fact]
+    public void A_message_gets_its_turn_between_two_commands()
+    {
+        Execute(new Give("bob", "tea"));
+        Do(() => _ = (Send(new Pay("jam"), id: "bob"), Send(new Add("oil"), id: "bob")));
+        Notify(Pending());
+
+        EndCall();
+
+        Assert.Equal(["jam", "tea", "oil"], ItemsOf("bob"));
+    }
+
+    [Fact]
+    public void A_message_whose_write_fails_waits_for_its_next_notice()
+    {
+        Execute(new Give("bob", "tea"));
+        Journal.NextFailure = new CommandNotAppliedException("No leader.");
+
+        Notify(Pending());
+        Assert.Empty(ItemsOf("bob"));
+        Notify(Pending());
+
+        Assert.Equal(["tea"], ItemsOf("bob"));
+    }
+
+    [Fact]
+    public void An_unreadable_message_is_named_and_stays_pending()
+    {
+        Execute(new Give("bob", "tea"));
+        var odd = Pending()[0] with { Message = [99, 0] };   // No serializer has that id.
+        Journal.Apply(new ChangeReminders(ReminderEdit.Encode([new(ReminderAction.Schedule, odd)])));
+
+        Notify(Pending());
+
+        Assert.Empty(ItemsOf("bob"));
+        Assert.Matches("cannot handle the message with .* cannot read it", Failing());
+    }
+
+    [Fact]
+    public void A_late_notice_holds_back_no_other_sender_and_the_senders_keep_their_places()
+    {
+        Execute(new Give("bob", "a"));
+        var late = Pending();
+        Notify(late);
+        Array.ForEach(["c", "d", "e"], id => Execute(new Give("bob", id, IsMailed: true), id: id));
+
+        Notify([.. late, .. Pending()]);
+        for (var call = 0; call < 3; call++) EndCall();
+
+        Assert.Equal(["a", "c", "d", "e"], ItemsOf("bob"));
+    }
+
+    [Fact]
+    public void An_aggregate_notes_a_limited_number_of_senders()
+    {
+        var senders = new SenderQueue();
+
+        for (var key = 0; key <= SenderQueue.SendersMax; key++)
+            senders.Add(new("ann", $"{key}", Token: 1, Due: 1), now: default);
+
+        Assert.Equal(SenderQueue.SendersMax, senders.Take(int.MaxValue).Count);
     }
 
     private string? Failing() => End(Services.FailingMessages.FindPendingAsync(default));

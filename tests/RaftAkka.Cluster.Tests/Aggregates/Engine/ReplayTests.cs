@@ -1,4 +1,8 @@
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Telemetry;
 using static RaftAkka.Cluster.Aggregates.AggregateFailure;
@@ -7,8 +11,6 @@ namespace RaftAkka.Cluster.Tests.Aggregates.Engine;
 
 public sealed class ReplayTests : CartTest
 {
-    private static readonly byte[] Ann = "cart-ann"u8.ToArray();
-
     [Fact]
     public void A_snapshot_is_used_until_the_version_changes()
     {
@@ -86,6 +88,46 @@ public sealed class ReplayTests : CartTest
         Assert.Equal(14, End(Send(new Add("b"))));
     }
 
-    private void AddEach(params string[] items) =>
-        Array.ForEach(items, item => End(Send(new Add(item), item)));
+    [Fact]
+    public void An_event_that_the_mender_drops_is_left_out()
+    {
+        AddEach("a");
+        using Packer content = new(), events = new();
+        content.Number(EventEncoder.Format).Number(1).Text("entity").Text("").Number(999).Text("Gone");
+        EventFields.Write(events, 2, [], content.Written);
+        Assert.IsType<Done>(Journal.Apply(new WriteEvents(Ann, Known: 1, events.ToArray())));
+
+        AddEach("b");
+
+        Assert.Equal(["a", "b"], ItemsOf());
+    }
+
+    [Fact]
+    public void A_constructor_that_throws_fails_the_load_and_a_lack_of_memory_only_delays_it()
+    {
+        AddEach("a");
+        Start<BlockingCart>();
+
+        Provider.Block = () => throw new IOException("No service.");
+        Fails(Ask(new GetItems()), Faulted, "Its constructor has thrown IOException");
+        Provider.Block = () => throw new InsufficientMemoryException();
+        Do(() => _ = Ask(new GetItems()));
+
+        Assert.IsType<Postponed>(Replies[^1]);
+    }
+
+    [Fact]
+    public void A_slow_load_is_named_until_it_ends()
+    {
+        Pass(seconds: 1);
+        var load = Link.HoldNext<ReadOutcomes>();
+        Link.HoldNext<StoreDecisions>();
+        _ = Send(new Add("a"));
+
+        Pass(seconds: 5);
+
+        Assert.Equal(["The load of the cart \"ann\" has run for 5 s."], Shard.FindSlowerThan(Seconds(5)));
+        Do(load);
+        Assert.Empty(Shard.FindSlowerThan(Seconds(5)));
+    }
 }

@@ -7,6 +7,8 @@ using RaftAkka.Cluster.Aggregates.Calling;
 using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Telemetry;
 
@@ -184,6 +186,49 @@ public sealed class TelemetryTests : CartTest
 
         Assert.Equal(["tea"], ItemsOf("bob"));
         Fails(Send(new Err(Mistake.Throws)), AggregateFailure.Faulted, "It fails.");
+    }
+
+    [Fact]
+    public void A_command_that_is_decided_twice_has_one_wait_and_a_span_for_each_write()
+    {
+        using var listener = Listen();
+        Pass(seconds: 1);
+        var load = Link.HoldReplyToNext<ReadOutcomes>();
+        var call = Send(new Add("tea"));
+        Pass(seconds: 0.5);
+        Journal.Apply(new AdvanceId(Ann, To: 1));
+        Link.BeforeNext<FindSnapshot>(() => Journal.NextFailure = new NotPermittedException("No."));
+
+        Do(load);
+
+        Fails(call, AggregateFailure.Faulted);
+        Assert.Equal(Seconds(0.5), Ended("wait").Single().Duration);
+        Assert.Equal(
+            [ActivityStatusCode.Unset, ActivityStatusCode.Error], Ended("write").Select(span => span.Status));
+    }
+
+    [Fact]
+    public void Loads_waits_and_messages_are_measured()
+    {
+        using var spans = Listen();
+        var measured = new List<string>();
+        using var meters = new MeterListener();
+        meters.InstrumentPublished = (metric, own) =>
+        {
+            if (metric.Name.Split('.') is ["raft", "aggregate", "loads" or "messages" or "wait", ..])
+                own.EnableMeasurementEvents(metric);
+        };
+        meters.SetMeasurementEventCallback<long>((_, _, tags, _) => measured.Add($"{tags[^1].Value}"));
+        meters.SetMeasurementEventCallback<double>((_, wait, _, _) => measured.Add($"{wait} s"));
+        Array.ForEach(["tea", "bad"], item => Execute(new Give("bob", item)));
+        Pass(seconds: 1);
+        meters.Start();
+
+        Notify(Pending());
+
+        Assert.Equal(["cart", "0 s", "0 s", "done", "faulted"], measured);
+        Assert.Equal(ActivityKind.Server, Ended("handle cart Give")[0].Kind);
+        Assert.Equal(ActivityKind.Consumer, Ended("handle cart Gift")[0].Kind);
     }
 
     private static ActivityContext NewTrace(ActivityTraceFlags flags) =>

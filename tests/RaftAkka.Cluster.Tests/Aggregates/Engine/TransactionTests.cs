@@ -1,5 +1,11 @@
+using System.Runtime.Serialization;
+using Akka.Configuration;
+using Akka.Persistence.Journal;
 using RaftAkka.Client;
+using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Cluster.Aggregates.Values;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Decisions;
 using static RaftAkka.Cluster.Aggregates.AggregateFailure;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Engine;
@@ -82,6 +88,9 @@ public sealed class TransactionTests : CartTest
     [InlineData(Mistake.SendsInAnswer, "has called Send outside its handler")]
     [InlineData(Mistake.SendsUnhandled, "Cart has no handler for the Add")]
     [InlineData(Mistake.StoresIgnored, "Add.User has a value")]
+    [InlineData(Mistake.SendsIgnored, "Add.User has a value")]
+    [InlineData(Mistake.SendsToLongId, "the limit is 256")]
+    [InlineData(Mistake.SendsToAbsentClass, "AddAggregate<LoudCart>")]
     public void A_mistake_stores_nothing_and_fails_no_other_command(Mistake mistake, string text)
     {
         var (before, wrong, after) =
@@ -129,5 +138,61 @@ public sealed class TransactionTests : CartTest
         OnTheWay = request => request with { Body = later };
 
         Fails(Send(new Add("tea")), Invalid, "Colour");
+    }
+
+    [Fact]
+    public void The_events_and_messages_of_one_decision_keep_their_order()
+    {
+        Assert.Null(End(Send(new Spill(Events: 2, Messages: 3))));
+
+        Notify(Pending());
+
+        Assert.Equal(2, ItemsOf().Count);
+        Assert.Equal(["0", "1", "2"], ItemsOf("bob"));
+    }
+
+    [Fact]
+    public void A_refusal_or_an_answer_that_would_not_arrive_whole_is_a_fault()
+    {
+        Fails(Send(new Deny(TypedBytes.BytesMax)), Refused);
+        Fails(Send(new Deny(TypedBytes.BytesMax + 1)), Faulted, "Shorten its reason");
+        Fails(Ask(new GetIgnored()), Faulted, "Add.User has a value");
+    }
+
+    [Fact]
+    public void Slow_handlers_share_a_write_for_only_fifty_milliseconds()
+    {
+        Start<PayingCart>();
+        Pass(seconds: 1);
+        Provider.Block = () => Pass(seconds: 0.025);
+
+        End(Task.WhenAll(Enumerable.Range(0, 5).Select(_ => Send(new Weigh("tea")))));
+
+        Assert.Equal([3, 2], Link.Writes);
+    }
+
+    [Fact]
+    public void After_a_refused_write_its_commands_go_alone_and_later_ones_share_again()
+    {
+        Journal.NextFailure = new NotPermittedException("Not to bob.");
+        Link.BeforeNext<StoreDecisions>(() => _ = (Send(new Add("c")), Send(new Add("d"))));
+
+        End(Task.WhenAll(Send(new Add("a")), Send(new Add("b"))));
+
+        Assert.Equal(["a", "b", "c", "d"], ItemsOf());
+        Assert.Equal([2, 1, 1, 2], Link.Writes);
+    }
+
+    [Fact]
+    public void An_event_that_needs_the_mender_is_refused_even_without_the_journals_check()
+    {
+        var payloads = new Payloads(Instance.System, defaultSerializer: null, readsBack: () => false);
+        var codec = new EventCodec(payloads, EventAdapters.Create(Instance.System, Config.Empty), Clock);
+        var empty = new CommittedState(new Contents([]), Revision: 0, Highest: 0, KnownOffset: 0);
+
+        var thrown = Assert.Throws<SerializationException>(
+            () => codec.EncodeAndApply(new Cart(), "cart-ann", empty, [new Beep(Reading.Fails)]));
+
+        Assert.Matches("only reads back with the event mender", thrown.Message);
     }
 }
