@@ -120,10 +120,10 @@ internal sealed class MemoryDisk : IDisk
     public MemoryDisk AfterPowerLoss(Random random)
     {
         var dice = new Dice((ulong)random.NextInt64());
-        var disk = Copy(file =>
-        {
-            if (!file.IsSynced) file.LosePower(CrashMode.TearUnsynced, dice);
-        });
+
+        // After a failed sync a file counts as synced, although only the cache has its bytes.
+        var disk = Copy(
+            file => file.LosePower(file.IsSynced ? CrashMode.LoseUnsynced : CrashMode.TearUnsynced, dice));
         var kept = dice.Below(_names.Unsynced + 1);
         disk._names.LosePower(change => change.Inode is null ? dice.Chance(0.5) : kept-- > 0);
         return disk;
