@@ -16,7 +16,11 @@ internal sealed class MutantCompiler : IAnalyzerAssemblyLoader
         {
             public static volatile string? On;
             public static readonly System.Collections.Concurrent.ConcurrentDictionary<string, bool> Reached = new();
-            public static bool IsOn(string mutant) => On is "" ? !Reached.GetOrAdd(mutant, true) : mutant == On;
+            public static long Steps, StepsMax = long.MaxValue;
+            public static bool IsOn(string mutant) =>
+                ++Steps > StepsMax ? throw new System.InvalidOperationException("the mutant loops without end")
+                : On is "" ? !Reached.GetOrAdd(mutant, true)
+                : mutant == On;
         }
         """;
 
@@ -49,20 +53,20 @@ internal sealed class MutantCompiler : IAnalyzerAssemblyLoader
         .Where(file => !file.FilePath.StartsWith($"{path}/obj/", StringComparison.Ordinal))
         .SelectMany(Mutant.In);
 
-    public bool Compiles(Mutant mutant)
+    /// <summary>The mutants that compile, in their order.</summary>
+    public IEnumerable<Mutant> Compiling(IReadOnlyList<Mutant> mutants)
     {
-        var file = Mutate(mutant.Node.SyntaxTree, [mutant]);
-        var member = file.GetRoot().FindToken(mutant.Node.SpanStart).Parent!.FirstAncestorOrSelf<MemberDeclarationSyntax>()!;
-        return !_original.ReplaceSyntaxTree(mutant.Node.SyntaxTree, file).GetSemanticModel(file).GetDiagnostics(member.Span).Any(IsError);
+        // Each compilation binds the whole project's declarations anew, so it tries one mutant of every member.
+        var rounds = mutants.GroupBy(mutant => MemberOf(mutant.Node)).SelectMany(member => member.Index())
+            .GroupBy(place => place.Index, place => place.Item);
+        return mutants.Except(rounds.SelectMany(Broken));
     }
 
     /// <summary>Writes the mutated assembly into the folder, and returns its path.</summary>
     public string Emit(IEnumerable<Mutant> mutants, string folder)
     {
-        var mutated = mutants.GroupBy(mutant => mutant.Node.SyntaxTree)
-            .Aggregate(_original, (compilation, file) => compilation.ReplaceSyntaxTree(file.Key, Mutate(file.Key, file)));
         using var assembly = File.Create(Path.Combine(folder, $"{AssemblyName}.dll"));
-        var result = mutated.Emit(assembly, manifestResources: _arguments.ManifestResources);
+        var result = With(mutants).Emit(assembly, manifestResources: _arguments.ManifestResources);
         if (!result.Success)
             throw new InvalidOperationException($"the mutants do not compile:\n{string.Join('\n', result.Diagnostics.Where(IsError))}");
         return assembly.Name;
@@ -74,6 +78,30 @@ internal sealed class MutantCompiler : IAnalyzerAssemblyLoader
     }
 
     Assembly IAnalyzerAssemblyLoader.LoadFromPath(string fullPath) => Assembly.LoadFrom(fullPath);
+
+    private Compilation With(IEnumerable<Mutant> mutants) => mutants.GroupBy(mutant => mutant.Node.SyntaxTree)
+        .Aggregate(_original, (compilation, file) => compilation.ReplaceSyntaxTree(file.Key, Mutate(file.Key, file)));
+
+    private IEnumerable<Mutant> Broken(IEnumerable<Mutant> onePerMember)
+    {
+        var compilation = With(onePerMember);
+        foreach (var mutant in onePerMember)
+        {
+            var file = compilation.SyntaxTrees.First(tree => tree.FilePath == mutant.Node.SyntaxTree.FilePath);
+            var member = MembersOf(file)[MembersOf(mutant.Node.SyntaxTree).IndexOf(MemberOf(mutant.Node))];
+            var errors = compilation.GetSemanticModel(file).GetDiagnostics(member.Span).Where(IsError);
+
+            // A type is a member, too, and spans the errors of other mutants.
+            if (errors.Any(error => MemberOf(file.GetRoot().FindNode(error.Location.SourceSpan)) == member))
+                yield return mutant;
+        }
+    }
+
+    private static MemberDeclarationSyntax MemberOf(SyntaxNode node) =>
+        node.FirstAncestorOrSelf<MemberDeclarationSyntax>()!;
+
+    private static List<MemberDeclarationSyntax> MembersOf(SyntaxTree file) =>
+        [.. file.GetRoot().DescendantNodes().OfType<MemberDeclarationSyntax>()];
 
     private static bool IsError(Diagnostic diagnostic) => diagnostic.Severity == DiagnosticSeverity.Error;
 

@@ -28,10 +28,12 @@ internal sealed class MutantJudge(TestProcess process)
         var reaching = _baseline.Where(run => run.Reached.Contains(mutant.Id))
             .OrderBy(run => run.Duration / (_killers.Contains((mutant.File, run.Test)) ? KillerAdvantage : 1)).ToList();
         string? undecided = null;
-        foreach (var (test, _, duration, processorTime, _) in reaching)
+        foreach (var normal in reaching)
         {
+            var (test, _, duration, processorTime, _) = normal;
             async Task<TestEnd> RunWith(Mutant? active) => (await process.Run(
-                test, active, TimeSpan.FromSeconds(60) + 5 * duration, TimeSpan.FromSeconds(5) + 5 * processorTime)).End;
+                test, active, TimeSpan.FromSeconds(60) + 5 * duration, TimeSpan.FromSeconds(5) + 5 * processorTime,
+                stepsMax: 1_000_000 + 20 * normal.Steps)).End;
 
             var end = await RunWith(mutant);
             if (end == TestEnd.Passed) continue;

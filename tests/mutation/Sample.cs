@@ -3,6 +3,8 @@ namespace RaftAkka.Mutation;
 /// <summary>A random choice of mutants, which its seed repeats.</summary>
 internal sealed record Sample(int Seed, int Count)
 {
+    private const int ChunkSize = 50;
+
     /// <summary>Null if the arguments ask for no sample.</summary>
     public static Sample? From(string[] arguments) => arguments switch
     {
@@ -12,8 +14,9 @@ internal sealed record Sample(int Seed, int Count)
         _ => null,
     };
 
-    public IEnumerable<Mutant> Draw(IEnumerable<Mutant> candidates, Func<Mutant, bool> compiles) =>
-        candidates.OrderBy(mutant => mutant.Rank(Seed), StringComparer.Ordinal).Where(compiles).Take(Count);
+    public IEnumerable<Mutant> Draw(IEnumerable<Mutant> candidates, MutantCompiler compiler) =>
+        candidates.OrderBy(mutant => mutant.Rank(Seed), StringComparer.Ordinal)
+            .Chunk(ChunkSize).SelectMany(compiler.Compiling).Take(Count);
 
     public override string ToString() => $"--seed {Seed} {Count}";
 }

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Globalization;
 
 namespace RaftAkka.Mutation;
 
@@ -11,7 +12,11 @@ internal enum TestEnd
 }
 
 /// <summary>How one test method ended, and the ids of the mutants that it reached.</summary>
-internal sealed record TestRun(string Test, TestEnd End, TimeSpan Duration, TimeSpan ProcessorTime, string[] Reached);
+internal sealed record TestRun(string Test, TestEnd End, TimeSpan Duration, TimeSpan ProcessorTime, string[] Reached)
+{
+    /// <summary>How often the code passed the switch of any mutant.</summary>
+    public long Steps { get; init; }
+}
 
 /// <summary>Runs tests in a <see cref="TestHost"/>, and replaces the host when it hangs or crashes.</summary>
 internal sealed class TestProcess(string folder, string testAssembly, string mutatedAssembly) : IDisposable
@@ -39,19 +44,23 @@ internal sealed class TestProcess(string folder, string testAssembly, string mut
     /// Runs a test method. A crash or an endless loop fails it. Processor time tells an endless loop from a busy machine, so
     /// a test that exceeds only <paramref name="timeout"/> has not failed.
     /// </summary>
-    public async Task<TestRun> Run(string test, Mutant? mutant, TimeSpan timeout, TimeSpan processorTimeMax)
+    public async Task<TestRun> Run(
+        string test, Mutant? mutant, TimeSpan timeout, TimeSpan processorTimeMax, long stepsMax = long.MaxValue)
     {
         if (_host is null or { HasExited: true }) await Start();
 
         var (clock, before) = (Stopwatch.StartNew(), ProcessorTime());
-        await _host!.StandardInput.WriteLineAsync($"{mutant?.Id} {test}");
+        await _host!.StandardInput.WriteLineAsync($"{mutant?.Id} {test} {stepsMax}");
         var answer = Answer(_host.StandardOutput);
         while (!answer.IsCompleted && clock.Elapsed < timeout && ProcessorTime() - before < processorTimeMax)
             await Task.WhenAny(answer.WaitAsync(TimeSpan.FromSeconds(1)));
 
         var used = ProcessorTime() - before;
-        if (answer.IsCompleted && await answer is [var end, .. var reached])
-            return new TestRun(test, Enum.Parse<TestEnd>(end), clock.Elapsed, used, reached);
+        if (answer.IsCompleted && await answer is [var end, var steps, .. var reached])
+            return new TestRun(test, Enum.Parse<TestEnd>(end), clock.Elapsed, used, reached)
+            {
+                Steps = long.Parse(steps, CultureInfo.InvariantCulture),
+            };
 
         var failed = answer.IsCompleted || used >= processorTimeMax;
         Dispose();

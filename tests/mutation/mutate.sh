@@ -20,7 +20,7 @@ test_projects=(RaftAkka.Tests)
 story_projects=(RaftAkka.Simulation)
 stories='\.Scenarios\.|\.SeedTests\.Seeds_'
 # These tests of the log take seconds each, and reach almost every mutant.
-sweeps='at_any_operation|with_a_model|million|every_size|flipped_bit|Refused_writes|Damage_of_the_last|truncated_file|Trailing_zeros'
+sweeps='at_any_operation|with_a_model|million|every_size|flipped_bit|Refused_writes|Damage_of_the_last|truncated_file|trailing_zeros'
 case "$1" in
   protocol) project=RaftAkka.Protocol; sources=(.); test_projects=(RaftAkka.Protocol.Tests); tests=. ;;
   server)   sources=(Server); tests='\.(Server|Backups|TelemetryTests)\.' ;;
