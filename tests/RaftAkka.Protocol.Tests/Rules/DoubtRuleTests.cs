@@ -46,6 +46,12 @@ public sealed class DoubtRuleTests
     public void A_doubt_ends_with_the_last_entry_of_the_leader(int matched, bool ends) =>
         Assert.Equal(ends, DoubtRule.IsUpToDate(new Term(4), Logs.Id(matched, 4), leaderLast: Logs.Id(9, 4)));
 
+    [Fact]
+    public void A_voter_without_a_doubt_is_sure_of_a_former_leader_with_an_empty_log()
+    {
+        Assert.True(DoubtRule.Covers(Term.Zero, EntryId.Zero, led: new Term(1)));
+    }
+
     private static IEnumerable<Member> Voters(string letters) =>
         letters.Select(letter => new Member(new ServerId($"{letter}"), $"{letter}:1"));
 }

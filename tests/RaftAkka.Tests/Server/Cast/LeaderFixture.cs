@@ -23,15 +23,17 @@ internal sealed class LeaderFixture
         Installs = new SnapshotInstalls(server, Keeper);
         Proposals = new ProposalQueue(server, new DiskMonitor(server), Applier.Awaited);
 
-        var replicator = new Replicator(server, members, log, Followers, Installs, new ReadIndexRounds());
+        Replicator = new Replicator(server, members, log, Followers, Installs, new ReadIndexRounds());
         var readiness = new VoterReadiness(server, members, Followers, Applier, () => Fitness.Full);
-        Changes = new MembershipChanges(server, members, replicator, Followers, readiness);
+        Changes = new MembershipChanges(server, members, Replicator, Followers, readiness);
     }
 
     public Applier Applier { get; }
     public SnapshotKeeper Keeper { get; }
     public Followers Followers { get; }
     public SnapshotInstalls Installs { get; }
+    public Replicator Replicator { get; }
+
     public ProposalQueue Proposals { get; }
     public MembershipChanges Changes { get; }
 

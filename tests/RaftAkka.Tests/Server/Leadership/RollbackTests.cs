@@ -149,6 +149,18 @@ public sealed class RollbackTests : ServerStory
         Assert.Equal([Tim.Id, Cid.Id], Status().View.Members.Select(member => member.Server));
     }
 
+    [Fact]
+    public void A_late_acceptance_does_not_hide_a_rollback()
+    {
+        LeadsWithAnnUpTo(4);
+        var round = AnnRejects(index: 4);
+
+        Ann.Accepts(6, matched: 4, round: 0);
+        Ann.Rejects(6, Id(4, 6), Id(2, 0), round);
+
+        Assert.Equal(DiskId.RolledBack, Members().Find(Ann.Id)!.Disk);
+    }
+
     /// <summary>Leads term 6 among Ann and Bea, whose disks are known; Ann has acknowledged the log up to an index.</summary>
     private void LeadsWithAnnUpTo(int index)
     {

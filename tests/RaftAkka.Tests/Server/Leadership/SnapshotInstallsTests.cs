@@ -317,6 +317,25 @@ public sealed class SnapshotInstallsTests : ServerStory
         Machine.Hears<CaptureSnapshot>();
     }
 
+    [Fact]
+    public void A_checkpoint_for_a_silent_follower_leaves_when_that_answers_again()
+    {
+        var checkpoint = Snapshot(10, 5);
+        checkpoint = checkpoint with { Head = checkpoint.Head with { CheckpointBytes = 5000 } };
+        LeadsFrom(First, term: 5, First.Last, log: []);
+        Ann.Rejects(term: 5, First.Last, Id(1, 0));
+        Bea.Accepts(term: 5, matched: 10);
+        MachineApplies();
+        ForBeats(12, () => Bea.Accepts(term: 5, matched: 10));
+        Streams.HearsAll();
+        Machine.Says(new SnapshotWritten(checkpoint));
+        Assert.Empty(Streams.HearsAll().OfType<SendSnapshot>());
+
+        Ann.Rejects(term: 5, First.Last, Id(1, 0));
+
+        Assert.Equal(checkpoint, Streams.Hears<SendSnapshot>().Snapshot);
+    }
+
     private SendSnapshot _sent = null!;
 
     // A leader of term 5 whose log starts after 8, with a snapshot of 9; entry 10 is its own first. Ann has two entries.

@@ -233,6 +233,30 @@ public sealed class IdentityTests : ServerStory
         Assert.Equal(ServerRole.Follower, Role().Role);
     }
 
+    [Fact]
+    public void A_server_on_another_disk_does_not_campaign_even_if_the_leader_asks()
+    {
+        BelongsToAnOldCluster(sam: new DiskId(99));
+        Ann.Beats(term: 5, Id(1, 5));
+
+        Ann.TellsToCampaign(term: 5);
+
+        Assert.Equal((ServerRole.Follower, 5), Role());
+    }
+
+    [Fact]
+    public void A_vote_from_a_disk_that_the_members_do_not_name_elects_nobody()
+    {
+        BelongsToAnOldCluster(ann: DiskId.Unknown);
+        WaitUntil(ServerRole.PreCandidate);
+        Bea.PreVotes(6, term: 5);
+        Disk.CatchesUp();
+
+        Ann.Votes(6);
+
+        Assert.Equal((ServerRole.Candidate, 6), Role());
+    }
+
     private void IsNew()
     {
         Starts();

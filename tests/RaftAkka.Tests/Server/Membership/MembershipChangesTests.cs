@@ -1,3 +1,4 @@
+using RaftAkka.Server.State;
 using RaftAkka.Tests.Server.Cast;
 using RaftAkka.Tests.Support;
 using static RaftAkka.Testing.Logs;
@@ -319,6 +320,31 @@ public sealed class MembershipChangesTests : ServerStory
         Assert.NotEmpty(Ann.HearsAll());
 
         void AnnAccepts() => Ann.Accepts(5, 3);
+    }
+
+    [Fact]
+    public void A_leader_that_has_committed_its_removal_says_so()
+    {
+        LeavesAndNobodyTakesOver();
+
+        Assert.Contains(ServerProblems.Removed, Status().Problems);
+    }
+
+    [Fact]
+    public void A_removed_leader_hands_over_once_although_it_commits_more()
+    {
+        IsReplacingTwo();
+        Each("ann cid", peer => peer.Accepts(5, 5));
+        Cora.Proposes(batch: 1);
+        Disk.CatchesUp();
+        Ann.Accepts(5, 7);
+        Tim.Accepts(5, 6);
+        Assert.Single(Ann.HearsAll().OfType<TimeoutNow>());
+
+        Tim.Accepts(5, 7);
+
+        Assert.Equal(At(7), Indexes().Commit);
+        Each("ann cid tim", peer => Assert.Empty(peer.HearsAll().OfType<TimeoutNow>()));
     }
 
     private static ChangeMembership Asks(params MemberChange[] changes) => new(Cluster, Group, 7, changes);

@@ -256,4 +256,18 @@ public sealed class FollowerReadsTests : ServerStory
 
         Assert.Equal((1, RefusalReason.Busy), Refusal(Clem.Hears<ProposalRefused>()));
     }
+
+    [Fact]
+    public void A_refused_read_causes_no_request()
+    {
+        Settings = Settings with { ReadsWaitingBytesMax = 3 };
+        FollowsAnn(term: 5, log: [5], commit: 1);
+        Cora.Reads(batch: 1);
+        Cora.Reads(batch: 2);
+        Assert.Equal((2, RefusalReason.Busy), Refusal(Cora.Hears<ProposalRefused>()));
+
+        Ann.AnswersReadIndex(term: 5, Ann.Hears<AskReadIndex>().Id, index: 1);
+
+        Ann.HearsNothing();
+    }
 }

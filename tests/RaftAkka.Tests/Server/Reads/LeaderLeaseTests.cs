@@ -69,4 +69,15 @@ public sealed class LeaderLeaseTests
 
         Assert.False(lease.IsHeld);
     }
+
+    [Fact]
+    public void An_unknown_round_does_not_count_as_begun_with_the_clock()
+    {
+        _sam.MonotonicClock = TimeSpan.Zero;
+        var lease = new LeaderLease(_sam.Server, _sam.Members);
+
+        lease.OnPromised(ServerFixture.Ann, Round, milliseconds: 250);
+
+        Assert.False(lease.IsHeld);
+    }
 }

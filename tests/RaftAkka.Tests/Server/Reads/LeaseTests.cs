@@ -260,6 +260,44 @@ public sealed class LeaseTests : ServerStory
         Assert.True(Bea.Hears<VoteReply>().Granted);
     }
 
+    [Fact]
+    public void A_heartbeat_confirms_no_read_before_the_leader_knows_what_is_committed()
+    {
+        Leads(term: 5, log: [4]);
+        Cora.Reads(batch: 7);
+        Wait(70);
+
+        AnnGrantsLease();
+
+        Machine.HearsNothing();
+    }
+
+    [Fact]
+    public void One_promise_gives_no_lease_among_five_servers()
+    {
+        LeadsInHarmony(term: 5, servers: 5);
+        Wait(70);
+        AnnGrantsLease();
+
+        Cora.Reads(batch: 7);
+
+        Machine.HearsNothing();
+    }
+
+    [Fact]
+    public void Each_heartbeat_renews_the_promise_which_then_outlasts_the_term()
+    {
+        FollowsAnn(term: 5, log: [5]);
+        ForBeats(10, () => Ann.Beats(term: 5, Id(1, 5)));
+        Bea.Votes(term: 6, granted: false);
+        Assert.Equal(6, Role().Term);
+
+        Bea.AsksForVote(term: 6, last: Id(1, 5));
+        Disk.CatchesUp();
+
+        Bea.HearsNothing();
+    }
+
     private void LeadsWithLease()
     {
         LeadsInHarmony(term: 5);

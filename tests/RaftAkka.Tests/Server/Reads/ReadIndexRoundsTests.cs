@@ -48,5 +48,27 @@ public sealed class ReadIndexRoundsTests
         Assert.Equal([7, 2], Assert.Single(_rounds.All).Followers.Select(read => read.Id.Value));
     }
 
+    [Fact]
+    public void A_round_without_reads_keeps_no_later_read_waiting()
+    {
+        var rounds = new ReadIndexRounds();
+
+        rounds.Begin(At(1), TimeSpan.Zero);
+
+        Assert.False(rounds.IsInFlight);
+    }
+
+    [Fact]
+    public void Only_the_follower_that_has_asked_awaits_the_round()
+    {
+        var rounds = new ReadIndexRounds();
+        rounds.Add(ServerFixture.Ann, new ReadId(7));
+
+        rounds.Begin(At(1), TimeSpan.Zero);
+
+        Assert.True(rounds.IsAwaitedBy(ServerFixture.Ann));
+        Assert.False(rounds.IsAwaitedBy(ServerFixture.Bea));
+    }
+
     private static QueuedRead Read(long batch) => new(ActorRefs.Nobody, batch, default);
 }

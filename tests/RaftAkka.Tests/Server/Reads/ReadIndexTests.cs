@@ -335,6 +335,46 @@ public sealed class ReadIndexTests : ServerStory
         Cora.HearsNothing();   // It waits for Ann, who leads now.
     }
 
+    [Fact]
+    public void A_refused_read_gets_no_round()
+    {
+        Settings = Settings with { ReadsWaitingBytesMax = 3 };
+        LeadsInHarmony(term: 5);
+        Cora.Reads(batch: 1);
+        Cora.Reads(batch: 2);
+        Assert.Equal((2, RefusalReason.Busy), Refusal(Cora.Hears<ProposalRefused>()));
+        ForgetAllThatWasSaid();
+
+        Ann.Accepts(term: 5, matched: 1, round: 1);
+
+        Ann.HearsNothing();
+    }
+
+    [Fact]
+    public void A_rejection_from_an_earlier_term_confirms_no_read()
+    {
+        LeadsInHarmony(term: 5);
+        Cora.Reads(batch: 1);
+
+        Ann.Rejects(term: 4, Id(1, 4), Id(1, 0), round: 1);
+
+        Machine.HearsNothing();
+    }
+
+    [Fact]
+    public void Reads_get_their_round_when_the_own_disk_completes_the_first_commit()
+    {
+        Campaigns(term: 5, log: [4]);
+        Ann.Votes(term: 5);
+        Ann.Accepts(term: 5, matched: 2);
+        Cora.Reads(batch: 1);
+        ForgetAllThatWasSaid();
+
+        Disk.CatchesUp();
+
+        Assert.Equal(new ReadRound(1), Ann.Hears<AppendEntries>().Round);
+    }
+
     // More than the machine is given at a time: the last entry is committed, and waits for the machine.
     private void FillsTheFeed(out int last)
     {

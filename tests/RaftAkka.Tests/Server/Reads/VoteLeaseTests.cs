@@ -36,6 +36,19 @@ public sealed class VoteLeaseTests
         Assert.Equal((false, 0), (lease.IsGranted, lease.Milliseconds));
     }
 
+    [Fact]
+    public void A_server_that_has_lost_its_members_with_its_state_keeps_its_promise()
+    {
+        var sam = new ServerFixture(change: settings => settings with { Reads = ReadMode.Lease });
+        sam.Members.Assume(Configuration.Empty);
+        sam.Server.MachineHealth.Divergence = "its state is lost";
+        var lease = new VoteLease(sam.Server, sam.Members);
+
+        lease.Grant(sam.MonotonicClock);
+
+        Assert.True(lease.IsGranted);
+    }
+
     private static (ServerFixture Sam, VoteLease Lease) Granting(Func<RaftNodeSettings, RaftNodeSettings> change)
     {
         var sam = new ServerFixture(change: change);

@@ -96,5 +96,18 @@ public sealed class WaitingReadsTests
         _sam.Machine.HearsNothing();
     }
 
+    [Fact]
+    public void A_read_is_refused_if_the_state_turns_out_wrong_before_its_index_is_known()
+    {
+        Assert.True(_reads.TryAdmit(Query(1), _sam.Cora, out var read));
+        _reads.OnDispatched(At(3));
+        _sam.Server.MachineHealth.Divergence = "its state differs";
+
+        _reads.Answer(At(3), [read]);
+
+        Assert.Equal(RefusalReason.Busy, _sam.Cora.Hears<ProposalRefused>().Reason);
+        _sam.Machine.HearsNothing();
+    }
+
     private static SendQueries Query(long batch) => new(batch, new byte[100], ReadConsistency.Linearizable);
 }

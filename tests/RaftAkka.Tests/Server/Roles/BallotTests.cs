@@ -33,4 +33,18 @@ public sealed class BallotTests
         Assert.True(ballot.HasQuorum);
         Assert.Equal(new DiskId(2), ballot.DiskOf(ServerFixture.Bea));
     }
+
+    [Fact]
+    public void Votes_for_one_list_of_founders_do_not_found_a_cluster_with_another()
+    {
+        var ballot = new Ballot(Logs.Members("ann sam"), isBootstrap: true)
+        {
+            PresentMembers = () => Logs.Members("bea sam"),
+        };
+
+        ballot.Grant(ServerFixture.Ann, new DiskId(1));
+        ballot.Grant(ServerStory.Sam, new DiskId(3));
+
+        Assert.False(ballot.HasQuorum);
+    }
 }

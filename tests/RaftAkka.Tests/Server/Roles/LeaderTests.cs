@@ -1,3 +1,4 @@
+using RaftAkka.Server.Archiving;
 using RaftAkka.Testing;
 using RaftAkka.Tests.Server.Cast;
 using static RaftAkka.Testing.Logs;
@@ -310,5 +311,49 @@ public sealed class LeaderTests : ServerStory
         DropsWithOneWarning("only the leader of term 5 sends it, which is sam", () => Ann.Beats(term: 5, previous: Id(1, 5)));
 
         Assert.Equal((ServerRole.Leader, 5), Role());
+    }
+
+    [Fact]
+    public void A_retiring_leader_names_its_last_commit_for_the_backups()
+    {
+        LeadsInHarmony(term: 5, log: [4]);
+
+        Clem.Says(new Retire());
+
+        Assert.Equal(At(2), Clem.Hears<Retired>().CommittedAsLeader);
+    }
+
+    [Fact]
+    public void A_follower_that_rejects_entries_may_have_restarted_with_an_older_release()
+    {
+        LeadsInHarmony(term: 5);
+        Bea.Says(new AppendAccepted(Bea.Header(5), At(1), ReadRound.None) { Release = ReleaseLevel.V020 });
+        Wait(50);
+        Cora.Proposes(batch: 1);
+
+        Ann.Rejects(term: 5, Id(2, 5), Id(2, 0));
+        Bea.Accepts(term: 5, matched: 1);
+        Wait(50);
+        Assert.Equal(ReleaseLevel.V020, Status().SharedRelease);
+
+        Ann.Accepts(term: 5, matched: 1);
+        Wait(50);
+        Assert.Equal(ReleaseLevel.Current, Status().SharedRelease);
+    }
+
+    [Fact]
+    public void The_answer_of_a_server_that_an_uncommitted_entry_removes_does_not_count()
+    {
+        FollowsAnn(term: 4, servers: 4);
+        var without = Configuration.Of(Members("ann bea sam").Members, [Cid.Id]);
+        Ann.Appends(term: 4, EntryId.Zero, LogSlice.Of(
+            OfMembers(1, 4, Members("ann bea cid~ sam")), OfMembers(2, 4, without)));
+        Disk.CatchesUp();
+        WinsTerm(5);
+
+        Cid.Accepts(term: 5, matched: 3);
+
+        NothingFailed();
+        Assert.Equal(At(0), Indexes().Commit);
     }
 }

@@ -288,6 +288,28 @@ public sealed class SnapshotInstallationTests : ServerStory
         Assert.DoesNotContain(Bea.HearsAll(), message => message is AppendAccepted accepted && accepted.Matched > At(0));
     }
 
+    [Fact]
+    public void A_candidate_does_not_tell_the_winner_of_its_term_to_start_the_snapshot_over()
+    {
+        Campaigns(term: 5);
+
+        Ann.Sends(term: 5, Snapshot(9, 5));
+
+        Ann.HearsNothing();
+    }
+
+    [Fact]
+    public void A_server_that_knows_no_leader_acknowledges_a_snapshot_to_nobody()
+    {
+        Follows(term: 5);
+
+        Streams.Says(new SnapshotReceived(Snapshot(9, 5), new Term(5)));
+        Disk.CatchesUp();
+
+        NothingFailed();
+        Assert.All(Peers, peer => peer.HearsNothing());
+    }
+
     private void Installs(StoredSnapshot snapshot)
     {
         FollowsAnn(term: 5, log: [1, 1]);

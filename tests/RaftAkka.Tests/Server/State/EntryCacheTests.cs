@@ -104,6 +104,21 @@ public sealed class EntryCacheTests
         }
     }
 
+    [Theory]
+    [InlineData(1, 2)]
+    [InlineData(3, 0)]
+    public void A_compaction_drops_the_entries_up_to_its_base(int @base, int left)
+    {
+        var cache = new EntryCache(new("cache", 1_000));
+        cache.Append(Entries(1, 1, 1, 1), Durable);
+        cache.Append(LogSlice.Empty, Durable);
+
+        cache.DropThrough(At(@base));
+
+        Assert.Null(cache.Read(At(@base), At(3), 1_000));
+        Assert.Equal(left, cache.Read(At(@base + 1), At(9), 1_000)?.Count ?? 0);
+    }
+
     private static IEnumerable<EntryId> Read(EntryCache cache, int from, int through) =>
         cache.Read(At(from), At(through), int.MaxValue)!.Ids();
 }

@@ -166,6 +166,60 @@ public sealed class WriteLedgerTests
         }
     }
 
+    [Theory]
+    [InlineData(3, 4)]
+    [InlineData(4, 3)]
+    public void Acceptances_for_one_write_become_one_with_the_latest_index_and_round(int first, int second)
+    {
+        var ledger = new WriteLedger(At(0));
+        var write = ledger.Submit();
+
+        ledger.DeferAccepted(write, Ann, Acceptance(first));
+        ledger.DeferAccepted(write, Ann, Acceptance(second));
+        ledger.Acknowledge(write);
+
+        Assert.True(ledger.TryTakeReady(out _, out var message));
+        Assert.Equal(Acceptance(4), message);
+        Assert.False(ledger.TryTakeReady(out _, out _));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_acceptance_is_not_merged_into_one_that_has_left_or_was_dropped(bool wasDropped)
+    {
+        var ledger = new WriteLedger(At(0));
+        var write = ledger.Submit();
+        ledger.DeferAccepted(write, Ann, Acceptance(4));
+        ledger.Acknowledge(write);
+        if (wasDropped) ledger.DropDeferred();
+        else Assert.True(ledger.TryTakeReady(out _, out _));
+
+        ledger.DeferAccepted(write, Ann, Acceptance(3));
+
+        Assert.True(ledger.TryTakeReady(out _, out var message));
+        Assert.Equal(Acceptance(3), message);
+    }
+
+    [Fact]
+    public void A_written_term_does_not_vouch_for_entries_that_were_submitted_after_it()
+    {
+        var ledger = new WriteLedger(At(0));
+        var term = ledger.Submit();
+        ledger.Submit(Entries(1, 1));
+        var last = ledger.Submit(Entries(2, 1));
+
+        ledger.Acknowledge(term);
+        Assert.Equal((At(0), 2 * RecordCodec.HeaderBytes), (ledger.Durable, ledger.PendingBytes));
+
+        ledger.Acknowledge(last);
+        Assert.Equal((At(2), 0), (ledger.Durable, ledger.PendingBytes));
+    }
+
+    private static AppendAccepted Acceptance(int matchedAndRound) => new(
+        new MessageHeader(new ClusterId("story"), new GroupName("raft"), new ServerId("sam"), new Term(5)),
+        At(matchedAndRound), new ReadRound(matchedAndRound));
+
     private static VoteReply Message(int term) =>
         new(new MessageHeader(new ClusterId("c"), new GroupName("g"), Ann, new Term(term)), Granted: true);
 }

@@ -1,3 +1,4 @@
+using RaftAkka.Digests;
 using RaftAkka.Log;
 using RaftAkka.Machine;
 using RaftAkka.Server.Reads;
@@ -69,6 +70,71 @@ public sealed class ApplierTests
         applier.OnLogRead(new LogRead(At(1), Entries(1, 1, 1), read.Token));
 
         sam.Machine.HearsNothing();
+    }
+
+    [Fact]
+    public void A_digest_is_captured_right_after_its_entry()
+    {
+        var (sam, applier) = With(log: [1, 1, 1], commit: 3);
+        applier.Schedule(new CaptureDigest(new AskDigest(sam.Server.Header, Round: 1, At(2))));
+
+        applier.Dispatch();
+
+        Assert.Equal(At(2), sam.Machine.Hears<ApplyEntries>().Entries.Last.Index);
+        sam.Machine.Hears<CaptureDigest>();
+        Assert.Equal([Id(3, 1)], sam.Machine.Hears<ApplyEntries>().Entries.Ids());
+    }
+
+    [Fact]
+    public void The_machine_learns_that_its_entries_are_on_this_disk()
+    {
+        var (sam, applier) = With(log: [1, 1], commit: 2);
+
+        applier.Dispatch();
+
+        Assert.True(sam.Machine.Hears<ApplyEntries>().AreDurableHere);
+    }
+
+    [Fact]
+    public void A_snapshot_makes_room_for_entries_after_those_that_the_machine_has_ignored()
+    {
+        var (sam, applier) = With(log: [], commit: 0);
+        var payload = new byte[(256 * 1024) - RecordCodec.HeaderBytes];
+        var entries = Enumerable.Range(1, 17)
+            .Select(n => LogEntry.Create(Id(n, 1), EntryKind.Commands, payload));
+        sam.Server.State.Log.Append(LogSlice.Of([.. entries]), durable: At(0));
+        sam.Server.State.Commit(At(17));
+        applier.Dispatch();
+        Assert.Equal(At(16), applier.DispatchedIndex);
+
+        applier.ResumeFrom(At(16));
+        applier.Dispatch();
+
+        Assert.Equal(At(17), applier.DispatchedIndex);
+    }
+
+    [Fact]
+    public void Waiters_that_a_deposed_leader_takes_back_get_no_result_of_another_entry()
+    {
+        var awaited = new AwaitedEntries();
+        awaited.Add(new Waiter(At(2), new RecordingActor(), Batch: 7), bytes: 10);
+
+        Assert.Single(awaited.TakeAll());
+
+        Assert.Equal(0, awaited.Bytes);
+        Assert.Empty(awaited.TakeThrough(At(2)));
+        Assert.Equal(0, awaited.Bytes);
+    }
+
+    [Fact]
+    public void A_short_read_from_the_disk_is_followed_by_the_next()
+    {
+        var (sam, applier) = With(log: [1, 1, 1], commit: 3, settings => settings with { CacheBytesMax = 1 });
+        applier.Dispatch();
+
+        applier.OnLogRead(new LogRead(At(1), Entries(1, 1), sam.Log.Hears<ReadLog>().Token));
+
+        Assert.Equal(At(2), sam.Log.Hears<ReadLog>().From);
     }
 
     private static (ServerFixture Sam, Applier Applier) With(
