@@ -216,6 +216,30 @@ public sealed class ControlFileTests
             Convert.ToHexString(disk.Bytes(ControlFile.Name).AsSpan().TrimEnd((byte)0)));
     }
 
+    [Fact]
+    public void An_inspection_creates_no_control_file()
+    {
+        var disk = _rig.Disk.Copy();
+        disk.Remove(ControlFile.Name);
+        using var control = new ControlFile(disk);
+        var errors = new LogErrors(LogRig.Ann, disk.Location);
+
+        new LogRecovery(disk, control, LogRig.Ann, new LogSettings(), errors) { IsInspection = true }.Run();
+
+        Assert.Equal([First], disk.List());
+    }
+
+    [Fact]
+    public void The_end_that_an_orderly_stop_records_is_durable()
+    {
+        _rig.SegmentedLog.Finish();
+
+        _rig.Disk = _rig.Disk.AfterPowerLoss();
+        _rig.Open();
+
+        Assert.Equal(Term.Zero, _rig.SegmentedLog.Doubt);
+    }
+
     // The last byte of entry 1 is wrong.
     private MemoryDisk Torn()
     {

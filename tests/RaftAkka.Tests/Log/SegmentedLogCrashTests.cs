@@ -136,6 +136,46 @@ public sealed class SegmentedLogCrashTests
         Assert.Equal(1, rig.SegmentedLog.Contents.Last.Index.Value);
     }
 
+    [Fact]
+    public void Recovery_finds_the_highest_number_that_a_loss_has_skipped_to()
+    {
+        static LogEntry Notice(int index, EntryKind kind, long number) => LogEntry.Create(
+            Logs.Id(index, 1), kind, new LeaderCommand(LeaderCommandKind.SkipRevisions, number).Encode());
+        var rig = new LogRig(4096);
+        rig.Open();
+        rig.Write(
+            LogRig.State(1), Notice(1, EntryKind.LeaderCommand, 70), Notice(2, EntryKind.LeaderCommand, 50),
+            Notice(3, EntryKind.Commands, 90));
+
+        rig.Reopen();
+
+        Assert.Equal(70, rig.SegmentedLog.Contents.LastLoss);
+    }
+
+    [Fact]
+    public void Recovery_deletes_a_segment_whose_creation_was_interrupted()
+    {
+        var rig = new LogRig(4096);
+        rig.Open();
+        rig.Disk.Put("00000002.new", [1]);
+
+        rig.Reopen();
+
+        Assert.DoesNotContain("00000002.new", rig.Disk.List());
+    }
+
+    [Theory, Numbers(1, 12)]
+    public void A_first_start_on_a_broken_disk_stops_at_once_and_closes_its_files(int failing)
+    {
+        var rig = new LogRig(4096);
+        rig.Disk.FaultAt = (number, _) => number == failing ? DiskFault.Fail : DiskFault.None;
+
+        Assert.Throws<DiskException>(rig.Open);
+
+        Assert.Equal(failing, rig.Disk.Operations);
+        Assert.All(rig.Disk.List(), rig.Disk.Delete);   // It refuses to delete an open file.
+    }
+
     private static void SubmitAndCrash(LogRig rig, params LogEntry[] entries)
     {
         rig.Submit(null, entries);

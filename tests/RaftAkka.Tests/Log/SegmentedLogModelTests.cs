@@ -182,6 +182,22 @@ public sealed class SegmentedLogModelTests
         Assert.Equal(4, rig.SegmentedLog.Contents.Last.Index.Value);
     }
 
+    [Theory]
+    [InlineData(100_000)]
+    [InlineData(300_000)]
+    public void One_write_may_be_larger_than_the_buffer(int payloadBytes)
+    {
+        var rig = new LogRig(1024 * 1024);
+        rig.Open();
+        rig.Write(
+            LogRig.State(1), [.. Enumerable.Range(1, 3).Select(n => LogRig.Entry(n, 1, payloadBytes))]);
+
+        rig.Disk = rig.Disk.AfterPowerLoss();
+        rig.Open();
+
+        Assert.Equal(3, LogModel.ReadAll(rig.SegmentedLog).Count);
+    }
+
     private static void WriteMany(LogRig rig, int count, int perTerm)
     {
         for (var first = 1; first < count; first += 10_000)

@@ -158,6 +158,54 @@ public sealed class SegmentedLogSpaceTests
         Assert.Equal([1, 2, 3], rig.Disk.Bytes(next));
     }
 
+    [Theory]
+    [InlineData(10)]
+    [InlineData(3500)]
+    public void Writes_continue_wherever_the_start_of_a_segment_was_refused(int nextBytes) =>
+        Assert.All(Enumerable.Range(1, 10), step =>
+        {
+            var rig = new LogRig(4096);
+            rig.Open();
+            rig.Write(LogRig.State(1), LogRig.Entry(1, 1));
+            var refused = rig.Disk.Operations + step;
+            rig.Disk.FaultAt = (number, _) => number == refused ? DiskFault.FailForSpace : DiskFault.None;
+            Assert.Throws<DiskException>(() => rig.SegmentedLog.EndSegment());
+            Assert.DoesNotContain("00000002.new", rig.Disk.List());
+
+            rig.Write(null, LogRig.Entry(2, 1, nextBytes));
+            rig.Disk = rig.Disk.AfterPowerLoss();
+            rig.Open();
+
+            Assert.Equal(2, LogModel.ReadAll(rig.SegmentedLog).Count);
+        });
+
+    [Fact]
+    public void A_write_deletes_no_later_segment_that_the_log_has_not_created()
+    {
+        var rig = new LogRig(4096);
+        rig.Open();
+        rig.SegmentedLog.EndSegment();
+        rig.Disk.Put("00000003.seg", [1]);
+
+        rig.Write(LogRig.State(1));
+
+        Assert.Contains("00000003.seg", rig.Disk.List());
+    }
+
+    [Fact]
+    public void The_segment_of_a_large_record_has_room_for_a_base()
+    {
+        var rig = new LogRig(4096);
+        rig.Open();
+        rig.Write(LogRig.State(1, new string('a', 30)), LogRig.Entry(1, 1, 5000));
+        rig.Disk.FaultAt = (_, operation) =>
+            operation == DiskOperation.Create ? DiskFault.FailForSpace : DiskFault.None;
+
+        rig.SubmitBase(1, 1);
+
+        Assert.True(rig.Flush());
+    }
+
     private static (bool First, bool Second) Run(DiskFault first, int at, DiskFault second, int then, int ending)
     {
         var rig = Full(out var index);
