@@ -15,7 +15,7 @@ internal sealed class OverloadCluster : IDisposable
     // As in the template's appsettings.json.
     private const string ElectionTimeouts = "akka.raft-cluster.election-timeout { min = 1 s, max = 1500 ms }";
 
-    // Unlike the service's project, the template keeps ASP.NET Core's collector and .NET's profiling compiler.
+    // Unlike the service's project, the template keeps ASP.NET Core's collector, and TieredPGO.
     // Its data is not below the content root, where ASP.NET Core watches each write.
     private static readonly string[] Variables =
     [
