@@ -7,7 +7,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace RaftAkka.Mutation;
 
 /// <summary>One small change of the source, behind a switch.</summary>
-/// <param name="Id">A hash of file name, code and change. It stays the same when lines move.</param>
+/// <param name="Id">A hash of its place, code and change. It stays the same when lines move.</param>
 /// <param name="Node">The expression or statement to change.</param>
 /// <param name="Change">"removed", "true", "false", or the operator that replaces the node's.</param>
 internal sealed record Mutant(string Id, SyntaxNode Node, string Change)
@@ -33,9 +33,9 @@ internal sealed record Mutant(string Id, SyntaxNode Node, string Change)
         from node in file.GetRoot().DescendantNodes(parent => !IsLeftOut(parent))
         where !IsLeftOut(node)
         from change in ChangesOf(node)
-        group (Node: node, Change: change) by $"{Path.GetFileName(file.FilePath)} {OneLine(node)} {change}" into alike
+        group (Node: node, Change: change) by $"{PlaceOf(node)} {OneLine(node)} {change}" into alike
         from found in alike.Index()
-        select new Mutant(Hash($"{alike.Key} {found.Index}"), found.Item.Node, found.Item.Change);
+        select new Mutant(Hash($"{alike.Key} {found.Index} of {alike.Count()}"), found.Item.Node, found.Item.Change);
 
     /// <summary>The mutant's place in the order that a seed draws.</summary>
     public string Rank(int seed) => Hash($"{seed} {Id}");
@@ -60,6 +60,14 @@ internal sealed record Mutant(string Id, SyntaxNode Node, string Change)
 
     public override string ToString() =>
         $"{Id} {File}:{Node.GetLocation().GetLineSpan().StartLinePosition.Line + 1} `{OneLine(Node)}` → {Change}";
+
+    // A reason goes by the id. So no edit may pass an id on to equal code elsewhere, such as the next "false".
+    private static string PlaceOf(SyntaxNode node)
+    {
+        var method = node.FirstAncestorOrSelf<MethodDeclarationSyntax>()?.Identifier;
+        var statement = node.AncestorsAndSelf().First(one => one is StatementSyntax or MemberDeclarationSyntax);
+        return $"{Path.GetFileName(node.SyntaxTree.FilePath)} {method} {string.Join(' ', statement.DescendantTokens())}";
+    }
 
     private static IEnumerable<string> ChangesOf(SyntaxNode node)
     {
