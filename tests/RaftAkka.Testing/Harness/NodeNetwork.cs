@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net;
+using System.Runtime.InteropServices;
 
 namespace RaftAkka.Testing.Harness;
 
@@ -107,6 +108,8 @@ internal sealed class NodeNetwork
         using var inside = Process.Start(
             "unshare",
             ["--net", "env", $"{InsideVariable}=1", "dotnet", .. Environment.GetCommandLineArgs()]);
+        using var stop = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal =>
+            signal.Cancel = Signals.Send(inside.Id, Signals.Terminate) == 0);
         await inside.WaitForExitAsync();
         return inside.ExitCode;
     }
