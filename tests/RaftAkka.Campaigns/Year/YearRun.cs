@@ -58,7 +58,7 @@ internal sealed class YearRun(ShopSite site, int seed)
             Report([e.Message, .. site.Health.TakeFaults()]);
             _summary.Add($"The year has ended early. {e.Message}");
             ShowFailures(site.Load.Answers);
-            Say((await Transcript.RunAsync(site.Tool("status"))).Out);
+            await ShowStatusAsync();
         }
 
         Console.WriteLine($"\n{"step",-20} seconds requests failed longest wait faults");
@@ -99,6 +99,18 @@ internal sealed class YearRun(ShopSite site, int seed)
             $"{step.Name,-20} {clock.Elapsed.TotalSeconds,7:0} {answers.Length,8} {failed,6} "
             + $"{answers.Max(answer => answer.Took).TotalSeconds,10:0.0} s {_faults - faultsBefore,6}");
         Say(_summary[^1]);
+    }
+
+    private async Task ShowStatusAsync()
+    {
+        try
+        {
+            Say((await Transcript.RunAsync(site.Tool("status"))).Out);
+        }
+        catch (TimeoutException e)
+        {
+            Say(e.Message);
+        }
     }
 
     private void CheckSurvivors(ShopAnswer[] answers)
