@@ -43,7 +43,7 @@ public sealed class YearJudgingTests
     }
 
     [Theory]
-    [InlineData("kill-one", 7)]
+    [InlineData("kill-one", 8)]
     [InlineData("kill-one typed-events change-event", 3)]
     [InlineData("upgrade change-view", null)]
     [InlineData("erase-customer add-entity", null)]

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds what a year needs: both tools, and seven releases of the template's application, from packed feeds.
+# Builds what a year needs: both tools, and eight releases of the template's application, from packed feeds.
 # It prints the folder that has them. If that folder has a build of the same sources, it builds nothing.
 #
 #   tests/year/build.sh WORK
@@ -30,13 +30,33 @@ new_application() {
   typed dotnet new raftakka -o "$2/Shop" --no-update-check --debug:custom-hive "$2/templates"
 }
 
-# add_audit APP
+# add_audit APP TEXT: the projection is registered before that text of Program.cs.
 add_audit() {
   local app=$1
   cp "$here/Audit.cs" "$app"
   edit "$app/Program.cs" 'using RaftAkka.Hosting;' $'using RaftAkka.Cluster.Projections;\nusing RaftAkka.Hosting;'
-  edit "$app/Program.cs" '.WithShardRegion<Order>' '.WithProjection<Sales>("sales").WithShardRegion<Order>'
+  edit "$app/Program.cs" "$2" ".WithProjection<Sales>(\"sales\")$2"
   edit "$app/Program.cs" 'app.Run();' $'app.MapAudit();\napp.Run();'
+}
+
+change_event() {
+  local app=$1
+  sed -i 's/\bPlaced\b/OrderPlaced/' "$app"/{Order,OrderList}.cs
+  edit "$app/Audit.cs" 'is Placed' 'is OrderPlaced'
+  edit "$app/Order.cs" 'public sealed record OrderPlaced(int Amount)' \
+    '[RaftAkka.Typed.StoredName("Placed")] public sealed record OrderPlaced(int Amount, string Currency = "EUR")'
+}
+
+change_view() {
+  local app=$1
+  edit "$app/OrderList.cs" 'public int Amount { get; init; }' 'public int Amount { get; init; } public int Points { get; init; }'
+  edit "$app/OrderList.cs" 'Amount = placed.Amount,' 'Amount = placed.Amount, Points = placed.Amount / 10,'
+}
+
+change_state() {
+  local app=$1
+  edit "$app/Customer.cs" 'int PaidOrders, long Spent)' 'int PaidOrders, long Spent, long Points = 0)'
+  edit "$app/Customer.cs" 'state.Spent + bought.Amount)' 'state.Spent + bought.Amount, state.Points + (bought.Amount / 10))'
 }
 
 # publish FOLDER NUMBER. The year starts a hundred processes, so it pays to precompile them.
@@ -49,22 +69,23 @@ build_old() {
   mkdir -p "$old/sources"
   git archive $old_commit | tar -x -C "$old/sources"
   new_application "$old/sources" "$old"
-  add_audit "$old/Shop/app"
+  add_audit "$old/Shop/app" '.WithShardRegion<Order>'
   publish "$old" 1
   rm -r "$old/sources"
 }
 
 build_new() {
-  local app=$new/Shop/app tool
+  local app=$new/Shop/app tool change
   for tool in RaftAkka.Tool RaftAkka.Persistence.Server; do
     typed dotnet publish src/$tool -c Release -p:RunAnalyzers=false -v q -o "$new/tools/$tool"
   done
   new_application "$clone" "$new"
-  rm "$app"/*.cs
+  mkdir "$new/aggregates"
+  mv "$app"/*.cs "$new/aggregates"
   git archive $entities_commit:src/RaftAkka.Templates/content/app '*.cs' | tar -x -m -C "$app"
   edit "$app/Program.cs" '// Without a directory,' \
     $'options.UseRaftTransport ??= true;\n// Without a directory,'
-  add_audit "$app"
+  add_audit "$app" '.WithShardRegion<Order>'
   mkdir "$new/releases" "$new/template"
   ln -s "$old/releases/1" "$new/releases/1"
 
@@ -90,21 +111,23 @@ build_new() {
   publish "$new" 4
 
   # 5: an event gets another name and a new member.
-  sed -i 's/\bPlaced\b/OrderPlaced/' "$app"/{Order,OrderList}.cs
-  edit "$app/Audit.cs" 'is Placed' 'is OrderPlaced'
-  edit "$app/Order.cs" 'public sealed record OrderPlaced(int Amount)' \
-    '[RaftAkka.Typed.StoredName("Placed")] public sealed record OrderPlaced(int Amount, string Currency = "EUR")'
+  change_event "$app"
   publish "$new" 5
 
   # 6: the view gets the tutorial's new column.
-  edit "$app/OrderList.cs" 'public int Amount { get; init; }' 'public int Amount { get; init; } public int Points { get; init; }'
-  edit "$app/OrderList.cs" 'Amount = placed.Amount,' 'Amount = placed.Amount, Points = placed.Amount / 10,'
+  change_view "$app"
   publish "$new" 6
 
   # 7: a customer's state gets a member that its old events add to. Its snapshots lack it.
-  edit "$app/Customer.cs" 'int PaidOrders, long Spent)' 'int PaidOrders, long Spent, long Points = 0)'
-  edit "$app/Customer.cs" 'state.Spent + bought.Amount)' 'state.Spent + bought.Amount, state.Points + (bought.Amount / 10))'
+  change_state "$app"
   publish "$new" 7
+
+  # 8: the present template with those three changes. Its aggregates take over from the entities.
+  rm "$app"/*.cs
+  cp "$new"/aggregates/*.cs "$app"
+  add_audit "$app" $');\n\n// Events are stored under the name'
+  for change in change_event change_view change_state; do $change "$app"; done
+  publish "$new" 8
   rm -r "$app"/{bin,obj}
 }
 

@@ -12,7 +12,7 @@ internal sealed class ShopSite : IAsyncDisposable
     public const string Target = "s3://backups/shop";
 
     // Longer than the template's, so that users see its answer.
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(40);
 
     private readonly string _build;
     private readonly ReadinessBalancer _balancer;

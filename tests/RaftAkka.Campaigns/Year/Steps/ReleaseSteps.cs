@@ -4,7 +4,7 @@ using static RaftAkka.Campaigns.Year.Running.Transcript;
 
 namespace RaftAkka.Campaigns.Year.Steps;
 
-/// <summary>Each release of tests/year/build.sh is rolled out, rolled back, and rolled out again.</summary>
+/// <summary>Deploys the releases of tests/year/build.sh. Each rolling deploy is also rolled back.</summary>
 internal static class ReleaseSteps
 {
     /// <summary>The first release that has customers and the routes that erase.</summary>
@@ -13,7 +13,7 @@ internal static class ReleaseSteps
     /// <summary>The first release whose commands have ids, and so outlast a crash.</summary>
     public const int WithCommandIds = 4;
 
-    public const int Last = 7;
+    public const int Last = 8;
 
     private const int CustomersSnapshotInterval = 20;
 
@@ -25,6 +25,7 @@ internal static class ReleaseSteps
         new("change-event", DeployAsync) { IsPlanned = true, IsRelease = true, Needs = 4 },
         new("change-view", DeployAsync) { IsPlanned = true, IsRelease = true, Needs = 5 },
         new("change-state", ChangeStateAsync) { IsPlanned = true, IsRelease = true, Needs = 6 },
+        new("to-aggregates", MoveToAggregatesAsync) { IsPlanned = false, IsRelease = true, Needs = 7 },
     ];
 
     private static async Task UpgradeAsync(ShopSite site, Random random)
@@ -51,6 +52,16 @@ internal static class ReleaseSteps
             .CountBy(order => order.Customer!).Any(paid => paid.Value > CustomersSnapshotInterval));
         await DeployAsync(site, random);
         site.Book.CustomersHavePoints = true;
+    }
+
+    // Entities and aggregates cannot share a region, so all instances stop, while users keep sending.
+    // Open orders then have deadlines that their entities have stored.
+    private static async Task MoveToAggregatesAsync(ShopSite site, Random random)
+    {
+        await Task.WhenAll(site.Servers.Select(server => server.StopAsync()));
+        site.Release++;
+        site.Health.Excuse(ProblemTexts.ProjectionStarts);
+        await site.StartAsync(site.Servers);
     }
 
     private static Task DeployAsync(ShopSite site, Random random) =>
