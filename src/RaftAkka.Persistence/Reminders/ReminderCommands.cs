@@ -59,6 +59,11 @@ internal sealed class ReminderCommands(
         var countMax = Math.Min(claim.CountMax, JournalLimits.ReminderEditsMax);
         var queue = table.Open(Encoding.UTF8.GetString(claim.Queue.Span));
         var positions = new List<QueuePosition>();
+
+        // All instances wake for the same message, and only the first gets it. The others need no search.
+        if (counters.MayHaveDecisions && queue.First.Time > now)
+            return new RemindersClaimed(queue.First.Time, leaderTime, positions);
+
         var end = EndOfScan(queue, now);
         using var due = state.Scan(
             ReminderTable.DueKey(queue.Name, queue.First), ReminderTable.DueKey(queue.Name, end));
@@ -106,7 +111,7 @@ internal sealed class ReminderCommands(
     // queue, another claim follows anyway. In a quiet one, that finds none, and searches to the end.
     private (long Time, long Serial) EndOfScan(ReminderQueue queue, long now)
     {
-        if (!counters.MayHaveDecisions || queue.First.Time > now) return ReminderQueue.Empty;
+        if (!counters.MayHaveDecisions) return ReminderQueue.Empty;
 
         using var due = state.Scan(
             ReminderTable.DueKey(queue.Name, queue.First), ReminderTable.DueKey(queue.Name, (now + 1, 0)));

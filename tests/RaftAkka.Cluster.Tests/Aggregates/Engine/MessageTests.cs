@@ -117,12 +117,18 @@ public sealed class MessageTests : CartTest
     {
         Execute(new Give("bob", "tea"));
         var now = Journal.Now.UtcTicks;
-        var claim = new ClaimReminders("cart/"u8.ToArray(), now, 10, Seconds(5).Ticks, Seconds(5).Ticks);
+        var (soon, backOff) = (now + Seconds(0.05).Ticks, Seconds(5).Ticks);
 
-        var (busy, quiet) = ((RemindersClaimed)Journal.Apply(claim), (RemindersClaimed)Journal.Apply(claim));
+        Assert.Equal((1, soon), ClaimAt(now));
+        Assert.Equal((0, soon), ClaimAt(now));
+        Assert.Equal((0, now + backOff), ClaimAt(soon));
 
-        Assert.Equal((1, now + Seconds(0.05).Ticks), (busy.Positions.Count, busy.First));
-        Assert.Equal((0, now + Seconds(5).Ticks), (quiet.Positions.Count, quiet.First));
+        (int Count, long Next) ClaimAt(long time)
+        {
+            var claim = new ClaimReminders("cart/"u8.ToArray(), time, 10, backOff, backOff);
+            var claimed = (RemindersClaimed)Journal.Apply(claim with { IgnoresLeaderClock = true });
+            return (claimed.Positions.Count, claimed.First);
+        }
     }
 
     [Fact]
