@@ -20,8 +20,9 @@ internal abstract class NoAnswer;
 /// <param name="send">Sends an attempt at most once, and never throws.</param>
 internal sealed class AggregateCaller(EngineServices services, CallTable calls, Action<AggregateRequest> send)
 {
-    // Otherwise a full queue would make each call send its request twice.
-    private static readonly TimeSpan QueueTimePerCall = TimeSpan.FromMilliseconds(2);
+    // Otherwise a full queue would make each call send its request twice, and the attempts for a frozen
+    // instance would soon fill the connection's buffer.
+    private static readonly TimeSpan QueueTimeMax = TimeSpan.FromSeconds(4);
 
     private static readonly Failed TooManyCalls = new(
         AggregateFailure.Overloaded, $"This instance has {RequestBudget.Limits} open to aggregates.");
@@ -66,9 +67,11 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
                     fingerprint, start + timeout, Spans.ContextOf(span));
                 using var call = new OpenCall(request, send, services.Scheduler)
                 {
-                    QueueTime = calls.Budget.Count * QueueTimePerCall,
+                    QueueTime = calls.Budget.Share * QueueTimeMax,
                 };
                 var outcome = await RunAsync(call, request, body, token).ConfigureAwait(false);
+                if (outcome is not null && !ReferenceEquals(outcome, TooManyCalls))
+                    _full.OnOutcome(id, input.GetType(), outcome);
                 if (outcome is KeyExpired expired) calls.OnKeyExpired(expired);
 
                 // A command that surely is not stored can begin again with a later expiry.

@@ -16,7 +16,10 @@ internal sealed record AggregateRequest(
     long CallId, InputKind Kind, string Id, CommandKey Key, byte[] Fingerprint, TimeSpan Deadline,
     ActivityContext Trace)
 {
-    /// <summary>Null once the call has ended, so an attempt in a region's buffer holds little.</summary>
+    /// <summary>
+    /// Null once the call has ended, or too many bytes have arrived after a remote attempt. An attempt in a
+    /// region's buffer then holds little.
+    /// </summary>
     public TypedBytes? Body { get; set; }
 }
 

@@ -15,6 +15,9 @@ internal sealed class RequestBudget
 
     public bool IsFull => Count >= CountMax;
 
+    /// <summary>The used share of the limit that is nearer.</summary>
+    public double Share => Math.Max((double)Count / CountMax, (double)Volatile.Read(ref _bytes) / BytesMax);
+
     public bool TryTake(int bytes)
     {
         var (count, total) = (Interlocked.Increment(ref _count), Interlocked.Add(ref _bytes, bytes));

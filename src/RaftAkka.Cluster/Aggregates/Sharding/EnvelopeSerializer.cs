@@ -17,6 +17,8 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
 {
     public const int Id = 4715;
 
+    private readonly ArrivedBodies _arrived = new();
+
     public override int Identifier => Id;
 
     private static TimeSpan Now => WorkScheduler.OfThreadPool.Now;
@@ -47,7 +49,7 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
         var fields = new Unpacker(bytes);
         return manifest switch
         {
-            "Q" => new RequestEnvelope(fields.Text(), ReadRequest(ref fields)),
+            "Q" => new RequestEnvelope(fields.Text(), _arrived.Add(ReadRequest(ref fields))),
             "N" => new NoticeEnvelope(
                 fields.Text(), new DueNotice(fields.Text(), fields.Text(), fields.Number(), fields.Number())),
             "R" => new AggregateReply(

@@ -39,4 +39,17 @@ public sealed class EnvelopeBytesTests
         Assert.Equal(bytes, _serializer.ToBinary(golden.Message));
         Assert.Equal(bytes, _serializer.ToBinary(_serializer.FromBinary(bytes, golden.Bytes[..1])));
     });
+
+    [Theory]
+    [InlineData(100_000, 335), InlineData(ArrivedBodies.SmallBytesMax, 400)]
+    public void Of_the_large_attempts_in_a_buffer_only_the_latest_keep_their_bodies(int size, int kept)
+    {
+        var request = Late with { Body = new("n", new byte[size]) };
+        var bytes = _serializer.ToBinary(new RequestEnvelope("7", request));
+
+        var buffer = Enumerable.Range(0, 400)
+            .Select(_ => ((RequestEnvelope)_serializer.FromBinary(bytes, "Q")).Request).ToList();
+
+        Assert.Equal(buffer[^kept..], buffer.FindAll(attempt => attempt.Body is not null));
+    }
 }

@@ -108,6 +108,25 @@ public sealed class LoadTests : CartTest
     }
 
     [Fact]
+    public void Calls_wait_longer_for_a_reply_while_many_bytes_are_open()
+    {
+        var (large, attempts) = (new Add(new string('x', 100_000)), new List<string>());
+        OnTheWay = request =>
+        {
+            attempts.Add(request.Id);
+            return null;
+        };
+        for (var call = 0; call < 160; call++) _ = Send(large);
+
+        _ = Send(large, id: "bob");
+        Pass(seconds: 4.5);
+
+        Assert.Single(attempts, "bob");
+        Pass(seconds: 0.5);
+        Assert.Equal(2, attempts.Count(id => id == "bob"));
+    }
+
+    [Fact]
     public void Retries_that_join_a_round_without_end_do_not_pile_up()
     {
         Link.Hold = new TaskCompletionSource().Task;
