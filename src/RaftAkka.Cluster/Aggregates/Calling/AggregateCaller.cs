@@ -41,6 +41,25 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
             ? Task.FromCanceled<TAnswer>(token)
             : MeasureAsync<TAnswer>(kind, id, input, key, token).Unwrap();
 
+    /// <summary>Runs a call that goes to the journal directly, and counts it among the open ones.</summary>
+    /// <param name="subject">Begins the sentence of a refusal.</param>
+    /// <param name="call">Runs unless too many calls are open.</param>
+    public async Task CountAsync(string subject, Func<Task> call)
+    {
+        if (!calls.Budget.TryTake(bytes: 0))
+            throw new AggregateCallException(
+                AggregateFailure.Overloaded, $"{subject} has not begun. {Refuse().Reason}");
+
+        try
+        {
+            await call().ConfigureAwait(false);
+        }
+        finally
+        {
+            calls.Budget.Return(bytes: 0);
+        }
+    }
+
     // A failure is a task, and is not thrown here. In an overload, a refusal must cost far less than a call.
     private async Task<Task<TAnswer>> MeasureAsync<TAnswer>(
         InputKind kind, string id, object input, string? key, CancellationToken token)

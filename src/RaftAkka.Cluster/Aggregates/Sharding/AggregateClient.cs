@@ -33,11 +33,12 @@ internal sealed class AggregateClient<TAggregate>(AggregateHost host, TimeSpan t
         ArgumentNullException.ThrowIfNull(id);
         var region = await FindRegionAsync(cancellationToken).ConfigureAwait(false);
         var (type, plugin) = (region.Services.Type, RaftReminders.Get(region.System).Settings.Journal);
+        var subject = $"The erase of the {type.Describe(id)}";
         try
         {
             AggregateType.RequireId(id);
-            await RaftPersistence.Get(region.System)
-                .EraseAsync(type.PersistenceIdOf(id), type.RecipientOf(id), plugin, cancellationToken)
+            await region.Caller.CountAsync(subject, () => RaftPersistence.Get(region.System)
+                    .EraseAsync(type.PersistenceIdOf(id), type.RecipientOf(id), plugin, cancellationToken))
                 .ConfigureAwait(false);
         }
         catch (Exception e) when (e is ArgumentException or RaftClientException)
@@ -48,8 +49,7 @@ internal sealed class AggregateClient<TAggregate>(AggregateHost host, TimeSpan t
                 NotPermittedException => AggregateFailure.Faulted,
                 _ => AggregateFailure.OutcomeUnknown,
             };
-            throw new AggregateCallException(
-                failure, $"The erase of the {type.Describe(id)} is not finished. {Outcome.ReasonOf(e)}");
+            throw new AggregateCallException(failure, $"{subject} is not finished. {Outcome.ReasonOf(e)}");
         }
     }
 

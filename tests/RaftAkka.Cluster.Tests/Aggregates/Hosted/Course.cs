@@ -46,6 +46,8 @@ internal sealed class Turnstile
 
 internal sealed class Course : Aggregate<Seats>
 {
+    public const string Unwelcome = "eve";
+
     public Course(Turnstile turnstile)
         : base(new Seats([]))
     {
@@ -62,7 +64,9 @@ internal sealed class Course : Aggregate<Seats>
             return NoChanges;
         });
         HandleQuery<GetGuests, IReadOnlyList<string>>((seats, _) => [.. seats.Guests]);
-        HandleMessage<Arrival>((_, arrival) => Store(new SeatBooked(arrival.Guest)));
+        HandleMessage<Arrival>((_, arrival) => arrival.Guest == Unwelcome
+            ? throw new IOException("No mail.")
+            : Store(new SeatBooked(arrival.Guest)));
     }
 
     protected override Seats Apply(Seats state, object stored) => state.With(stored);

@@ -6,7 +6,10 @@ using Akka.Persistence.Query;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Sharding;
 using RaftAkka.Cluster.Entities;
+using RaftAkka.Testing;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Hosted;
 
@@ -54,6 +57,47 @@ public sealed class HostedAggregateTests : IDisposable
 
         foreach (var id in ids) Assert.Equal(["bea"], await courses.QueryAsync(id, new GetGuests()));
         Assert.Equal(["ann"], await courses.QueryAsync("yoga", new GetGuests()));
+        _turnstile.Released.SetResult();
+        await blocked;
+    }
+
+    [Fact]
+    public async Task An_erase_counts_among_the_open_calls()
+    {
+        await using var application = await StartAsync();
+        var courses = application.ClientOf<Course>();
+        await courses.ExecuteAsync("yoga", new Book("ann"));
+        await courses.EraseAsync("judo");
+        var region = (await application.Services.GetRequiredService<AggregateHost>().Regions)[typeof(Course)];
+        var hold = new TaskCompletionSource();
+        var open = Enumerable.Range(0, RequestBudget.CountMax)
+            .Select(_ => region.Caller.CountAsync("An erase", () => hold.Task)).ToList();
+
+        var refusal = await Assert.ThrowsAsync<AggregateCallException>(() => courses.EraseAsync("yoga"));
+
+        Assert.Equal(AggregateFailure.Overloaded, refusal.Failure);
+        hold.SetResult();
+        await Task.WhenAll(open);
+        Assert.Equal(["ann"], await courses.QueryAsync("yoga", new GetGuests()));
+    }
+
+    [Fact]
+    public async Task Health_names_a_hanging_handler_and_a_failing_message_with_its_exception()
+    {
+        await using var application = await StartAsync();
+        var courses = application.ClientOf<Course>();
+        var blocked = courses.ExecuteAsync("yoga", new Block());
+        await courses.ExecuteAsync("judo", new Pass("course", "polo", Course.Unwelcome));
+        await application.Kit.AdvanceAsync(TimeSpan.Zero);
+
+        var health = await Within.Eventually(
+            "both are named", application.HealthAsync,
+            report => report.Description is { } text && text.Contains("\"yoga\"", StringComparison.Ordinal)
+                && text.Contains("\"polo\"", StringComparison.Ordinal));
+
+        Assert.Equal(HealthStatus.Degraded, health.Status);
+        Assert.Matches("handler of Block at the course \"yoga\" has run for", health.Description);
+        Assert.Matches("\"polo\" cannot handle the Arrival.*IOException: No mail", health.Description);
         _turnstile.Released.SetResult();
         await blocked;
     }
