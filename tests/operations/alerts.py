@@ -28,7 +28,7 @@ CASES = [
      {"raft_server": "filling"}, "70m"),
     ("calls to aggregates fail",
      {'raft_aggregate_call_duration_seconds_count{raft_aggregate="order",raft_outcome="%s"}' % outcome: "0+60x10"
-      for outcome in ["done", "refused", "overloaded"]},
+      for outcome in ["done", "refused", "canceled", "overloaded"]},
      {"raft_aggregate": "order", "raft_outcome": "overloaded"}),
     ("commands queue",
      {'raft_aggregate_wait_duration_seconds_bucket{raft_aggregate="%s",raft_request_type="command",le="%s"}'

@@ -117,12 +117,13 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         // A caller with a thread of its own does not flood the pool.
         if (failure == AggregateFailure.Overloaded && Thread.CurrentThread.IsThreadPoolThread)
             services.Scheduler.Floods?.OnRefusal();
-        services.Metrics.OnCall(kind, failure, services.Scheduler.Now - start);
+        var outcome = thrown is CallCanceledException ? "canceled" : AggregateMetrics.NameOf(failure);
+        services.Metrics.OnCall(kind, outcome, services.Scheduler.Now - start);
         if (span is null) return;
 
         if (thrown is not null && failure != AggregateFailure.Refused)
             span.SetStatus(ActivityStatusCode.Error, thrown.Message);
-        Traces.End(span.SetTag("raft.outcome", AggregateMetrics.NameOf(failure)));
+        Traces.End(span.SetTag("raft.outcome", outcome));
     }
 
     private Activity? StartSpan(object input) => Traces.IsListening

@@ -25,6 +25,8 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
     /// <summary>Never throws. If the journal fails, the notices come again after their back-off.</summary>
     public async Task RunAsync(Decider decider, int countMax)
     {
+        var began = services.Scheduler.Now;
+
         // The state is older than the list, so its confirmation shows that no rival has handled a message.
         await ((Task)cache.ReplaceAsync(outdated: null).AsTask())
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -39,6 +41,8 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
         List<Work> works = IsAsync
             ? [first]
             : [.. _pending.SelectMany(one => one.Messages.TakeWhile(message => !message.IsAsync))];
+        var duration = services.Scheduler.Now - began;
+        Spans.Record("read", works, static work => work.Trace, duration, services.Scheduler.Clock);
         await decider.RunAsync(works).ConfigureAwait(false);
     }
 
@@ -98,7 +102,7 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
             + "and only its sender's later messages wait. Mend the cause. 'raftakka-journal reminders' lists "
             + "all that are pending. To drop this one, and lose its effect for good, use 'raftakka-journal "
             + $"reminders cancel': give it the recipient \"{MessageText.Line(message.Stored.Recipient)}\" "
-            + $"and that key, in single quotes.{Spans.Mention(message.Trace)}";
+            + $"and that key, quoted for your shell.{Spans.Mention(message.Trace)}";
         services.FailingMessages.Add(message.Stored, text);
         services.Metrics.OnMessage(failed.Failure);
         services.Warnings.Add(LogId.AggregateMessageFailed, text, failed.Cause);

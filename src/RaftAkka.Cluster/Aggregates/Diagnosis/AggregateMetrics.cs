@@ -52,15 +52,16 @@ internal sealed class AggregateMetrics(string system, string name)
 
     public void StopObserving() => Live.TryRemove(this, out _);
 
-    public void OnCall(InputKind kind, AggregateFailure? failure, TimeSpan duration) =>
-        Record(Calls, duration, _system, _name, KindOf(kind), OutcomeOf(failure));
+    public void OnCall(InputKind kind, string outcome, TimeSpan duration) =>
+        Record(Calls, duration, _system, _name, KindOf(kind), OutcomeOf(outcome));
 
     public void OnWait(InputKind kind, TimeSpan duration) =>
         Record(Waits, duration, _system, _name, KindOf(kind));
 
     public void OnLoad() => Count(Loads, _system, _name);
 
-    public void OnMessage(AggregateFailure? failure) => Count(Messages, _system, _name, OutcomeOf(failure));
+    public void OnMessage(AggregateFailure? failure) =>
+        Count(Messages, _system, _name, OutcomeOf(NameOf(failure)));
 
     private static void Record(
         Histogram<double> metric, TimeSpan duration, params ReadOnlySpan<KeyValuePair<string, object?>> tags)
@@ -87,8 +88,7 @@ internal sealed class AggregateMetrics(string system, string name)
         }
     }
 
-    private static KeyValuePair<string, object?> OutcomeOf(AggregateFailure? failure) =>
-        new("raft.outcome", NameOf(failure));
+    private static KeyValuePair<string, object?> OutcomeOf(string outcome) => new("raft.outcome", outcome);
 
     private static KeyValuePair<string, object?> KindOf(InputKind kind) => new(KindTag, kind switch
     {

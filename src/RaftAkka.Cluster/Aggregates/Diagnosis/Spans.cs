@@ -41,6 +41,18 @@ internal sealed class Spans : IDisposable
         return all is [] ? null : new Spans(all);
     }
 
+    /// <summary>Records a step that has just ended, and that has found the requests which share it.</summary>
+    public static void Record<T>(
+        string name, IEnumerable<T> requests, Func<T, ActivityContext> traceOf, TimeSpan duration,
+        TimeProvider clock)
+    {
+        if (!Traces.IsListening) return;
+
+        var now = clock.GetUtcNow();
+        foreach (var parent in requests.Select(traceOf))
+            if (parent != default) Traces.Record(name, parent, now - duration, now);
+    }
+
     /// <summary>
     /// The context that a request carries. A sampler may create no span for a call. Its handler still needs
     /// the caller's trace: otherwise its log lines lack the id, and its own calls begin new traces.

@@ -81,6 +81,35 @@ public sealed class TelemetryTests : CartTest
     }
 
     [Fact]
+    public void The_load_for_a_message_is_a_read_in_its_trace()
+    {
+        using var listener = Listen();
+        Execute(new Give("bob", "tea"));
+        Pass(seconds: 1);
+        var load = Link.HoldReplyToNext<ReadOutcomes>();
+        Notify(Pending());
+        Pass(seconds: 2);
+
+        Do(load);
+
+        var sender = Ended("handle cart Give").Single().SpanId;
+        Assert.Equal(Seconds(2), Ended("read").Single(span => span.ParentSpanId == sender).Duration);
+    }
+
+    [Fact]
+    public void A_call_that_its_caller_cancels_has_an_outcome_of_its_own()
+    {
+        using var listener = Listen();
+        using var stop = new CancellationTokenSource();
+        var call = Caller.CallAsync<int>(InputKind.Command, "ann", new Add("tea"), null, stop.Token);
+
+        stop.Cancel();
+
+        Assert.Throws<CallCanceledException>(() => End(call));
+        Assert.Equal("canceled", Ended("cart Add").Single().GetTagItem("raft.outcome"));
+    }
+
+    [Fact]
     public void Each_reminder_of_a_chain_has_its_own_trace_with_a_link_to_the_one_before()
     {
         using var listener = Listen();
@@ -159,7 +188,7 @@ public sealed class TelemetryTests : CartTest
         {
             using var spans = Spans.Start("write", traces, static trace => trace);
             Spans.Decode(Spans.Encode(default));
-            Services.Metrics.OnCall(InputKind.Command, failure: null, default);
+            Services.Metrics.OnCall(InputKind.Command, "done", default);
             Services.Metrics.OnWait(InputKind.Command, default);
             Services.Metrics.OnMessage(failure: null);
             Services.Metrics.OnLoad();

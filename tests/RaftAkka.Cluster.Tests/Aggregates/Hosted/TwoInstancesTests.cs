@@ -42,7 +42,8 @@ public sealed class TwoInstancesTests : IDisposable
         string[] tree =
         [
             Call, $"{Call}/wait", $"{Call}/read/raft.query", Handler, $"{Call}/write/raft.command",
-            $"{Handler}/wait", $"{Handler}/handle seminar Arrival", $"{Handler}/write/raft.command",
+            $"{Handler}/wait", $"{Handler}/read", $"{Handler}/handle seminar Arrival",
+            $"{Handler}/write/raft.command",
         ];
         await Within.Eventually("all spans end", () => !tree.Except(_spans.Select(PathOf)).Any());
         Assert.True(_spans.Single(span => PathOf(span) == Handler).HasRemoteParent);
