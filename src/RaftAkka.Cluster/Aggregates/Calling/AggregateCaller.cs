@@ -30,6 +30,8 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
     private static readonly string TooManyCallsWarning =
         $"A request was refused as overload: {TooManyCalls.Reason}";
 
+    private readonly FullAggregates _full = new(services.Scheduler);
+
     private AggregateType Type => services.Type;
 
     private InputValues Values => services.Instance.Values;
@@ -69,9 +71,9 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         Task<TAnswer>? result = null;
         try
         {
-            if (calls.Budget.IsFull)
+            if ((calls.Budget.IsFull ? Refuse() : _full.FindRefusal(id, input.GetType())) is { } overload)
             {
-                var refusal = failures.Of(AggregateFailure.Overloaded, Refuse().Reason);
+                var refusal = failures.Of(AggregateFailure.Overloaded, overload.Reason);
                 Record(kind, refusal, start, span);
                 return Task.FromException<TAnswer>(refusal);
             }

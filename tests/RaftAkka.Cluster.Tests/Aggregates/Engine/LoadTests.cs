@@ -152,6 +152,39 @@ public sealed class LoadTests : CartTest
     }
 
     [Fact]
+    public void After_a_refusal_the_caller_sends_only_as_many_calls_as_find_room()
+    {
+        Start<PayingCart>();
+        for (var call = 0; call < 100; call++) _ = Send(new Pay("tea"));
+        Fails(Send(new Pay("tea")), Overloaded);
+        Replies.Clear();
+
+        Fails(Send(new Pay("tea")), Overloaded, "100 commands with asynchronous handlers");
+        Assert.Empty(Replies);
+        Assert.Equal(1, End(Send(new Add("jam"), id: "bob")));
+        Assert.Empty(ItemsOf());
+
+        for (var call = 0; call < 4; call++) EndCall();
+        Replies.Clear();
+        var later = Enumerable.Range(0, 7).Select(_ => Send(new Pay("tea"))).ToList();
+        Pass(seconds: 0);
+
+        Assert.Equal((3, 1), (later.Count(call => call.IsFaulted), Replies.Count));
+    }
+
+    [Fact]
+    public void A_caller_forgets_a_refusal_after_a_second()
+    {
+        Services.Instance.Waiting.TryTake(RequestBudget.BytesMax);
+        Fails(Send(new Add("tea")), Overloaded);
+        Services.Instance.Waiting.Return(RequestBudget.BytesMax);
+
+        Pass(seconds: 1);
+
+        Assert.Equal(1, End(Send(new Add("tea"))));
+    }
+
+    [Fact]
     public void A_query_of_an_unknown_id_leaves_nothing()
     {
         Assert.Empty(ItemsOf("nobody"));
