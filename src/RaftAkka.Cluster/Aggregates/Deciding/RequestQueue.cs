@@ -101,15 +101,16 @@ internal sealed class RequestQueue(string id, EngineServices services)
 
     private WaitingRequest? FindEqual(AggregateRequest request)
     {
+        var key = HashedKey.Of(request.Key);
         foreach (var one in _all)
-            if (one.Key == request.Key && one.Fingerprint.SequenceEqual(request.Fingerprint)) return one;
+            if (one.HashedKey == key && one.Fingerprint.SequenceEqual(request.Fingerprint)) return one;
         return null;
     }
 
     private bool HasTakenKeyOf(WaitingRequest next)
     {
         for (var at = 0; _all[at] != next; at++)
-            if (_all[at].Key == next.Key) return true;
+            if (_all[at].HashedKey == next.HashedKey) return true;
         return false;
     }
 

@@ -58,6 +58,8 @@ internal sealed class WaitingRequest(AggregateRequest first, TypedBytes body, En
 
     public CommandKey Key => first.Key;
 
+    public HashedKey HashedKey { get; } = HashedKey.Of(first.Key);
+
     public byte[] Fingerprint => first.Fingerprint;
 
     /// <summary>The latest deadline of its callers.</summary>
