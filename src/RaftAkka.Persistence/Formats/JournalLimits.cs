@@ -18,7 +18,7 @@ internal static class JournalLimits
     public const int CommandIdsMax = 256;
 
     /// <summary>The maximum number of an aggregate's decisions in one command.</summary>
-    public const int DecisionsMax = 128;
+    public const int DecisionsMax = 512;
 
     /// <summary>The maximum size of the answer or refusal that is stored with a key.</summary>
     public const int OutcomeBytesMax = 128 * 1024;

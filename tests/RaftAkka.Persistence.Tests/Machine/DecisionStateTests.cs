@@ -14,6 +14,8 @@ namespace RaftAkka.Persistence.Tests.Machine;
 /// <summary>The conditions of the aggregates' write, and the life of its keys.</summary>
 public sealed class DecisionStateTests : IDisposable
 {
+    private const int ExpiredAtOnce = 2 * JournalLimits.DecisionsMax;
+
     private const long Minute = TimeSpan.TicksPerMinute;
 
     private static readonly byte[] Ann = Name("ann");
@@ -130,7 +132,7 @@ public sealed class DecisionStateTests : IDisposable
     [InlineData(false), InlineData(true)]
     public void Expired_keys_are_deleted_in_steps_and_do_not_count_meanwhile(bool isGenerated)
     {
-        var keys = StoreMany(300, text => isGenerated ? Generated(text) : new(text));
+        var keys = StoreMany(ExpiredAtOnce + 44, text => isGenerated ? Generated(text) : new(text));
 
         Pass(seconds: 60);
         Assert.Equal(44, Count('B'));
@@ -144,7 +146,7 @@ public sealed class DecisionStateTests : IDisposable
     [Fact]
     public void An_outcome_that_waits_for_its_deletion_is_not_returned_and_takes_no_new_use_with_it()
     {
-        var keys = StoreMany(520, text => new(text));
+        var keys = StoreMany((2 * ExpiredAtOnce) + 8, text => new(text));
         Store(Command(Key, storesEvent: 1));
         Pass(seconds: 60);
         Assert.Null(Find(Key)!.Outcome);

@@ -1,5 +1,4 @@
 using RaftAkka.Cluster.Aggregates.Requests;
-using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
@@ -29,7 +28,7 @@ internal sealed class CommandLoop(StateCache cache, EngineServices services, Loc
             return Requests.Take(decider.RoundMax) is [_, ..] works ? () => decider.RunAsync(works) : null;
 
         // After an asynchronous handler, the next probably is one, too. More messages would be read in vain.
-        var countMax = _wasAsync ? 1 : decider.RoundMax;
+        var countMax = _wasAsync ? 1 : Math.Min(decider.RoundMax, MessageRound.MessagesMax);
         var senders = _senders!.Take(Math.Min(countMax, MessageRound.SendersMax));
         var round = _messages = new MessageRound(Cache, senders, Services);
         return () => new ValueTask(round.RunAsync(decider, countMax));
@@ -47,6 +46,6 @@ internal sealed class CommandLoop(StateCache cache, EngineServices services, Loc
     // The messages before a hanging one must be stored without it, or the same round would hang again.
     protected override void OnAbandoned(Progress next) => _decider = new Decider(Cache, next, Services)
     {
-        SingleRounds = _messages is { IsAsync: false } ? JournalLimits.DecisionsMax : 0,
+        SingleRounds = _messages is { IsAsync: false } ? MessageRound.MessagesMax : 0,
     };
 }

@@ -97,11 +97,16 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
     private async ValueTask<DecisionBatch> DecideAsync(List<Work> works, CommittedState state)
     {
         var (batch, start) = (new DecisionBatch(state), services.Scheduler.Now);
+
+        // In an overload, this thread gets little of a core, and short rounds would only add writes. A
+        // request that has waited long hardly notices a longer round.
+        var longer = (start - works[0].WaitsSince) / 2;
+        var decidingMax = longer > DecidingMax ? longer : DecidingMax;
         foreach (var work in works)
         {
             // A request past its deadline gets no outcome here, because a later attempt may still join it.
             var now = services.Scheduler.Now;
-            if (batch.Count > 0 && now - start > DecidingMax) break;
+            if (batch.Count > 0 && now - start > decidingMax) break;
             if (HasOutcome(work) || (work as WaitingRequest)?.Deadline <= now) continue;
             if (work is PendingMessage message && batch.Excludes(message)) continue;
 

@@ -17,6 +17,9 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
     /// <summary>Each sender takes a query, whose answer may have 128 KiB.</summary>
     public const int SendersMax = 32;
 
+    /// <summary>Those behind a failing or asynchronous one are read in vain, so a round has few.</summary>
+    public const int MessagesMax = 128;
+
     private readonly List<(DueSender Sender, List<PendingMessage> Messages)> _pending = [];
 
     /// <summary>Whether its first message has an asynchronous handler, which leaves no room.</summary>

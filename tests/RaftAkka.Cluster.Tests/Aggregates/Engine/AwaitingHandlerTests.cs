@@ -159,6 +159,22 @@ public sealed class AwaitingHandlerTests : CartTest
         Assert.Equal([2], Link.Writes);
     }
 
+    [Theory]
+    [InlineData(0, 1), InlineData(0.7, 4)]
+    public void A_round_of_slow_handlers_lasts_up_to_half_as_long_as_its_commands_have_waited(
+        double waited, int first)
+    {
+        Provider.Block = () => Pass(seconds: 0.1);
+        Pass(seconds: 1);
+        var load = Link.HoldNext<ReadOutcomes>();
+        var calls = Task.WhenAll(Enumerable.Range(0, 10).Select(_ => Send(new Weigh("tea"))));
+        Pass(waited);
+
+        Do(load);
+
+        Assert.Equal((10, first), (End(calls).Length, Link.Writes[0]));
+    }
+
     [Fact]
     public void A_blocked_query_fails_alone()
     {

@@ -54,10 +54,10 @@ public sealed class TransactionTests : CartTest
     [Fact]
     public void Waiting_commands_share_writes_and_each_gets_its_own_answer()
     {
-        var calls = Enumerable.Range(1, 200).Select(number => Send(new Add($"{number}"))).ToList();
+        var calls = Enumerable.Range(1, 600).Select(number => Send(new Add($"{number}"))).ToList();
 
-        Assert.Equal(Enumerable.Range(1, 200), calls.Select(End));
-        Assert.Equal([128, 72], Link.Writes);
+        Assert.Equal(Enumerable.Range(1, 600), calls.Select(End));
+        Assert.Equal([512, 88], Link.Writes);
     }
 
     [Fact]
