@@ -23,15 +23,19 @@ internal sealed class OverloadCluster : IDisposable
         "DOTNET_hostBuilder__reloadConfigOnChange=false", "DOTNET_TieredPGO=1",
     ];
 
+    // Linux divides the cores among sessions as among containers. With only an equal share, the generator
+    // falls behind when refusals are quick, and its late callers arrive after the overload's end.
+    private static readonly string[] InNicerSession =
+        ["setsid", "sh", "-c", "echo 5 >/proc/self/autogroup; exec \"$@\"", "sh"];
+
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
     private readonly DeploySetup _setup;
     private readonly ServiceCopies _copies;
 
     public OverloadCluster(string folder)
     {
-        // Linux divides the cores among sessions as among containers, so the generator gets its share.
         var hosts = DeploySetup.OnLoopback().Take(DeploySetup.Servers)
-            .Select(host => host with { Prefix = ["setsid", "env", .. Variables] });
+            .Select(host => host with { Prefix = [.. InNicerSession, "env", .. Variables] });
         _setup = new DeploySetup(folder, [.. hosts]) { Hocon = ElectionTimeouts }.WithTemplateRuntime();
         _copies = new(_setup);
     }

@@ -8,6 +8,7 @@ internal sealed class OverloadParts(IPEndPoint[] servers)
 {
     // The ordinary load after an overload, as a share of the capacity.
     private const double AftermathShare = 0.3;
+    private const double RiseMin = 1.1;
 
     private static readonly TimeSpan WarmUpStep = TimeSpan.FromSeconds(35);
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(20);
@@ -21,7 +22,7 @@ internal sealed class OverloadParts(IPEndPoint[] servers)
         // .NET's compiler, and many callers reach further code.
         foreach (var callers in (int[])[ClosedLoad.Connections, servers.Length, servers.Length])
             await MeasureAsync($"warm-up with {callers} callers", Next, WarmUpStep, callers);
-        var capacity = await MeasureAsync("capacity", Next, length / 3);
+        var capacity = await MeasureCapacityAsync(Next, length / 3);
 
         using var load = new OpenLoad(servers, Next);
         var rate = BurstVerdict.Factor * capacity;
@@ -53,6 +54,18 @@ internal sealed class OverloadParts(IPEndPoint[] servers)
     ];
 
     private static void Say(string text) => Console.WriteLine($"{DeployClock.Show(DeployClock.Now)} {text}");
+
+    // How long .NET compiles depends on the machine, so this repeats until the rate has stopped rising.
+    private async Task<double> MeasureCapacityAsync(Func<TicketCall> next, TimeSpan length)
+    {
+        for (var before = 0.0; ;)
+        {
+            var rate = await MeasureAsync("capacity", next, length);
+            if (rate <= RiseMin * before) return Math.Max(rate, before);
+
+            before = rate;
+        }
+    }
 
     private async Task<double> MeasureAsync(
         string name, Func<TicketCall> next, TimeSpan length, int callers = ClosedLoad.Connections)
