@@ -117,6 +117,23 @@ public sealed class ScrubTests : DamagedFiles
         Assert.True(File.Exists(Path.Combine(Newest(1, "state", "checkpoint-*"), "CONTENTS")));
     }
 
+    // Between two volumes, mv copies and deletes, so the server finds that its working copy is gone.
+    [FactOn(Systems.Unix), Needs(Need.LongRun)]
+    public async Task A_stop_leaves_the_snapshot_of_a_state_that_has_moved_to_another_volume()
+    {
+        ScrubInterval = TimeSpan.FromHours(1);
+        await BeginAsync(servers: 1);
+        var (state, volume) = (PathOf(1, "state"), PathOf(2));
+
+        Directory.Move(state, volume);
+        Directory.Delete(Directory.GetDirectories(volume, "db", SearchOption.AllDirectories)[0], true);
+        await StopServerAsync(1);
+
+        Assert.Empty(Directory.GetFiles(PathOf(1, "snapshots"), "*.damaged"));
+        await RestartAsync(1, () => Directory.Move(volume, state));
+        await IsSoundAsync(1);
+    }
+
     [Theory]
     [InlineData(true, ".sst")]   // The live state shares the table, and no other server has a copy.
     [InlineData(false, ".seg")]

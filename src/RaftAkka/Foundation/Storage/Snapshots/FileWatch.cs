@@ -25,6 +25,10 @@ internal sealed class FileWatch(SnapshotStore store, IActorRef log, IActorRef se
 
     private bool IsStopping => _stoppingHosts.Count > 0;
 
+    // An operator who has moved the state to another volume must find its snapshot unchanged.
+    private bool CanWriteState =>
+        store.State.Copy is not IBoundToPath { Whereabouts: not Whereabouts.AtItsPath };
+
     public static Props Props(SnapshotStore store, IActorRef log, IActorRef server) =>
         Akka.Actor.Props.Create(() => new FileWatch(store, log, server))
             .WithDispatcher(SnapshotWriter.Dispatcher);
@@ -99,7 +103,7 @@ internal sealed class FileWatch(SnapshotStore store, IActorRef log, IActorRef se
         try
         {
             // A server whose directory was wiped is meant to start empty.
-            if (IsStopping && !segments.Disk.List().Any(SetAside.IsOfLog)) AllowStop();
+            if (IsStopping && (!CanWriteState || !segments.Disk.List().Any(SetAside.IsOfLog))) AllowStop();
             else Report((_newest is null ? null : FindIn(_newest)) ?? FindIn(segments));
         }
         catch (Exception)
