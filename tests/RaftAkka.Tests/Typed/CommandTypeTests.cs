@@ -55,6 +55,7 @@ public sealed class CommandTypeTests : TimerlessTestKit
         var raft = new Connected("TicketCommand", new TypeWarnings().LogTo(Sys.Log, "client"));
 
         await new StateMachineClient<SeatCommand, int>(raft).ExecuteAsync(new Cancel(7));
+        await new StateMachineClient<ISeatCommand, int>(raft).ExecuteAsync(new Reserve(7));
 
         TestActor.Tell("no warning");
         await ExpectMsgAsync("no warning");

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Text;
 using RaftAkka.Client;
 using RaftAkka.Protocol;
@@ -99,7 +100,12 @@ public class StateMachineClient<TCommand, TResult>
 
     // The servers refuse a name that they do not know, so the name of the base does not matter.
     private bool IsSentByName(Type command) =>
-        _codec is JsonStateMachineCodec && command.IsSubclassOf(typeof(TCommand));
+        _codec is JsonStateMachineCodec && command != typeof(TCommand)
+        && (command.IsSubclassOf(typeof(TCommand)) || IsOwnInterface);
+
+    // A collection is stored as its items, without a name.
+    private static bool IsOwnInterface =>
+        typeof(TCommand).IsInterface && !typeof(TCommand).IsAssignableTo(typeof(IEnumerable));
 
     private async Task<T> ReplyAsync<T>(Task<ReadOnlyMemory<byte>> call, Type? command = null)
     {
