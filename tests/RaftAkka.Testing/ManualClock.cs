@@ -1,6 +1,10 @@
 namespace RaftAkka.Testing;
 
 /// <summary>A clock that only moves when a test moves it, and that tells the test when a timer is set.</summary>
+/// <remarks>
+/// It does not derive from Microsoft's FakeTimeProvider. That class hides its timers, and its Advance returns
+/// before the due ones have fired if another thread sets a timer at that moment.
+/// </remarks>
 public sealed class ManualClock : TimeProvider
 {
     private readonly Lock _lock = new();
