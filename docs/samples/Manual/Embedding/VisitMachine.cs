@@ -23,7 +23,7 @@ public sealed class VisitMachine : IDiskStateMachine
         return count;
     }
 
-    // On another thread, beside later commands.
+    // Runs on another thread, while later commands are applied.
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query, IStateReader view) =>
         BitConverter.GetBytes(VisitsOf(query.Span, view));
 
