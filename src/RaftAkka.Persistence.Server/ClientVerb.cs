@@ -29,7 +29,8 @@ internal sealed record VerbRun(
 internal static class ClientVerb
 {
     public const string AnyCluster =
-        "The name that the cluster must have. Without it or a name in the file, any name is accepted.";
+        "The name that the cluster must have. If neither this option nor the --config file gives a name, a "
+            + "cluster of any name is accepted.";
 
     public static readonly ClusterId Cluster = new(JournalDefaults.ClusterId);
 
@@ -53,8 +54,8 @@ internal static class ClientVerb
         var options = new ClientOptions(Cluster);
         var data = new Option<string?>("--data")
         {
-            Description = "Instead of a cluster, the directory of an embedded journal whose application is "
-                + "stopped, or of a restored backup.",
+            Description = "Work on this data directory instead of a running cluster. The directory can hold "
+                + "a restored backup, or an embedded journal whose application is stopped.",
             HelpName = "DIR",
         };
         options.AddTo(verb);

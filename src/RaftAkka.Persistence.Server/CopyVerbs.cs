@@ -16,7 +16,7 @@ internal static class CopyVerbs
     public static Verb Export(ToolConsole console) => Make(
         console, "export",
         "Writes all events, highest sequence numbers, snapshots, reminders and projections to a new file of "
-            + "JSON lines. If the journal changes meanwhile, it fails and leaves no file.",
+            + "JSON lines. If the journal changes during the export, the command fails and leaves no file.",
         (journal, path, stop) =>
         {
             using var file = new ExportFile(path);
@@ -25,15 +25,16 @@ internal static class CopyVerbs
 
     public static Verb Import(ToolConsole console) => Make(
         console, "import",
-        "Checks a file of 'export', and copies it into an empty journal, with its offsets. If it is "
-            + "interrupted, run it again: until then, no application can use the journal.",
+        "Checks a file that 'export' has written, and copies it into an empty journal. The events keep their "
+            + "offsets. If the import is interrupted, run it again. No application can use the journal until "
+            + "the import has finished.",
         (journal, path, stop) => JournalImport.Copy(ExportFile.Read(path), journal, stop));
 
     private static Verb Make(
         ToolConsole console, string name, string description,
         Func<RaftRecords, string, CancellationToken, JournalImportResult> copy)
     {
-        var file = new Argument<string>("FILE") { Description = "The export." };
+        var file = new Argument<string>("FILE") { Description = "The path of the export file." };
         var example = $"{JournalProgram.Name} {name} --seed 127.0.0.1:4051 journal.jsonl";
         var verb = new Verb(name, description + Statuses, example) { file };
         return name == "import"

@@ -13,7 +13,8 @@ namespace RaftAkka.Persistence.Server;
 internal static class DirectoryVerbs
 {
     private const string BothGroups =
-        " With WithRaftCluster, give the application's directory, which has the journal and the leases.";
+        " If the application uses WithRaftCluster, pass the application's directory, which contains both the "
+            + "journal and the leases.";
 
     public static Verb Inspect(ToolConsole console)
     {
@@ -38,7 +39,8 @@ internal static class DirectoryVerbs
     {
         var group = new Option<GroupName?>("--group")
         {
-            Description = "The only group to recover, if the other has kept its majority, or has no data.",
+            Description = "Recover only this group. Use this option if the other group has kept its "
+                + "majority, or has no data.",
             HelpName = "NAME",
             CustomParser = Parse.GroupName,
         };
@@ -46,8 +48,8 @@ internal static class DirectoryVerbs
             console, JournalProgram.Name,
             (directory, line) => new ServerDirectory(directory).GroupsToRecover(line.GetValue(group)));
         verb.Add(group);
-        verb.Description += BothGroups + " It checks both before it changes either. If it is interrupted, "
-            + "repeat it.";
+        verb.Description += BothGroups + " The command checks both groups before it changes either. If the "
+            + "command is interrupted, run it again.";
         return verb;
     }
 }

@@ -16,14 +16,16 @@ internal static class EraseVerbs
         var argument = new Argument<string>("ID") { Description = "The persistence id." };
         var recipient = new Option<string>("--recipient")
         {
-            Description = "Also cancel the reminders of the id's entity: TYPE/ID, or an actor's name.",
+            Description = "Also cancel the reminders of the entity that has this persistence id. Pass an "
+                + "actor's name or, for a sharded entity, TYPE/ID.",
             HelpName = "RECIPIENT",
         };
         return new Verb(
             "erase",
-            "Removes an id with its events, tags and snapshots. Its bytes stay on the disks until a purge. "
-                + "Exit status 0: erased; 1: no such id, or refused; 2: wrong usage; 3: unknown or "
-                + "unfinished, so repeat it; 4: not permitted.",
+            "Removes a persistence id with its events, tags and snapshots. The data stays on the disks until "
+                + "you run 'purge'. Exit status 0: erased; 1: no such id, or refused; 2: wrong usage; 3: the "
+                + "outcome is unknown or the erase is unfinished, so run the command again; 4: not "
+                + "permitted.",
             "raftakka-journal erase --seed 127.0.0.1:4051 account-7") { argument, recipient }
             .WithJournal(console, async run =>
             {
@@ -46,9 +48,10 @@ internal static class EraseVerbs
 
     public static Verb Purge(ToolConsole console) => new Verb(
         "purge",
-        "Removes all that is deleted or erased from the files of every server and view. Each rewrites its "
-            + "state in turn, while it serves. Backups are not covered. Exit status 0: all are purged; "
-            + "1: one has refused; 2: wrong usage; 3: one does not answer; 4: not permitted. Safe to repeat.",
+        "Removes all deleted and erased data from the files of every server and view. The servers rewrite "
+            + "their state one after another, and keep serving clients meanwhile. Backups are not purged. "
+            + "Exit status 0: everything is purged; 1: a server or view refused; 2: wrong usage; 3: a server "
+            + "or view does not answer; 4: not permitted. Safe to repeat.",
         "raftakka-journal purge --seed 127.0.0.1:4051").WithJournal(console, async run =>
         {
             await new JournalPurge(run.Raft, run.Journal) { AwaitsViews = !run.IsOffline }.RunAsync(

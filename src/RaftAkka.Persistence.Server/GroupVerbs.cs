@@ -15,20 +15,23 @@ namespace RaftAkka.Persistence.Server;
 /// <summary>The verbs that act on the running servers of a journal, and of the leases beside it.</summary>
 internal sealed class GroupVerbs(ToolConsole console)
 {
-    public const string BothGroups = " With WithRaftCluster, it covers the journal and the leases.";
+    public const string BothGroups = " If the application uses WithRaftCluster, the command acts on both "
+        + "Raft groups, the journal and the leases.";
 
-    private const string Changes = BothGroups + " It begins only if both have a leader. If it then fails in "
-        + "one, it says so: repeat it. A server's id in either group stands for its address in both.";
+    private const string Changes = BothGroups + " A change begins only if both groups have a leader. If the "
+        + "change then fails in one group, the command reports that, and you should run it again. You can "
+        + "name a server by its id in either group. The command finds the same server in the other group by "
+        + "its address.";
 
     public Verb Status()
     {
         var options = new ClientOptions(ClientVerb.Cluster);
         var verb = new Verb(
             "status",
-            "Shows the state of every server." + BothGroups + " Exit status 0: each group has a quorum; "
-            + "1: the servers are of another cluster; 2: wrong usage; 3: a group has none, too few "
+            "Shows the state of every server." + BothGroups + " Exit status 0: each group has a quorum; 1: "
+            + "the servers belong to another cluster; 2: wrong usage; 3: a group has no quorum, too few "
             + "servers answer to tell, or each running voter is suspended or has no usable state; 4: not "
-            + "permitted. Unknown values are null in JSON.",
+            + "permitted. In JSON output, unknown values are null.",
             $"{JournalProgram.Name} status --seed 127.0.0.1:4051");
         options.AddTo(verb);
         verb.SetAction((line, stop) => StatusAsync(options.Target(line), options.IsJson(line), stop));
@@ -43,8 +46,8 @@ internal sealed class GroupVerbs(ToolConsole console)
         member.Description += Changes;
         transfer.Description += BothGroups;
         member.Subcommands.Single(verb => verb.Name == "remove").Description +=
-            " It forgets the server's instance in each view, which needs the roles read and write, and "
-            + "names the folders that may still hold data.";
+            " The command also removes the server from each view's list of instances, which requires the "
+            + "access roles read and write. It prints the folders that may still hold data.";
         return [WithGroupOptions(member), WithGroupOptions(transfer)];
     }
 
@@ -61,7 +64,8 @@ internal sealed class GroupVerbs(ToolConsole console)
     {
         var options = new ClientOptions(ClientVerb.Cluster);
         options.AddTo(verb);
-        verb.Description += " The file has only the journal, because an application makes new leases.";
+        verb.Description += " The file contains only the journal. The leases need no backup, because an "
+            + "application creates new ones.";
         verb.SetAction(async (line, stop) =>
         {
             await using var finder = new GroupFinder(options.Target(line), console);
@@ -86,8 +90,8 @@ internal sealed class GroupVerbs(ToolConsole console)
         var (options, http) = (new ClientOptions(ClientVerb.Cluster), PageVerb.HttpOption());
         var verb = new Verb(
             "page",
-            "Serves the live page of running servers. It prints the address, and runs until it is stopped."
-                + BothGroups,
+            "Serves a live status page for running servers. The command prints the page's address, and runs "
+                + "until you stop it." + BothGroups,
             $"{JournalProgram.Name} page --seed 127.0.0.1:4051");
         options.AddClusterTo(verb);
         verb.Add(http);
@@ -112,11 +116,13 @@ internal sealed class GroupVerbs(ToolConsole console)
             option.Description = option.Name switch
             {
                 "--cluster" when !requiresName => ClientVerb.AnyCluster,
-                "--group" => "The only group to act on.",
-                "--timeout" => "The timeout of each step, such as 500ms, 5s or 2m. Default: from the file, "
-                    + "or 10s; 2s for status; 1m for backup, snapshot, verify, repair and member add.",
-                "--json" => "Write one JSON document to standard output. It has what raftakka writes, in a "
-                    + "list of groups if the command covers both.",
+                "--group" => "Act only on this Raft group.",
+                "--timeout" => "The timeout of each step, such as 500ms, 5s or 2m. The default is 2s for "
+                    + "status, 4h for backups take, and 1m for backup, snapshot, verify, repair and member "
+                    + "add. Other commands use the timeout in the --config file, or 10s if none is set.",
+                "--json" => "Write one JSON document to standard output. The fields are the same as in the "
+                    + "output of raftakka. A command that can act on both groups puts those fields into a "
+                    + "list with one entry per group.",
                 _ => option.Description,
             };
         return verb;

@@ -34,8 +34,8 @@ internal static class JournalProgram
         return new CommandLine(
             console,
             Name,
-            "Operates a journal of Akka.Persistence, or an application with WithRaftCluster: its servers, "
-                + "backups and events.",
+            "Manages the servers, backups and events of an Akka.Persistence journal, or of an application "
+                + "that uses WithRaftCluster.",
             [
                 node, groups.Init(), groups.Status(), .. groups.Members(useMembers),
                 states.Snapshot(), states.Verify(), states.Repair(), groups.Page(),

@@ -16,7 +16,7 @@ internal sealed class ProjectionVerbs(ToolConsole console)
 
     private readonly Option<string> _after = new("--after")
     {
-        Description = "Begin after this offset, or with 'end' after the last event.",
+        Description = "Begin after this offset. Pass 'end' to begin after the last event.",
         HelpName = "OFFSET",
         DefaultValueFactory = _ => "0",
     };
@@ -25,7 +25,7 @@ internal sealed class ProjectionVerbs(ToolConsole console)
 
     private readonly Option<string> _prefix = new("--prefix")
     {
-        Description = "Only the keys that begin with this text.",
+        Description = "Show only the keys that begin with this text.",
         HelpName = "TEXT",
         DefaultValueFactory = _ => "",
     };
@@ -35,14 +35,15 @@ internal sealed class ProjectionVerbs(ToolConsole console)
     public Verb Make()
     {
         var reset = Change(
-            "reset", "reset", "Lets a projection begin again, without its totals and skipped events. It "
-                + "emits its events a second time.",
+            "reset", "reset", "Restarts a projection from the beginning, or from the offset in --after. Its "
+                + "totals and its list of skipped events are deleted. Any events that the projection has "
+                + "emitted are emitted a second time.",
             (run, client, name) =>
                 client.ResetAsync(name, Offset(run.Line.GetRequiredValue(_after)), run.Stop));
         reset.Add(_after);
         var skip = Named(
-            "skip", "Passes over the one event that 'list' names, cancels its handler, and records it as "
-                + "skipped.",
+            "skip", "Skips the event at which a projection is stuck. 'list' shows that event's offset. The "
+                + "handler that is running for the event is canceled, and the event is recorded as skipped.",
             SkipAsync, "sales 42");
         skip.Add(_offset);
         var totals = Reading("totals", "Shows a projection's keys with their totals.", TotalsAsync);
@@ -53,14 +54,15 @@ internal sealed class ProjectionVerbs(ToolConsole console)
         {
             new Verb(
                 "list",
-                "Lists the projections. A line has name, tag (* for all events), state, workers, offset, "
-                    + "lag in seconds, skipped events, deleted events and failures, with tabs between them."
+                "Lists the projections. Each line has these tab-separated fields: name, tag (* for all "
+                    + "events), state, workers, offset, lag in seconds, skipped events, deleted events and "
+                    + "failures."
                     + Statuses,
                 "raftakka-journal projections list --seed 127.0.0.1:4051")
                 .ReadingJournal(console, ListAsync),
             Reading(
-                "skipped", "Shows the events that a projection has skipped. A line has offset, id, sequence "
-                    + "number, time and error, with tabs between them.",
+                "skipped", "Shows the events that a projection has skipped. Each line has these "
+                    + "tab-separated fields: offset, id, sequence number, time and error.",
                 async (run, client, name) =>
                 {
                     await foreach (var e in client.GetSkippedAsync(name, run.Stop))
@@ -68,14 +70,15 @@ internal sealed class ProjectionVerbs(ToolConsole console)
                 }),
             totals,
             Change(
-                "pause", "paused", "Pauses a projection, also across restarts, and waits up to 30 s until "
-                    + "its workers have left their handlers.",
+                "pause", "paused", "Pauses a projection. It stays paused across restarts. The command waits "
+                    + "up to 30 s for running handlers to finish.",
                 (run, client, name) => client.PauseAsync(name, null, run.Stop)),
             Change("resume", "resumed", "Lets a paused projection continue.",
                 (run, client, name) => client.ResumeAsync(name, run.Stop)),
             skip,
             reset,
-            Change("remove", "removed", "Removes a projection. A node that still runs it begins it anew.",
+            Change("remove", "removed", "Removes a projection. If an instance of the application still runs "
+                + "the projection, that instance starts it again from the beginning.",
                 (run, client, name) => client.RemoveAsync(name, run.Stop)),
         };
     }

@@ -21,7 +21,10 @@ internal sealed class ReadVerbs(ToolConsole console)
 
     private const int Interrupted = 130;   // As shells report SIGINT.
 
-    private readonly Option<bool> _follow = new("--follow", "-f") { Description = "Wait for more." };
+    private readonly Option<bool> _follow = new("--follow", "-f")
+    {
+        Description = "Keep running, and print new entries as they arrive.",
+    };
 
     private readonly Option<int?> _limit = new("--limit")
     {
@@ -44,21 +47,26 @@ internal sealed class ReadVerbs(ToolConsole console)
             Description = "The persistence id. Default: all ids.",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var tag = new Option<string?>("--tag") { Description = "Only events with it.", HelpName = "TAG" };
+        var tag = new Option<string?>("--tag")
+        {
+            Description = "Show only events with this tag.",
+            HelpName = "TAG",
+        };
         var after = new Option<long>("--after")
         {
-            Description = "Begin after this offset; with ID, after this sequence number.",
+            Description = "Begin after this offset. If you pass ID, the number is a sequence number instead.",
             HelpName = "NUMBER",
         };
         var plain = new Option<bool>("--plain-json")
         {
-            Description = "Write one JSON document a line, with the event as plain JSON.",
+            Description = "Write one JSON document per line, with the event as plain JSON.",
         };
         var verb = new Verb(
             "events",
-            "Shows the events of an id, of a tag, or all. A line has offset, id, sequence number, time, "
-                + "tags, manifest and payload, with tabs between them. On a terminal and in JSON, a "
-                + "command's last event also has its idempotency key." + Statuses,
+            "Shows the events of one persistence id, the events with a tag, or all events. Each line has "
+                + "these tab-separated fields: offset, id, sequence number, time, tags, manifest and "
+                + "payload. On a terminal and in JSON output, the last event that a command stored also "
+                + "shows that command's idempotency key." + Statuses,
             "raftakka-journal events --seed 127.0.0.1:4051 account-7",
             "raftakka-journal events --seed 127.0.0.1:4051 --tag order --after 1200 --follow")
         {
@@ -103,8 +111,8 @@ internal sealed class ReadVerbs(ToolConsole console)
         var id = new Argument<string>("ID") { Description = "The persistence id." };
         return new Verb(
             "snapshots",
-            "Shows the snapshots of an id, the newest first. A line has id, sequence number, time, manifest "
-                + "and payload, with tabs between them." + Statuses,
+            "Shows the snapshots of a persistence id, newest first. Each line has these tab-separated "
+                + "fields: id, sequence number, time, manifest and payload." + Statuses,
             "raftakka-journal snapshots --seed 127.0.0.1:4051 account-7 --limit 1") { id, _limit }
             .ReadingJournal(console, async run =>
             {
@@ -114,7 +122,8 @@ internal sealed class ReadVerbs(ToolConsole console)
     }
 
     public Verb LastOffset() => new Verb(
-        "last-offset", "Shows the journal's last offset, and its gaps on standard error." + Statuses,
+        "last-offset", "Shows the journal's last offset. If a data loss has left gaps in the offsets, the "
+            + "gaps are listed on standard error." + Statuses,
         "raftakka-journal last-offset --seed 127.0.0.1:4051").ReadingJournal(console, async run =>
         {
             var lastOffset = (await run.Journal.ReadAsync(Source.All, [], 0, 0, run.Stop)).LastOffset;

@@ -25,7 +25,8 @@ internal sealed class ReminderVerb(ToolConsole console)
     private readonly Argument<string[]> _words = new("RECIPIENT")
     {
         Description =
-            "An actor's name, TYPE/ID for an entity, or TYPE/ for a shard type. Default: all recipients.",
+            "An actor's name, TYPE/ID for one entity, or TYPE/ for all entities of a shard type. Default: "
+                + "all recipients.",
         Arity = new ArgumentArity(0, 3),
     };
 
@@ -68,11 +69,12 @@ internal sealed class ReminderVerb(ToolConsole console)
 
     private Verb Make() => new Verb(
         "reminders",
-        "Lists the pending reminders. A line has recipient, key, due time, interval, unacknowledged "
-            + "attempts, manifest and payload, with tabs between them. 'reminders cancel RECIPIENT [KEY]' "
-            + "cancels the recipient's reminders, or those with the key. Without --cluster or a name in the "
-            + "file, a list accepts a cluster of any name. Exit status 0: done; 1: no journal, "
-            + "or nothing to cancel; 2: wrong usage; 3: no answer; 4: not permitted.",
+        "Lists the pending reminders. Each line has these tab-separated fields: recipient, key, due time, "
+            + "interval, unacknowledged attempts, manifest and payload. 'reminders cancel RECIPIENT [KEY]' "
+            + "cancels all of the recipient's reminders, or only those with the given key. When you only "
+            + "list reminders, a cluster of any name is accepted, unless --cluster or the --config file "
+            + "gives a name. Exit status 0: done; 1: no journal, or nothing to cancel; 2: wrong usage; 3: no "
+            + "answer; 4: not permitted.",
         "raftakka-journal reminders --seed 127.0.0.1:4051 orders/",
         "raftakka-journal reminders cancel --seed 127.0.0.1:4051 orders/42 expiry") { _words, _limit }
         .WithJournal(console, run => (run.Line.GetValue(_words) ?? []) switch

@@ -13,17 +13,19 @@ namespace RaftAkka.Persistence.Server;
 internal sealed class RestoreVerb(ToolConsole console)
 {
     private const string Description =
-        "Creates the data of one server of a new cluster from a backup, and replaces nothing. Run it for "
-        + "one server, and start the others empty. Only if FILE is a file and you give --cluster, run it for "
-        + "each server instead, with its own --id. With WithRaftCluster, give the application's directory: "
-        + "each group goes into its folder there. A target without leases is taken for that of a journal "
-        + "alone, and refused if the directory has a folder for them. "
-        + "After an interruption, run it again. Exit status 0: done; "
-        + "1: the backup is damaged, or a disk error; 2: wrong usage, nothing was changed.";
+        "Creates the data directory of one server of a new cluster from a backup. The command never "
+        + "overwrites existing data. Usually you restore only one server, and start the others with empty "
+        + "data directories. If FILE is a backup file and you pass --cluster, restore every server instead, "
+        + "each with its own --id. If a restore is interrupted, run it again.\n\n"
+        + "If the application uses WithRaftCluster, pass the application's directory. Each group is restored "
+        + "into its own folder there. A backup target without backups of the leases is treated as the target "
+        + "of a standalone journal. Such a target is refused if the directory has a folder for leases.\n\n"
+        + "Exit status 0: done; 1: the backup is corrupt, or a disk error occurred; 2: wrong usage, and "
+        + "nothing was changed.";
 
     private readonly Argument<string> _source = new("FILE")
     {
-        Description = "A backup target, as in the servers' settings, or the file of a journal's backup.",
+        Description = "A backup target, as in the servers' settings, or a backup file of a journal.",
     };
 
     private readonly Option<string> _data = new("--data")
@@ -35,29 +37,32 @@ internal sealed class RestoreVerb(ToolConsole console)
 
     private readonly Option<ClusterId?> _cluster = new("--cluster")
     {
-        Description = "Another name for the new cluster, such as for a rehearsal. Default: the old name.",
+        Description = "A different name for the new cluster, for example to rehearse a restore. Default: the "
+            + "old name.",
         HelpName = "NAME",
         CustomParser = Parse.ClusterId,
     };
 
     private readonly Option<ServerId?> _id = new("--id")
     {
-        Description = "The server's id in raft.members. With a list of servers, any id does that no other "
-            + $"server has. Default: {GroupPlan.EmbeddedId}.",
+        Description = "The server's id in raft.members. If you configure a list of servers instead, choose "
+            + $"any id that no other server has. Default: {GroupPlan.EmbeddedId}.",
         HelpName = "ID",
         CustomParser = Parse.ServerId,
     };
 
     private readonly Option<GroupName?> _group = new("--group")
     {
-        Description = "With a target, the only group to restore. With a file, the group's new name.",
+        Description = "If FILE is a backup target, restore only this group. If FILE is a backup file, give "
+            + "the group this name.",
         HelpName = "NAME",
         CustomParser = Parse.GroupName,
     };
 
     private readonly Option<bool> _plain = new("--plain")
     {
-        Description = "For a journal without WithRaftCluster: restore into the directory itself.",
+        Description = "Restore directly into the data directory, not into a folder inside it. Use this for a "
+            + "journal that runs without WithRaftCluster.",
     };
 
     private readonly Option<RestoreGoal?> _goal = BackupsVerbs.GoalOption();

@@ -13,21 +13,23 @@ internal sealed class StateVerbs(ToolConsole console)
 {
     private readonly Argument<ServerId?> _server = new("ID")
     {
-        Description = "The server. Its id in either group stands for its address in both.",
+        Description = "The server's id in either group. The command finds the same server in the other group "
+            + "by its address.",
         Arity = ArgumentArity.ExactlyOne,
         CustomParser = Parse.ServerId,
     };
 
     private readonly Option<bool> _force = new("--force")
     {
-        Description = "Take the leader's state even if no majority proves it right. With two groups, it "
-            + "needs --group.",
+        Description = "Copy the leader's state even if no majority confirms that it is correct. If the "
+            + "servers host two groups, you must also pass --group.",
     };
 
     public Verb Snapshot() => WithGroups(
         new Verb(
             "snapshot",
-            "Makes a server write a Raft snapshot now, and delete the log before it." + GroupVerbs.BothGroups
+            "Makes a server write a Raft snapshot now, and delete the older log entries."
+                + GroupVerbs.BothGroups
                 + " Exit status 0: done; 1: refused; 2: wrong usage; 3: no answer; 4: not permitted.",
             $"{JournalProgram.Name} snapshot --seed 127.0.0.1:4051 n1") { _server },
         SnapshotAsync);
@@ -35,19 +37,22 @@ internal sealed class StateVerbs(ToolConsole console)
     public Verb Verify() => WithGroups(
         new Verb(
             "verify",
-            "Compares the states of all servers at one index, while they serve clients. A server that a "
-                + "majority outvotes stops answering." + GroupVerbs.BothGroups + " Exit status 0: all are "
-                + "equal; 1: a state differs, or refused; 2: wrong usage; 3: not all were compared; 4: not "
-                + "permitted.",
+            "Compares the states of all servers at the same log index. The servers keep serving clients "
+                + "meanwhile. A server whose state differs from the majority's stops "
+                + "answering." + GroupVerbs.BothGroups + " Exit status 0: all states are equal; 1: a state "
+                + "differs, or the request was refused; 2: wrong usage; 3: not all servers were compared; 4: "
+                + "not permitted.",
             $"{JournalProgram.Name} verify --seed 127.0.0.1:4051"),
         VerifyAsync);
 
     public Verb Repair() => WithGroups(
         new Verb(
             "repair",
-            "Replaces the state of an outvoted server with the leader's. Then compares again."
-                + GroupVerbs.BothGroups + " Exit status 0: it has the right state; 1: not repaired, with the "
-                + "reason; 2: wrong usage; 3: not finished in time; 4: not permitted. Safe to repeat.",
+            "Replaces a server's diverged state with the leader's state. Use it for a server whose state "
+                + "differs from the majority's. Afterwards, the command compares the states again."
+                + GroupVerbs.BothGroups + " Exit status 0: the server has the correct state; 1: not "
+                + "repaired, with the reason; 2: wrong usage; 3: not finished in time; 4: not permitted. "
+                + "Safe to repeat.",
             $"{JournalProgram.Name} repair --seed 127.0.0.1:4051 n1") { _server, _force },
         RepairAsync, changesData: true);
 

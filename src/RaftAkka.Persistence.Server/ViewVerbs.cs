@@ -19,34 +19,43 @@ internal sealed class ViewVerbs(ToolConsole console)
         + "wrong usage; 3: no answer, so the outcome is unknown; 4: not permitted.";
 
     private readonly Argument<string> _removed = new("NAME") { Description = "The view's name." };
-    private readonly Argument<string> _events = new("EVENTS") { Description = "Its events, as in 'list'." };
+    private readonly Argument<string> _events = new("EVENTS")
+    {
+        Description = "The view's event filter, as shown by 'list'.",
+    };
     private readonly Argument<string> _view = new("NAME") { Description = "The view's name." };
-    private readonly Argument<string> _copy = new("COPY") { Description = "An instance, as in 'list'." };
+    private readonly Argument<string> _copy = new("COPY")
+    {
+        Description = "The instance's id, as shown by 'list'.",
+    };
 
     private readonly Option<bool> _last = new("--last")
     {
-        Description = "Confirms that the application no longer has the view, if it has no other events.",
+        Description = "Confirm that the application no longer has the view. This is required if EVENTS is "
+            + "the view's only remaining filter.",
     };
 
     public Verb Make() => new(
-        "views", "Lists views with their instances, and removes them.",
+        "views", "Lists views and their instances, and removes views or instances.",
         "raftakka-journal views list --seed 127.0.0.1:4051")
     {
         new Verb(
             "list",
-            "Lists each instance of each view, as it last reported. A line has name, events (* for all), "
-                + "state, the instance's id, version, offset, lag in seconds, place and failure, with tabs "
-                + "between them." + Statuses,
+            "Lists the last reported status of each view on each instance. Each line has these tab-separated "
+                + "fields: name, event filter (* for all events), state, instance id, version, offset, lag "
+                + "in seconds, place (machine and folder) and failure." + Statuses,
             "raftakka-journal views list --seed 127.0.0.1:4051").ReadingJournal(console, ListAsync),
         new Verb(
             "remove",
-            "Stops keeping these deleted events for a view, and frees their space. That cannot be undone."
+            "Frees the deleted events that the journal keeps for a view. The journal stops keeping the "
+                + "deleted events that match the filter EVENTS for this view. This cannot be undone."
                 + Statuses,
             "raftakka-journal views remove --seed 127.0.0.1:4051 orders 'order-*'")
             { _removed, _events, _last }
             .WithJournal(console, RemoveAsync),
         new Verb(
-            "forget", "Forgets an instance whose folder is gone, so that no purge waits for it." + Statuses,
+            "forget", "Removes an instance from a view's list of instances, so that a purge no longer waits "
+                + "for it. Use this when the view's folder on that instance is gone." + Statuses,
             "raftakka-journal views forget --seed 127.0.0.1:4051 orders 5f0c9a17e2d3") { _view, _copy }
             .WithJournal(console, ForgetAsync),
     };

@@ -22,9 +22,9 @@ internal static partial class NodeOverrides
 
     public static Option<string[]> MakeOption() => new("--set")
     {
-        Description = "A setting below raft, such as healing.replace-empty=on; repeat it for several. It "
-            + "takes precedence over the file and over the environment, where that setting is "
-            + $"{Section}__ReplacesEmpty=on.",
+        Description = "Overrides one setting of the section raft, such as healing.replace-empty=on. Repeat "
+            + "the option for each setting. The option takes precedence over both the settings file and "
+            + $"environment variables (here {Section}__ReplacesEmpty=on).",
         HelpName = "KEY=VALUE",
     };
 

@@ -14,10 +14,11 @@ internal static class BackupsCheckVerb
         var (location, goal) = (BackupsVerbs.TargetArgument(), BackupsVerbs.GoalOption());
         var verb = new Verb(
             "check",
-            "Restores all groups into a temporary directory, verifies every byte, and replays the stores. "
-            + "raftakka-journal also replays journals. TMPDIR needs room for twice the full backup, and for "
-            + "the log. The output names each group that was not replayed. Exit status 0: every byte is "
-            + "sound; 1: an object or a group is damaged, unreadable or missing, or a replay fails.",
+            "Tests the backups by restoring all groups into a temporary directory. The command verifies "
+            + "every byte, and replays the log of each key-value store. raftakka-journal also replays the "
+            + "log of each journal. The output names each group that was not replayed. TMPDIR needs room for "
+            + "twice the size of the full backup, plus the log. Exit status 0: every byte is intact; 1: a "
+            + "backup object or a group is corrupt, unreadable or missing, or a replay failed.",
             $"{program} backups check s3://backups/shop",
             $"{program} backups check /mnt/backups --to 2026-03-01T12:00:00Z")
         {

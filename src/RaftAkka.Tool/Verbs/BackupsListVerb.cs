@@ -18,10 +18,11 @@ internal static class BackupsListVerb
         var json = new Option<bool>("--json") { Description = "Write one JSON document to standard output." };
         var verb = new Verb(
             "list",
-            "Lists the times to which each group can be restored, in UTC, and the cluster that wrote them. "
-            + "It ends with the latest position, in which you can put any listed history and index. "
-            + "Exit status 0: the latest moment of each group can be restored; 1: it cannot, or a group is "
-            + "missing, and standard error says why.",
+            "Lists the times to which each group can be restored. Each line shows a range of times in UTC, "
+            + "and the cluster that wrote those backups. The output ends with the latest position, which you "
+            + "can pass to restore --to. For an earlier point, edit that position to name any listed "
+            + "history and index. Exit status 0: every group can be restored to its latest point; 1: a "
+            + "group cannot be restored to that point, or is missing, and standard error says why.",
             $"{program} backups list s3://backups/shop")
         {
             location, json,

@@ -40,11 +40,12 @@ internal static class BackupsTakeVerb
     {
         var verb = new Verb(
             "take",
-            "Makes the leader store a full backup in its raft.backup.target now, and waits until it has read "
-                + "it back. It prints the position, which has all earlier writes, for restore --to. "
-                + "From then on, a restore of latest needs no earlier object. Exit status 0: it is "
-                + "verified; 1: it has failed; 2: wrong usage; 3: no leader answers, or the backup takes "
-                + "longer than the timeout, by default 4h; 4: not permitted.",
+            "Makes the leader store a full backup in its raft.backup.target now. The command waits until the "
+                + "leader has verified the backup by reading it back. It then prints the backup's position, "
+                + "which includes all earlier writes, and which you can pass to restore --to. From then on, "
+                + "restoring the latest state needs no older backup object. Exit status 0: the backup is "
+                + "verified; 1: the backup failed; 2: wrong usage; 3: no leader answers, or the backup takes "
+                + "longer than the timeout, which is 4h by default; 4: not permitted.",
             example);
         options.AddTo(verb);
         return verb;

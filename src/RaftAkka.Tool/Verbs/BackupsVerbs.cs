@@ -19,7 +19,7 @@ internal static class BackupsVerbs
     /// <param name="journal">Its journal, if it has one.</param>
     /// <param name="take">Its verb that asks for a full backup.</param>
     public static Command Make(ToolConsole console, string program, NodeMachine? journal, Verb take) =>
-        new("backups", "Lists, checks and takes the backups in a cluster's target.")
+        new("backups", "Lists, checks and takes the backups in a cluster's backup target.")
         {
             BackupsListVerb.Make(console, program),
             BackupsCheckVerb.Make(console, program, journal),
@@ -31,7 +31,8 @@ internal static class BackupsVerbs
 
     public static Option<RestoreGoal?> GoalOption() => new("--to")
     {
-        Description = $"The moment of a backup target to restore: {RestoreTimes.Expected}. Default: latest.",
+        Description = $"The point in time to restore from a backup target: {RestoreTimes.Expected}. Default: "
+            + "latest.",
         HelpName = "POSITION|TIME",
         CustomParser = ParseGoal,
     };
@@ -113,7 +114,11 @@ internal static class BackupsVerbs
         + "path, and that its volume is mounted. A bucket is written s3://bucket/prefix.";
 
     public static Argument<string> TargetArgument() =>
-        new("TARGET") { Description = "The servers' raft.backup.target: a folder, or s3://bucket/prefix." };
+        new("TARGET")
+        {
+            Description = "The backup target, as set in the servers' raft.backup.target. It is a folder, or "
+                + "s3://bucket/prefix.",
+        };
 
     private static RestoreGoal? ParseGoal(ArgumentResult result)
     {

@@ -22,8 +22,9 @@ internal sealed class BenchVerb
 
     private readonly Option<BenchOperation> _operation = new("--op")
     {
-        Description = "The operation. txn compares, reads and writes a key in one transaction. watch gives each key a watcher, and "
-            + "measures each put until the watcher has it. Default: put.",
+        Description = "The operation to measure. With txn, each operation compares, reads and writes a key "
+            + "in one transaction. With watch, each key has a watcher, and each put is timed until the "
+            + "watcher receives it. Default: put.",
         HelpName = "put|get|mixed|txn|watch",
         CustomParser = OneOf(
             ("put", BenchOperation.Put), ("get", BenchOperation.Get), ("mixed", BenchOperation.Mixed), ("txn", BenchOperation.Txn),
@@ -39,8 +40,8 @@ internal sealed class BenchVerb
 
     private readonly Option<int?> _inFlight = new("--in-flight")
     {
-        Description = "The number of operations in flight; with --rate, the maximum. "
-            + $"Default: {Defaults.InFlight}, with --rate {OpenLoopInFlight}.",
+        Description = "The number of concurrent operations. With --rate, this is an upper limit. The default "
+            + $"is {Defaults.InFlight} without --rate, and {OpenLoopInFlight} with --rate.",
         HelpName = "N",
         CustomParser = Parse.Count("number of operations in flight", 1, InFlightMax),
     };
@@ -70,7 +71,8 @@ internal sealed class BenchVerb
 
     private readonly Option<KeyDistribution> _distribution = new("--distribution")
     {
-        Description = "How keys are chosen; zipf prefers a few keys. Default: uniform.",
+        Description = "How keys are chosen. With zipf, a few keys get most of the operations. Default: "
+            + "uniform.",
         HelpName = "uniform|zipf|sequential",
         CustomParser = OneOf(
             ("uniform", KeyDistribution.Uniform), ("zipf", KeyDistribution.Zipf),
@@ -84,9 +86,11 @@ internal sealed class BenchVerb
         CustomParser = Parse.Count("number of clients", 1, ClientsMax),
     };
 
-    private readonly Option<TimeSpan?> _warmUp = Time("--warm-up", "The time before the measurement", Defaults.WarmUp);
+    private readonly Option<TimeSpan?> _warmUp =
+        Time("--warm-up", "How long to run before measuring", Defaults.WarmUp);
 
-    private readonly Option<TimeSpan?> _duration = Time("--seconds", "The time of the measurement", Defaults.Duration);
+    private readonly Option<TimeSpan?> _duration =
+        Time("--seconds", "How long to measure", Defaults.Duration);
 
     private readonly Option<bool> _noVerify = new("--no-verify")
     {
@@ -98,9 +102,11 @@ internal sealed class BenchVerb
         var options = new BenchVerb();
         var verb = new Verb(
             "bench",
-            "Runs a load against a cluster. Reports throughput, latencies, errors and CPU time (also of the nodes, if "
-                + "they run on this machine). Then reads back the acknowledged writes. Ctrl-C ends it early, with a report. "
-                + "Exit status 0: done; 1: an acknowledged write is missing; 2: wrong usage; 3: no quorum, or no answer.",
+            "Runs a load test against a cluster. Reports throughput, latencies, errors and CPU time. The CPU "
+                + "time of the servers is reported too, if they run on this machine. Afterwards, the command "
+                + "reads back the acknowledged writes. Ctrl-C ends the test early, and still prints the "
+                + "report. Exit status 0: done; 1: an acknowledged write is missing; 2: wrong usage; 3: no "
+                + "quorum, or no answer.",
             "raftakka bench --seed 127.0.0.1:4051",
             "raftakka bench --seed 127.0.0.1:4051 --op get --in-flight 1000 --seconds 30 --json",
             "raftakka bench --seed 127.0.0.1:4051 --op watch --keys 10000 --rate 1000",

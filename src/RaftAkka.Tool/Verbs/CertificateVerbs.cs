@@ -18,8 +18,9 @@ internal static class CertificateVerbs
     {
         var all = new Command(
             "cert",
-            "Creates certificates for raft.tls: a CA, and with it certificates for servers and clients. Only their owner can read "
-            + "the private keys. Certificates of another CA work as well.");
+            "Creates certificates for raft.tls. First create a CA, and then use it to sign certificates for "
+            + "servers and clients. Each private key file is readable only by its owner. You can also use "
+            + "certificates from another CA.");
         all.Add(Authority(console, program));
         all.Add(Node(console, program));
         all.Add(Client(console, program));
@@ -35,8 +36,9 @@ internal static class CertificateVerbs
         };
         var verb = new Verb(
             "ca",
-            "Creates a CA: ca.pem, which all servers and clients need, and ca.key. Keep ca.key on a safe machine: its owner can "
-            + "create certificates for servers.",
+            "Creates a CA. It consists of the certificate ca.pem, which all servers and clients need, and "
+            + "the private key ca.key. Keep ca.key on a safe machine, because anyone who has it can create "
+            + "server certificates.",
             $"{program} cert ca --dir certificates")
         {
             name, directory, days,
@@ -90,7 +92,8 @@ internal static class CertificateVerbs
         var name = NameArgument("The client's name, which is also the name of the files.");
         var verb = new Verb(
             "client",
-            "Creates a client's certificate, NAME.pem, and its private key, NAME.key. A server cannot use it.",
+            "Creates a client's certificate, NAME.pem, and its private key, NAME.key. A server cannot use "
+                + "this certificate.",
             $"{program} cert client orders-service")
         {
             name, directory, days,

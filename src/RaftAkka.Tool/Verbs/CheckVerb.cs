@@ -49,9 +49,9 @@ internal static class CheckVerb
         var set = NodeOverrides.MakeOption();
         var verb = new Verb(
             "check",
-            "Checks a settings file and its certificates. Writes the effective settings without "
-                + "passwords, and the memory plan of its servers. Starts nothing. Exit status 0: valid, "
-                + "perhaps with warnings; 2: mistakes.",
+            "Checks a settings file and its certificates, without starting anything. Prints the effective "
+                + "settings, except for passwords, and how a server would divide its memory. Exit status 0: "
+                + "the file is valid, possibly with warnings; 2: the file has errors.",
             $"{program} check hocon/node1.conf",
             $"{program} check hocon/cluster.conf --id n2 --data /var/lib/raft/n2")
         {

@@ -17,8 +17,8 @@ internal sealed class ClientOptions(ClusterId? fallbackCluster = null)
 
     private readonly Option<string[]> _seeds = new("--seed")
     {
-        Description = "The address of a server, instead of those in the file. The client learns the others from it. "
-            + "May be repeated.",
+        Description = "The address of a server to connect to, instead of the servers in the --config file. "
+            + "The client learns the other addresses from this server. May be repeated.",
         HelpName = "HOST:PORT",
         Arity = ArgumentArity.OneOrMore,
         CustomParser = Parse.Addresses,
@@ -27,13 +27,14 @@ internal sealed class ClientOptions(ClusterId? fallbackCluster = null)
     private readonly Option<string?> _config = new("--config")
     {
         Description = "A HOCON file with the cluster's name and servers, such as hocon/client.conf or a "
-            + $"node's file. Default: the file that {ConfigVariable} names, if it is set.",
+            + "server's settings file. Default: the file named by the environment variable "
+            + $"{ConfigVariable}, if it is set.",
         HelpName = "FILE",
     };
 
     private readonly Option<ClusterId?> _cluster = new("--cluster")
     {
-        Description = "The cluster's name. Default: from the file, or "
+        Description = "The cluster's name. Default: the name in the --config file, or "
             + $"{fallbackCluster ?? ClientTarget.DefaultCluster}.",
         HelpName = "NAME",
         CustomParser = Parse.ClusterId,
@@ -41,17 +42,21 @@ internal sealed class ClientOptions(ClusterId? fallbackCluster = null)
 
     private readonly Option<GroupName?> _group = new("--group")
     {
-        Description = "The group's name, if the servers host several. Default: from the file, or raft.",
+        Description = "The name of the Raft group, if the servers host several groups. Default: the group in "
+            + "the --config file, or raft.",
         HelpName = "NAME",
         CustomParser = Parse.GroupName,
     };
 
     private readonly Option<TimeSpan?> _timeout = new(TimeoutName)
     {
-        Description = "The timeout, such as 500ms, 5s or 2m. Default: from the file, or 10s" + (
+        Description = "The timeout, such as 500ms, 5s or 2m. " + (
             fallbackCluster is null
-                ? "; 2s for status; 1m for init, snapshot, backup, verify, repair and member add."
-                : ". It applies to each step."),
+                ? "The default is 2s for status, 4h for backups take, and 1m for init, snapshot, backup, "
+                    + "verify, repair and member add. Other commands use the timeout in the --config file, "
+                    + "or 10s if none is set."
+                : "It applies to each step of the command separately. The default is 1m for init. Other "
+                    + "commands use the timeout in the --config file, or 10s if none is set."),
         HelpName = "TIME",
         CustomParser = Parse.Duration,
     };

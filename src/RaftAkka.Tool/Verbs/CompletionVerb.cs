@@ -18,8 +18,8 @@ internal static class CompletionVerb
         shell.AcceptOnlyFromAmong("bash", "zsh");
         var verb = new Verb(
             "completion",
-            "Prints a script with which a shell completes commands and options. Load it in the file that your shell reads at its "
-                + "start.",
+            "Prints a shell script for tab completion of commands and options. Load the script in your "
+                + "shell's startup file.",
             "source <(raftakka completion bash)",
             "source <(raftakka completion zsh)")
         {

@@ -12,18 +12,17 @@ namespace RaftAkka.Tool.Verbs;
 internal static class DataVerbs
 {
     private const string RestoreDescription =
-        "Creates the data directory of one server of a new cluster from a backup. Run it for one server, start "
-        + "that as usual, and start the others empty. Only if FILE is a file and you give --cluster, run it for "
-        + "each server instead, with the same FILE and NAME. Several groups get a folder each. "
-        + "The servers start with the state of the backup and with its client "
-        + "sessions, so a command that was applied before is not applied again. The members are those of the servers' "
-        + "files. Run 'raftakka init' afterwards only with dns: in raft.servers, or if you use raft.servers "
-        + "and have restored each server. "
-        + "A file is verified before anything is written, and a directory that is not empty is "
-        + "refused. After an interrupted restore, no node starts with the directory: run the restore again. "
-        + "Keys keep their revisions; the store's own revision jumps ahead, so that fencing tokens do not repeat. "
-        + "A journal's offsets jump likewise, and readers beyond the last restored offset fail. "
-        + "Exit status 0: done; 1: the backup is damaged, or a disk error; 2: wrong usage, nothing was changed.";
+        "Creates the data directory of one server of a new cluster from a backup. Usually you restore only "
+        + "one server, and start the others with empty data directories. If FILE is a backup file and you "
+        + "pass --cluster, restore every server instead, with the same file and cluster name. The servers' "
+        + "settings files determine the members. Run 'raftakka init' afterwards only if raft.servers has a "
+        + "dns: entry, or if you use raft.servers and have restored every server.\n\n"
+        + "The backup includes the client sessions, so a command that was already applied is not applied "
+        + "again. Keys keep their revisions. The store's own revision jumps ahead, so that fencing tokens do "
+        + "not repeat. A journal's offsets also jump ahead, and readers that are past the last restored "
+        + "offset fail.\n\n"
+        + "Exit status 0: done; 1: the backup is corrupt, or a disk error occurred; 2: wrong usage, and "
+        + "nothing was changed.";
 
     public static Verb Inspect(ToolConsole console) => Inspect("raftakka", (directory, isJson) =>
     {
@@ -44,10 +43,10 @@ internal static class DataVerbs
         };
         var verb = new Verb(
             "inspect",
-            "Shows what a data directory contains, and whether it is valid. Reads every byte, like a start, and changes "
-                + "nothing. The server must not run, and cannot start during the inspection. "
-                + "Exit status 0: valid; 1: damaged, with advice; 2: not a data directory, or not readable; "
-                + "3: a running node uses it.",
+            "Shows what a data directory contains, and whether it is valid. The command reads every byte, as "
+                + "a starting server does, and changes nothing. The server must be stopped, and cannot start "
+                + "during the inspection. Exit status 0: valid; 1: corrupt, and the output says what to do; "
+                + "2: not a data directory, or not readable; 3: a running server is using the directory.",
             $"{program} inspect /var/lib/raft/n1",
             $"{program} inspect --json raftakka-data/n1")
         {
@@ -69,19 +68,23 @@ internal static class DataVerbs
     {
         var file = new Argument<string>("FILE")
         {
-            Description = "A backup target, which is a folder or s3://bucket/prefix. Or a file of 'raftakka backup' or "
-                + "'etcdctl snapshot save', also from etcd 3.4 to 3.6.",
+            Description = "A backup target or a backup file. A target is a folder or s3://bucket/prefix. A "
+                + "file can come from 'raftakka backup' or from 'etcdctl snapshot save', including snapshots "
+                + "of etcd 3.4 to 3.6. A file is verified before anything is written.",
         };
         var data = new Option<string>("--data")
         {
-            Description = "The new server's data directory. It must be empty or missing.",
+            Description = "The new server's data directory, which must be empty or not exist yet. If you "
+                + "restore several groups, each gets its own folder in this directory. If a restore is "
+                + "interrupted, no server starts with the directory until you run the restore again.",
             HelpName = "DIR",
             Required = true,
         };
         var cluster = new Option<ClusterId?>("--cluster")
         {
-            Description = "Another name for the new cluster, such as for a rehearsal. Write it into the servers' files, "
-                + "too. Default: the old name, and the new cluster replaces the old one.",
+            Description = "A different name for the new cluster, for example to rehearse a restore. Put the "
+                + "same name into the servers' settings files. By default, the new cluster keeps the old "
+                + "name and replaces the old cluster.",
             HelpName = "NAME",
             CustomParser = Parse.ClusterId,
         };
@@ -94,8 +97,9 @@ internal static class DataVerbs
         };
         var group = new Option<GroupName?>("--group")
         {
-            Description = "The group's new name, so that it can share a port with another group. Default: the name in the backup. "
-                + "With a target, the only group to restore.",
+            Description = "If FILE is a backup target, restore only this group. If FILE is a backup file, "
+                + "give the group this name, so that it can share a port with another group. By default, a "
+                + "group keeps the name that it has in the backup.",
             HelpName = "NAME",
             CustomParser = Parse.GroupName,
         };

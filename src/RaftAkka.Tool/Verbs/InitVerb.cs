@@ -30,11 +30,12 @@ internal static class InitVerb
     {
         var verb = new Verb(
             "init",
-            "Bootstraps a new cluster. Its servers have raft.servers, and must all run. Waits for them, "
-                + "and then for a leader. Safe to repeat, but never let it run by itself: after the loss of "
-                + "all disks, it would bootstrap an empty cluster. Exit status 0: bootstrapped, or the "
-                + "cluster exists; 1: refused; 2: wrong usage; 3: no leader in time, by default 1m; "
-                + "4: not permitted.",
+            "Bootstraps a new cluster. Use it for servers that are configured with raft.servers. The command "
+                + "waits until all of those servers are running, and then until they have elected a leader. "
+                + "It is safe to repeat, but never run it automatically. If all disks were lost, an "
+                + "automatic run would bootstrap an empty cluster. Exit status 0: bootstrapped, or the "
+                + "cluster already exists; 1: refused; 2: wrong usage; 3: no leader within the timeout, "
+                + "which is 1m by default; 4: not permitted.",
             $"{program} init --config hocon/local.conf");
         options.AddTo(verb);
         return verb;

@@ -11,18 +11,24 @@ internal sealed partial class KeyVerbs
     {
         var conditions = new Option<Condition[]>("--if")
         {
-            Description = $"A condition: {TransactionWords.Conditions}. May be repeated; all must hold.",
+            Description = "A condition: 'exists KEY', 'absent KEY', 'lease KEY = ID' or 'value KEY = VALUE'. "
+                + "You can also compare a key's version, or the revision at which the key was created or "
+                + "last modified, as in 'version KEY != 1', 'created KEY < 1' and 'modified KEY > 1'. Each "
+                + "of these comparisons, and that of the value, accepts the operators =, !=, < and >. Repeat "
+                + "the option to give several conditions, all of which must hold.",
             HelpName = "CONDITION",
             Arity = ArgumentArity.OneOrMore,
             CustomParser = TransactionWords.ParseConditions,
         };
-        var then = Operations("--then", "An operation if all conditions hold");
-        var otherwise = Operations("--else", "An operation if one does not");
+        var then = Operations("--then", "An operation to run if all conditions hold");
+        var otherwise = Operations("--else", "An operation to run if any condition fails");
         return MakeReading(
-            new Verb("txn", "Runs a transaction: if all conditions hold, the operations after --then, otherwise those after --else, "
-                + "as one change. Put keys and values with spaces into quotes. Writes the keys that it reads like 'list'. Exit status "
-                + "0: the conditions held; 1: they did not, and the operations after --else took effect, or a definite failure; 2: "
-                + "wrong usage; 3: outcome unknown, or no quorum within the timeout.",
+            new Verb("txn", "Runs a transaction. If all conditions hold, the --then operations run. "
+                + "Otherwise the --else operations run. Either way, the transaction is one atomic change. "
+                + "Quote any key or value that contains spaces. Keys that the transaction reads are printed "
+                + "in the same format as by 'list'. Exit status 0: the conditions held; 1: a condition "
+                + "failed and the --else operations took effect, or a definite failure; 2: wrong usage; 3: "
+                + "outcome unknown, or no quorum within the timeout.",
                 "raftakka txn --seed 127.0.0.1:4051 --if 'value seat/12 = free' --then 'put seat/12 ann' --else 'get seat/12'",
                 "raftakka txn --seed 127.0.0.1:4051 --then 'put a 1' --then 'del b' --then 'clear old/'")
             {
@@ -41,14 +47,15 @@ internal sealed partial class KeyVerbs
     {
         var revision = new Argument<long?>("REVISION")
         {
-            Description = "The earliest revision that can still be read afterwards. Default: the current one.",
+            Description = "The earliest revision that can still be read afterwards. Default: the current "
+                + "revision.",
             Arity = ArgumentArity.ZeroOrOne,
             CustomParser = Parse.Revision,
         };
         return Make(
-            new Verb("compact", "Drops the history before a revision. Servers do this automatically. "
-                + "Current values remain. Old ones stay in the log, snapshots and backups until those are "
-                + "replaced." + Statuses,
+            new Verb("compact", "Drops the history before a revision. Servers also do this automatically. "
+                + "Current values are not affected. Old values stay in the log, in snapshots and in backups "
+                + "until those files are replaced." + Statuses,
                 "raftakka compact --seed 127.0.0.1:4051")
             {
                 revision,

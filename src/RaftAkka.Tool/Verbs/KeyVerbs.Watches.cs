@@ -18,28 +18,34 @@ internal sealed partial class KeyVerbs
         var exact = new Option<bool>("--exact") { Description = "Watch only the key PREFIX itself." };
         var from = new Option<long?>("--from-revision")
         {
-            Description = "The first revision whose changes are written. It must still be in the history. Default: the next one.",
+            Description = "Start with the changes of this revision, which must still be in the history. "
+                + "Default: the next revision.",
             HelpName = "REVISION",
             CustomParser = Parse.Revision,
         };
         var only = new Option<ChangeKind?>("--only")
         {
-            Description = "The only kind of changes to write. Default: both kinds.",
+            Description = "Print only this kind of change. Default: both kinds.",
             HelpName = "put|del",
             CustomParser = result => Parse.OneOf<ChangeKind?>(result, ("put", ChangeKind.Put), ("del", ChangeKind.Delete)),
         };
-        var previous = new Option<bool>("--previous") { Description = "With --json, also write the entry before each change." };
+        var previous = new Option<bool>("--previous")
+        {
+            Description = "With --json, also print the entry as it was before each change.",
+        };
         var limit = new Option<int?>("--limit")
         {
-            Description = "End after this number of changes, and the others of the same revision. Default: no end.",
+            Description = "Stop after this many changes. Any remaining changes of the same revision are "
+                + "still printed. Default: no limit.",
             HelpName = "COUNT",
             CustomParser = Parse.Count("limit", 1, int.MaxValue),
         };
         return MakeReading(
-            new Verb("watch", "Writes the changes of keys as they happen. Stop it with Ctrl+C. Each change is a "
-                + "line with the revision, 'put' or 'del', the key, and the new value, with tabs between them; with --json, each "
-                + "revision is a document on a line. It continues after changes of leader, and misses nothing. If the history no longer "
-                + "has the next revision, it fails." + Statuses,
+            new Verb("watch", "Prints changes to keys as they happen. Stop the command with Ctrl+C. Each "
+                + "change is one line with these tab-separated fields: the revision, 'put' or 'del', the "
+                + "key, and the new value. With --json, each revision is one line of JSON. The watch "
+                + "continues when the leader changes, and misses no change. It fails if the next revision "
+                + "that it needs has already been dropped from the history." + Statuses,
                 "raftakka watch --seed 127.0.0.1:4051 config/",
                 "raftakka watch --seed 127.0.0.1:4051 --exact colour --limit 1")
             {

@@ -33,10 +33,12 @@ internal sealed partial class KeyVerbs
     private Verb Put()
     {
         var key = Text("KEY", "The key.");
-        var value = Text("VALUE", "The value, as UTF-8; - reads it from standard input, byte for byte.");
+        var value = Text("VALUE", "The value, which is stored as UTF-8. Pass - to read the value from "
+            + "standard input, byte for byte.");
         var lease = new Option<LeaseId>("--lease")
         {
-            Description = "The lease whose end deletes the key. Default: no lease, also if the key had one.",
+            Description = "Attach the key to this lease, so that the key is deleted when the lease expires "
+                + "or is revoked. Without this option, the key is detached from any lease that it had.",
             HelpName = "ID",
             CustomParser = Parse.Lease,
         };
@@ -56,8 +58,8 @@ internal sealed partial class KeyVerbs
         var key = Text("KEY", "The key.");
         var revision = RangeOptions.Revision();
         return MakeReading(
-            new Verb("get", "Reads a value. Writes only its bytes to standard output, and a newline if that is a terminal. "
-                + "Fails if the key is absent." + Statuses,
+            new Verb("get", "Reads a value. Writes only the value's bytes to standard output. A newline is "
+                + "added if standard output is a terminal. Fails if the key is absent." + Statuses,
                 "raftakka get --seed 127.0.0.1:4051 colour",
                 "raftakka get --config hocon/client.conf --consistency stale colour")
             {
@@ -85,7 +87,8 @@ internal sealed partial class KeyVerbs
         var expected = Text("OLD", "The expected value.");
         var wanted = Text("NEW", "The new value.");
         return Make(
-            new Verb("cas", "Writes a value if the key has the expected one, and fails otherwise." + Statuses,
+            new Verb("cas", "Writes a new value only if the key has the expected value. Otherwise the "
+                + "command fails." + Statuses,
                 "raftakka cas --seed 127.0.0.1:4051 colour blue green")
             {
                 key, expected, wanted,
@@ -104,10 +107,11 @@ internal sealed partial class KeyVerbs
             DefaultValueFactory = static _ => "",
         };
         var range = new RangeOptions();
-        var verb = new Verb("list", "Lists keys and their values, one line each, with a tab between them. Line breaks and control "
-            + "characters are escaped with a backslash. The list is read page by page, so it may have any length, but it misses "
-            + "changes to keys on earlier pages. With any of the options from --revision to --count, all pages have the same "
-            + "revision." + Statuses,
+        var verb = new Verb("list", "Lists keys and their values. Each line has a key, a tab and the value. "
+            + "Line breaks and control characters are escaped with a backslash. The list is read page by "
+            + "page, so it can be of any length. By default, it misses changes to keys on pages that were "
+            + "already read. If you pass --revision, --limit, --descending, --keys-only or --count, or sort "
+            + "by anything but the key, all pages show the store at the same revision." + Statuses,
             "raftakka list --seed 127.0.0.1:4051 user/",
             "raftakka list --seed 127.0.0.1:4051 --sort modified --descending --limit 10")
         {
@@ -124,10 +128,11 @@ internal sealed partial class KeyVerbs
     }
 
     private Verb Status() => Make(
-        new Verb("status", "Shows the state of every server. Once it has reached a seed, it waits for each server until a "
-            + "connection to it fails, or for the timeout. Exit status 0: the cluster has a quorum, even if some servers cannot be "
-            + "reached from here; 3: it has none, too few servers answer to tell, or each running voter is "
-            + "suspended or has no usable state. Unknown values are null in JSON.",
+        new Verb("status", "Shows the state of every server. After reaching one seed, the command waits for "
+            + "each server until that server answers, the connection fails, or the timeout expires. In JSON "
+            + "output, unknown values are null. Exit status 0: the cluster has a quorum, even if some "
+            + "servers cannot be reached from here; 3: the cluster has no quorum, too few servers answer to "
+            + "tell, or each running voter is suspended or has no usable state.",
             "raftakka status --seed 127.0.0.1:4051 --seed 127.0.0.1:4052",
             "raftakka status --config hocon/client.conf --json"),
         (commands, _, stop) => commands.StatusAsync(stop));
@@ -136,9 +141,10 @@ internal sealed partial class KeyVerbs
     {
         var server = Text("SERVER", "The server's id.");
         return Make(
-            new Verb("snapshot", "Makes a server write a snapshot now, and delete the log before it. Servers do this "
-                + "automatically; the command is useful before a backup or an upgrade. Waits a minute, or --timeout, and "
-                + "reports the last index of the snapshot." + Statuses,
+            new Verb("snapshot", "Makes a server write a snapshot now, and delete the older log entries. "
+                + "Servers also do this automatically, but the command is useful before a backup or an "
+                + "upgrade. It waits up to a minute, or for --timeout, and reports the last log index that "
+                + "the snapshot covers." + Statuses,
                 "raftakka snapshot --seed 127.0.0.1:4051 n1")
             {
                 server,
@@ -159,12 +165,14 @@ internal sealed partial class KeyVerbs
         };
         var force = new Option<bool>("--force") { Description = "Replace an existing file." };
         return make(
-            new Verb("backup", "Writes the cluster's state to a file. The backup contains everything that was acknowledged "
-                + "before the command started, like a linearizable read, and perhaps later writes; this needs a quorum. The "
-                + "servers keep serving clients. The file gets its name when it is complete, verified and on the disk. "
-                + $"'{program} restore' creates a new cluster from it. Gives up after a minute, or --timeout, without "
-                + "progress. Exit status 0: done; 1: no backup, with the reason; 2: wrong usage; 3: no answer from "
-                + "a server that could provide it; 4: not permitted.",
+            new Verb("backup", "Writes the cluster's state to a file. The backup contains every write that "
+                + "was acknowledged before the command started, and may contain later writes. Like a "
+                + "linearizable read, it needs a quorum. The servers keep serving clients. The file appears "
+                + $"under its final name only when it is complete, verified and on disk. Use '{program} "
+                + "restore' to create a new cluster from the file. The command gives up if it makes no "
+                + "progress for a minute, or for --timeout. Exit status 0: done; 1: no backup, with the "
+                + "reason; 2: wrong usage; 3: no answer from a server that could provide the backup; 4: not "
+                + "permitted.",
                 $"{program} backup --seed 127.0.0.1:4051 friday.backup",
                 $"{program} backup --config hocon/client.conf --server n2 --force latest.backup")
             {

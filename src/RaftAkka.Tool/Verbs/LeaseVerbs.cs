@@ -16,17 +16,21 @@ internal sealed class LeaseVerbs(ToolConsole console, Services services)
 
     public Verb Make() => new(
         "lease",
-        "Grants, renews, revokes and shows leases. When a lease ends, the store deletes the keys that 'put --lease' has attached to it.",
+        "Grants, renews, revokes and shows leases. When a lease expires or is revoked, the store deletes the "
+            + "keys that were attached to it with 'put --lease'.",
         "raftakka lease grant --seed 127.0.0.1:4051 30s",
         "raftakka lease list --seed 127.0.0.1:4051")
     {
         Grant(),
         ForLease("renew", "Restarts a lease's time to live.", (commands, lease) => commands.RenewAsync(lease)),
         ForLease(
-            "keep", "Renews a lease until the command is stopped, and then leaves it to expire. Fails when the lease is lost.",
+            "keep", "Keeps renewing a lease until you stop the command. The lease is then left to expire. "
+                + "The command fails if the lease is lost.",
             (commands, lease) => commands.KeepAsync(lease)),
         ForLease("revoke", "Ends a lease, and deletes its keys in one revision.", (commands, lease) => commands.RevokeAsync(lease)),
-        ForLease("show", "Writes a lease's keys, one line each, and its remaining time.", (commands, lease) => commands.ShowAsync(lease)),
+        ForLease(
+            "show", "Prints a lease's keys, one per line, and its remaining time to live.",
+            (commands, lease) => commands.ShowAsync(lease)),
         WithAction(
             new Verb("list", "Lists all leases." + Statuses, "raftakka lease list --seed 127.0.0.1:4051 --json"),
             (commands, _) => commands.ListAsync()),
@@ -41,7 +45,8 @@ internal sealed class LeaseVerbs(ToolConsole console, Services services)
             CustomParser = Parse.TimeToLive,
         };
         return WithAction(
-            new Verb("grant", "Creates a lease, and writes its id." + Statuses, "raftakka lease grant --seed 127.0.0.1:4051 30s")
+            new Verb("grant", "Creates a lease, and prints its id." + Statuses,
+                "raftakka lease grant --seed 127.0.0.1:4051 30s")
             {
                 timeToLive,
             },
@@ -50,7 +55,11 @@ internal sealed class LeaseVerbs(ToolConsole console, Services services)
 
     private Verb ForLease(string name, string description, Func<LeaseCommands, LeaseId, Task> run)
     {
-        var lease = new Argument<LeaseId>("ID") { Description = "The id that 'lease grant' wrote.", CustomParser = Parse.Lease };
+        var lease = new Argument<LeaseId>("ID")
+        {
+            Description = "The lease's id, as printed by 'lease grant'.",
+            CustomParser = Parse.Lease,
+        };
         return WithAction(
             new Verb(name, description + Statuses, $"raftakka lease {name} --seed 127.0.0.1:4051 694d77aa9e38260f") { lease },
             (commands, result) => run(commands, result.GetValue(lease)));
@@ -60,7 +69,8 @@ internal sealed class LeaseVerbs(ToolConsole console, Services services)
     {
         var prefix = new Option<string?>("--prefix")
         {
-            Description = "The prefix of the lease's keys, for a certificate that is limited to it. Default: all keys.",
+            Description = "Work only with leases that are restricted to keys with this prefix. You need this "
+                + "option if your certificate only gives access to that prefix. Default: all keys.",
             HelpName = "PREFIX",
         };
         var options = new ClientOptions();

@@ -12,27 +12,38 @@ namespace RaftAkka.Tool.Verbs;
 internal sealed class LockVerbs(ToolConsole console, Services services)
 {
     private const string Holding =
-        $" The command gets the fencing token in {GuardedCommand.TokenVariable}, and the signals for raftakka. It is killed with its "
-        + "children if the hold is lost, or raftakka is killed. A wait outlasts an outage. "
-        + "HUP, INT, QUIT, TERM, USR1, USR2, ALRM and WINCH reach the command once, and it keeps the hold "
-        + "until it ends. If it ends of a signal, or after one of the first four, its children get TERM, "
-        + "and keep the hold until they end. Children that outlive their parent are only found on Linux, "
-        + "and only if they keep their environment. "
-        + "Without a command, raftakka writes the token, and holds until it is stopped. Exit status: that "
-        + "of the command, or 128 plus its signal; or 0: released; 1: not acquired; 2: wrong usage, or the "
-        + "command cannot start; 3: lost, or no quorum within the timeout; 4: not permitted.";
+        " Waiting continues through an outage of the cluster. The command receives the fencing token in the "
+        + $"environment variable {GuardedCommand.TokenVariable}. If the hold (the lock or the leadership) is "
+        + "lost, or if raftakka is killed, the command and its child processes are killed. If you give no "
+        + "command, raftakka prints the token, and keeps the hold until you stop it.\n\n"
+        + "The signals HUP, INT, QUIT, TERM, USR1, USR2, ALRM and WINCH are passed on to the command, which "
+        + "receives each signal once. The hold is kept until the command exits. If a signal kills the "
+        + "command, or the command exits after HUP, INT, QUIT or TERM, raftakka sends TERM to its remaining "
+        + "child processes. It releases the hold only when they have exited. Child processes that outlive "
+        + "their parent can be found only on Linux, and only if they keep their environment variables.\n\n"
+        + "If the command runs, raftakka exits with the command's status, or with 128 plus the number of the "
+        + "signal that killed the command. Otherwise, or if the hold is lost, the exit status is 0: "
+        + "released; 1: not acquired; 2: wrong usage, or the command cannot start; 3: the hold was lost, or "
+        + "no quorum within the timeout; 4: not permitted.";
 
     private readonly ClientOptions _client = new();
-    private readonly Argument<string> _name = new("NAME") { Description = "The name: up to 256 bytes, without #." };
+    private readonly Argument<string> _name = new("NAME")
+    {
+        Description = "The name of the lock or election. It can have up to 256 bytes, "
+            + "and must not contain #.",
+    };
 
     private readonly Argument<string[]> _command = new("COMMAND")
     {
-        Description = "A program and its arguments, after --.", Arity = ArgumentArity.ZeroOrMore,
+        Description = "The program to run and its arguments. Put them after --.",
+        Arity = ArgumentArity.ZeroOrMore,
     };
 
     private readonly Option<TimeSpan?> _timeToLive = new("--ttl")
     {
-        Description = "How long others wait if this process dies. The hold outlasts an outage of half this time. Default: 10s.",
+        Description = "The time to live of the hold. If this process dies, other candidates wait up to this "
+            + "long before one takes over. The hold survives a cluster outage of up to half this time. "
+            + "Default: 10s.",
         HelpName = "TIME",
         CustomParser = Parse.TimeToLive,
     };
@@ -56,10 +67,19 @@ internal sealed class LockVerbs(ToolConsole console, Services services)
 
     public Verb Elect()
     {
-        var candidate = new Option<string?>("--as") { Description = "Campaign with this value, such as an address.", HelpName = "VALUE" };
-        var follow = new Option<bool>("--follow") { Description = "Without --as: also write each later leader, until stopped." };
-        var verb = new Verb("elect", "Shows an election's leader, or campaigns. Writes the leader's token and value, with a tab between "
-            + "them, and fails if there is none. With --as, it waits until it leads, and then runs a command." + Holding,
+        var candidate = new Option<string?>("--as")
+        {
+            Description = "Become a candidate, and publish this value while leading, for example an address.",
+            HelpName = "VALUE",
+        };
+        var follow = new Option<bool>("--follow")
+        {
+            Description = "Keep running, and print each new leader. Cannot be combined with --as.",
+        };
+        var verb = new Verb("elect", "Shows an election's leader, or takes part as a candidate. Without "
+            + "--as, raftakka prints the leader's token and value, separated by a tab, and fails if there is "
+            + "no leader. With --as, raftakka waits until it becomes the leader, and then runs a "
+            + "command." + Holding,
             "raftakka elect --seed 127.0.0.1:4051 scheduler --as host-1 -- ./scheduler.sh",
             "raftakka elect --seed 127.0.0.1:4051 scheduler --follow")
         {

@@ -52,14 +52,15 @@ internal sealed class MemberVerbs(string program, UseMembers use, ClusterId? fal
     {
         var id = new Argument<ServerId?>("ID")
         {
-            Description = "The next leader. Default: the current leader chooses it by priority and by progress.",
+            Description = "The id of the next leader. By default, the current leader chooses a server by its "
+                + "priority and by how up to date its log is.",
             Arity = ArgumentArity.ZeroOrOne,
             CustomParser = Parse.ServerId,
         };
         return WithAction(
-            new Verb("transfer", "Transfers leadership without an outage: commands wait during the transfer. If the next leader is "
-                + "dead, or its replay of the log makes no progress for 5 s, the current leader gives up "
-                + "and continues." + Statuses,
+            new Verb("transfer", "Transfers leadership without an outage. Clients' commands wait during the "
+                + "transfer. If the chosen server is down, or makes no progress in replaying the log for "
+                + "5 s, the current leader gives up the transfer and remains the leader." + Statuses,
                 $"{program} transfer --seed 127.0.0.1:4051 n2", $"{program} transfer --config hocon/client.conf")
             {
                 id,
@@ -94,9 +95,10 @@ internal sealed class MemberVerbs(string program, UseMembers use, ClusterId? fal
         };
         var noWait = new Option<bool>("--no-wait") { Description = "Do not wait until the server is a voter." };
         return WithAction(
-            new Verb("add", "Adds a server. Start it with raft.join = on, before or after this command. The server does not count "
-                + "for any majority until it has received the snapshot and the log; then it becomes a voter automatically. "
-                + "The command waits for that, up to a minute or --timeout." + Statuses,
+            new Verb("add", "Adds a server. Start the new server with raft.join = on, either before or after "
+                + "you run this command. The server does not count towards a majority until it has received "
+                + "the snapshot and the log. It then becomes a voter automatically. The command waits for "
+                + "that for up to a minute, or for --timeout." + Statuses,
                 $"{program} member add --seed 127.0.0.1:4051 n6 192.0.2.6:4051",
                 $"{program} member add --config hocon/client.conf --replica reports 192.0.2.9:4051")
             {
@@ -111,8 +113,9 @@ internal sealed class MemberVerbs(string program, UseMembers use, ClusterId? fal
     {
         var id = Id("The server's id.");
         return WithAction(
-            new Verb("remove", "Removes a server permanently, running or not, even the leader. Its id cannot be used again: to "
-                + "return, the server needs a new id and an empty data directory." + Statuses,
+            new Verb("remove", "Removes a server permanently. The server can be running or stopped, and can "
+                + "be the leader. Its id cannot be used again. To rejoin, the server needs a new id and an "
+                + "empty data directory." + Statuses,
                 $"{program} member remove --seed 127.0.0.1:4051 n2")
             {
                 id,
@@ -125,8 +128,9 @@ internal sealed class MemberVerbs(string program, UseMembers use, ClusterId? fal
     {
         var id = Id("The server's id.");
         return WithAction(
-            new Verb("promote", "Makes a learner or a replica a voter now, even if it is far behind. This is safe, but commits may "
-                + "have to wait for it." + Statuses,
+            new Verb("promote", "Promotes a learner or a replica to a voter immediately, even if it is far "
+                + "behind. This is safe, but commits may have to wait until the server has caught "
+                + "up." + Statuses,
                 $"{program} member promote --seed 127.0.0.1:4051 reports")
             {
                 id,
@@ -146,13 +150,15 @@ internal sealed class MemberVerbs(string program, UseMembers use, ClusterId? fal
         };
         var priority = new Option<int?>("--priority")
         {
-            Description = "The server's priority as a leader: the leader transfers leadership to an up-to-date "
-                + "server with a higher priority. Default: 0.",
+            Description = "The server's priority for leadership. A leader hands over to any up-to-date "
+                + "server that has a higher priority than its own. Default: 0.",
             HelpName = "N",
         };
         return WithAction(
-            new Verb("update", "Changes the address of a server that has moved with its data, or its priority as a leader. "
-                + "Servers and clients learn the address from the log. Correct it in the server's own file, too." + Statuses,
+            new Verb("update", "Changes a server's address or its priority for leadership. Change the "
+                + "address when the server has moved together with its data. Other servers and clients learn "
+                + "the new address from the log, but you must also correct it in the moved server's own "
+                + "settings file." + Statuses,
                 $"{program} member update --seed 127.0.0.1:4051 n2 192.0.2.12:4051",
                 $"{program} member update --config hocon/client.conf n1 --priority 1")
             {

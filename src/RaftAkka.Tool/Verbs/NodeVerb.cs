@@ -13,39 +13,42 @@ internal sealed class NodeVerb
 
     private readonly Option<ServerId?> _id = new("--id")
     {
-        Description = "The server's id, instead of that in the file.",
+        Description = "The server's id. Overrides the id in the settings file.",
         HelpName = "ID",
         CustomParser = Parse.ServerId,
     };
 
     private readonly Option<int?> _port = new("--port")
     {
-        Description = "The server's port. With raft.servers, it chooses among the servers on this machine, or adds one. With "
-            + "raft.members, it replaces that in the file, and the other servers' files must contain the same port.",
+        Description = "The server's port. If the settings file uses raft.servers, the port selects one of "
+            + "the servers listed for this machine, or adds a server if none has that port. If the file uses "
+            + "raft.members, the port overrides this server's port in that list. The other servers' files "
+            + "must then contain the same port.",
         HelpName = "PORT",
         CustomParser = Parse.Port,
     };
 
     private readonly Option<string?> _address = new("--address")
     {
-        Description = "With raft.servers: the address at which others reach the server. Default: raft.address in the file, or "
-            + "the entry whose host is this machine.",
+        Description = "The address at which others reach this server, if the settings file uses "
+            + "raft.servers. Default: raft.address in the file, or else the entry of raft.servers whose host "
+            + "is this machine.",
         HelpName = "HOST:PORT",
         CustomParser = Parse.Address,
     };
 
     private readonly Option<string?> _listen = new("--listen")
     {
-        Description = "The address to listen on, instead of raft.listen in the file, if it is not the address "
-            + "that others use: in a container, behind a port mapping. 0.0.0.0:PORT or [::]:PORT listens on all "
-            + "addresses of this machine.",
+        Description = "The address to listen on. Overrides raft.listen in the settings file. Use it when "
+            + "others reach the server at a different address, for example in a container or behind a port "
+            + "mapping. 0.0.0.0:PORT or [::]:PORT listens on all addresses of this machine.",
         HelpName = "HOST:PORT",
         CustomParser = Parse.ListenAddress,
     };
 
     private readonly Option<string?> _data = new("--data")
     {
-        Description = "The data directory, instead of that in the file.",
+        Description = "The data directory. Overrides the directory in the settings file.",
         HelpName = "DIR",
     };
 
@@ -53,8 +56,9 @@ internal sealed class NodeVerb
 
     private readonly Option<LogLevel?> _level = new("--log-level")
     {
-        Description = "The least important events to log: error, warning, info or debug. Default: akka.loglevel in the "
-            + "file, or info. SIGUSR1 switches a running server to debug, and back.",
+        Description = "The lowest level to log: error, warning, info or debug. Default: akka.loglevel in the "
+            + "settings file, or info. Send SIGUSR1 to switch a running server to debug, and again to switch "
+            + "it back.",
         HelpName = "LEVEL",
         CustomParser = result => Parse.OneOf<LogLevel?>(
             result, ("error", LogLevel.ErrorLevel), ("warning", LogLevel.WarningLevel), ("info", LogLevel.InfoLevel),
@@ -63,8 +67,8 @@ internal sealed class NodeVerb
 
     private readonly Option<LogFormat?> _format = new("--log-format")
     {
-        Description = "The form of the log on standard error: text, json (one object per line) or systemd (with the "
-            + "priorities of its journal). Default: systemd if the log goes to the journal, otherwise text.",
+        Description = "The format of the log on standard error: text, json (one object per line) or systemd "
+            + "(with priorities for journald). Default: systemd if the log goes to journald, otherwise text.",
         HelpName = "FORMAT",
         CustomParser = result => Parse.OneOf<LogFormat?>(
             result, ("text", LogFormat.Text), ("json", LogFormat.Json), ("systemd", LogFormat.Systemd)),
@@ -72,16 +76,16 @@ internal sealed class NodeVerb
 
     private readonly Option<string?> _etcd = new("--etcd")
     {
-        Description = "Serve etcd's v3 API, as gRPC and JSON, on this address. With raft.tls, callers need a certificate. "
-            + "Default: raft.etcd.listen in the file, if it is set.",
+        Description = "Serve etcd's v3 API, as gRPC and JSON, on this address. If raft.tls is enabled, "
+            + "callers need a certificate. Default: raft.etcd.listen in the settings file, if it is set.",
         HelpName = "HOST:PORT",
         CustomParser = Parse.ListenAddress,
     };
 
     private readonly Option<string?> _http = new("--http")
     {
-        Description = "Serve a live page of the cluster, /metrics (Prometheus), /health/live and /health/ready on this address. "
-            + "Everybody who can connect can read them. Default: not served.",
+        Description = "Serve the cluster's live status page, /metrics (Prometheus), /health/live and "
+            + "/health/ready on this address. Everybody who can connect can read them. Default: not served.",
         HelpName = "HOST:PORT",
         CustomParser = Parse.ListenAddress,
     };
@@ -103,11 +107,12 @@ internal sealed class NodeVerb
         var verb = new Verb(
             "node",
             "Runs one server in the foreground. 'raftakka node' runs the key-value store, and "
-                + "'raftakka-journal node' the journal. A state machine of your own needs its own program. "
-                + "Writes one line to standard output when it is ready. SIGTERM, SIGHUP (a closed "
-                + "terminal) and Ctrl-C stop it cleanly, with exit status 0: a leader transfers leadership first. Under nohup, "
-                + "SIGHUP is ignored. The file is only read at the start. Exit status 1: the server failed, with the reason on "
-                + "standard error; 2: it cannot start with this configuration.",
+                + "'raftakka-journal node' runs the journal. To run a state machine of your own, you need "
+                + "your own program. The server reads its settings file only at startup, and writes one line "
+                + "to standard output when it is ready. SIGTERM, SIGHUP (a closed terminal) and Ctrl-C shut "
+                + "the server down gracefully, with exit status 0. A leader transfers leadership before it "
+                + "stops. Under nohup, SIGHUP is ignored. Exit status 1: the server failed, with the reason "
+                + "on standard error; 2: the server cannot start with this configuration.",
             $"{program} node hocon/node1.conf",
             $"{program} node hocon/local.conf --port 4051 --data hocon/data/4051",
             $"{program} node hocon/cluster.conf --id n2 --data /var/lib/raft/n2")

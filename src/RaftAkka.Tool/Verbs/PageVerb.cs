@@ -10,8 +10,8 @@ internal static class PageVerb
 {
     public static Option<string?> HttpOption() => new("--http")
     {
-        Description = "The address of the live page. Everybody who can connect can read it. "
-            + "Default: a free port of 127.0.0.1.",
+        Description = "The address at which to serve the live status page. Anyone who can connect can read "
+            + "the page. Default: a free port of 127.0.0.1.",
         HelpName = "HOST:PORT",
         CustomParser = Parse.ListenAddress,
     };
@@ -21,7 +21,8 @@ internal static class PageVerb
         var (client, http) = (new ClientOptions(), HttpOption());
         var verb = new Verb(
             "page",
-            "Serves the live page of a running cluster. It prints the address, and runs until it is stopped.",
+            "Serves a live status page for a running cluster. The command prints the page's address, and "
+                + "runs until you stop it.",
             "raftakka page --config hocon/client.conf",
             "raftakka page --seed 127.0.0.1:4061 --cluster seats --http 127.0.0.1:9100");
         client.AddClusterTo(verb);

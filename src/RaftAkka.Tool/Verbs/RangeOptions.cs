@@ -16,21 +16,25 @@ internal sealed class RangeOptions
 
     private readonly Option<RangeSort> _sort = new("--sort")
     {
-        Description = "What to sort by: key, version, created, modified or value. In any order but by key, a long list has to fit "
-            + "into the memory of this process. Default: key.",
+        Description = "What to sort by: key, version, created, modified or value. Unless you sort by key, "
+            + "the whole list has to fit into the memory of this process. Default: key.",
         HelpName = "WHAT",
         CustomParser = result => Parse.OneOf(
             result, ("key", RangeSort.Key), ("version", RangeSort.Version), ("created", RangeSort.CreateRevision),
             ("modified", RangeSort.ModRevision), ("value", RangeSort.Value)),
     };
 
-    private readonly Option<bool> _descending = new("--descending") { Description = "Start with the last one." };
+    private readonly Option<bool> _descending = new("--descending")
+    {
+        Description = "Sort in descending order.",
+    };
     private readonly Option<bool> _keysOnly = new("--keys-only") { Description = "Leave out the values." };
     private readonly Option<bool> _countOnly = new("--count") { Description = "Write only the number of keys." };
 
     public static Option<long?> Revision() => new("--revision")
     {
-        Description = "Read the state at an earlier revision, which must still be in the history. Default: the current one.",
+        Description = "Read the store as it was at this revision, which must still be in the history. "
+            + "Default: the current revision.",
         HelpName = "REVISION",
         CustomParser = Parse.Revision,
     };

@@ -11,8 +11,9 @@ internal sealed class ReadOptions
 {
     private readonly Option<ReadConsistency> _consistency = new("--consistency")
     {
-        Description = "linearizable: includes everything that was acknowledged before; stale: the state of the server that "
-            + "answers, however old, and also without a leader. Default: linearizable.",
+        Description = "How current a read must be. A linearizable read sees every write that was "
+            + "acknowledged before the read began. A stale read returns whatever the answering server has, "
+            + "however old, and works even without a leader. Default: linearizable.",
         HelpName = "linearizable|stale",
         CustomParser = result => Parse.OneOf(
             result, ("linearizable", ReadConsistency.Linearizable), ("stale", ReadConsistency.Stale)),
@@ -20,8 +21,9 @@ internal sealed class ReadOptions
 
     private readonly Option<ReadFrom?> _from = new("--from")
     {
-        Description = "leader: the leader answers; any: the server that answers first. Both have the consistency of "
-            + "--consistency. Default: from the file, or leader.",
+        Description = "Which server answers a read. With leader, only the leader does. With any, the first "
+            + "server to answer is used. In both cases, --consistency still applies. Default: the setting in "
+            + "the --config file, or leader.",
         HelpName = "leader|any",
         CustomParser = result => Parse.OneOf<ReadFrom?>(result, ("leader", ReadFrom.Leader), ("any", ReadFrom.Any)),
     };

@@ -22,7 +22,7 @@ internal static class RecoverVerb
     {
         var data = new Option<string>("--data")
         {
-            Description = "The survivor's data directory.",
+            Description = "The data directory of the surviving server.",
             HelpName = "DIR",
             Required = true,
         };
@@ -35,21 +35,23 @@ internal static class RecoverVerb
         };
         var endDoubt = new Option<bool>("--end-doubt")
         {
-            Description = "For an election that waits: keep all members, and only let this server's doubtful log "
-                + "count again.",
+            Description = "Use this when no leader is elected because this server may have lost the end of "
+                + "its log in a crash. The server's vote then counts as if it had lost nothing, and all "
+                + "members are kept. Acknowledged writes that only the absent voters have are lost.",
         };
         var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
         var verb = new Verb(
             "recover",
-            "Forces a recovery after a majority of the servers is lost for good. "
-                + "It turns one surviving server into a cluster of its own. "
-                + "Writes that the lost servers acknowledged and that this server does "
-                + $"not have are lost. So choose the server with the highest last index ('{program} inspect'), and "
-                + "clone its directory first. The command shows the consequences and asks for confirmation before it "
-                + "changes anything. Then start the server, and add others with new ids and empty data directories. "
-                + "The lost servers count as removed, and are told so if they come back. If a majority may still "
-                + "come back, wait for it instead. Exit status 0: done; 1: the data is damaged, or a disk error; 2: "
-                + "wrong usage, or not confirmed, and nothing was changed.",
+            "Forces a recovery after a majority of the servers is lost for good. The command turns one "
+                + "surviving server into a single-server cluster. Any acknowledged writes that this server "
+                + "does not have are lost. If a majority may still come back, wait for it instead.\n\n"
+                + $"Choose the server for which '{program} inspect' shows the highest last index, and copy "
+                + "its directory first. The command shows the consequences and asks for confirmation before "
+                + "it changes anything. Afterwards, start the server, and add other servers with new ids and "
+                + "empty data directories. The lost servers count as removed, and are told so if they come "
+                + "back.\n\n"
+                + "Exit status 0: done; 1: the data is corrupt, or a disk error occurred; 2: wrong usage or "
+                + "not confirmed, and nothing was changed.",
             $"{program} recover --data /var/lib/raft/n3",
             $"{program} recover --data /var/lib/raft/n3 --address 192.0.2.13:4051 --yes",
             $"{program} recover --data /var/lib/raft/n2 --end-doubt")

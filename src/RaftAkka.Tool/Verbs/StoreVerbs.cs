@@ -28,22 +28,27 @@ internal sealed class StoreVerbs(ToolConsole console, Services services)
         var bytes = Parse.Bytes("size", 0, long.MaxValue);
         var size = Limit(
             "--size-max", "SIZE|auto",
-            "The size of keys and values at which the store refuses new data. 'auto', the default, follows "
-                + "the memory of the smallest voter. A size replaces that protection.",
+            "The total size of keys and values at which the store refuses new data. With 'auto', the "
+                + "default, the limit is derived from the memory of the voter that has the least. A fixed "
+                + "size replaces that automatic limit, and so no longer protects the servers from running "
+                + "out of memory.",
             result => result.Tokens[0].Value == "auto" ? long.MaxValue : bytes(result));
         var history = Limit("--history-size-max", "SIZE", "The maximum size of the history.", bytes);
         var age = Limit(
-            "--history-age", "TIME", "How long a change stays in the history, if there is room.",
+            "--history-age", "TIME",
+            "How long a change stays in the history, as far as the size limit allows.",
             result => result.Tokens[0].Value is "0" or "0s" ? TimeSpan.Zero : Parse.TimeToLive(result));
         var revisions = Limit(
-            "--history-revisions", "N", "How many revisions stay beyond that age, if there is room.",
+            "--history-revisions", "N",
+            "How many of the latest revisions stay in the history even if they are older than "
+                + "--history-age, as far as the size limit allows.",
             Parse.Count("number of revisions", 0, int.MaxValue));
         Option[] limits = [size, history, age, revisions];
 
         var verb = new Verb(
             "set",
-            "Changes the given limits for all servers, and keeps the others. A lower limit deletes no keys, "
-                + "but may drop history." + Statuses,
+            "Changes the store's limits on all servers. Limits that you do not pass stay as they are. "
+                + "Lowering a limit deletes no keys, but may drop history." + Statuses,
             SetExample, "raftakka store set --seed 127.0.0.1:4051 --size-max 2GiB");
         foreach (var limit in limits) verb.Add(limit);
         verb.Validators.Add(result =>

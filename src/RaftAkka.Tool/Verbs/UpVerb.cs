@@ -11,35 +11,40 @@ internal static class UpVerb
     {
         var nodes = new Option<int?>("--nodes")
         {
-            Description = $"The number of servers, 1 to {UpDirectory.NodesMax}. Default: as many as DIR has, or 3.",
+            Description = $"The number of servers, 1 to {UpDirectory.NodesMax}. Default: the number of "
+                + "servers that already exist in --dir, otherwise 3.",
             HelpName = "N",
             CustomParser = Parse.Count("number of servers", 1, UpDirectory.NodesMax),
         };
         var directory = new Option<string>("--dir")
         {
-            Description = "The directory of the servers' files and data. A later run with the same directory "
-                + "continues with them.",
+            Description = "The directory for the servers' settings files and data. A later run with the same "
+                + "directory starts the same servers again, with their data.",
             HelpName = "DIR",
             DefaultValueFactory = static _ => "raftakka-data",
         };
 
         var tls = new Option<bool>("--tls")
         {
-            Description = "Create certificates in DIR/certificates and use TLS. A DIR with certificates always uses TLS.",
+            Description = "Use TLS, and create the certificates for it in the folder certificates under "
+                + "--dir. If that folder already has certificates, TLS is used even without this option.",
         };
 
         var etcd = new Option<bool>("--etcd")
         {
-            Description = "Serve etcd's v3 API on each server: at 127.0.0.1, on the free ports from 2379 on.",
+            Description = "Serve etcd's v3 API on each server. The servers listen on 127.0.0.1, and take the "
+                + "first free ports starting at 2379.",
         };
 
         var http = PageVerb.HttpOption();
         var verb = new Verb(
             "up",
-            "Starts a cluster of server processes on this machine and opens a shell: put, get, del, cas, list, "
-                + "status, kill, start, damage, members, add, remove, transfer, help, exit. If standard input is not a terminal, "
-                + "runs its lines, and exits with the status of the first line that failed, or 0. It also serves the cluster's "
-                + "live page, and prints its address. All servers stop at the end.",
+            "Starts a cluster of server processes on this machine and opens a shell: put, get, del, cas, "
+                + "list, status, kill, start, damage, members, add, remove, transfer, help, exit. If "
+                + "standard input is not a terminal, each line of input is run as a command. The exit status "
+                + "is then that of the first line that failed, or 0 if none failed. The command also serves "
+                + "a live status page for the cluster, and prints the page's address. All servers stop when "
+                + "the shell exits.",
             "raftakka up",
             "raftakka up --nodes 5 --dir five",
             "printf 'put k v\\nget k\\n' | raftakka up")

@@ -12,9 +12,10 @@ internal sealed class VerifyVerbs(ToolConsole console, Services services)
     public Verb Verify() => WithAction(
         new Verb(
             "verify",
-            "Compares the states of all servers at one index, while they serve clients. A server that a "
-                + "majority outvotes stops answering. Exit status 0: all are equal; 1: a state differs, or "
-                + "refused; 2: wrong usage; 3: not all were compared; 4: not permitted.",
+            "Compares the states of all servers at the same log index. The servers keep serving clients "
+                + "meanwhile. A server whose state differs from the majority's stops answering. Exit status "
+                + "0: all states are equal; 1: a state differs, or the request was refused; 2: wrong usage; "
+                + "3: not all servers were compared; 4: not permitted.",
             "raftakka verify --config hocon/client.conf"),
         (cluster, _, stop) => cluster.VerifyAsync(stop),
         StatusOf);
@@ -33,13 +34,15 @@ internal sealed class VerifyVerbs(ToolConsole console, Services services)
         };
         var force = new Option<bool>("--force")
         {
-            Description = "Take the leader's state even if no majority proves it right.",
+            Description = "Copy the leader's state even if no majority confirms that it is correct.",
         };
         var verb = new Verb(
             "repair",
-            "Replaces the state of an outvoted server with the leader's. Then compares again. The "
-                + "server must run. Exit status 0: it has the right state; 1: not repaired, with the reason; "
-                + "2: wrong usage; 3: not finished in time; 4: not permitted. Safe to repeat.",
+            "Replaces a server's diverged state with the leader's state. Use it for a server whose state "
+                + "differs from the majority's. That server must be running. Afterwards, the command "
+                + "compares the states again. Exit status 0: the server has the correct state; 1: not "
+                + "repaired, with the reason; 2: wrong usage; 3: not finished in time; 4: not permitted. "
+                + "Safe to repeat.",
             "raftakka repair --config hocon/client.conf n2")
         {
             id, force,
