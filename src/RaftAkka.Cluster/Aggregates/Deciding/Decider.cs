@@ -16,8 +16,8 @@ namespace RaftAkka.Cluster.Aggregates.Deciding;
 /// </summary>
 internal sealed class Decider(StateCache cache, Progress progress, EngineServices services)
 {
-    // Slow handlers must not hold back the answers of those before them.
-    private static readonly TimeSpan DecidingMax = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan ShortRound = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan LongRound = TimeSpan.FromSeconds(1);
 
     private bool _hasMetUsedKey;
 
@@ -59,6 +59,17 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
 
     private static bool HasOutcome(Work work) => work.Outcome is not null;
 
+    // Slow handlers must not hold back the answers of those before them. But in an overload, this thread gets
+    // little of a core, and short rounds would only add writes. So a round may take half as long as its first
+    // command has waited, if that leaves time for the write. Messages must leave turns to the commands.
+    private static TimeSpan DecidingTimeOf(Work first, TimeSpan now)
+    {
+        if (first is not WaitingRequest { WaitsSince: { } since } command) return ShortRound;
+
+        var half = Math.Min((now - since).Ticks, (command.Deadline - now).Ticks) / 2;
+        return new TimeSpan(Math.Clamp(half, ShortRound.Ticks, LongRound.Ticks));
+    }
+
     // Returns null if the state was outdated.
     private async Task<CommittedState?> PrepareAsync(List<Work> works, bool looksUp)
     {
@@ -97,11 +108,7 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
     private async ValueTask<DecisionBatch> DecideAsync(List<Work> works, CommittedState state)
     {
         var (batch, start) = (new DecisionBatch(state), services.Scheduler.Now);
-
-        // In an overload, this thread gets little of a core, and short rounds would only add writes. A
-        // request that has waited long hardly notices a longer round.
-        var longer = (start - works[0].WaitsSince) / 2;
-        var decidingMax = longer > DecidingMax ? longer : DecidingMax;
+        var decidingMax = DecidingTimeOf(works[0], start);
         foreach (var work in works)
         {
             // A request past its deadline gets no outcome here, because a later attempt may still join it.

@@ -160,19 +160,18 @@ public sealed class AwaitingHandlerTests : CartTest
     }
 
     [Theory]
-    [InlineData(0, 1), InlineData(0.7, 4)]
-    public void A_round_of_slow_handlers_lasts_up_to_half_as_long_as_its_commands_have_waited(
-        double waited, int first)
+    [InlineData(0, 1), InlineData(0.7, 4), InlineData(15, 11), InlineData(29.5, 3)]
+    public void A_round_of_slow_handlers_grows_with_their_wait_but_ends_in_time(double waited, int first)
     {
         Provider.Block = () => Pass(seconds: 0.1);
         Pass(seconds: 1);
         var load = Link.HoldNext<ReadOutcomes>();
-        var calls = Task.WhenAll(Enumerable.Range(0, 10).Select(_ => Send(new Weigh("tea"))));
+        var calls = Enumerable.Range(0, 20).Select(_ => Send(new Weigh("tea"))).ToList();
         Pass(waited);
 
         Do(load);
 
-        Assert.Equal((10, first), (End(calls).Length, Link.Writes[0]));
+        Assert.Equal((1, first), (End(calls[0]), Link.Writes[0]));
     }
 
     [Fact]
