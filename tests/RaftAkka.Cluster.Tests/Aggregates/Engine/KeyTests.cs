@@ -241,6 +241,26 @@ public sealed class KeyTests : CartTest
     }
 
     [Fact]
+    public void Retries_whose_outcomes_exceed_a_write_are_answered_in_a_later_round()
+    {
+        Start<PayingCart>();
+        AddEach("tea");
+        DenyAll();
+        Replies.Clear();
+
+        DenyAll();
+
+        Assert.Equal(4, Replies.Count(reply => reply is Postponed));
+
+        void DenyAll()
+        {
+            var calls = Enumerable.Range(0, 25).Select(key => Send(new Deny(100_000), $"{key}")).ToList();
+            Pass(seconds: 0.1);
+            calls.ForEach(call => Fails(call, AggregateFailure.Refused));
+        }
+    }
+
+    [Fact]
     public void A_generated_key_has_expired_at_the_very_time_that_it_names()
     {
         AddEach("tea");
