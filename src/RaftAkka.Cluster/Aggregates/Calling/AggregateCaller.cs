@@ -25,7 +25,8 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
     private static readonly TimeSpan QueueTimeMax = TimeSpan.FromSeconds(4);
 
     private static readonly Failed TooManyCalls = new(
-        AggregateFailure.Overloaded, $"This instance has {RequestBudget.Limits} open to aggregates.");
+        AggregateFailure.Overloaded,
+        $"This instance has {RequestBudget.LimitsOf(RequestBudget.CallsMax)} open to aggregates.");
 
     private static readonly string TooManyCallsWarning =
         $"A request was refused as overload: {TooManyCalls.Reason}";

@@ -17,7 +17,7 @@ internal sealed class CallTable(WorkScheduler scheduler)
     private long _journalTimeAtZero;
     private volatile bool _isClosed;
 
-    public RequestBudget Budget { get; } = new();
+    public RequestBudget Budget { get; } = new(RequestBudget.CallsMax);
 
     public bool IsClosed => _isClosed;
 

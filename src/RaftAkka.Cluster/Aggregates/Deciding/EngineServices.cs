@@ -14,7 +14,7 @@ internal sealed record InstanceServices(
     string SystemName, JournalClient Journal, InputValues Values, EventCodec Events, WorkScheduler Scheduler,
     ILoggingAdapter Log)
 {
-    public RequestBudget Waiting { get; } = new();
+    public RequestBudget Waiting { get; } = new(RequestBudget.WaitingMax);
 
     public required IReadOnlyDictionary<Type, AggregateType> Types { get; init; }
 

@@ -35,10 +35,11 @@ internal sealed class RequestQueue(string id, EngineServices services)
 
         var waiting = equal ?? new WaitingRequest(request, body, services);
         var bytes = equal is null ? body.Bytes.Length : 0;
+        var budget = services.Instance.Waiting;
         if (FindOwnLimit(waiting, joins: equal is not null) is { } limit)
             Refuse(request, reply, $"{limit} wait at the {services.Type.Describe(id)}.");
-        else if (!services.Instance.Waiting.TryTake(bytes))
-            Refuse(request, reply, $"{RequestBudget.Limits} wait at the instance that has the aggregate.");
+        else if (!budget.TryTake(bytes))
+            Refuse(request, reply, $"{budget.Limits} wait at the instance that has the aggregate.");
         else
             Admit(waiting, new Caller(request.CallId, reply, bytes, request.Deadline, Attempts: 1));
     }

@@ -1,27 +1,37 @@
 namespace RaftAkka.Cluster.Aggregates.Requests;
 
 /// <summary>Limits the requests that wait at one instance, for all aggregates. Thread-safe.</summary>
-internal sealed class RequestBudget
+internal sealed class RequestBudget(int countMax)
 {
-    public const int CountMax = 2_000;
-    public const int BytesMax = 16 * 1024 * 1024;
+    /// <summary>The calls that one instance may have open.</summary>
+    public const int CallsMax = 2_000;
 
-    public static readonly string Limits = $"{CountMax} requests or {BytesMax >> 20} MiB";
+    /// <summary>
+    /// The requests that may wait at the aggregates of one instance. In an overload, the calls of all
+    /// instances gather at the slowest. A refusal there is slow and costly, so those of three instances fit.
+    /// </summary>
+    public const int WaitingMax = 3 * CallsMax;
+
+    public const int BytesMax = 16 * 1024 * 1024;
 
     private int _count;
     private int _bytes;
 
+    public string Limits { get; } = LimitsOf(countMax);
+
     public int Count => Volatile.Read(ref _count);
 
-    public bool IsFull => Count >= CountMax;
+    public bool IsFull => Count >= countMax;
 
     /// <summary>The used share of the limit that is nearer.</summary>
-    public double Share => Math.Max((double)Count / CountMax, (double)Volatile.Read(ref _bytes) / BytesMax);
+    public double Share => Math.Max((double)Count / countMax, (double)Volatile.Read(ref _bytes) / BytesMax);
+
+    public static string LimitsOf(int countMax) => $"{countMax} requests or {BytesMax >> 20} MiB";
 
     public bool TryTake(int bytes)
     {
         var (count, total) = (Interlocked.Increment(ref _count), Interlocked.Add(ref _bytes, bytes));
-        if (count <= CountMax && total <= BytesMax) return true;
+        if (count <= countMax && total <= BytesMax) return true;
 
         Return(bytes);
         return false;

@@ -80,12 +80,12 @@ public sealed class LoadTests : CartTest
         var bob = Fill("bob");
         Fails(Send(new Add("tea"), id: "cy"), Overloaded, "This instance has 2000 requests");
         Caller = NewCaller();
-        Fails(Send(new Add("tea"), id: "cy"), Overloaded, "wait at the instance that has the aggregate");
+        while (Services.Instance.Waiting.TryTake(bytes: 0)) continue;
+        Fails(Send(new Add("tea"), id: "cy"), Overloaded, "6000 requests or 16 MiB wait at the instance");
 
-        Assert.Equal(2000, Services.Instance.Waiting.Count);
         Link.Hold = Task.CompletedTask;
         Shard.Stop();
-        Assert.Equal(0, Services.Instance.Waiting.Count);
+        Assert.Equal(4000, Services.Instance.Waiting.Count);
         Start<Cart>();
         Pass(seconds: 1);
         Assert.Equal(2000, End(ann).Length + End(bob).Length);

@@ -70,7 +70,7 @@ public sealed class HostedAggregateTests : IDisposable
         await courses.EraseAsync("judo");
         var region = (await application.Services.GetRequiredService<AggregateHost>().Regions)[typeof(Course)];
         var hold = new TaskCompletionSource();
-        var open = Enumerable.Range(0, RequestBudget.CountMax)
+        var open = Enumerable.Range(0, RequestBudget.CallsMax)
             .Select(_ => region.Caller.CountAsync("An erase", () => hold.Task)).ToList();
 
         var refusal = await Assert.ThrowsAsync<AggregateCallException>(() => courses.EraseAsync("yoga"));
