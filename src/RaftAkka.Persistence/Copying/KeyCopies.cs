@@ -36,7 +36,7 @@ internal sealed class KeyCopies(IdTable ids, OutcomeTable outcomes)
             var owner = Keys.Owner(revisions.Key);
             if (view.Find(new Keys(new byte[Keys.ShortBytes]).Number(owner)) is not { } id) continue;
 
-            var group = new KeyGroup(id, new Unpacker(revisions.Value).Number(), []);
+            var group = new KeyGroup(id, AggregateHead.Decode(revisions.Value).Revision, []);
             next = Fill(group, owner == query.Owner ? query : new(owner, default), view, expired);
             group.WriteTo(items);
             if (next.Owner == owner) break;
@@ -51,7 +51,7 @@ internal sealed class KeyCopies(IdTable ids, OutcomeTable outcomes)
         foreach (var group in KeyGroup.ReadAll(import.Groups.Span))
         {
             var id = ids.FindOrAdd(group.Id);
-            outcomes.SetRevision(id, group.Revision);
+            outcomes.SetHead(id, new(group.Revision));
             foreach (var (text, record, outcome) in group.Keys)
                 if (Encoding.UTF8.GetBytes(text) is var name && outcomes.TryFree(id.Record.Number, name))
                     outcomes.Add(

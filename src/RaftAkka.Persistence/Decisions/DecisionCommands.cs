@@ -26,6 +26,7 @@ internal sealed class DecisionCommands(
 
         var id = found ?? ids.FindOrAdd(write.Id.Span);
         var expiry = outcomes.Clocks.OfCallers.Now + write.Retention;
+        var hasOnlyDecisions = HasOnlyDecisions(id);
         losses.BeforeWrite(id);
         foreach (var decision in decisions)
         {
@@ -36,7 +37,7 @@ internal sealed class DecisionCommands(
 
         foreach (var some in edits)
             if (some.Count > 0) reminders.ApplyFor(write.Id.Span, some, now);
-        outcomes.SetRevision(id, write.Revision + decisions.Count);
+        outcomes.SetHead(id, new(write.Revision + decisions.Count, hasOnlyDecisions ? id.Highest : 0));
         return Done.Instance;
     }
 
@@ -60,7 +61,7 @@ internal sealed class DecisionCommands(
 
         // An entity can leave a snapshot that is ahead of its events, and would hide new ones.
         if (ids.LastUsed(id) is var used && used > id.Highest) events.Advance(write.Id.Span, used);
-        var isCurrent = outcomes.RevisionOf(id) == write.Revision && id.Highest == write.Highest;
+        var isCurrent = outcomes.HeadOf(id).Revision == write.Revision && id.Highest == write.Highest;
         return isCurrent ? null : new WriterConflict(id.Highest);
     }
 
@@ -73,12 +74,17 @@ internal sealed class DecisionCommands(
             if (id is null) continue;
 
             var (owner, name) = (id.Record.Number, key.Name());
-            if (!outcomes.TryFree(owner, name) || (key.Expiry is null && commandIds.Contains(owner, name)))
-                return new CommandAlreadyStored();
+            if (!outcomes.TryFree(owner, name)) return new CommandAlreadyStored();
+
+            // The search for a new key visits each of the engine's latest tables, so spare the second one.
+            if (HasOnlyDecisions(id)) continue;
+            if (key.Expiry is null && commandIds.Contains(owner, name)) return new CommandAlreadyStored();
         }
 
         return null;
     }
+
+    private bool HasOnlyDecisions(KnownId id) => outcomes.HeadOf(id).DecidedThrough == id.Highest;
 
     private JournalRefusal? CheckEdits(List<List<ReminderEdit>> ofEach)
     {

@@ -9,7 +9,7 @@ namespace RaftAkka.Persistence.Decisions;
 /// $                   the times up to which outcomes have expired (ExpiryClocks)
 /// A expiry number key whether a caller's key outlasts its outcome, and the outcome
 /// B number key        the expiry, whether the key outlasts that, and the fingerprint (KeyRecord)
-/// F number            the id's revision
+/// F number            the id's revision, and how far all its events are from decisions (AggregateHead)
 /// G number            the last of an erased id's keys that is deleted
 /// J expiry number key as A, for a generated key
 /// </code>

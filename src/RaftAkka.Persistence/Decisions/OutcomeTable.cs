@@ -12,17 +12,16 @@ internal sealed class OutcomeTable(IStateWriter state, Counters counters)
 
     public ExpiryClocks Clocks { get; private set; } = ExpiryClocks.Read(state);
 
-    public static long ReadRevision(IStateReader view, long owner) =>
-        view.Find(DecisionKeys.Revision(owner)) is { } stored ? new Unpacker(stored).Number() : 0;
+    public static long ReadRevision(IStateReader view, long owner) => ReadHead(view, owner).Revision;
 
-    public long RevisionOf(KnownId id) =>
-        counters.MayHaveDecisions ? id.Revision ??= ReadRevision(state, id.Record.Number) : 0;
+    public AggregateHead HeadOf(KnownId id) =>
+        counters.MayHaveDecisions ? id.Head ??= ReadHead(state, id.Record.Number) : default;
 
-    public void SetRevision(KnownId id, long revision)
+    public void SetHead(KnownId id, AggregateHead head)
     {
         using var value = new Packer();
-        state.Put(DecisionKeys.Revision(id.Record.Number), value.Number(revision).Written);
-        id.Revision = revision;
+        state.Put(DecisionKeys.Revision(id.Record.Number), head.WriteTo(value).Written);
+        id.Head = head;
     }
 
     /// <summary>
@@ -86,6 +85,9 @@ internal sealed class OutcomeTable(IStateWriter state, Counters counters)
         state.Delete(DecisionKeys.Revision(owner));
         return count;
     }
+
+    private static AggregateHead ReadHead(IStateReader view, long owner) =>
+        view.Find(DecisionKeys.Revision(owner)) is { } stored ? AggregateHead.Decode(stored) : default;
 
     private void Delete(ReadOnlySpan<byte> key, KeyRecord record)
     {

@@ -82,7 +82,7 @@ internal sealed class Erasures(
         if (ids.Remove(name) is not { } id) return false;
 
         // Without events, another journal may count.
-        if (id.Highest > 0 || outcomes.RevisionOf(id) > 0)
+        if (id.Highest > 0 || outcomes.HeadOf(id).Revision > 0)
         {
             EraseMarks.Put(state, name, ++counters.LastOffset);
             notices.Add(name, counters.LastOffset);

@@ -16,8 +16,8 @@ internal sealed class KnownId(IdRecord record, long highest)
     /// <summary>Caches <see cref="EraseMarks.OffsetOf"/>.</summary>
     public long? ErasedAt { get; set; }
 
-    /// <summary>Caches the number of its aggregate's decisions.</summary>
-    public long? Revision { get; set; }
+    /// <summary>Caches what is stored about its aggregate's writes.</summary>
+    public AggregateHead? Head { get; set; }
 
     /// <summary>Caches <see cref="IdTable.LastUsed"/>, as far as that is above the highest number.</summary>
     public long? SnapshotAhead { get; set; }

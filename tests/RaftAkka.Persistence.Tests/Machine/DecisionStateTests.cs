@@ -5,6 +5,7 @@ using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Snapshots;
+using RaftAkka.Persistence.State;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
 using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
@@ -71,6 +72,27 @@ public sealed class DecisionStateTests : IDisposable
         Assert.IsType<CommandAlreadyStored>(_journal.Apply(Write(Command(Key))));
         Assert.IsType<CommandAlreadyStored>(_journal.Apply(ofEntity with { CommandId = Name("stored") }));
         Assert.IsType<Done>(_journal.Apply(ofEntity with { CommandId = Name("refused") }));
+    }
+
+    [Fact]
+    public void The_key_of_an_entity_that_had_the_id_in_between_stays_used()
+    {
+        Store(Command(new("first"), storesEvent: 1));
+        Store(Command(new("second"), storesEvent: 2));
+        Assert.Equal(new AggregateHead(Revision: 2, DecidedThrough: 2), Head());
+        _journal.Apply(WriteOf("ann", 2, (3, 1, [])) with { CommandId = Name("k") });
+
+        Assert.IsType<CommandAlreadyStored>(_journal.Apply(Write(Command(Key))));
+        Store(Command(new("third"), storesEvent: 4));
+        _journal.Reopen();
+
+        Assert.IsType<CommandAlreadyStored>(_journal.Apply(Write(Command(Key))));
+
+        AggregateHead Head()
+        {
+            using var view = _journal.OpenView();
+            return AggregateHead.Decode(view.Find(DecisionKeys.Revision(owner: 1)));
+        }
     }
 
     [Fact]

@@ -1,0 +1,19 @@
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Persistence.State;
+
+/// <summary>What the journal records about an aggregate's writes. Any other id has the default.</summary>
+/// <param name="Revision">The number of its decisions.</param>
+/// <param name="DecidedThrough">
+/// Up to this sequence number, its decisions have stored all events, so no entity has left a command's id.
+/// </param>
+internal readonly record struct AggregateHead(long Revision, long DecidedThrough = 0)
+{
+    public static AggregateHead Decode(ReadOnlySpan<byte> stored)
+    {
+        var fields = new Unpacker(stored);
+        return new(fields.Number(), fields.Number());
+    }
+
+    public Packer WriteTo(Packer fields) => fields.Number(Revision).Number(DecidedThrough);
+}
