@@ -12,7 +12,9 @@ internal static class MessageRun
     // Each of them sends to ten counters of its own, so no two messages share a write.
     private const int Senders = 1_000;
     private const int Messages = 10 * Senders;
-    private const int WarmUps = 5;
+
+    // With TieredPGO, the rate still rises after ten rounds.
+    private const int WarmUps = 15;
 
     private static readonly TimeSpan RoundMax = TimeSpan.FromMinutes(3);
 
