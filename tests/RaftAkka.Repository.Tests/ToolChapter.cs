@@ -150,7 +150,7 @@ internal sealed partial class ToolChapter
 
     private static string Item(Symbol symbol) => $"- {Label(symbol)}: {Escaped(symbol.Description)}";
 
-    private static string Escaped(string? text) => (text ?? "").ReplaceLineEndings(" ")
+    private static string Escaped(string? text) => (text ?? "")
         .Replace("<", "\\<", StringComparison.Ordinal).Replace("*", "\\*", StringComparison.Ordinal);
 
     [GeneratedRegex(@" Exit status (0: [^.]*)\.")]
