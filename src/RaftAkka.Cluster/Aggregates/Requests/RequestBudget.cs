@@ -8,7 +8,8 @@ internal sealed class RequestBudget(int countMax)
 
     /// <summary>
     /// The requests that may wait at the aggregates of one instance. In an overload, the calls of all
-    /// instances gather at the slowest. A refusal there is slow and costly, so those of three instances fit.
+    /// instances gather at the slowest. A refusal there is slow and costly, so those of three instances fit,
+    /// as long as they are small.
     /// </summary>
     public const int WaitingMax = 3 * CallsMax;
 
