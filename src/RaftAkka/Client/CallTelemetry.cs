@@ -33,7 +33,10 @@ internal sealed class CallTelemetry(RaftClientSettings settings, ITimeProvider c
     private void Begin(ClientCall call, Predicate<ClientCall>? beginsTrace)
     {
         var (began, type) = (clock.HighResMonotonicClock, call.Noun);
-        if (Traces.IsListening && (Activity.Current is not null || beginsTrace?.Invoke(call) != false))
+
+        // If the host has started within an activity, its background loops keep that one after its end.
+        var isInTrace = Activity.Current is { IsStopped: false };
+        if (Traces.IsListening && (isInTrace || beginsTrace?.Invoke(call) != false))
             call.Trace = Traces.Start(
                 call.Kind == ClientCallKind.Query ? "raft.query" : "raft.command", ActivityKind.Client);
         call.Outcome.ContinueWith(

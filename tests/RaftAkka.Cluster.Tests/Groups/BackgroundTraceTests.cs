@@ -35,8 +35,19 @@ public sealed class BackgroundTraceTests
         await using (node)
         {
             await new DiaryApplication(node.System).WriteAsync("account", "opened");
+            var (store, started) = (RaftCluster.Get(node.System).StoreClient, new TaskCompletionSource());
+            Task poll;
+            using (new Activity("start").Start())
+                poll = Task.Run(async () =>
+                {
+                    await started.Task;
+                    await new KeyValueClient(store).GetAsync("polled");
+                });
+            started.SetResult();
+            await poll;
+
             using var request = new Activity("request").Start();
-            await new KeyValueClient(RaftCluster.Get(node.System).StoreClient).GetAsync("key");
+            await new KeyValueClient(store).GetAsync("key");
             await Within.Eventually("both calls have ended", () => calls.Count >= 2);
         }
 
