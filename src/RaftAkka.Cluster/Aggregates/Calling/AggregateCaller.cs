@@ -40,9 +40,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
     /// <summary>Serializes the input before it returns.</summary>
     public Task<TAnswer> CallAsync<TAnswer>(
         InputKind kind, string id, object input, string? key, CancellationToken token) =>
-        token.IsCancellationRequested
-            ? Task.FromCanceled<TAnswer>(token)
-            : MeasureAsync<TAnswer>(kind, id, input, key, token).Unwrap();
+        MeasureAsync<TAnswer>(kind, id, input, key, token).Unwrap();
 
     /// <summary>Runs a call that goes to the journal directly, and counts it among the open ones.</summary>
     /// <param name="subject">Begins the sentence of a refusal.</param>
@@ -72,6 +70,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         Task<TAnswer>? result = null;
         try
         {
+            if (token.IsCancellationRequested) throw failures.OfCancellation(mayCount: false, token);
             if ((calls.Budget.IsFull ? Refuse() : _full.FindRefusal(id, input.GetType())) is { } overload)
             {
                 var refusal = failures.Of(AggregateFailure.Overloaded, overload.Reason);
@@ -184,9 +183,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         if (typeof(TAnswer) == typeof(NoAnswer) && outcome is Answered or AnswerExpired)
             return Task.FromResult<TAnswer>(default!);
         if (outcome is null && token.IsCancellationRequested)
-            throw new CallCanceledException(
-                failures.Of(AggregateFailure.Unavailable, "It was canceled.", call.MayCount).Message,
-                call.MayCount, token);
+            throw failures.OfCancellation(call.MayCount, token);
         if (outcome is not Answered answered)
             return Task.FromException<TAnswer>(failures.Of(outcome, call, calls.IsClosed));
 

@@ -1,3 +1,4 @@
+using RaftAkka.Client;
 using RaftAkka.Cluster.Aggregates.Requests;
 
 namespace RaftAkka.Cluster.Aggregates.Calling;
@@ -44,6 +45,9 @@ internal readonly struct CallFailures(
             + (call.LastReason ?? "See the health checks of all instances."),
             call.MayCount),
     };
+
+    public CallCanceledException OfCancellation(bool mayCount, CancellationToken token) =>
+        new(Of(AggregateFailure.Unavailable, "It was canceled.", mayCount).Message, mayCount, token);
 
     public AggregateCallException OfUnreadableAnswer(Exception cause) => Of(
         kind == InputKind.Query ? AggregateFailure.Faulted : AggregateFailure.DoneWithoutAnswer,

@@ -53,6 +53,15 @@ public sealed class LoadTests : CartTest
     }
 
     [Fact]
+    public void A_call_with_a_canceled_token_is_not_sent()
+    {
+        var call = Caller.CallAsync<int>(InputKind.Command, "ann", new Add("tea"), null, new(canceled: true));
+
+        Assert.False(Assert.Throws<CallCanceledException>(() => End(call)).OutcomeUnknown);
+        Assert.Empty(Link.Requests);
+    }
+
+    [Fact]
     public void A_command_past_its_callers_time_is_dropped_unless_a_later_call_has_joined_it()
     {
         Options.CallTimeout = Seconds(2);
