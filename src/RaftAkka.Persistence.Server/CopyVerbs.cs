@@ -15,8 +15,9 @@ internal static class CopyVerbs
 
     public static Verb Export(ToolConsole console) => Make(
         console, "export",
-        "Writes all events, highest sequence numbers, snapshots, reminders and projections to a new file of "
-            + "JSON lines. If the journal changes during the export, the command fails and leaves no file.",
+        "Exports the journal to a new file of JSON lines. The file contains all events, snapshots, reminders "
+            + "and projections, and the highest sequence number of each persistence id. If the journal "
+            + "changes during the export, the command fails and leaves no file.",
         (journal, path, stop) =>
         {
             using var file = new ExportFile(path);

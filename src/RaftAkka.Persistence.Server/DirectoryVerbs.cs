@@ -39,8 +39,8 @@ internal static class DirectoryVerbs
     {
         var group = new Option<GroupName?>("--group")
         {
-            Description = "Recover only this group. Use this option if the other group has kept its "
-                + "majority, or has no data.",
+            Description = "Recover only this Raft group, instead of both the journal and the leases. Use "
+                + "this option if the other group still has a majority of its servers, or has no data.",
             HelpName = "NAME",
             CustomParser = Parse.GroupName,
         };
@@ -48,8 +48,8 @@ internal static class DirectoryVerbs
             console, JournalProgram.Name,
             (directory, line) => new ServerDirectory(directory).GroupsToRecover(line.GetValue(group)));
         verb.Add(group);
-        verb.Description += BothGroups + " The command checks both groups before it changes either. If the "
-            + "command is interrupted, run it again.";
+        verb.Description += BothGroups + " The command checks the data of both Raft groups before it changes "
+            + "anything. If the command is interrupted, run it again.";
         return verb;
     }
 }

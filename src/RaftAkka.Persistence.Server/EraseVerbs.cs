@@ -16,8 +16,9 @@ internal static class EraseVerbs
         var argument = new Argument<string>("ID") { Description = "The persistence id." };
         var recipient = new Option<string>("--recipient")
         {
-            Description = "Also cancel the reminders of the entity that has this persistence id. Pass an "
-                + "actor's name or, for a sharded entity, TYPE/ID.",
+            Description = "Also cancel all reminders that are addressed to this recipient, which is the "
+                + "actor that owns the persistence id. Pass the actor's name or, for a sharded entity, "
+                + "TYPE/ID.",
             HelpName = "RECIPIENT",
         };
         return new Verb(
@@ -51,7 +52,7 @@ internal static class EraseVerbs
         "Removes all deleted and erased data from the files of every server and view. The servers rewrite "
             + "their state one after another, and keep serving clients meanwhile. Backups are not purged. "
             + "Exit status 0: everything is purged; 1: a server or view refused; 2: wrong usage; 3: a server "
-            + "or view does not answer; 4: not permitted. Safe to repeat.",
+            + "or view does not answer; 4: not permitted. It is safe to run the command again.",
         "raftakka-journal purge --seed 127.0.0.1:4051").WithJournal(console, async run =>
         {
             await new JournalPurge(run.Raft, run.Journal) { AwaitsViews = !run.IsOffline }.RunAsync(

@@ -15,13 +15,13 @@ namespace RaftAkka.Persistence.Server;
 /// <summary>The verbs that act on the running servers of a journal, and of the leases beside it.</summary>
 internal sealed class GroupVerbs(ToolConsole console)
 {
-    public const string BothGroups = " If the application uses WithRaftCluster, the command acts on both "
-        + "Raft groups, the journal and the leases.";
+    public const string BothGroups = " An application that uses WithRaftCluster has two Raft groups, one for "
+        + "the journal and one for leases, and the command acts on both.";
 
-    private const string Changes = BothGroups + " A change begins only if both groups have a leader. If the "
-        + "change then fails in one group, the command reports that, and you should run it again. You can "
-        + "name a server by its id in either group. The command finds the same server in the other group by "
-        + "its address.";
+    private const string Changes = BothGroups + " The command starts a change of members only if both groups "
+        + "have a leader. If the change fails in one of the groups, the command reports the failure, and you "
+        + "should run it again. If a server has different ids in the two groups, you can pass either id. The "
+        + "command finds the same server in the other group by its address.";
 
     public Verb Status()
     {
@@ -29,9 +29,10 @@ internal sealed class GroupVerbs(ToolConsole console)
         var verb = new Verb(
             "status",
             "Shows the state of every server." + BothGroups + " Exit status 0: each group has a quorum; 1: "
-            + "the servers belong to another cluster; 2: wrong usage; 3: a group has no quorum, too few "
-            + "servers answer to tell, or each running voter is suspended or has no usable state; 4: not "
-            + "permitted. In JSON output, unknown values are null.",
+            + "the servers belong to another cluster; 2: wrong usage; 3: a group has no quorum, or too few "
+            + "servers answered to tell; 4: not permitted. The status is also 3 if none of a group's running "
+            + "voters can apply the log, because each of them has met a command that it does not know, or "
+            + "has no usable state. In JSON output, unknown values are null.",
             $"{JournalProgram.Name} status --seed 127.0.0.1:4051");
         options.AddTo(verb);
         verb.SetAction((line, stop) => StatusAsync(options.Target(line), options.IsJson(line), stop));
@@ -46,8 +47,10 @@ internal sealed class GroupVerbs(ToolConsole console)
         member.Description += Changes;
         transfer.Description += BothGroups;
         member.Subcommands.Single(verb => verb.Name == "remove").Description +=
-            " The command also removes the server from each view's list of instances, which requires the "
-            + "access roles read and write. It prints the folders that may still hold data.";
+            " If the application has views (read models), the command also removes the server from the list "
+            + "of instances that hold a copy of each view. With TLS, your certificate needs the roles read "
+            + "and write for that step. The command prints the folders that may still contain the removed "
+            + "server's data.";
         return [WithGroupOptions(member), WithGroupOptions(transfer)];
     }
 
@@ -64,8 +67,9 @@ internal sealed class GroupVerbs(ToolConsole console)
     {
         var options = new ClientOptions(ClientVerb.Cluster);
         options.AddTo(verb);
-        verb.Description += " The file contains only the journal. The leases need no backup, because an "
-            + "application creates new ones.";
+        verb.Description += " The file contains only the journal. The second Raft group of WithRaftCluster, "
+            + "which holds the leases, is left out because the application creates new leases after a "
+            + "restore.";
         verb.SetAction(async (line, stop) =>
         {
             await using var finder = new GroupFinder(options.Target(line), console);
@@ -121,8 +125,8 @@ internal sealed class GroupVerbs(ToolConsole console)
                     + "status, 4h for backups take, and 1m for backup, snapshot, verify, repair and member "
                     + "add. Other commands use the timeout in the --config file, or 10s if none is set.",
                 "--json" => "Write one JSON document to standard output. The fields are the same as in the "
-                    + "output of raftakka. A command that can act on both groups puts those fields into a "
-                    + "list with one entry per group.",
+                    + "output of raftakka. If a command can act on both the journal's Raft group and the "
+                    + "leases' group, the document contains a list with those fields for each group.",
                 _ => option.Description,
             };
         return verb;

@@ -35,18 +35,22 @@ internal sealed class ProjectionVerbs(ToolConsole console)
     public Verb Make()
     {
         var reset = Change(
-            "reset", "reset", "Restarts a projection from the beginning, or from the offset in --after. Its "
-                + "totals and its list of skipped events are deleted. Any events that the projection has "
-                + "emitted are emitted a second time.",
+            "reset", "reset", "Restarts a projection from the beginning, or from the offset in --after. The "
+                + "projection's running totals and its list of skipped events are deleted. If the "
+                + "projection's handler emits new events into the journal, it emits them again for each "
+                + "event that it handles a second time.",
             (run, client, name) =>
                 client.ResetAsync(name, Offset(run.Line.GetRequiredValue(_after)), run.Stop));
         reset.Add(_after);
         var skip = Named(
-            "skip", "Skips the event at which a projection is stuck. 'list' shows that event's offset. The "
-                + "handler that is running for the event is canceled, and the event is recorded as skipped.",
+            "skip", "Skips the event at which a projection is stuck. To find that event's offset, run "
+                + "'projections list'. The handler that is running for the event is canceled, and the event "
+                + "is recorded as skipped.",
             SkipAsync, "sales 42");
         skip.Add(_offset);
-        var totals = Reading("totals", "Shows a projection's keys with their totals.", TotalsAsync);
+        var totals = Reading(
+            "totals", "Shows the running totals that a projection has computed, each with its key.",
+            TotalsAsync);
         totals.Add(_prefix);
         return new Verb(
             "projections", "Lists, pauses and resets projections, and skips their events.",
@@ -56,7 +60,8 @@ internal sealed class ProjectionVerbs(ToolConsole console)
                 "list",
                 "Lists the projections. Each line has these tab-separated fields: name, tag (* for all "
                     + "events), state, workers, offset, lag in seconds, skipped events, deleted events and "
-                    + "failures."
+                    + "failures. The field for deleted events counts the events that were deleted before the "
+                    + "projection reached them."
                     + Statuses,
                 "raftakka-journal projections list --seed 127.0.0.1:4051")
                 .ReadingJournal(console, ListAsync),
@@ -77,8 +82,9 @@ internal sealed class ProjectionVerbs(ToolConsole console)
                 (run, client, name) => client.ResumeAsync(name, run.Stop)),
             skip,
             reset,
-            Change("remove", "removed", "Removes a projection. If an instance of the application still runs "
-                + "the projection, that instance starts it again from the beginning.",
+            Change("remove", "removed", "Removes a projection. If an instance of your application still runs "
+                + "the projection, that instance recreates the projection, which then starts from the "
+                + "beginning.",
                 (run, client, name) => client.RemoveAsync(name, run.Stop)),
         };
     }

@@ -28,7 +28,7 @@ internal sealed class ReadVerbs(ToolConsole console)
 
     private readonly Option<int?> _limit = new("--limit")
     {
-        Description = "End after this number of lines.",
+        Description = "Stop after printing this many lines.",
         HelpName = "COUNT",
         CustomParser = Parse.Count("limit", 1, int.MaxValue),
     };
@@ -54,7 +54,8 @@ internal sealed class ReadVerbs(ToolConsole console)
         };
         var after = new Option<long>("--after")
         {
-            Description = "Begin after this offset. If you pass ID, the number is a sequence number instead.",
+            Description = "Show only the events after this offset in the journal. If you pass a persistence "
+                + "id, give a sequence number of that id instead of an offset.",
             HelpName = "NUMBER",
         };
         var plain = new Option<bool>("--plain-json")
@@ -65,8 +66,9 @@ internal sealed class ReadVerbs(ToolConsole console)
             "events",
             "Shows the events of one persistence id, the events with a tag, or all events. Each line has "
                 + "these tab-separated fields: offset, id, sequence number, time, tags, manifest and "
-                + "payload. On a terminal and in JSON output, the last event that a command stored also "
-                + "shows that command's idempotency key." + Statuses,
+                + "payload. If a command had an idempotency key, the key is shown with the last event that "
+                + "the command stored. The key appears only in output to a terminal and in JSON "
+                + "output." + Statuses,
             "raftakka-journal events --seed 127.0.0.1:4051 account-7",
             "raftakka-journal events --seed 127.0.0.1:4051 --tag order --after 1200 --follow")
         {
@@ -122,8 +124,8 @@ internal sealed class ReadVerbs(ToolConsole console)
     }
 
     public Verb LastOffset() => new Verb(
-        "last-offset", "Shows the journal's last offset. If a data loss has left gaps in the offsets, the "
-            + "gaps are listed on standard error." + Statuses,
+        "last-offset", "Shows the offset of the last event that was stored in the journal. If a data loss "
+            + "has left gaps in the offsets, the gaps are listed on standard error." + Statuses,
         "raftakka-journal last-offset --seed 127.0.0.1:4051").ReadingJournal(console, async run =>
         {
             var lastOffset = (await run.Journal.ReadAsync(Source.All, [], 0, 0, run.Stop)).LastOffset;

@@ -25,14 +25,14 @@ internal sealed class ReminderVerb(ToolConsole console)
     private readonly Argument<string[]> _words = new("RECIPIENT")
     {
         Description =
-            "An actor's name, TYPE/ID for one entity, or TYPE/ for all entities of a shard type. Default: "
-                + "all recipients.",
+            "The recipient of the reminders. Pass an actor's name, TYPE/ID for one sharded entity, or TYPE/ "
+                + "for all sharded entities of one type. Default: all recipients.",
         Arity = new ArgumentArity(0, 3),
     };
 
     private readonly Option<int?> _limit = new("--limit")
     {
-        Description = "End the list after this number of lines.",
+        Description = "Stop the list after this many lines.",
         HelpName = "COUNT",
         CustomParser = Parse.Count("limit", 1, int.MaxValue),
     };
@@ -71,10 +71,10 @@ internal sealed class ReminderVerb(ToolConsole console)
         "reminders",
         "Lists the pending reminders. Each line has these tab-separated fields: recipient, key, due time, "
             + "interval, unacknowledged attempts, manifest and payload. 'reminders cancel RECIPIENT [KEY]' "
-            + "cancels all of the recipient's reminders, or only those with the given key. When you only "
-            + "list reminders, a cluster of any name is accepted, unless --cluster or the --config file "
-            + "gives a name. Exit status 0: done; 1: no journal, or nothing to cancel; 2: wrong usage; 3: no "
-            + "answer; 4: not permitted.",
+            + "cancels all of the recipient's reminders, or only those with the given key. To list "
+            + "reminders, you do not need to know the cluster's name. The name is checked only if you give "
+            + "one with --cluster or in the --config file. Exit status 0: done; 1: no journal, or nothing to "
+            + "cancel; 2: wrong usage; 3: no answer; 4: not permitted.",
         "raftakka-journal reminders --seed 127.0.0.1:4051 orders/",
         "raftakka-journal reminders cancel --seed 127.0.0.1:4051 orders/42 expiry") { _words, _limit }
         .WithJournal(console, run => (run.Line.GetValue(_words) ?? []) switch

@@ -13,24 +13,30 @@ namespace RaftAkka.Persistence.Server;
 internal sealed class RestoreVerb(ToolConsole console)
 {
     private const string Description =
-        "Creates the data directory of one server of a new cluster from a backup. The command never "
-        + "overwrites existing data. Usually you restore only one server, and start the others with empty "
-        + "data directories. If FILE is a backup file and you pass --cluster, restore every server instead, "
-        + "each with its own --id. If a restore is interrupted, run it again.\n\n"
-        + "If the application uses WithRaftCluster, pass the application's directory. Each group is restored "
-        + "into its own folder there. A backup target without backups of the leases is treated as the target "
-        + "of a standalone journal. Such a target is refused if the directory has a folder for leases.\n\n"
+        "Restores a backup into a data directory for a server of a new cluster. The command never overwrites "
+        + "existing data. If a restore is interrupted, run it again.\n\n"
+        + "Usually you run the command for only one server, and start the other servers with empty data "
+        + "directories. The exception is a backup file that you restore under a new name with --cluster. In "
+        + "that case, run the command for every server, and give each server its own --id.\n\n"
+        + "An application that uses WithRaftCluster has two Raft groups, one for the journal and one for "
+        + "leases. Pass the application's data directory in --data, and the command restores each group into "
+        + "its own folder there. If a backup target has no backups of the leases group, the command assumes "
+        + "that the journal runs without WithRaftCluster. If the data directory nevertheless has a folder "
+        + "for leases, the command refuses to restore from that target.\n\n"
         + "Exit status 0: done; 1: the backup is corrupt, or a disk error occurred; 2: wrong usage, and "
         + "nothing was changed.";
 
     private readonly Argument<string> _source = new("FILE")
     {
-        Description = "A backup target, as in the servers' settings, or a backup file of a journal.",
+        Description = "The backup target or the journal's backup file to restore from. A backup target is "
+            + "the folder or bucket in which the servers store their automatic backups. Write it as it "
+            + "appears in the servers' settings.",
     };
 
     private readonly Option<string> _data = new("--data")
     {
-        Description = "The data directory, as in the server's settings.",
+        Description = "The directory to restore into. Use the data directory that is configured in the "
+            + "server's settings.",
         HelpName = "DIR",
         Required = true,
     };
@@ -45,16 +51,18 @@ internal sealed class RestoreVerb(ToolConsole console)
 
     private readonly Option<ServerId?> _id = new("--id")
     {
-        Description = "The server's id in raft.members. If you configure a list of servers instead, choose "
-            + $"any id that no other server has. Default: {GroupPlan.EmbeddedId}.",
+        Description = "The id that the restored server will have. If the settings use raft.members, pass the "
+            + "server's id from that list. If they use raft.servers, choose any id that no other server has. "
+            + $"Default: {GroupPlan.EmbeddedId}.",
         HelpName = "ID",
         CustomParser = Parse.ServerId,
     };
 
     private readonly Option<GroupName?> _group = new("--group")
     {
-        Description = "If FILE is a backup target, restore only this group. If FILE is a backup file, give "
-            + "the group this name.",
+        Description = "The name of a Raft group. If FILE is a backup target, the command restores only the "
+            + "group with this name. If FILE is a backup file, the command renames the restored group to "
+            + "this name.",
         HelpName = "NAME",
         CustomParser = Parse.GroupName,
     };

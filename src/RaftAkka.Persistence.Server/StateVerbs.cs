@@ -13,8 +13,9 @@ internal sealed class StateVerbs(ToolConsole console)
 {
     private readonly Argument<ServerId?> _server = new("ID")
     {
-        Description = "The server's id in either group. The command finds the same server in the other group "
-            + "by its address.",
+        Description = "The server's id. If the server has different ids in the journal's Raft group and in "
+            + "the leases' group, you can pass either id. The command finds the same server in the other "
+            + "group by its address.",
         Arity = ArgumentArity.ExactlyOne,
         CustomParser = Parse.ServerId,
     };
@@ -37,9 +38,10 @@ internal sealed class StateVerbs(ToolConsole console)
     public Verb Verify() => WithGroups(
         new Verb(
             "verify",
-            "Compares the states of all servers at the same log index. The servers keep serving clients "
-                + "meanwhile. A server whose state differs from the majority's stops "
-                + "answering." + GroupVerbs.BothGroups + " Exit status 0: all states are equal; 1: a state "
+            "Checks that all servers have the same state. The states are compared at the same log index, and "
+                + "the servers keep serving clients meanwhile. If a server's state differs from the "
+                + "majority's, that server stops answering clients."
+                + GroupVerbs.BothGroups + " Exit status 0: all states are equal; 1: a state "
                 + "differs, or the request was refused; 2: wrong usage; 3: not all servers were compared; 4: "
                 + "not permitted.",
             $"{JournalProgram.Name} verify --seed 127.0.0.1:4051"),
@@ -49,10 +51,11 @@ internal sealed class StateVerbs(ToolConsole console)
         new Verb(
             "repair",
             "Replaces a server's diverged state with the leader's state. Use it for a server whose state "
-                + "differs from the majority's. Afterwards, the command compares the states again."
+                + "differs from the majority's. After the repair, the command checks that the servers' "
+                + "states now match."
                 + GroupVerbs.BothGroups + " Exit status 0: the server has the correct state; 1: not "
-                + "repaired, with the reason; 2: wrong usage; 3: not finished in time; 4: not permitted. "
-                + "Safe to repeat.",
+                + "repaired, with the reason; 2: wrong usage; 3: not finished in time; 4: not permitted. It "
+                + "is safe to run the command again.",
             $"{JournalProgram.Name} repair --seed 127.0.0.1:4051 n1") { _server, _force },
         RepairAsync, changesData: true);
 

@@ -21,41 +21,45 @@ internal sealed class ViewVerbs(ToolConsole console)
     private readonly Argument<string> _removed = new("NAME") { Description = "The view's name." };
     private readonly Argument<string> _events = new("EVENTS")
     {
-        Description = "The view's event filter, as shown by 'list'.",
+        Description = "The filter that selects the view's events, as shown by 'views list'.",
     };
     private readonly Argument<string> _view = new("NAME") { Description = "The view's name." };
     private readonly Argument<string> _copy = new("COPY")
     {
-        Description = "The instance's id, as shown by 'list'.",
+        Description = "The instance's id, as shown by 'views list'.",
     };
 
     private readonly Option<bool> _last = new("--last")
     {
-        Description = "Confirm that the application no longer has the view. This is required if EVENTS is "
-            + "the view's only remaining filter.",
+        Description = "Confirm that the application no longer has the view. The option is required if EVENTS "
+            + "is the only filter that 'views list' still shows for the view.",
     };
 
     public Verb Make() => new(
-        "views", "Lists views and their instances, and removes views or instances.",
+        "views", "Lists views (read models), and makes the journal forget old views or instances.",
         "raftakka-journal views list --seed 127.0.0.1:4051")
     {
         new Verb(
             "list",
-            "Lists the last reported status of each view on each instance. Each line has these tab-separated "
-                + "fields: name, event filter (* for all events), state, instance id, version, offset, lag "
-                + "in seconds, place (machine and folder) and failure." + Statuses,
+            "Lists the status that each instance of your application last reported for each view. Each line "
+                + "has these tab-separated fields: name, event filter (* for all events), state, instance "
+                + "id, version, offset, lag in seconds, place (machine and folder) and failure." + Statuses,
             "raftakka-journal views list --seed 127.0.0.1:4051").ReadingJournal(console, ListAsync),
         new Verb(
             "remove",
-            "Frees the deleted events that the journal keeps for a view. The journal stops keeping the "
-                + "deleted events that match the filter EVENTS for this view. This cannot be undone."
+            "Frees the deleted events that the journal keeps for a view. When your application deletes "
+                + "events that a view (a read model) uses, the journal keeps them so that the view can be "
+                + "rebuilt. After this command, the journal no longer keeps the events that match the filter "
+                + "EVENTS for this view. You cannot get the freed events back."
                 + Statuses,
             "raftakka-journal views remove --seed 127.0.0.1:4051 orders 'order-*'")
             { _removed, _events, _last }
             .WithJournal(console, RemoveAsync),
         new Verb(
-            "forget", "Removes an instance from a view's list of instances, so that a purge no longer waits "
-                + "for it. Use this when the view's folder on that instance is gone." + Statuses,
+            "forget", "Makes the journal forget that an instance has a copy of a view. Each instance of your "
+                + "application keeps its own copy of a view (a read model), and 'purge' waits until every "
+                + "copy has been purged. If an instance's copy no longer exists, use this command so that "
+                + "'purge' stops waiting for that copy." + Statuses,
             "raftakka-journal views forget --seed 127.0.0.1:4051 orders 5f0c9a17e2d3") { _view, _copy }
             .WithJournal(console, ForgetAsync),
     };

@@ -24,7 +24,8 @@ internal static partial class NodeOverrides
     {
         Description = "Overrides one setting of the section raft, such as healing.replace-empty=on. Repeat "
             + "the option for each setting. The option takes precedence over both the settings file and "
-            + $"environment variables (here {Section}__ReplacesEmpty=on).",
+            + "environment variables. For the example above, the matching environment variable is "
+            + $"{Section}__ReplacesEmpty.",
         HelpName = "KEY=VALUE",
     };
 

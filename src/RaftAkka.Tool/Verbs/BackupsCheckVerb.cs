@@ -15,10 +15,12 @@ internal static class BackupsCheckVerb
         var verb = new Verb(
             "check",
             "Tests the backups by restoring all groups into a temporary directory. The command verifies "
-            + "every byte, and replays the log of each key-value store. raftakka-journal also replays the "
-            + "log of each journal. The output names each group that was not replayed. TMPDIR needs room for "
-            + "twice the size of the full backup, plus the log. Exit status 0: every byte is intact; 1: a "
-            + "backup object or a group is corrupt, unreadable or missing, or a replay failed.",
+            + "every byte of the backups. For a key-value store, it also replays the backed-up log. The log "
+            + "of a journal is replayed only if you run the check with the tool raftakka-journal. The output "
+            + "names each Raft group whose log was not replayed. The temporary directory is created in "
+            + "TMPDIR, which needs room for twice the size of the full backup, plus the backed-up log. Exit "
+            + "status 0: every byte is intact; 1: a backup object or a group is corrupt, unreadable or "
+            + "missing, or a replay failed.",
             $"{program} backups check s3://backups/shop",
             $"{program} backups check /mnt/backups --to 2026-03-01T12:00:00Z")
         {

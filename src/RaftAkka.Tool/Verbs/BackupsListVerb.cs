@@ -18,11 +18,14 @@ internal static class BackupsListVerb
         var json = new Option<bool>("--json") { Description = "Write one JSON document to standard output." };
         var verb = new Verb(
             "list",
-            "Lists the times to which each group can be restored. Each line shows a range of times in UTC, "
-            + "and the cluster that wrote those backups. The output ends with the latest position, which you "
-            + "can pass to restore --to. For an earlier point, edit that position to name any listed "
-            + "history and index. Exit status 0: every group can be restored to its latest point; 1: a "
-            + "group cannot be restored to that point, or is missing, and standard error says why.",
+            "Lists the points in time to which each Raft group can be restored. Each line shows a range of "
+            + "times in UTC, and the cluster that wrote those backups. It also shows the range's log "
+            + "indexes, and the id of its history, which is an unbroken stretch of the backed-up log. The "
+            + "output ends with the latest restorable position in the log, which you can pass to restore "
+            + "--to. A position has the form GROUP/HISTORY@INDEX, and the positions of several groups are "
+            + "separated by commas. To restore an earlier position, fill in a history and an index from one "
+            + "of the lines. Exit status 0: every group can be restored to its latest point; 1: a group "
+            + "cannot be restored to that point, or is missing, and standard error says why.",
             $"{program} backups list s3://backups/shop")
         {
             location, json,

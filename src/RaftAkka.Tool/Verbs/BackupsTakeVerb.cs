@@ -41,11 +41,12 @@ internal static class BackupsTakeVerb
         var verb = new Verb(
             "take",
             "Makes the leader store a full backup in its raft.backup.target now. The command waits until the "
-                + "leader has verified the backup by reading it back. It then prints the backup's position, "
-                + "which includes all earlier writes, and which you can pass to restore --to. From then on, "
-                + "restoring the latest state needs no older backup object. Exit status 0: the backup is "
-                + "verified; 1: the backup failed; 2: wrong usage; 3: no leader answers, or the backup takes "
-                + "longer than the timeout, which is 4h by default; 4: not permitted.",
+                + "leader has verified the backup by reading it back. It then prints the backup's position "
+                + "in the log. If you later pass that position to restore --to, you get back all writes from "
+                + "before the backup. Once the new backup is verified, a restore of the latest state no "
+                + "longer depends on any older backup. Exit status 0: the backup is verified; 1: the backup "
+                + "failed; 2: wrong usage; 3: no leader answers, or the backup takes longer than the "
+                + "timeout, which is 4h by default; 4: not permitted.",
             example);
         options.AddTo(verb);
         return verb;

@@ -22,9 +22,9 @@ internal sealed class BenchVerb
 
     private readonly Option<BenchOperation> _operation = new("--op")
     {
-        Description = "The operation to measure. With txn, each operation compares, reads and writes a key "
-            + "in one transaction. With watch, each key has a watcher, and each put is timed until the "
-            + "watcher receives it. Default: put.",
+        Description = "The operation to measure. If you choose txn, each operation is a transaction that "
+            + "compares, reads and writes one key. If you choose watch, each key has a watcher, and the test "
+            + "measures the time from a put until the watcher receives the change. Default: put.",
         HelpName = "put|get|mixed|txn|watch",
         CustomParser = OneOf(
             ("put", BenchOperation.Put), ("get", BenchOperation.Get), ("mixed", BenchOperation.Mixed), ("txn", BenchOperation.Txn),
@@ -33,23 +33,26 @@ internal sealed class BenchVerb
 
     private readonly Option<int?> _reads = new("--reads")
     {
-        Description = $"With --op mixed, the percentage of gets. Default: {Defaults.MixedReadsPercent}.",
+        Description = "The percentage of operations that are reads, if you use --op mixed. Default: "
+            + $"{Defaults.MixedReadsPercent}.",
         HelpName = "PERCENT",
         CustomParser = Parse.Count("percentage", 0, 100),
     };
 
     private readonly Option<int?> _inFlight = new("--in-flight")
     {
-        Description = "The number of concurrent operations. With --rate, this is an upper limit. The default "
-            + $"is {Defaults.InFlight} without --rate, and {OpenLoopInFlight} with --rate.",
+        Description = "The number of concurrent operations. If you also pass --rate, the number is only an "
+            + $"upper limit. The default is {Defaults.InFlight} without --rate, and {OpenLoopInFlight} with "
+            + "--rate.",
         HelpName = "N",
         CustomParser = Parse.Count("number of operations in flight", 1, InFlightMax),
     };
 
     private readonly Option<double?> _rate = new("--rate")
     {
-        Description = "Start this number of operations per second, whether or not earlier ones have ended. Latency is "
-            + "measured from the intended start of an operation, so that a stall is not hidden.",
+        Description = "Start this number of operations per second, whether or not earlier ones have ended. "
+            + "Latency is measured from the time at which an operation was due to start, so the results "
+            + "include any time that it had to wait during a stall.",
         HelpName = "N",
         CustomParser = Rate,
     };
@@ -63,8 +66,8 @@ internal sealed class BenchVerb
 
     private readonly Option<int?> _keys = new("--keys")
     {
-        Description = "The number of keys, named bench/000000 and so on. They remain in the store. "
-            + $"Default: {Defaults.Keys}.",
+        Description = "The number of keys, named bench/000000 and so on. The keys remain in the store after "
+            + $"the test. Default: {Defaults.Keys}.",
         HelpName = "N",
         CustomParser = Parse.Count("number of keys", 1, BenchKey.CountMax),
     };

@@ -18,9 +18,9 @@ internal static class CertificateVerbs
     {
         var all = new Command(
             "cert",
-            "Creates certificates for raft.tls. First create a CA, and then use it to sign certificates for "
-            + "servers and clients. Each private key file is readable only by its owner. You can also use "
-            + "certificates from another CA.");
+            "Creates certificates for raft.tls. First create a certificate authority (CA), and then use it "
+            + "to sign certificates for servers and clients. Each private key file is readable only by its "
+            + "owner. You can also use certificates from another CA.");
         all.Add(Authority(console, program));
         all.Add(Node(console, program));
         all.Add(Client(console, program));
@@ -129,7 +129,9 @@ internal static class CertificateVerbs
 
     private static Option<string> DirectoryOption() => new("--dir")
     {
-        Description = "The directory of the files.", HelpName = "DIR", DefaultValueFactory = static _ => "certificates",
+        Description = "The directory that holds the certificate and key files.",
+        HelpName = "DIR",
+        DefaultValueFactory = static _ => "certificates",
     };
 
     private static Option<int?> DaysOption(int usual) => new("--days")

@@ -24,34 +24,35 @@ internal static class CheckVerb
         var file = new Argument<string>("FILE") { Description = "The HOCON file of a server or a client." };
         var id = new Option<ServerId?>("--id")
         {
-            Description = "The server's id, as for 'node'.",
+            Description = "The server's id. Pass the same value that you would pass to 'node'.",
             HelpName = "ID",
             CustomParser = Parse.ServerId,
         };
         var data = new Option<string?>("--data")
         {
-            Description = "The data directory, as for 'node'.",
+            Description = "The data directory. Pass the same value that you would pass to 'node'.",
             HelpName = "DIR",
         };
         var port = new Option<int?>("--port")
         {
-            Description = "The server's port, as for 'node'.",
+            Description = "The server's port. Pass the same value that you would pass to 'node'.",
             HelpName = "PORT",
             CustomParser = Parse.Port,
         };
         var address = new Option<string?>("--address")
         {
             Description =
-                "The server's address, as for 'node'.",
+                "The server's address. Pass the same value that you would pass to 'node'.",
             HelpName = "HOST:PORT",
             CustomParser = Parse.Address,
         };
         var set = NodeOverrides.MakeOption();
         var verb = new Verb(
             "check",
-            "Checks a settings file and its certificates, without starting anything. Prints the effective "
-                + "settings, except for passwords, and how a server would divide its memory. Exit status 0: "
-                + "the file is valid, possibly with warnings; 2: the file has errors.",
+            "Checks a settings file and its certificates, without starting anything. The command prints the "
+                + "effective settings, except for passwords. It also shows how a server with these settings "
+                + "would divide its memory. Exit status 0: the file is valid, possibly with warnings; 2: the "
+                + "file has errors.",
             $"{program} check hocon/node1.conf",
             $"{program} check hocon/cluster.conf --id n2 --data /var/lib/raft/n2")
         {

@@ -18,7 +18,8 @@ internal sealed class ClientOptions(ClusterId? fallbackCluster = null)
     private readonly Option<string[]> _seeds = new("--seed")
     {
         Description = "The address of a server to connect to, instead of the servers in the --config file. "
-            + "The client learns the other addresses from this server. May be repeated.",
+            + "The client learns the other addresses from this server. Repeat the option to give several "
+            + "addresses.",
         HelpName = "HOST:PORT",
         Arity = ArgumentArity.OneOrMore,
         CustomParser = Parse.Addresses,

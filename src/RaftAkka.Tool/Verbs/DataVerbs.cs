@@ -12,15 +12,19 @@ namespace RaftAkka.Tool.Verbs;
 internal static class DataVerbs
 {
     private const string RestoreDescription =
-        "Creates the data directory of one server of a new cluster from a backup. Usually you restore only "
-        + "one server, and start the others with empty data directories. If FILE is a backup file and you "
-        + "pass --cluster, restore every server instead, with the same file and cluster name. The servers' "
-        + "settings files determine the members. Run 'raftakka init' afterwards only if raft.servers has a "
-        + "dns: entry, or if you use raft.servers and have restored every server.\n\n"
-        + "The backup includes the client sessions, so a command that was already applied is not applied "
-        + "again. Keys keep their revisions. The store's own revision jumps ahead, so that fencing tokens do "
-        + "not repeat. A journal's offsets also jump ahead, and readers that are past the last restored "
-        + "offset fail.\n\n"
+        "Restores a backup into a data directory for a server of a new cluster. Usually you run the command "
+        + "for only one server, and start the other servers with empty data directories. The exception is a "
+        + "backup file that you restore under a new name with --cluster. In that case, run the command for "
+        + "every server, with the same file and cluster name.\n\n"
+        + "The new cluster takes its list of members from the servers' settings files, and not from the "
+        + "backup. If those files use raft.members, you do not need to run 'raftakka init' after the "
+        + "restore. If they use raft.servers, run 'raftakka init' in two cases: if the list has a dns: "
+        + "entry, or if you have restored every server.\n\n"
+        + "The backup records which commands of each client were applied, so a client's retry of such a "
+        + "command is not applied again. Each restored key keeps its revision number. New writes get much "
+        + "higher revision numbers than before, so that no fencing token is issued twice. In a restored "
+        + "journal, new events likewise get much higher offsets. If a reader of the journal had already read "
+        + "past the last restored offset, that reader fails.\n\n"
         + "Exit status 0: done; 1: the backup is corrupt, or a disk error occurred; 2: wrong usage, and "
         + "nothing was changed.";
 
@@ -68,15 +72,18 @@ internal static class DataVerbs
     {
         var file = new Argument<string>("FILE")
         {
-            Description = "A backup target or a backup file. A target is a folder or s3://bucket/prefix. A "
-                + "file can come from 'raftakka backup' or from 'etcdctl snapshot save', including snapshots "
-                + "of etcd 3.4 to 3.6. A file is verified before anything is written.",
+            Description = "The backup target or the backup file to restore from. A backup target is where "
+                + "the servers store their automatic backups, and is either a folder or s3://bucket/prefix. "
+                + "A backup file is written by 'raftakka backup' or by 'etcdctl snapshot save'. Snapshots "
+                + "from etcd 3.4 to 3.6 are supported. The command verifies a backup file before it writes "
+                + "anything.",
         };
         var data = new Option<string>("--data")
         {
             Description = "The new server's data directory, which must be empty or not exist yet. If you "
-                + "restore several groups, each gets its own folder in this directory. If a restore is "
-                + "interrupted, no server starts with the directory until you run the restore again.",
+                + "restore several Raft groups, each group gets its own folder in this directory. If a "
+                + "restore is interrupted, run it again, because a server refuses to start from a partly "
+                + "restored directory.",
             HelpName = "DIR",
             Required = true,
         };
@@ -90,16 +97,17 @@ internal static class DataVerbs
         };
         var id = new Option<ServerId?>("--id")
         {
-            Description = "The new server's id in the new cluster.",
+            Description = "The id that the restored server will have in the new cluster.",
             HelpName = "ID",
             CustomParser = Parse.ServerId,
             Required = true,
         };
         var group = new Option<GroupName?>("--group")
         {
-            Description = "If FILE is a backup target, restore only this group. If FILE is a backup file, "
-                + "give the group this name, so that it can share a port with another group. By default, a "
-                + "group keeps the name that it has in the backup.",
+            Description = "The name of a Raft group. If FILE is a backup target, the command restores only "
+                + "the group with this name. If FILE is a backup file, the command renames the restored "
+                + "group to this name. Renaming is useful because groups that share a port need different "
+                + "names. By default, a group keeps the name that it has in the backup.",
             HelpName = "NAME",
             CustomParser = Parse.GroupName,
         };

@@ -30,12 +30,13 @@ internal static class InitVerb
     {
         var verb = new Verb(
             "init",
-            "Bootstraps a new cluster. Use it for servers that are configured with raft.servers. The command "
-                + "waits until all of those servers are running, and then until they have elected a leader. "
-                + "It is safe to repeat, but never run it automatically. If all disks were lost, an "
-                + "automatic run would bootstrap an empty cluster. Exit status 0: bootstrapped, or the "
-                + "cluster already exists; 1: refused; 2: wrong usage; 3: no leader within the timeout, "
-                + "which is 1m by default; 4: not permitted.",
+            "Bootstraps a new cluster. Servers that are configured with raft.servers do not form a new "
+                + "cluster until you run this command. The command waits until all of those servers are "
+                + "running, and then until they have elected a leader. It is safe to run the command twice, "
+                + "but never run it automatically at startup. If all servers had lost their disks, an "
+                + "automatic run would create an empty cluster in place of the lost one. Exit status 0: "
+                + "bootstrapped, or the cluster already exists; 1: refused; 2: wrong usage; 3: no leader "
+                + "within the timeout, which is 1m by default; 4: not permitted.",
             $"{program} init --config hocon/local.conf");
         options.AddTo(verb);
         return verb;

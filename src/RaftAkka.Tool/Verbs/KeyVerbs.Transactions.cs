@@ -13,9 +13,9 @@ internal sealed partial class KeyVerbs
         {
             Description = "A condition: 'exists KEY', 'absent KEY', 'lease KEY = ID' or 'value KEY = VALUE'. "
                 + "You can also compare a key's version, or the revision at which the key was created or "
-                + "last modified, as in 'version KEY != 1', 'created KEY < 1' and 'modified KEY > 1'. Each "
-                + "of these comparisons, and that of the value, accepts the operators =, !=, < and >. Repeat "
-                + "the option to give several conditions, all of which must hold.",
+                + "last modified, as in 'version KEY != 1', 'created KEY < 1' and 'modified KEY > 1'. To "
+                + "compare a value, a version or a revision, you can use the operators =, !=, < and >. "
+                + "Repeat the option to give several conditions, all of which must hold.",
             HelpName = "CONDITION",
             Arity = ArgumentArity.OneOrMore,
             CustomParser = TransactionWords.ParseConditions,
@@ -53,9 +53,11 @@ internal sealed partial class KeyVerbs
             CustomParser = Parse.Revision,
         };
         return Make(
-            new Verb("compact", "Drops the history before a revision. Servers also do this automatically. "
-                + "Current values are not affected. Old values stay in the log, in snapshots and in backups "
-                + "until those files are replaced." + Statuses,
+            new Verb("compact", "Discards the old values of keys from before a given revision. The store "
+                + "keeps such values as its history, so that clients can read and watch earlier revisions. "
+                + "Servers also discard old history automatically. Current values are not affected. Old "
+                + "values stay in the log, in snapshots and in backups until those files are "
+                + "replaced." + Statuses,
                 "raftakka compact --seed 127.0.0.1:4051")
             {
                 revision,
@@ -65,7 +67,7 @@ internal sealed partial class KeyVerbs
 
     private static Option<Operation[]> Operations(string name, string when) => new(name)
     {
-        Description = $"{when}: {TransactionWords.Operations}. May be repeated.",
+        Description = $"{when}: {TransactionWords.Operations}. Repeat the option to run several operations.",
         HelpName = "OPERATION",
         Arity = ArgumentArity.OneOrMore,
         CustomParser = TransactionWords.ParseOperations,

@@ -15,11 +15,14 @@ internal sealed partial class KeyVerbs
             Arity = ArgumentArity.ZeroOrOne,
             DefaultValueFactory = static _ => "",
         };
-        var exact = new Option<bool>("--exact") { Description = "Watch only the key PREFIX itself." };
+        var exact = new Option<bool>("--exact")
+        {
+            Description = "Treat PREFIX as a complete key, and watch only that key.",
+        };
         var from = new Option<long?>("--from-revision")
         {
-            Description = "Start with the changes of this revision, which must still be in the history. "
-                + "Default: the next revision.",
+            Description = "Start with the changes of this revision. The command fails if the store has "
+                + "already discarded that revision from its history. Default: the next revision.",
             HelpName = "REVISION",
             CustomParser = Parse.Revision,
         };
@@ -31,12 +34,14 @@ internal sealed partial class KeyVerbs
         };
         var previous = new Option<bool>("--previous")
         {
-            Description = "With --json, also print the entry as it was before each change.",
+            Description = "For each change, also print the key's previous entry. The previous entry appears "
+                + "only in the output of --json.",
         };
         var limit = new Option<int?>("--limit")
         {
-            Description = "Stop after this many changes. Any remaining changes of the same revision are "
-                + "still printed. Default: no limit.",
+            Description = "Stop after this many changes. If the last of those changes was part of a revision "
+                + "with further changes, the command prints the rest of that revision too. Default: no "
+                + "limit.",
             HelpName = "COUNT",
             CustomParser = Parse.Count("limit", 1, int.MaxValue),
         };
@@ -44,8 +49,9 @@ internal sealed partial class KeyVerbs
             new Verb("watch", "Prints changes to keys as they happen. Stop the command with Ctrl+C. Each "
                 + "change is one line with these tab-separated fields: the revision, 'put' or 'del', the "
                 + "key, and the new value. With --json, each revision is one line of JSON. The watch "
-                + "continues when the leader changes, and misses no change. It fails if the next revision "
-                + "that it needs has already been dropped from the history." + Statuses,
+                + "continues when the leader changes, and misses no change. If the watch falls so far behind "
+                + "that the store has already discarded the next change from its history, the command "
+                + "fails." + Statuses,
                 "raftakka watch --seed 127.0.0.1:4051 config/",
                 "raftakka watch --seed 127.0.0.1:4051 --exact colour --limit 1")
             {

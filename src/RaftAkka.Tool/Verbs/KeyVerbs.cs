@@ -109,9 +109,10 @@ internal sealed partial class KeyVerbs
         var range = new RangeOptions();
         var verb = new Verb("list", "Lists keys and their values. Each line has a key, a tab and the value. "
             + "Line breaks and control characters are escaped with a backslash. The list is read page by "
-            + "page, so it can be of any length. By default, it misses changes to keys on pages that were "
-            + "already read. If you pass --revision, --limit, --descending, --keys-only or --count, or sort "
-            + "by anything but the key, all pages show the store at the same revision." + Statuses,
+            + "page, so it can be of any length. By default, the list is not a consistent snapshot, because "
+            + "a key can change after its page has been read. The list does show the store at a single "
+            + "revision if you pass --revision, --limit, --descending, --keys-only or --count. The same is "
+            + "true if you sort by anything other than the key." + Statuses,
             "raftakka list --seed 127.0.0.1:4051 user/",
             "raftakka list --seed 127.0.0.1:4051 --sort modified --descending --limit 10")
         {
@@ -128,11 +129,13 @@ internal sealed partial class KeyVerbs
     }
 
     private Verb Status() => Make(
-        new Verb("status", "Shows the state of every server. After reaching one seed, the command waits for "
-            + "each server until that server answers, the connection fails, or the timeout expires. In JSON "
+        new Verb("status", "Shows the state of every server. The command first connects to one of the "
+            + "servers that you have named, and then asks every server for its state. It waits for each "
+            + "server until that server answers, the connection fails, or the timeout expires. In JSON "
             + "output, unknown values are null. Exit status 0: the cluster has a quorum, even if some "
-            + "servers cannot be reached from here; 3: the cluster has no quorum, too few servers answer to "
-            + "tell, or each running voter is suspended or has no usable state.",
+            + "servers cannot be reached from here; 3: the cluster has no quorum, or too few servers "
+            + "answered to tell. The status is also 3 if none of the running voters can apply the log, "
+            + "because each of them has met a command that it does not know, or has no usable state.",
             "raftakka status --seed 127.0.0.1:4051 --seed 127.0.0.1:4052",
             "raftakka status --config hocon/client.conf --json"),
         (commands, _, stop) => commands.StatusAsync(stop));
@@ -143,8 +146,8 @@ internal sealed partial class KeyVerbs
         return Make(
             new Verb("snapshot", "Makes a server write a snapshot now, and delete the older log entries. "
                 + "Servers also do this automatically, but the command is useful before a backup or an "
-                + "upgrade. It waits up to a minute, or for --timeout, and reports the last log index that "
-                + "the snapshot covers." + Statuses,
+                + "upgrade. The command waits up to a minute for the snapshot, unless you set another limit "
+                + "with --timeout. It then reports the last log index that the snapshot covers." + Statuses,
                 "raftakka snapshot --seed 127.0.0.1:4051 n1")
             {
                 server,
@@ -166,13 +169,13 @@ internal sealed partial class KeyVerbs
         var force = new Option<bool>("--force") { Description = "Replace an existing file." };
         return make(
             new Verb("backup", "Writes the cluster's state to a file. The backup contains every write that "
-                + "was acknowledged before the command started, and may contain later writes. Like a "
-                + "linearizable read, it needs a quorum. The servers keep serving clients. The file appears "
-                + $"under its final name only when it is complete, verified and on disk. Use '{program} "
-                + "restore' to create a new cluster from the file. The command gives up if it makes no "
-                + "progress for a minute, or for --timeout. Exit status 0: done; 1: no backup, with the "
-                + "reason; 2: wrong usage; 3: no answer from a server that could provide the backup; 4: not "
-                + "permitted.",
+                + "was acknowledged before the command started, and may contain later writes. The command "
+                + "needs a majority of the servers to be available. The servers keep serving clients during "
+                + "the backup. The file appears under its final name only when it is complete, verified and "
+                + $"on disk. Use '{program} restore' to create a new cluster from the file. The command "
+                + "gives up if it makes no progress for a minute. You can change that limit with --timeout. "
+                + "Exit status 0: done; 1: no backup, with the reason; 2: wrong usage; 3: no answer from a "
+                + "server that could provide the backup; 4: not permitted.",
                 $"{program} backup --seed 127.0.0.1:4051 friday.backup",
                 $"{program} backup --config hocon/client.conf --server n2 --force latest.backup")
             {

@@ -22,12 +22,17 @@ internal sealed class LeaseVerbs(ToolConsole console, Services services)
         "raftakka lease list --seed 127.0.0.1:4051")
     {
         Grant(),
-        ForLease("renew", "Restarts a lease's time to live.", (commands, lease) => commands.RenewAsync(lease)),
         ForLease(
-            "keep", "Keeps renewing a lease until you stop the command. The lease is then left to expire. "
-                + "The command fails if the lease is lost.",
+            "renew", "Renews a lease, so that its full time to live starts again.",
+            (commands, lease) => commands.RenewAsync(lease)),
+        ForLease(
+            "keep", "Keeps renewing a lease until you stop the command. When you stop the command, the lease "
+                + "is not revoked, but expires after its time to live. If the lease expires or is revoked "
+                + "while the command is running, the command fails.",
             (commands, lease) => commands.KeepAsync(lease)),
-        ForLease("revoke", "Ends a lease, and deletes its keys in one revision.", (commands, lease) => commands.RevokeAsync(lease)),
+        ForLease(
+            "revoke", "Ends a lease, and atomically deletes all keys that are attached to it.",
+            (commands, lease) => commands.RevokeAsync(lease)),
         ForLease(
             "show", "Prints a lease's keys, one per line, and its remaining time to live.",
             (commands, lease) => commands.ShowAsync(lease)),
@@ -69,8 +74,9 @@ internal sealed class LeaseVerbs(ToolConsole console, Services services)
     {
         var prefix = new Option<string?>("--prefix")
         {
-            Description = "Work only with leases that are restricted to keys with this prefix. You need this "
-                + "option if your certificate only gives access to that prefix. Default: all keys.",
+            Description = "Work only with leases that are restricted to this key prefix. Only keys that "
+                + "start with the prefix can be attached to such a lease. You need this option if your TLS "
+                + "certificate gives access only to keys with that prefix. Default: all keys.",
             HelpName = "PREFIX",
         };
         var options = new ClientOptions();

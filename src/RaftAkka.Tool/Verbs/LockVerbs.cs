@@ -12,19 +12,24 @@ namespace RaftAkka.Tool.Verbs;
 internal sealed class LockVerbs(ToolConsole console, Services services)
 {
     private const string Holding =
-        " Waiting continues through an outage of the cluster. The command receives the fencing token in the "
-        + $"environment variable {GuardedCommand.TokenVariable}. If the hold (the lock or the leadership) is "
-        + "lost, or if raftakka is killed, the command and its child processes are killed. If you give no "
-        + "command, raftakka prints the token, and keeps the hold until you stop it.\n\n"
-        + "The signals HUP, INT, QUIT, TERM, USR1, USR2, ALRM and WINCH are passed on to the command, which "
-        + "receives each signal once. The hold is kept until the command exits. If a signal kills the "
-        + "command, or the command exits after HUP, INT, QUIT or TERM, raftakka sends TERM to its remaining "
-        + "child processes. It releases the hold only when they have exited. Child processes that outlive "
-        + "their parent can be found only on Linux, and only if they keep their environment variables.\n\n"
-        + "If the command runs, raftakka exits with the command's status, or with 128 plus the number of the "
-        + "signal that killed the command. Otherwise, or if the hold is lost, the exit status is 0: "
-        + "released; 1: not acquired; 2: wrong usage, or the command cannot start; 3: the hold was lost, or "
-        + "no quorum within the timeout; 4: not permitted.";
+        " If the cluster is unavailable, raftakka keeps waiting. Your command receives a fencing token in "
+        + $"the environment variable {GuardedCommand.TokenVariable}. The token is a number that grows with "
+        + "each new holder, so that other systems can reject a former holder. If raftakka loses the lock or "
+        + "the leadership, or is killed, your command and its child processes are killed too. If you give no "
+        + "command, raftakka prints the token, and keeps the lock or the leadership until you stop "
+        + "raftakka.\n\n"
+        + "raftakka forwards the signals HUP, INT, QUIT, TERM, USR1, USR2, ALRM and WINCH to your command, "
+        + "which receives each signal once. raftakka keeps the lock or the leadership until your command "
+        + "exits.\n\n"
+        + "Your command may leave child processes behind when a signal kills it, or when it exits after HUP, "
+        + "INT, QUIT or TERM. In those cases, raftakka sends TERM to the child processes, and releases the "
+        + "lock or the leadership only after they have exited. raftakka can find such orphaned processes "
+        + "only on Linux, and only if they still have the environment variables that they inherited.\n\n"
+        + "Normally, raftakka exits with your command's exit status. If a signal kills your command, the "
+        + "status is 128 plus the number of the signal. If no command has run, or if raftakka has lost the "
+        + "lock or the leadership, the status has one of the following meanings. 0: the lock or the "
+        + "leadership was released; 1: it was not acquired; 2: wrong usage, or your command cannot start; 3: "
+        + "the lock or the leadership was lost, or there was no quorum within the timeout; 4: not permitted.";
 
     private readonly ClientOptions _client = new();
     private readonly Argument<string> _name = new("NAME")
@@ -41,9 +46,10 @@ internal sealed class LockVerbs(ToolConsole console, Services services)
 
     private readonly Option<TimeSpan?> _timeToLive = new("--ttl")
     {
-        Description = "The time to live of the hold. If this process dies, other candidates wait up to this "
-            + "long before one takes over. The hold survives a cluster outage of up to half this time. "
-            + "Default: 10s.",
+        Description = "How long the lock or the leadership lasts if this process stops renewing it. If this "
+            + "process dies, the other candidates wait up to this long before one of them takes over. If the "
+            + "cluster is unavailable for at most half this time, this process keeps the lock or the "
+            + "leadership. Default: 10s.",
         HelpName = "TIME",
         CustomParser = Parse.TimeToLive,
     };
@@ -69,17 +75,19 @@ internal sealed class LockVerbs(ToolConsole console, Services services)
     {
         var candidate = new Option<string?>("--as")
         {
-            Description = "Become a candidate, and publish this value while leading, for example an address.",
+            Description = "Take part in the election as a candidate. While this process is the leader, "
+                + "others can read the value that you give here, for example the process's address.",
             HelpName = "VALUE",
         };
         var follow = new Option<bool>("--follow")
         {
-            Description = "Keep running, and print each new leader. Cannot be combined with --as.",
+            Description = "Keep running, and print each new leader. You cannot combine this option with "
+                + "--as.",
         };
         var verb = new Verb("elect", "Shows an election's leader, or takes part as a candidate. Without "
-            + "--as, raftakka prints the leader's token and value, separated by a tab, and fails if there is "
-            + "no leader. With --as, raftakka waits until it becomes the leader, and then runs a "
-            + "command." + Holding,
+            + "--as, raftakka prints the current leader's fencing token, a tab, and the value that the "
+            + "leader has published. It fails if the election has no leader. With --as, raftakka waits until "
+            + "it becomes the leader, and then runs a command." + Holding,
             "raftakka elect --seed 127.0.0.1:4051 scheduler --as host-1 -- ./scheduler.sh",
             "raftakka elect --seed 127.0.0.1:4051 scheduler --follow")
         {

@@ -19,8 +19,8 @@ internal delegate Task<int> UseMembers(
 internal sealed class MemberVerbs(string program, UseMembers use, ClusterId? fallbackCluster = null)
 {
     private const string Statuses =
-        " Exit status 0: done; 1: refused, with the reason; 2: wrong usage; 3: outcome unknown, or no quorum within "
-            + "the timeout; 4: not permitted. Safe to repeat.";
+        " Exit status 0: done; 1: refused, with the reason; 2: wrong usage; 3: outcome unknown, or no quorum "
+            + "within the timeout; 4: not permitted. It is safe to run the command again.";
 
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromMinutes(1);
 
@@ -38,8 +38,9 @@ internal sealed class MemberVerbs(string program, UseMembers use, ClusterId? fal
     {
         return new Verb(
             "member",
-            "Shows or changes the members of a cluster while it serves clients. Make one change at a time. A change is in "
-                + "effect when the command returns, even if the leader changes.",
+            "Shows or changes the members of a cluster while it serves clients. Make one change at a time. "
+                + "Once the command has succeeded, the change is in effect, and a change of leader cannot "
+                + "undo it.",
             $"{program} member list --config hocon/client.conf",
             $"{program} member add --config hocon/client.conf n6 192.0.2.6:4051",
             $"{program} member remove --config hocon/client.conf n1")
@@ -59,8 +60,9 @@ internal sealed class MemberVerbs(string program, UseMembers use, ClusterId? fal
         };
         return WithAction(
             new Verb("transfer", "Transfers leadership without an outage. Clients' commands wait during the "
-                + "transfer. If the chosen server is down, or makes no progress in replaying the log for "
-                + "5 s, the current leader gives up the transfer and remains the leader." + Statuses,
+                + "transfer. If the chosen server is down, the current leader gives up the transfer and "
+                + "remains the leader. The leader also gives up if the chosen server is still replaying the "
+                + "log, and makes no progress for 5 s." + Statuses,
                 $"{program} transfer --seed 127.0.0.1:4051 n2", $"{program} transfer --config hocon/client.conf")
             {
                 id,
@@ -82,7 +84,8 @@ internal sealed class MemberVerbs(string program, UseMembers use, ClusterId? fal
     }
 
     private Verb List() => WithAction(
-        new Verb("list", "Lists the members and their progress, as the leader knows them." + Statuses,
+        new Verb("list", "Lists the members and their replication progress, as reported by the "
+            + "leader." + Statuses,
             $"{program} member list --seed 127.0.0.1:4051", $"{program} member list --config hocon/client.conf --json"),
         (commands, _, stop) => commands.ListAsync(stop));
 
@@ -91,14 +94,16 @@ internal sealed class MemberVerbs(string program, UseMembers use, ClusterId? fal
         var (id, address) = (Id("The server's id. No other server of this cluster may ever have used it."), Address());
         var replica = new Option<bool>("--replica")
         {
-            Description = "Add a replica: it receives all entries and answers reads, but never votes.",
+            Description = "Add the server as a replica, which receives all log entries and answers reads, "
+                + "but never votes.",
         };
         var noWait = new Option<bool>("--no-wait") { Description = "Do not wait until the server is a voter." };
         return WithAction(
             new Verb("add", "Adds a server. Start the new server with raft.join = on, either before or after "
                 + "you run this command. The server does not count towards a majority until it has received "
-                + "the snapshot and the log. It then becomes a voter automatically. The command waits for "
-                + "that for up to a minute, or for --timeout." + Statuses,
+                + "the snapshot and the log. It then becomes a voter automatically. The command waits up to "
+                + "a minute for the server to become a voter, unless you set another limit with "
+                + "--timeout." + Statuses,
                 $"{program} member add --seed 127.0.0.1:4051 n6 192.0.2.6:4051",
                 $"{program} member add --config hocon/client.conf --replica reports 192.0.2.9:4051")
             {
@@ -128,9 +133,10 @@ internal sealed class MemberVerbs(string program, UseMembers use, ClusterId? fal
     {
         var id = Id("The server's id.");
         return WithAction(
-            new Verb("promote", "Promotes a learner or a replica to a voter immediately, even if it is far "
-                + "behind. This is safe, but commits may have to wait until the server has caught "
-                + "up." + Statuses,
+            new Verb("promote", "Makes a non-voting member a voter immediately, even if its log is far "
+                + "behind. The member can be a replica, or a new server that is still catching up (a "
+                + "learner). Promoting a server early puts no data at risk, but writes may have to wait "
+                + "until the server has caught up." + Statuses,
                 $"{program} member promote --seed 127.0.0.1:4051 reports")
             {
                 id,
@@ -156,9 +162,9 @@ internal sealed class MemberVerbs(string program, UseMembers use, ClusterId? fal
         };
         return WithAction(
             new Verb("update", "Changes a server's address or its priority for leadership. Change the "
-                + "address when the server has moved together with its data. Other servers and clients learn "
-                + "the new address from the log, but you must also correct it in the moved server's own "
-                + "settings file." + Statuses,
+                + "address after you have moved a server, with its data directory, to another host or port. "
+                + "Other servers and clients learn the new address from the log, but you must also correct "
+                + "it in the moved server's own settings file." + Statuses,
                 $"{program} member update --seed 127.0.0.1:4051 n2 192.0.2.12:4051",
                 $"{program} member update --config hocon/client.conf n1 --priority 1")
             {

@@ -20,19 +20,20 @@ internal sealed class NodeVerb
 
     private readonly Option<int?> _port = new("--port")
     {
-        Description = "The server's port. If the settings file uses raft.servers, the port selects one of "
-            + "the servers listed for this machine, or adds a server if none has that port. If the file uses "
-            + "raft.members, the port overrides this server's port in that list. The other servers' files "
-            + "must then contain the same port.",
+        Description = "The server's port. The effect depends on how the settings file lists the servers. If "
+            + "the file uses raft.servers, the port selects which of the entries for this machine is this "
+            + "server. If none of those entries has the port, the server runs as an additional server on "
+            + "that port. If the file uses raft.members, the port replaces this server's port in that list. "
+            + "In that case, put the same port into the other servers' settings files.",
         HelpName = "PORT",
         CustomParser = Parse.Port,
     };
 
     private readonly Option<string?> _address = new("--address")
     {
-        Description = "The address at which others reach this server, if the settings file uses "
-            + "raft.servers. Default: raft.address in the file, or else the entry of raft.servers whose host "
-            + "is this machine.",
+        Description = "The address at which other servers and clients reach this server. The option applies "
+            + "only if the settings file uses raft.servers. Default: raft.address in the file, or else the "
+            + "entry of raft.servers whose host is this machine.",
         HelpName = "HOST:PORT",
         CustomParser = Parse.Address,
     };
@@ -111,8 +112,9 @@ internal sealed class NodeVerb
                 + "your own program. The server reads its settings file only at startup, and writes one line "
                 + "to standard output when it is ready. SIGTERM, SIGHUP (a closed terminal) and Ctrl-C shut "
                 + "the server down gracefully, with exit status 0. A leader transfers leadership before it "
-                + "stops. Under nohup, SIGHUP is ignored. Exit status 1: the server failed, with the reason "
-                + "on standard error; 2: the server cannot start with this configuration.",
+                + "stops. If you start the server with nohup, it ignores SIGHUP. Exit status 1: the server "
+                + "failed, with the reason on standard error; 2: the server cannot start with this "
+                + "configuration.",
             $"{program} node hocon/node1.conf",
             $"{program} node hocon/local.conf --port 4051 --data hocon/data/4051",
             $"{program} node hocon/cluster.conf --id n2 --data /var/lib/raft/n2")

@@ -33,8 +33,8 @@ internal sealed class RangeOptions
 
     public static Option<long?> Revision() => new("--revision")
     {
-        Description = "Read the store as it was at this revision, which must still be in the history. "
-            + "Default: the current revision.",
+        Description = "Read the store as it was at this revision. The command fails if the store has already "
+            + "discarded that revision from its history. Default: the current revision.",
         HelpName = "REVISION",
         CustomParser = Parse.Revision,
     };

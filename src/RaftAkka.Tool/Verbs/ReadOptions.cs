@@ -21,9 +21,9 @@ internal sealed class ReadOptions
 
     private readonly Option<ReadFrom?> _from = new("--from")
     {
-        Description = "Which server answers a read. With leader, only the leader does. With any, the first "
-            + "server to answer is used. In both cases, --consistency still applies. Default: the setting in "
-            + "the --config file, or leader.",
+        Description = "Which server answers a read. With the value leader, only the leader answers. With the "
+            + "value any, the command uses whichever server answers first. Whichever you choose, the read is "
+            + "as current as --consistency requires. Default: the setting in the --config file, or leader.",
         HelpName = "leader|any",
         CustomParser = result => Parse.OneOf<ReadFrom?>(result, ("leader", ReadFrom.Leader), ("any", ReadFrom.Any)),
     };

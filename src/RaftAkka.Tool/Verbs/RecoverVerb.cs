@@ -35,9 +35,12 @@ internal static class RecoverVerb
         };
         var endDoubt = new Option<bool>("--end-doubt")
         {
-            Description = "Use this when no leader is elected because this server may have lost the end of "
-                + "its log in a crash. The server's vote then counts as if it had lost nothing, and all "
-                + "members are kept. Acknowledged writes that only the absent voters have are lost.",
+            Description = "Let this server vote normally again, instead of turning it into a single-server "
+                + "cluster. After a crash, a server may be unsure whether it has lost the end of its log. "
+                + "The cluster may then elect no leader until the absent servers are back. If those servers "
+                + "are gone for good, use this option to make this server's vote count as if its log were "
+                + "complete. The cluster keeps all its members. Any acknowledged writes that exist only on "
+                + "the absent servers are lost.",
         };
         var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
         var verb = new Verb(
@@ -48,8 +51,8 @@ internal static class RecoverVerb
                 + $"Choose the server for which '{program} inspect' shows the highest last index, and copy "
                 + "its directory first. The command shows the consequences and asks for confirmation before "
                 + "it changes anything. Afterwards, start the server, and add other servers with new ids and "
-                + "empty data directories. The lost servers count as removed, and are told so if they come "
-                + "back.\n\n"
+                + "empty data directories. The recovery removes the lost servers from the cluster. If one of "
+                + "them comes back, it is told that it is no longer a member.\n\n"
                 + "Exit status 0: done; 1: the data is corrupt, or a disk error occurred; 2: wrong usage or "
                 + "not confirmed, and nothing was changed.",
             $"{program} recover --data /var/lib/raft/n3",

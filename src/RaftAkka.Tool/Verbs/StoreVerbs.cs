@@ -17,9 +17,10 @@ internal sealed class StoreVerbs(ToolConsole console, Services services)
     private const string ShowExample = "raftakka store show --seed 127.0.0.1:4051";
     private const string SetExample = "raftakka store set --seed 127.0.0.1:4051 --history-size-max 256MiB";
 
-    public Verb Make() => new("store", "Shows the store's size, and sets limits.", ShowExample, SetExample)
+    public Verb Make() => new(
+        "store", "Shows the size of the key-value store, and sets its limits.", ShowExample, SetExample)
     {
-        WithAction(new Verb("show", "Writes the store's size and limits." + Statuses, ShowExample), null),
+        WithAction(new Verb("show", "Prints the store's size and limits." + Statuses, ShowExample), null),
         Set(),
     };
 
@@ -28,27 +29,30 @@ internal sealed class StoreVerbs(ToolConsole console, Services services)
         var bytes = Parse.Bytes("size", 0, long.MaxValue);
         var size = Limit(
             "--size-max", "SIZE|auto",
-            "The total size of keys and values at which the store refuses new data. With 'auto', the "
-                + "default, the limit is derived from the memory of the voter that has the least. A fixed "
-                + "size replaces that automatic limit, and so no longer protects the servers from running "
+            "The total size of keys and values at which the store refuses new data. The default is 'auto', "
+                + "which derives the limit from the memory of the voting server that has the least memory. "
+                + "If you set a fixed size instead, the limit no longer protects the servers from running "
                 + "out of memory.",
             result => result.Tokens[0].Value == "auto" ? long.MaxValue : bytes(result));
-        var history = Limit("--history-size-max", "SIZE", "The maximum size of the history.", bytes);
+        var history = Limit("--history-size-max", "SIZE", "The maximum size of the store's history, which "
+            + "holds the earlier values of keys.", bytes);
         var age = Limit(
             "--history-age", "TIME",
-            "How long a change stays in the history, as far as the size limit allows.",
+            "How long the store keeps a change in its history. Changes are discarded sooner if the history "
+                + "reaches its size limit.",
             result => result.Tokens[0].Value is "0" or "0s" ? TimeSpan.Zero : Parse.TimeToLive(result));
         var revisions = Limit(
             "--history-revisions", "N",
-            "How many of the latest revisions stay in the history even if they are older than "
-                + "--history-age, as far as the size limit allows.",
+            "How many of the latest revisions stay in the history even if they are older than --history-age. "
+                + "The store keeps fewer revisions if the history reaches its size limit.",
             Parse.Count("number of revisions", 0, int.MaxValue));
         Option[] limits = [size, history, age, revisions];
 
         var verb = new Verb(
             "set",
             "Changes the store's limits on all servers. Limits that you do not pass stay as they are. "
-                + "Lowering a limit deletes no keys, but may drop history." + Statuses,
+                + "Lowering a limit never deletes keys, but the store may discard part of its history, which "
+                + "holds the keys' earlier values." + Statuses,
             SetExample, "raftakka store set --seed 127.0.0.1:4051 --size-max 2GiB");
         foreach (var limit in limits) verb.Add(limit);
         verb.Validators.Add(result =>

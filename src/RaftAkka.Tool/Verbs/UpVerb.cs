@@ -41,10 +41,10 @@ internal static class UpVerb
             "up",
             "Starts a cluster of server processes on this machine and opens a shell: put, get, del, cas, "
                 + "list, status, kill, start, damage, members, add, remove, transfer, help, exit. If "
-                + "standard input is not a terminal, each line of input is run as a command. The exit status "
-                + "is then that of the first line that failed, or 0 if none failed. The command also serves "
-                + "a live status page for the cluster, and prints the page's address. All servers stop when "
-                + "the shell exits.",
+                + "standard input is not a terminal, each line of input is run as a command. In that case, "
+                + "raftakka exits with the status of the first command that failed, or with 0 if none "
+                + "failed. The command also serves a live status page for the cluster, and prints the page's "
+                + "address. All servers stop when the shell exits.",
             "raftakka up",
             "raftakka up --nodes 5 --dir five",
             "printf 'put k v\\nget k\\n' | raftakka up")

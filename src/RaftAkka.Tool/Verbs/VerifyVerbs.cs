@@ -12,10 +12,11 @@ internal sealed class VerifyVerbs(ToolConsole console, Services services)
     public Verb Verify() => WithAction(
         new Verb(
             "verify",
-            "Compares the states of all servers at the same log index. The servers keep serving clients "
-                + "meanwhile. A server whose state differs from the majority's stops answering. Exit status "
-                + "0: all states are equal; 1: a state differs, or the request was refused; 2: wrong usage; "
-                + "3: not all servers were compared; 4: not permitted.",
+            "Checks that all servers have the same state. The states are compared at the same log index, and "
+                + "the servers keep serving clients meanwhile. If a server's state differs from the "
+                + "majority's, that server stops answering clients. Exit status 0: all states are equal; 1: "
+                + "a state differs, or the request was refused; 2: wrong usage; 3: not all servers were "
+                + "compared; 4: not permitted.",
             "raftakka verify --config hocon/client.conf"),
         (cluster, _, stop) => cluster.VerifyAsync(stop),
         StatusOf);
@@ -28,7 +29,7 @@ internal sealed class VerifyVerbs(ToolConsole console, Services services)
     {
         var id = new Argument<ServerId?>("ID")
         {
-            Description = "The server.",
+            Description = "The id of the server to repair.",
             Arity = ArgumentArity.ExactlyOne,
             CustomParser = Parse.ServerId,
         };
@@ -39,10 +40,10 @@ internal sealed class VerifyVerbs(ToolConsole console, Services services)
         var verb = new Verb(
             "repair",
             "Replaces a server's diverged state with the leader's state. Use it for a server whose state "
-                + "differs from the majority's. That server must be running. Afterwards, the command "
-                + "compares the states again. Exit status 0: the server has the correct state; 1: not "
-                + "repaired, with the reason; 2: wrong usage; 3: not finished in time; 4: not permitted. "
-                + "Safe to repeat.",
+                + "differs from the majority's. That server must be running. After the repair, the command "
+                + "checks that the servers' states now match. Exit status 0: the server has the correct "
+                + "state; 1: not repaired, with the reason; 2: wrong usage; 3: not finished in time; 4: not "
+                + "permitted. It is safe to run the command again.",
             "raftakka repair --config hocon/client.conf n2")
         {
             id, force,
