@@ -8,7 +8,7 @@ await servers.StartAsync();
 var config = RaftConfigFile.Load(Path.Combine(AppContext.BaseDirectory, "hocon", "client.conf")).Config;
 
 using var system = ActorSystem.Create("theater", config);
-var seats = system.ActorOf(StateMachineClientActor.Props<Reserve, Outcome>(system), "seats");
+var seats = system.ActorOf(StateMachineClientActor.Props<SeatCommand, Outcome>(system), "seats");
 var outcome = await seats.Ask<Outcome>(new Reserve(0, "cid"));
 Console.WriteLine($"cid asks for seat 0: {outcome}");
 

@@ -28,7 +28,7 @@ public sealed class ClerkTests : TestKit
     public async Task A_probe_also_answers_tasks()
     {
         var seats = CreateTestProbe();
-        var call = seats.AsStateMachineClient<Reserve, Outcome>().ExecuteAsync(new Reserve(4, "ann"));
+        var call = seats.AsStateMachineClient<SeatCommand, Outcome>().ExecuteAsync(new Reserve(4, "ann"));
 
         seats.ExpectMsg(new Reserve(4, "ann"));
         seats.Reply(new Outcome(Reserved: true));

@@ -13,7 +13,7 @@ public static class HostedTheater
     {
         services.AddAkka("theater", akka => akka
             .WithRaftClient(client => client.ConfigFile = "client.conf")
-            .WithRaftClientActor<Seats>(StateMachineClientActor.Props<Reserve, Outcome>)
+            .WithRaftClientActor<Seats>(StateMachineClientActor.Props<SeatCommand, Outcome>)
             .WithActors((system, registry) => system.ActorOf(Props.Create<Clerk>(registry.Get<Seats>()))));
     }
 }
