@@ -40,6 +40,7 @@ internal sealed class JournalInvariants
         check.CheckEvents();
         check.CheckCommandIds();
         check.CheckOutcomes();
+        check.CheckIdsWithOnlyDecisions();
         check.CheckSnapshots();
         check.CheckReminders();
         check.CheckProjections();
@@ -148,6 +149,22 @@ internal sealed class JournalInvariants
         Require(
             All("G"u8).TrueForAll(pair => _erasing.Contains(OwnerOf(pair.Key))),
             "only an unfinished erase has progress among keys");
+    }
+
+    // For such an id, the journal looks for a used key only among the aggregates' keys.
+    private void CheckIdsWithOnlyDecisions()
+    {
+        foreach (var (key, _) in All("K"u8))
+        {
+            var owner = OwnerOf(key);
+            if (!_ids.TryGetValue(owner, out var id)) continue;
+            if (_state.Find(DecisionKeys.Revision(owner)) is not { } head) continue;
+            if (AggregateHead.Decode(head).DecidedThrough != IdRecord.Find(_state, id)?.ReadHighest(_state))
+                continue;
+
+            var record = KeyRecord.Find(_state, DecisionKeys.Key(owner, key.AsSpan(DecisionKeys.HeadBytes)));
+            Require(record is { IsPermanent: true }, "a command id among only decisions has a permanent key");
+        }
     }
 
     private int CountOutcomes(char kind, ExpiryClock clock)
