@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosts;
 using RaftAkka.KeyValue;
@@ -33,6 +34,37 @@ public sealed class StopAndStartTests : HostedApplication
         await host.StopAsync();
         await system.WhenTerminated;
         await Assert.ThrowsAsync<InvalidOperationException>(() => server.StartAsync());
+    }
+
+    [Fact]
+    public async Task A_host_waits_for_a_journal_whose_stop_outlasts_the_last_phase_of_Akka()
+    {
+        const string impatient = "akka.coordinated-shutdown.phases.actor-system-terminate.timeout = 1 ms";
+        var began = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var (hostStopped, hasEnded) = (new TaskCompletionSource(), false);
+
+        // The host stops its services in reverse, so the first one holds it until the step has begun.
+        using var host = Host(services => services
+            .AddHostedService(_ => new StopsAfter(began.Task))
+            .AddPatientAkka("app", akka => akka
+                .AddHocon(impatient, HoconAddMode.Prepend).WithRaftPersistence(Journal)));
+        await host.StartAsync();
+        var system = host.Services.GetRequiredService<ActorSystem>();
+        NodeRuntime.Of(system).OnStop(StopSteps.StopJournals, async () =>
+        {
+            began.SetResult();
+
+            // This limit must pass, like that of a leader whose successor has stopped, too.
+            await hostStopped.Task.WaitAsync(TimeSpan.FromSeconds(1))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            hasEnded = true;
+        });
+
+        await host.StopAsync();
+
+        Assert.True(hasEnded);
+        hostStopped.SetResult();
+        await system.WhenTerminated;
     }
 
     [Fact]
@@ -103,5 +135,12 @@ public sealed class StopAndStartTests : HostedApplication
     {
         (journal.Group, journal.Server, journal.Members["n1"]) = ("journal", "n1", Address);
         journal.DataDirectory = PathOf("journal");
+    }
+
+    private sealed class StopsAfter(Task task) : IHostedService
+    {
+        public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) => task;
     }
 }

@@ -77,6 +77,17 @@ internal sealed class HostStop
             TaskScheduler.Default);
     }
 
+    /// <summary>
+    /// Keeps the host's stop from ending while a step is running. Akka waits only 10 s for the actor system
+    /// by default, and the host would then let the process exit in the middle of that step.
+    /// </summary>
+    public static void Await(ActorSystem system, StopStep step)
+    {
+        var runtime = NodeRuntime.Of(system);
+        ApplicationSystem.ServicesOf(system).GetService<IHostApplicationLifetime>()
+            ?.ApplicationStopped.Register(() => runtime.WaitFor(step));
+    }
+
     private static object? HookIn(Config config) =>
         HoconTree.Find(config.Root, HookKey)?.Values.FirstOrDefault();
 

@@ -71,6 +71,9 @@ internal sealed class NodeRuntime : IExtension
         return Task.CompletedTask;
     });
 
+    /// <summary>Blocks while a step of the stop is running, up to its limit. It starts no step.</summary>
+    public void WaitFor(StopStep step) => _stop.WaitFor(step);
+
     private sealed class Provider : ExtensionIdProvider<NodeRuntime>
     {
         public override NodeRuntime CreateExtension(ExtendedActorSystem system) => new(system);
