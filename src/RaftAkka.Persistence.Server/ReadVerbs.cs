@@ -124,7 +124,8 @@ internal sealed class ReadVerbs(ToolConsole console)
     }
 
     public Verb LastOffset() => new Verb(
-        "last-offset", "Shows the offset of the last event that was stored in the journal. If a data loss "
+        "last-offset", "Shows the highest offset that the journal has used. That is normally the offset of "
+            + "the last stored event, but an erase or a data loss also advances it. If a data loss "
             + "has left gaps in the offsets, the gaps are listed on standard error." + Statuses,
         "raftakka-journal last-offset --seed 127.0.0.1:4051").ReadingJournal(console, async run =>
         {

@@ -31,7 +31,7 @@ internal sealed partial class ToolChapter
     public IEnumerable<string> Paragraphs() =>
     [
         $"## {_tool.HelpName}",
-        $"{Escaped(_tool.Description)} Many commands share these options:",
+        $"{Escaped(_tool.Description)} Many commands accept these common options:",
         .. SharedOptions(),
         "| commands | exit status |\n|---|---|\n"
             + string.Join('\n', _sharedStatuses.Select(status => $"| {Names(status)} | {status.Key} |")),
@@ -43,8 +43,8 @@ internal sealed partial class ToolChapter
     {
         if (_earlier is null) yield break;
 
-        yield return $"Some commands are like those of `{_earlier._tool.HelpName}`. "
-            + $"In their descriptions, read `{_tool.HelpName}` for that name.";
+        yield return $"Some commands link to the command of the same name in `{_earlier._tool.HelpName}`. "
+            + $"When you run an example from there, call `{_tool.HelpName}` instead.";
     }
 
     // One name can have two meanings. The rarer meanings follow, with the verbs that have them.
@@ -56,7 +56,7 @@ internal sealed partial class ToolChapter
 
         foreach (var others in _sharedOptions.Except(usual).GroupBy(Names))
         {
-            yield return $"In {others.Key}, these have another meaning:";
+            yield return $"In the commands {others.Key}, these options have a different meaning:";
             yield return string.Join('\n', others.Select(option => option.Key));
         }
     }
@@ -73,11 +73,13 @@ internal sealed partial class ToolChapter
         var inherited = others.FindAll(symbol => ofTwin.Contains(Item(symbol)));
 
         var items = others.Except(inherited).Select(Item).ToList();
-        if (inherited.Count > 0) items.Add($"- As for {_earlier!.LinkTo(named)}: {Labels(inherited)}.");
+        var common = $"[common options](#{_tool.HelpName})";
+        if (inherited.Count > 0)
+            items.Add($"- For {Labels(inherited)}, see {_earlier!.LinkTo(named)}.");
         if (SharedByAllIn(named.Verb) is { } ofAll)
-            items.Add($"- Shared, for all its commands: {ofAll}.");
+            items.Add($"- All its subcommands accept these {common}: {ofAll}.");
         else if (shared.Count > 0 && SharedByAllIn(named.Parent) is null)
-            items.Add($"- Shared: {Labels(shared)}.");
+            items.Add($"- The command accepts these {common}: {Labels(shared)}.");
         if (items.Count > 0) yield return string.Join('\n', items);
     }
 
@@ -90,7 +92,8 @@ internal sealed partial class ToolChapter
                 .Replace($"'{_earlier!._tool.HelpName} ", $"'{_tool.HelpName} ", StringComparison.Ordinal);
             string[] spellings = [ofTwin, Escaped(twin.Description)];
             var start = Array.Find(spellings, same => text.StartsWith(same, StringComparison.Ordinal));
-            if (start is not null) return $"Like {_earlier.LinkTo(named)}.{text[start.Length..]}";
+            if (start is not null)
+                return $"This command works like {_earlier.LinkTo(named)}.{text[start.Length..]}";
         }
 
         return ExitStatus().Replace(text, status =>

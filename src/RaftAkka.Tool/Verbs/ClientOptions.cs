@@ -35,16 +35,16 @@ internal sealed class ClientOptions(ClusterId? fallbackCluster = null)
 
     private readonly Option<ClusterId?> _cluster = new("--cluster")
     {
-        Description = "The cluster's name. Default: the name in the --config file, or "
-            + $"{fallbackCluster ?? ClientTarget.DefaultCluster}.",
+        Description = "The cluster's name. It overrides the name in the --config file. If neither gives "
+            + $"one, the name is '{fallbackCluster ?? ClientTarget.DefaultCluster}'.",
         HelpName = "NAME",
         CustomParser = Parse.ClusterId,
     };
 
     private readonly Option<GroupName?> _group = new("--group")
     {
-        Description = "The name of the Raft group, if the servers host several groups. Default: the group in "
-            + "the --config file, or raft.",
+        Description = "The name of the Raft group, if the servers host several groups. It overrides the "
+            + "group in the --config file. If neither gives one, the name is 'raft'.",
         HelpName = "NAME",
         CustomParser = Parse.GroupName,
     };
