@@ -1,6 +1,6 @@
 namespace RaftAkka.Persistence.Benchmarks;
 
-/// <summary>Figures of two systems that take turns, as a table of medians.</summary>
+/// <summary>Figures of two systems that take turns, as a table of medians with their ranges.</summary>
 internal sealed class PairedFigures(string left, string right)
 {
     private readonly OrderedDictionary<string, (List<double> Left, List<double> Right)> _rows = [];
@@ -21,10 +21,10 @@ internal sealed class PairedFigures(string left, string right)
     public void Print()
     {
         Console.WriteLine($"| | {left} | {right} | ratio |\n|---|---:|---:|---:|");
-        foreach (var (row, values) in _rows)
+        foreach (var (row, (ones, others)) in _rows)
         {
-            var (one, other) = (Percentile(values.Left, 50), Percentile(values.Right, 50));
-            Console.WriteLine($"| {row} | {Text(one)} | {Text(other)} | {one / other:F2} |");
+            var ratio = Percentile(ones, 50) / Percentile(others, 50);
+            Console.WriteLine($"| {row} | {Spread(ones)} | {Spread(others)} | {ratio:F2} |");
         }
     }
 
@@ -39,8 +39,9 @@ internal sealed class PairedFigures(string left, string right)
         }
     }
 
-    private static string Spread(List<double> values) =>
-        $"{Text(Percentile(values, 50))} ({Text(values.Min())} to {Text(values.Max())})";
+    private static string Spread(List<double> values) => values is [var only]
+        ? Text(only)
+        : $"{Text(Percentile(values, 50))} ({Text(values.Min())} to {Text(values.Max())})";
 
     private static string Text(double value) => value < 100 ? $"{value:F2}" : $"{value:N0}";
 }
