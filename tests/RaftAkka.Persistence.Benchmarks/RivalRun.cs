@@ -15,6 +15,9 @@ internal sealed class RivalRun(CounterService service, Action<string, double> ad
 
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(3);
 
+    // After the fill and the replays, the servers' caches have other data than writes need.
+    private static readonly TimeSpan CacheWarmUp = TimeSpan.FromSeconds(45);
+
     private static readonly CounterLoad[] Loads =
     [
         new("writes", Writes: true, Counters, ConnectionsMax),
@@ -62,6 +65,9 @@ internal sealed class RivalRun(CounterService service, Action<string, double> ad
             run._callers.OnAddedToEach(keys / Counters);
             isFilled = true;
             await run._callers.ReadAllAsync();
+
+            // The fill's compactions outlast it, and are no cost of having many keys.
+            await BusyCores.WaitForIdleAsync();
             await run.MeasureWritesAsync();
         });
         table.Print();
@@ -109,6 +115,7 @@ internal sealed class RivalRun(CounterService service, Action<string, double> ad
     private async Task MeasureWritesAsync()
     {
         await WarmUpAsync(tunings: 0);
+        await _callers.SendAsync(Loads[0], CacheWarmUp);
         for (var turn = 0; turn < TurnsWithKeys; turn++) await MeasureTurnAsync(Loads[0]);
         await _callers.ReadAllAsync();
     }
