@@ -118,7 +118,6 @@ public static partial class RaftPersistenceHosting
                 """,
                 HoconAddMode.Prepend)
             .AddHocon(defaults.ToConfig(), HoconAddMode.Append)
-            .WithStart((system, _) => HostStop.Await(system, StopSteps.StopJournals))
             .WithStart((system, _) => RaftPersistence.Get(system).GetClient(journal.PluginId));
     }
 

@@ -1,12 +1,12 @@
 using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosts;
 using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Actors;
 using RaftAkka.Persistence;
+using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Hosting.Tests;
 
@@ -36,35 +36,32 @@ public sealed class StopAndStartTests : HostedApplication
         await Assert.ThrowsAsync<InvalidOperationException>(() => server.StartAsync());
     }
 
-    [Fact]
-    public async Task A_host_waits_for_a_journal_whose_stop_outlasts_the_last_phase_of_Akka()
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public async Task A_host_waits_for_a_journal_whose_stop_outlasts_the_last_phase_of_Akka(bool isInHocon)
     {
-        const string impatient = "akka.coordinated-shutdown.phases.actor-system-terminate.timeout = 1 ms";
-        var began = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var (hostStopped, hasEnded) = (new TaskCompletionSource(), false);
-
-        // The host stops its services in reverse, so the first one holds it until the step has begun.
-        using var host = Host(services => services
-            .AddHostedService(_ => new StopsAfter(began.Task))
-            .AddPatientAkka("app", akka => akka
-                .AddHocon(impatient, HoconAddMode.Prepend).WithRaftPersistence(Journal)));
+        using var folder = new TempFolder();
+        var hocon = $"""
+            akka.coordinated-shutdown.phases.actor-system-terminate.timeout = 1 ms
+            akka.persistence.journal.raft.data-directory = "{folder.Path}"
+            """;
+        using var host = Host(services => services.AddPatientAkka("app", akka =>
+        {
+            akka.AddHocon(hocon, HoconAddMode.Prepend);
+            if (isInHocon) akka.AddHocon(RaftPersistence.DefaultConfiguration(), HoconAddMode.Append);
+            else akka.WithRaftPersistence();
+        }));
         await host.StartAsync();
         var system = host.Services.GetRequiredService<ActorSystem>();
-        NodeRuntime.Of(system).OnStop(StopSteps.StopJournals, async () =>
-        {
-            began.SetResult();
+        RaftPersistence.Get(system).GetClient();
 
-            // This limit must pass, like that of a leader whose successor has stopped, too.
-            await hostStopped.Task.WaitAsync(TimeSpan.FromSeconds(1))
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            hasEnded = true;
-        });
-
+        // This limit must pass, like that of a leader whose successor has stopped, too.
+        var successor = new TaskCompletionSource();
+        NodeRuntime.Of(system).OnStop(
+            StopSteps.StopJournals, () => Task.WhenAny(successor.Task.WaitAsync(TimeSpan.FromSeconds(1))));
         await host.StopAsync();
 
-        Assert.True(hasEnded);
-        hostStopped.SetResult();
-        await system.WhenTerminated;
+        Assert.True(system.WhenTerminated.IsCompleted);
     }
 
     [Fact]
@@ -135,12 +132,5 @@ public sealed class StopAndStartTests : HostedApplication
     {
         (journal.Group, journal.Server, journal.Members["n1"]) = ("journal", "n1", Address);
         journal.DataDirectory = PathOf("journal");
-    }
-
-    private sealed class StopsAfter(Task task) : IHostedService
-    {
-        public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-        public Task StopAsync(CancellationToken cancellationToken) => task;
     }
 }

@@ -166,7 +166,9 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         var started = Inspection.IsRunning ? StartTemporary() : StartConfigured();
         try
         {
-            NodeRuntime.Of(application).OnStop(StopSteps.StopJournals, () => started.Host.StopAsync());
+            var runtime = NodeRuntime.Of(application);
+            runtime.OnStop(StopSteps.StopJournals, () => started.Host.StopAsync());
+            runtime.HoldHostForJournals();
             return started;
         }
         catch (InvalidOperationException e)

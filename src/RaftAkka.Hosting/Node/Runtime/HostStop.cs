@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.DependencyInjection;
 using Akka.Event;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -78,14 +79,23 @@ internal sealed class HostStop
     }
 
     /// <summary>
-    /// Keeps the host's stop from ending while a step is running. Akka waits only 10 s for the actor system
-    /// by default, and the host would then let the process exit in the middle of that step.
+    /// Lets the stop of the host, if there is one, wait longer for an actor system that is terminating. Akka
+    /// gives up after 10 s by default, and the process would then exit in the middle of the last steps.
     /// </summary>
-    public static void Await(ActorSystem system, StopStep step)
+    public static void AwaitTermination(ActorSystem system, TimeSpan limit)
     {
-        var runtime = NodeRuntime.Of(system);
-        ApplicationSystem.ServicesOf(system).GetService<IHostApplicationLifetime>()
-            ?.ApplicationStopped.Register(() => runtime.WaitFor(step));
+        var setup = system.Settings.Setup.Get<DependencyResolverSetup>();
+        if (!setup.HasValue || !system.Settings.CoordinatedShutdownTerminateActorSystem) return;
+
+        // After the host's stop, the callback would block this thread, which the termination may need.
+        var host = setup.Value.DependencyResolver.GetService<IHostApplicationLifetime>();
+        if (host is not { ApplicationStopped.IsCancellationRequested: false }) return;
+
+        var shutdown = CoordinatedShutdown.Get(system);
+        host.ApplicationStopped.Register(() =>
+        {
+            if (shutdown.ShutdownReason is not null) Task.WaitAny([system.WhenTerminated], limit);
+        });
     }
 
     private static object? HookIn(Config config) =>

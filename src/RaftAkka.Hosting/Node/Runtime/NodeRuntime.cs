@@ -16,6 +16,7 @@ internal sealed class NodeRuntime : IExtension
     private readonly ConcurrentQueue<HostedGroup> _servers = new();
     private readonly ConcurrentDictionary<Type, INodePart> _parts = new();
     private volatile bool _isHostStopping;
+    private bool _holdsHost;
 
     private NodeRuntime(ActorSystem system)
     {
@@ -53,6 +54,13 @@ internal sealed class NodeRuntime : IExtension
     /// <returns>False if that was noted before.</returns>
     public bool BeginStop() => !Interlocked.Exchange(ref _isHostStopping, true);
 
+    /// <summary>Lets the host's stop wait for this node's journals. Further calls add no time.</summary>
+    public void HoldHostForJournals()
+    {
+        if (!Interlocked.Exchange(ref _holdsHost, true))
+            HostStop.AwaitTermination(_system, StopSteps.StopJournals.Limit);
+    }
+
     /// <summary>Adds an action to a step of the stop.</summary>
     /// <param name="step">One of the <see cref="StopSteps"/>.</param>
     /// <param name="action">Returns soon, with a task for whatever takes longer.</param>
@@ -70,9 +78,6 @@ internal sealed class NodeRuntime : IExtension
         action();
         return Task.CompletedTask;
     });
-
-    /// <summary>Blocks while a step of the stop is running, up to its limit. It starts no step.</summary>
-    public void WaitFor(StopStep step) => _stop.WaitFor(step);
 
     private sealed class Provider : ExtensionIdProvider<NodeRuntime>
     {

@@ -30,15 +30,6 @@ internal sealed class NodeStop(ActorSystem system)
             CoordinatedShutdown.Get(system).AddTask(phase, $"raft-{step.Name}", () => RunInPhaseAsync(added));
     }
 
-    /// <inheritdoc cref="NodeRuntime.WaitFor"/>
-    public void WaitFor(StopStep step)
-    {
-        List<StopAction> begun;
-        lock (_changing)
-            begun = _actions.FindAll(action => action.Step == step && action.Running.IsValueCreated);
-        foreach (var action in begun) Task.WaitAny([action.Running.Value], action.Limit);
-    }
-
     // Turns an exception that the action throws at once into a failed task.
     private static async Task StartAsync(Func<Task> action) => await action().ConfigureAwait(false);
 
