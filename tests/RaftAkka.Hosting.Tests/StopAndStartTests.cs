@@ -1,4 +1,6 @@
 using Akka.Actor;
+using Akka.Configuration;
+using Akka.DependencyInjection;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Hosting.Runtime;
@@ -62,6 +64,24 @@ public sealed class StopAndStartTests : HostedApplication
         await host.StopAsync();
 
         Assert.True(system.WhenTerminated.IsCompleted);
+    }
+
+    [Fact]
+    public async Task A_journal_starts_although_the_container_of_the_application_throws()
+    {
+        using var folder = new TempFolder();
+        var services = new ServiceCollection().BuildServiceProvider();
+        await services.DisposeAsync();
+        Config hocon = $"akka.persistence.journal.raft.data-directory = \"{folder.Path}\"";
+        var setup = BootstrapSetup.Create()
+            .WithConfig(hocon.WithFallback(RaftPersistence.DefaultConfiguration()))
+            .And(DependencyResolverSetup.Create(services));
+        var system = ActorSystem.Create("app", setup);
+
+        var failure = Record.Exception(() => RaftPersistence.Get(system).GetClient());
+        await system.Terminate();
+
+        Assert.Null(failure);
     }
 
     [Fact]

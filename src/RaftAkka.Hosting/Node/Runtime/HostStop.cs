@@ -88,7 +88,7 @@ internal sealed class HostStop
         if (!setup.HasValue || !system.Settings.CoordinatedShutdownTerminateActorSystem) return;
 
         // After the host's stop, the callback would block this thread, which the termination may need.
-        var host = setup.Value.DependencyResolver.GetService<IHostApplicationLifetime>();
+        var host = FindHost(setup.Value.DependencyResolver);
         if (host is not { ApplicationStopped.IsCancellationRequested: false }) return;
 
         var shutdown = CoordinatedShutdown.Get(system);
@@ -96,6 +96,19 @@ internal sealed class HostStop
         {
             if (shutdown.ShutdownReason is not null) Task.WaitAny([system.WhenTerminated], limit);
         });
+    }
+
+    // A journal needs no host, and a container may throw because it lacks the service or is disposed.
+    private static IHostApplicationLifetime? FindHost(IDependencyResolver container)
+    {
+        try
+        {
+            return container.GetService<IHostApplicationLifetime>();
+        }
+        catch (Exception)
+        {
+            return null;
+        }
     }
 
     private static object? HookIn(Config config) =>
