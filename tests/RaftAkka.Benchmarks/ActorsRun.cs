@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Actor;
 using RaftAkka.Campaigns.Fleet;
+using RaftAkka.Campaigns.Watch;
 using RaftAkka.Client;
 using RaftAkka.KeyValue.Actors;
 
@@ -34,10 +35,10 @@ internal sealed class ActorsRun(ActorSystem system, int inFlight)
             var (run, rates) = (new ActorsRun(system, inFlight), new List<double[]>());
             for (var round = 0; round < rounds; round++) rates.Add(await run.RoundAsync());
 
-            var ratios = Enumerable.Range(1, 4).Select(way => $"{Median(rate => rate[way] / rate[0]):0.00}");
-            Console.WriteLine($"| {inFlight} | {Median(rate => rate[0]):0} | {string.Join(" | ", ratios)} |");
+            var ratios = Enumerable.Range(1, 4).Select(way => SpreadOf(rate => rate[way] / rate[0]));
+            Console.WriteLine($"| {inFlight} | {SpreadOf(rate => rate[0])} | {string.Join(" | ", ratios)} |");
 
-            double Median(Func<double[], double> of) => rates.Select(of).Order().ElementAt(rounds / 2);
+            Spread SpreadOf(Func<double[], double> figure) => Spread.Of(rates.Select(figure));
         }
     }
 

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Hosting;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Trace;
+using RaftAkka.Campaigns.Watch;
 using RaftAkka.Hosting;
 using RaftAkka.Telemetry;
 using RaftAkka.Testing.Disks;
@@ -50,7 +51,7 @@ internal static class TelemetryRun
 
     private static async Task CompareAsync(IKeyValueClient client, int rounds)
     {
-        Console.WriteLine("| in flight | listener | µs of CPU time for each write: median (quartiles) | bytes allocated |");
+        Console.WriteLine("| in flight | listener | µs of CPU time for each write: median (range) | bytes allocated |");
         Console.WriteLine("|---:|---|---:|---:|");
         foreach (var (writers, each) in new[] { (1, 100), (100, 50) })
         {
@@ -68,10 +69,9 @@ internal static class TelemetryRun
 
             foreach (var runs in costs.GroupBy(cost => cost.Listener))
             {
-                var times = runs.Select(run => run.Microseconds).Order().ToArray();
-                Console.WriteLine(
-                    $"| {writers} | {runs.Key} | {times[rounds / 2]:F1} ({times[rounds / 4]:F1} to {times[rounds * 3 / 4]:F1}) "
-                    + $"| {runs.Select(run => run.Bytes).Order().ElementAt(rounds / 2):N0} |");
+                var times = Spread.Of(runs.Select(run => run.Microseconds));
+                var bytes = Spread.Of(runs.Select(run => (double)run.Bytes));
+                Console.WriteLine($"| {writers} | {runs.Key} | {times} | {bytes} |");
             }
         }
     }

@@ -1,3 +1,5 @@
+using RaftAkka.Campaigns.Watch;
+
 namespace RaftAkka.Persistence.Benchmarks;
 
 /// <summary>Figures of two systems that take turns, as a table of medians with their ranges.</summary>
@@ -15,7 +17,7 @@ internal sealed class PairedFigures(string left, string right)
     {
         _rows.TryAdd(row, ([], []));
         (isLeft ? _rows[row].Left : _rows[row].Right).Add(value);
-        Console.Error.WriteLine($"{row}, {(isLeft ? left : right)}: {Text(value)}");
+        Console.Error.WriteLine($"{row}, {(isLeft ? left : right)}: {Spread.Format(value)}");
     }
 
     public void Print()
@@ -23,8 +25,8 @@ internal sealed class PairedFigures(string left, string right)
         Console.WriteLine($"| | {left} | {right} | ratio |\n|---|---:|---:|---:|");
         foreach (var (row, (ones, others)) in _rows)
         {
-            var ratio = Percentile(ones, 50) / Percentile(others, 50);
-            Console.WriteLine($"| {row} | {Spread(ones)} | {Spread(others)} | {ratio:F2} |");
+            var ratio = Spread.Of(ones).Median / Spread.Of(others).Median;
+            Console.WriteLine($"| {row} | {Spread.Of(ones)} | {Spread.Of(others)} | {ratio:F2} |");
         }
     }
 
@@ -34,14 +36,8 @@ internal sealed class PairedFigures(string left, string right)
         Console.WriteLine($"| | {left} | {right} | ratio in pairs |\n|---|---:|---:|---:|");
         foreach (var (row, (ones, others)) in _rows)
         {
-            var ratios = ones.Zip(others, (one, other) => one / other).ToList();
-            Console.WriteLine($"| {row} | {Spread(ones)} | {Spread(others)} | {Spread(ratios)} |");
+            var ratios = ones.Zip(others, (one, other) => one / other);
+            Console.WriteLine($"| {row} | {Spread.Of(ones)} | {Spread.Of(others)} | {Spread.Of(ratios)} |");
         }
     }
-
-    private static string Spread(List<double> values) => values is [var only]
-        ? Text(only)
-        : $"{Text(Percentile(values, 50))} ({Text(values.Min())} to {Text(values.Max())})";
-
-    private static string Text(double value) => value < 100 ? $"{value:F2}" : $"{value:N0}";
 }

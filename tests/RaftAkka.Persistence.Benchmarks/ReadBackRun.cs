@@ -47,7 +47,7 @@ internal static class ReadBackRun
             Array.Reverse(both);
         }
 
-        table.Print();
+        table.PrintWithPairs();
     }
 
     private static Write OrderOf(int lines) => new(null)

@@ -5,6 +5,7 @@ using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using RaftAkka.Campaigns.Load;
 using RaftAkka.Campaigns.Servers;
+using RaftAkka.Campaigns.Watch;
 using RaftAkka.Persistence.Benchmarks.Viewing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Views;
@@ -39,8 +40,6 @@ internal sealed class ViewRun(string directory, Application writer, Application 
         await run.MeasurePageAsync();
         return meetsTargets ? 0 : 1;
     }
-
-    private static double Median(List<double> values) => PairedFigures.Percentile(values, 50);
 
     private static double ResidentMegabytes() => Environment.WorkingSet / 1e6;
 
@@ -87,11 +86,11 @@ internal sealed class ViewRun(string directory, Application writer, Application 
         }
 
         // The first round warms up.
-        var (view, plain) = (Median(built[1..]), Median(alone[1..]));
+        var (view, plain) = (Spread.Of(built[1..]), Spread.Of(alone[1..]));
         Console.WriteLine(
-            $"build: {view:N0} events a second; EF Core alone {plain:N0}; ratio {view / plain:F2}. "
-            + $"Saving only every {EventsPerTransaction} events, EF Core takes {Median(unsaved[1..]):N0}.");
-        return view / plain >= 0.7;
+            $"build: {view} events a second; EF Core alone {plain}; ratio {view.Median / plain.Median:F2}. "
+            + $"Saving only every {EventsPerTransaction} events, EF Core takes {Spread.Of(unsaved[1..])}.");
+        return view.Median / plain.Median >= 0.7;
     }
 
     // The events are in memory, and the file has the view's settings.
@@ -142,7 +141,7 @@ internal sealed class ViewRun(string directory, Application writer, Application 
             if (total > 200) delays.Add(clock.Elapsed.TotalMilliseconds);
         }
 
-        var median = Median(delays);
+        var median = PairedFigures.Percentile(delays, 50);
         Console.WriteLine(
             $"from Persist to a query on another copy: {median:F1} ms in the median; "
             + $"p99 {PairedFigures.Percentile(delays, 99):F1} ms");
@@ -166,10 +165,10 @@ internal sealed class ViewRun(string directory, Application writer, Application 
             alone.Add(await TimePagesAsync(() => new AccountList(plain), isView: false));
         }
 
-        var (view, other) = (Median(ofView[2..]), Median(alone[2..]));
+        var (view, other) = (Spread.Of(ofView[2..]), Spread.Of(alone[2..]));
         Console.WriteLine(
-            $"a page of 20 from {PageRows:N0} rows, without the wait: {view:N0} µs; "
-            + $"EF Core alone {other:N0} µs; ratio {view / other:F2}");
+            $"a page of 20 from {PageRows:N0} rows, without the wait: {view} µs; "
+            + $"EF Core alone {other} µs; ratio {view.Median / other.Median:F2}");
     }
 
     private async Task<bool> MeasureMemoryAsync(int events)

@@ -2,8 +2,8 @@
 
 Each workload gets three new servers of each kind, with default settings, because etcd's rates depend on the heap that
 earlier workloads have left. PAIRS (default 9) counts the pairs after two that warm up, and WORKLOADS selects some by
-name. It prints medians, and the ratio of the first pair, in which our servers still compile their code. It judges
-nothing: rates need an idle machine.
+name. It prints medians with their ranges, and the ratio of the first pair, in which our servers still compile their
+code. It judges nothing: rates need an idle machine.
 """
 import os
 import statistics
@@ -45,6 +45,10 @@ def measure(servers: Cluster | Etcd, workload: str) -> tuple[float, float]:
     return rate, (cpu_seconds(servers.processes) - before) / operations * 1e6
 
 
+def spread(values: Sequence[float], decimals: int = 0) -> str:
+    return f"{statistics.median(values):.{decimals}f} ({min(values):.{decimals}f} to {max(values):.{decimals}f})"
+
+
 def compare(stage: Stage, name: str) -> None:
     ours, theirs = Cluster(stage, "speed"), Etcd(stage)
     ours.wait_until_healthy()
@@ -53,10 +57,9 @@ def compare(stage: Stage, name: str) -> None:
         runs = {one: measure(one, name) for one in ((ours, theirs) if number % 2 == 0 else (theirs, ours))}
         pairs.append((*runs[ours], *runs[theirs]))
     ratios = [pair[0] / pair[2] for pair in pairs[2:]]
-    our_rate, our_cpu, their_rate, their_cpu = map(statistics.median, zip(*pairs[2:]))
-    print(f"{name:12}{our_rate:11.0f}{their_rate:9.0f}{statistics.median(ratios):7.2f}"
-          f"{f'{min(ratios):.2f}-{max(ratios):.2f}':>13}{pairs[0][0] / pairs[0][2]:7.2f}"
-          f"{our_cpu:11.0f}{their_cpu:7.0f}")
+    our_rate, our_cpu, their_rate, their_cpu = map(spread, zip(*pairs[2:]))
+    print(f"| {name} | {our_rate} | {their_rate} | {spread(ratios, decimals=2)} | {pairs[0][0] / pairs[0][2]:.2f} "
+          f"| {our_cpu} | {their_cpu} |")
 
 
 with Stage() as building:
@@ -64,8 +67,8 @@ with Stage() as building:
     subprocess.run(
         ["go", "build", "-o", client, Path(__file__).with_suffix(".go")], check=True,
         env=os.environ | {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode", "CGO_ENABLED": "0"})
-    print(f"{'':12}{'per second':>20}{'ratio':>7}{'its range':>13}{'first':>7}{'µs of CPU':>18}")
-    print(f"{'':12}{'RaftAkka':>11}{'etcd':>9}{'':27}{'RaftAkka':>11}{'etcd':>7}")
+    print("| | ours a second | etcd's | ratio | first ratio | our µs of CPU | etcd's |")
+    print("|---" + "|---:" * 6 + "|")
     for workload in os.environ.get("WORKLOADS", " ".join(OPERATIONS)).split():
         with Stage() as own:
             compare(own, workload)

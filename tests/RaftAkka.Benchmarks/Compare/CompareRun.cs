@@ -40,12 +40,11 @@ internal sealed class CompareRun(IReadOnlyList<PeerKind> peers, IReadOnlyList<Ca
             output.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
                 $"| {one.Case.Operation} | {one.Case.InFlight} | {one.System} "
-                + $"| {one.PerSecond.Median:N0} ({one.PerSecond.Least:N0} to {one.PerSecond.Most:N0}) "
-                + $"| {one.P50Ms.Median:F2} | {one.P99Ms.Median:F2} | {Text(one.CpuMicros)} | {Text(one.ServerCpuMicros)} "
+                + $"| {one.PerSecond} | {one.P50Ms} | {one.P99Ms} | {Text(one.CpuMicros)} | {Text(one.ServerCpuMicros)} "
                 + $"| {one.Failed:N0}{(one.IsIntact ? "" : ", WRITES LOST")} |"));
         }
 
-        static string Text(Spread micros) => double.IsNaN(micros.Median) ? "" : micros.Median.ToString("F1", CultureInfo.InvariantCulture);
+        static string Text(Spread micros) => double.IsNaN(micros.Median) ? "" : micros.ToString();
     }
 
     private async Task TurnAsync(PeerKind kind)

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using RaftAkka.Benchmarks.Peers;
 using RaftAkka.Campaigns.Fleet;
+using RaftAkka.Campaigns.Watch;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.Tool.Up;
 
@@ -38,13 +39,14 @@ internal static class GrowthRun
             var time = TimeSpan.FromSeconds(seconds[Math.Min(at, seconds.Count - 1)]);
             var (served, restart) = await MeasureAsync(keys, time, arguments);
             var compares = keys <= ComparedKeys && EtcdPeer.IsInstalled && !arguments.Has("--no-etcd");
-            double? etcd = compares ? await RestartOfEtcdAsync(keys) : null;
+            Spread? etcd = compares ? await RestartOfEtcdAsync(keys) : null;
             Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
                 $"| {keys:N0} | {time.TotalSeconds} | {served.Puts / time.TotalSeconds:N0} | {served.Lists} "
                 + $"| {served.FailedLists} | {served.Snapshots} | {served.Elections} | {served.StallMs:N0} "
-                + $"| {served.PauseMs:N0} | {served.ResidentMiB:N0} | {restart:N2} | {etcd:N2} |"));
+                + $"| {served.PauseMs:N0} | {served.ResidentMiB:N0} | {restart} | {etcd} |"));
             holds &= served is { Elections: 0, FailedLists: 0, StallMs: <= StallMsMax }
-                && served.ResidentMiB <= ResidentMiBMax && !(keys == ComparedKeys && restart > etcd);
+                && served.ResidentMiB <= ResidentMiBMax
+                && !(keys == ComparedKeys && restart.Median > etcd?.Median);
         }
 
         return holds ? 0 : 1;
@@ -52,7 +54,7 @@ internal static class GrowthRun
 
     public static byte[] KeyOf(int number) => Encoding.ASCII.GetBytes($"k/{number:D10}");
 
-    private static async Task<(GrowthLoad Served, double Restart)> MeasureAsync(
+    private static async Task<(GrowthLoad Served, Spread Restart)> MeasureAsync(
         int keys, TimeSpan time, Arguments arguments)
     {
         await using var fleet = await StateFleet.StartAsync("", arguments.Number("--servers", 3));
@@ -63,7 +65,7 @@ internal static class GrowthRun
         await load.RunAsync(time);
 
         var follower = (await fleet.LeaderAsync() + 1) % fleet.Nodes.Count;
-        return (load, await MedianAsync(() => RestartAsync(fleet.Nodes, follower)));
+        return (load, await RepeatAsync(() => RestartAsync(fleet.Nodes, follower)));
     }
 
     // As for etcd: until the server itself passes a linearizable read, without a client's reconnect.
@@ -82,11 +84,11 @@ internal static class GrowthRun
         }
     }
 
-    private static async Task<double> RestartOfEtcdAsync(int keys)
+    private static async Task<Spread> RestartOfEtcdAsync(int keys)
     {
         await using var etcd = (EtcdPeer)await EtcdPeer.StartAsync();
         await FillAsync(keys, etcd.PutAllAsync);
-        return await MedianAsync(async () => (await etcd.RestartFollowerAsync()).TotalSeconds);
+        return await RepeatAsync(async () => (await etcd.RestartFollowerAsync()).TotalSeconds);
     }
 
     private static async Task FillAsync(int keys, Func<byte[][], byte[], Task> put)
@@ -99,10 +101,10 @@ internal static class GrowthRun
         Console.Error.WriteLine($"  wrote {keys:N0} keys in {watch.Elapsed.TotalSeconds:N1} s");
     }
 
-    private static async Task<double> MedianAsync(Func<Task<double>> measure)
+    private static async Task<Spread> RepeatAsync(Func<Task<double>> measure)
     {
         var seconds = new List<double>();
         while (seconds.Count < Restarts) seconds.Add(await measure());
-        return seconds.Order().ElementAt(Restarts / 2);
+        return Spread.Of(seconds);
     }
 }

@@ -67,7 +67,7 @@ internal static class HealRun
         IReadOnlyList<(HealCase Case, IReadOnlyList<HealTimes> Times)> measured, int runs, int seconds)
     {
         Console.WriteLine(
-            $"A partition of {seconds} s between three servers, each in a network namespace; medians of {runs} runs (worst), in "
+            $"A partition of {seconds} s between three servers, each in a network namespace; medians of {runs} runs (range), in "
             + "ms. The first write is that of a new client which knows only the server that was cut off.");
         Console.WriteLine();
         Console.WriteLine(
@@ -82,11 +82,8 @@ internal static class HealRun
         Console.WriteLine();
     }
 
-    private static string Text(IReadOnlyList<HealTimes> times, Func<HealTimes, double> number)
-    {
-        var spread = Spread.Of(times.Select(number));
-        return string.Create(CultureInfo.InvariantCulture, $"{spread.Median:F0} ({spread.Most:F0})");
-    }
+    private static string Text(IReadOnlyList<HealTimes> times, Func<HealTimes, double> number) =>
+        Spread.Of(times.Select(number)).ToString();
 }
 
 /// <summary>Which servers are cut off from which others.</summary>

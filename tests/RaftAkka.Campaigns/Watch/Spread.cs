@@ -10,4 +10,10 @@ internal readonly record struct Spread(double Median, double Least, double Most)
         var median = sorted.Length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
         return new Spread(median, sorted[0], sorted[^1]);
     }
+
+    /// <summary>The form in which a figure is published: its median, and its range if the runs differ.</summary>
+    public override string ToString() =>
+        Least == Most ? Format(Median) : $"{Format(Median)} ({Format(Least)} to {Format(Most)})";
+
+    public static string Format(double value) => value < 100 ? $"{value:F2}" : $"{value:N0}";
 }
