@@ -1,9 +1,9 @@
-using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
 using Microsoft.Win32.SafeHandles;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
+using RaftAkka.Testing.Harness;
 using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Plugins;
@@ -17,23 +17,14 @@ public sealed class FileShortageTests
     {
         using var folder = new TempFolder();
         var program = Path.Combine(AppContext.BaseDirectory, "RaftAkka.Persistence.Tests");
-        using var application = Process.Start(new ProcessStartInfo(
-            "sh", ["-c", "ulimit -n 1024; exec \"$0\" open-files \"$1\"", program, folder.Path])
-        {
-            RedirectStandardOutput = true,
-        })!;
-        try
-        {
-            var output = await application.StandardOutput.ReadToEndAsync().WaitAsync(2 * Patience.Limit);
+        var limited =
+            new Launch("sh", "-c", "ulimit -n 1024; exec \"$0\" open-files \"$1\"", program, folder.Path);
 
-            Assert.Contains("Too many open files. No data is lost", output, StringComparison.Ordinal);
-            Assert.Contains("ulimit -n", output, StringComparison.Ordinal);
-            Assert.EndsWith("every event is there once\n", output, StringComparison.Ordinal);
-        }
-        finally
-        {
-            application.Kill();
-        }
+        var output = (await ChildProcess.RunAsync(limited, within: 2 * Patience.Limit)).Out;
+
+        Assert.Contains("Too many open files. No data is lost", output, StringComparison.Ordinal);
+        Assert.Contains("ulimit -n", output, StringComparison.Ordinal);
+        Assert.EndsWith("every event is there once\n", output, StringComparison.Ordinal);
     }
 
     /// <summary>The application. It writes on while RocksDB cannot flush for the first checkpoint.</summary>

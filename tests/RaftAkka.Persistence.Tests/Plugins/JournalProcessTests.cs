@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using RaftAkka.Testing.Disks;
+using RaftAkka.Testing.Harness;
 using RaftAkka.Tool.Up;
 using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 
@@ -10,7 +10,6 @@ namespace RaftAkka.Persistence.Tests.Plugins;
 public sealed class JournalProcessTests : IDisposable
 {
     private readonly TempFolder _folder = new();
-    private readonly List<Process> _started = [];
 
     [Fact]
     [Needs(Need.LongRun)]
@@ -26,67 +25,33 @@ public sealed class JournalProcessTests : IDisposable
             }
             """);
         await using (var embedded = Start(At(_folder["data"]))) await embedded.WriteAsync("id", "one");
-        var server = await StartServerAsync();
+        using var server = new ChildProcess(LaunchOf(
+            "RaftAkka.Persistence.Server", "node", "n1.conf", "--stop-on-stdin-eof", "--log-level", "error"));
+        Assert.StartsWith("raft node n1 is ready", await server.FirstLineAsync(), StringComparison.Ordinal);
         await using (var client = Start($"client.seeds = [\"{address}\"]"))
             await client.WriteAsync("id", new Diary.Save("state"), "two");
 
         var limit = $"{Patience.Limit.TotalSeconds}s";
-        var status = await ToolAsync("status", "--config", "n1.conf", "--timeout", limit);
+        var status = RunTool("status", "--config", "n1.conf", "--timeout", limit);
         Assert.Contains(address, status, StringComparison.Ordinal);
-        await ToolAsync("backup", "--config", "n1.conf", "backup.snap");
-        server.StandardInput.Close();
-        await server.WaitForExitAsync().WaitAsync(Patience.Limit);
-        Assert.Equal(0, server.ExitCode);
+        RunTool("backup", "--config", "n1.conf", "backup.snap");
+        server.EndInput();
+        Assert.Equal(0, (await server.EndedAsync()).Status);
 
-        await ToolAsync("restore", "backup.snap", "--data", "restored", "--cluster", "second", "--id", "n1");
+        RunTool("restore", "backup.snap", "--data", "restored", "--cluster", "second", "--id", "n1");
         await using var restored = Start($"{At(_folder["restored"])}cluster-id = second");
         Assert.Equal(["state", "two"], await restored.RecoverAsync("id"));
     }
 
-    public void Dispose()
-    {
-        foreach (var process in _started)
-        {
-            process.Kill();
-            process.WaitForExit();
-            process.Dispose();
-        }
+    public void Dispose() => _folder.Dispose();
 
-        _folder.Dispose();
-    }
+    private string RunTool(params string[] arguments) =>
+        ChildProcess.RunChecked(LaunchOf("RaftAkka.Tool", arguments));
 
-    private async Task<Process> StartServerAsync()
-    {
-        var server = Run(
-            "RaftAkka.Persistence.Server", "node", "n1.conf", "--stop-on-stdin-eof", "--log-level", "error");
-        var line = await server.StandardOutput.ReadLineAsync().WaitAsync(Patience.Limit);
-        Assert.StartsWith("raft node n1 is ready", line ?? await server.StandardError.ReadToEndAsync(),
-            StringComparison.Ordinal);
-        return server;
-    }
-
-    private async Task<string> ToolAsync(params string[] arguments)
-    {
-        var tool = Run("RaftAkka.Tool", arguments);
-        var output =
-            await Task.WhenAll(tool.StandardOutput.ReadToEndAsync(), tool.StandardError.ReadToEndAsync())
-            .WaitAsync(Patience.Limit);
-        await tool.WaitForExitAsync();
-        Assert.True(tool.ExitCode == 0, string.Concat(output));
-        return output[0];
-    }
-
-    private Process Run(string program, params string[] arguments)
+    private Launch LaunchOf(string program, params string[] arguments)
     {
         var path =
             Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? $"{program}.exe" : program);
-        _started.Add(Process.Start(new ProcessStartInfo(path, arguments)
-        {
-            WorkingDirectory = _folder.Path,
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!);
-        return _started[^1];
+        return new([path, .. arguments]) { Folder = _folder.Path };
     }
 }

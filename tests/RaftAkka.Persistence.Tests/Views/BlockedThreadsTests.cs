@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using Akka.Actor;
 using RaftAkka.Testing.Disks;
+using RaftAkka.Testing.Harness;
 using RaftAkka.Views.Reading;
 using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 
@@ -175,24 +175,12 @@ public sealed class BlockedThreadsTests : IDisposable
         Task.WaitAll([last, .. others]);
     }
 
-    private static async Task<string?> RunChildAsync(string variable, params string[] arguments)
+    private static async Task<string> RunChildAsync(string variable, params string[] arguments)
     {
         var program = typeof(BlockedThreadsTests).Assembly.Location;
-        var start = new ProcessStartInfo("dotnet", [program, .. arguments])
-        {
-            RedirectStandardOutput = true,
-            Environment = { [variable] = $"{Threads}" },
-        };
-        using var child = Process.Start(start)!;
-        try
-        {
-            return await child.StandardOutput.ReadLineAsync().WaitAsync(Patience.Limit);
-        }
-        finally
-        {
-            child.Kill();
-            await child.WaitForExitAsync();
-        }
+        using var child = new ChildProcess(
+            new Launch(["dotnet", program, .. arguments]) { Variables = { [variable] = $"{Threads}" } });
+        return await child.FirstLineAsync();
     }
 
     private void Write(string file, string text)

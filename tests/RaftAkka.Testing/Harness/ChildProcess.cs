@@ -93,6 +93,9 @@ internal sealed class ChildProcess : IDisposable
         (await MatchAsync(_out, text, $@"(?m)^[ \t]*{Regex.Escape(text)}(.*)\n", 0, within))
         .Groups[1].Value.TrimEnd();
 
+    /// <summary>Waits for the first line of standard output.</summary>
+    public Task<string> FirstLineAsync() => RestOfLineAsync("");
+
     /// <summary>Waits for the end of the process and of its output, which its children may hold.</summary>
     public async Task<Ended> EndedAsync(TimeSpan? within = null)
     {
