@@ -11,7 +11,7 @@ internal readonly record struct Spread(double Median, double Least, double Most)
         return new Spread(median, sorted[0], sorted[^1]);
     }
 
-    /// <summary>The form in which a figure is published: its median, and its range if the runs differ.</summary>
+    /// <summary>A figure as we publish it: its median, and its range if the runs differ.</summary>
     public override string ToString() =>
         Least == Most ? Format(Median) : $"{Format(Median)} ({Format(Least)} to {Format(Most)})";
 
