@@ -82,6 +82,9 @@ internal sealed class HostStop
     /// Lets the stop of the host, if there is one, wait longer for an actor system that is terminating. Akka
     /// gives up after 10 s by default, and the process would then exit in the middle of the last steps.
     /// </summary>
+    /// <remarks>
+    /// If two callers stop the host at once, only one of them runs its callbacks, and so only that one waits.
+    /// </remarks>
     public static void AwaitTermination(ActorSystem system, TimeSpan limit)
     {
         var setup = system.Settings.Setup.Get<DependencyResolverSetup>();
