@@ -18,7 +18,8 @@ internal static class EraseVerbs
         {
             Description = "Also cancel all reminders that are addressed to this recipient, which is the "
                 + "actor that owns the persistence id. Pass the actor's name or, for a sharded entity, "
-                + "TYPE/ID.",
+                + "TYPE/ID. For an aggregate, pass REGION/ID, or else the messages that others have sent to "
+                + "it stay pending.",
             HelpName = "RECIPIENT",
         };
         return new Verb(

@@ -84,7 +84,8 @@ public sealed class RaftPersistence : IExtension
     /// </summary>
     /// <remarks>
     /// For the id <c>order-42</c>, it also cancels the reminders of the entity <c>42</c> of <c>orders</c>, if
-    /// that entity confirms the id. With another naming, use the overload that takes a recipient.
+    /// that entity confirms the id. With another naming, use the overload that takes a recipient. For an
+    /// aggregate of this application, it cancels the pending messages and reminders, with any naming.
     /// </remarks>
     /// <returns>Whether the id existed.</returns>
     /// <exception cref="RaftClientException">The erase is not finished. Call again.</exception>
@@ -124,8 +125,12 @@ public sealed class RaftPersistence : IExtension
         JournalConnection connection, string persistenceId, NamedRecipient? named, CancellationToken token)
     {
         var id = Packer.Name(persistenceId, "persistence id", JournalLimits.IdBytesMax);
-        var reminders =
-            new ErasedReminders(connection.Client, id) { Named = named, AskEntity = connection.AskEntity };
+        var reminders = new ErasedReminders(connection.Client, id)
+        {
+            Named = named,
+            Aggregates = connection.Aggregates,
+            AskEntity = connection.AskEntity,
+        };
         var first = await connection.Client.EraseAsync(id, token, reminders).ConfigureAwait(false);
         foreach (var kept in reminders.Kept) WarnOf(kept, persistenceId);
         await connection.Erases.RestartEverywhereAsync(persistenceId, token).ConfigureAwait(false);

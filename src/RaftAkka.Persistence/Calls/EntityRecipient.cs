@@ -8,11 +8,17 @@ internal readonly record struct EntityRecipient(string ShardType, string EntityI
     /// entity <c>42</c> of <c>orders</c>. Both parts may have dashes, so each dash gives one.
     /// </summary>
     /// <remarks>The journal does not store which entity has an id. Only the entity can confirm it.</remarks>
-    public static IEnumerable<EntityRecipient> CandidatesFor(string persistenceId)
+    public static IEnumerable<EntityRecipient> CandidatesFor(string persistenceId) =>
+        AggregateCandidatesFor(persistenceId).Select(one => one with { ShardType = PluralOf(one.ShardType) });
+
+    /// <summary>
+    /// The same by the default naming of aggregates: <c>wallet-ann</c> suggests <c>wallet/ann</c>.
+    /// </summary>
+    public static IEnumerable<EntityRecipient> AggregateCandidatesFor(string persistenceId)
     {
         for (var at = 0; at < persistenceId.Length - 1 && persistenceId[at] != '/'; at++)
             if (at > 0 && persistenceId[at] == '-')
-                yield return new(PluralOf(persistenceId[..at]), persistenceId[(at + 1)..]);
+                yield return new(persistenceId[..at], persistenceId[(at + 1)..]);
     }
 
     public override string ToString() => $"{ShardType}/{EntityId}";

@@ -23,6 +23,9 @@ internal sealed class ErasedReminders(JournalClient client, byte[] id)
 
     public NamedRecipient? Named { get; init; }
 
+    /// <summary>The classes of aggregates that run here. The tool knows none.</summary>
+    public IEnumerable<AggregateNaming> Aggregates { get; init; } = [];
+
     /// <summary>Null where no entity can be asked.</summary>
     public EntityIdQuery? AskEntity { get; init; }
 
@@ -36,22 +39,21 @@ internal sealed class ErasedReminders(JournalClient client, byte[] id)
         if (Named is (var journal, var name))
             CanceledOfNamed = await CancelAllAsync(journal, name, token).ConfigureAwait(false);
 
+        foreach (var naming in Aggregates)
+            if (naming.OwnerOf(_text) is { } owner)
+                await CancelAllAsync(client, owner.ToString(), token).ConfigureAwait(false);
+
         // Otherwise the recipient may only share its name with a mistyped id.
         if (await ListAsync(client, _text, token).AnyAsync(token).ConfigureAwait(false)
             && await HasStoredAsync(token).ConfigureAwait(false))
             await CancelAllAsync(client, _text, token).ConfigureAwait(false);
 
-        foreach (var candidate in EntityRecipient.CandidatesFor(_text))
-        {
-            try
-            {
-                await CancelIfConfirmedAsync(candidate, token).ConfigureAwait(false);
-            }
-            catch (NotPermittedException)
-            {
-                continue;   // A role that is limited to some names may still erase its ids.
-            }
-        }
+        await CancelConfirmedAsync(EntityRecipient.CandidatesFor(_text), AskEntity, token)
+            .ConfigureAwait(false);
+
+        // An aggregate that runs elsewhere cannot be asked, so its reminders are only reported.
+        await CancelConfirmedAsync(EntityRecipient.AggregateCandidatesFor(_text), ask: null, token)
+            .ConfigureAwait(false);
     }
 
     private static async Task<long> CancelAllAsync(
@@ -77,7 +79,24 @@ internal sealed class ErasedReminders(JournalClient client, byte[] id)
             ? AsyncEnumerable.Empty<StoredReminder>()
             : journal.ListRemindersAsync(new StoredReminder(recipient, Key: "").Name(), long.MaxValue, token);
 
-    private async Task CancelIfConfirmedAsync(EntityRecipient candidate, CancellationToken token)
+    private async Task CancelConfirmedAsync(
+        IEnumerable<EntityRecipient> candidates, EntityIdQuery? ask, CancellationToken token)
+    {
+        foreach (var candidate in candidates)
+        {
+            try
+            {
+                await CancelIfConfirmedAsync(candidate, ask, token).ConfigureAwait(false);
+            }
+            catch (NotPermittedException)
+            {
+                continue;   // A role that is limited to some names may still erase its ids.
+            }
+        }
+    }
+
+    private async Task CancelIfConfirmedAsync(
+        EntityRecipient candidate, EntityIdQuery? ask, CancellationToken token)
     {
         // The question starts the entity, so skip it if the servers will remove all its reminders anyway.
         var recipient = candidate.ToString();
@@ -86,7 +105,7 @@ internal sealed class ErasedReminders(JournalClient client, byte[] id)
             .ToListAsync(token).ConfigureAwait(false);
         if (keys.Count == 0 || !await HasStoredAsync(token).ConfigureAwait(false)) return;
 
-        var told = AskEntity is null ? null : await AskEntity(candidate, token).ConfigureAwait(false);
+        var told = ask is null ? null : await ask(candidate, token).ConfigureAwait(false);
         if (told is null) _kept.Add(new KeptReminders(candidate, keys));
         else if (told == _text) await CancelAllAsync(client, recipient, token).ConfigureAwait(false);
     }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.DependencyInjection;
@@ -47,6 +48,9 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
 
     /// <summary>Null unless this node runs the reminders of this journal.</summary>
     public EntityIdQuery? AskEntity { get; set; }
+
+    /// <summary>The classes of aggregates that this node runs on this journal.</summary>
+    public ConcurrentBag<AggregateNaming> Aggregates { get; } = [];
 
     /// <summary>Null unless this node's recoveries wait for the journal's first answer.</summary>
     public HeldRecoveries? HeldRecoveries { get; set; }

@@ -90,6 +90,21 @@ public sealed class ErasedRemindersTests : IDisposable
         Assert.Equal("the reminder 'key' of 'orders/42'", $"{Assert.Single(reminders.Kept)}");
     }
 
+    // The tool does not know the application's aggregates, and only a plural name is ever asked.
+    [Theory]
+    [InlineData("wallet-ann", "wallet/ann")]
+    [InlineData("wallet-a-b", "wallet/a-b")]
+    [InlineData("bank-account-7", "bank-account/7")]
+    public async Task Those_to_an_aggregates_default_recipient_are_reported(string id, string recipient)
+    {
+        Store(id, recipient);
+
+        var reminders = await EraseAsync(id, told: id);
+
+        Assert.Equal([recipient], await RecipientsAsync());
+        Assert.Equal($"the reminder 'key' of '{recipient}'", $"{Assert.Single(reminders.Kept)}");
+    }
+
     [Fact]
     public async Task They_stay_if_the_id_has_never_existed()
     {

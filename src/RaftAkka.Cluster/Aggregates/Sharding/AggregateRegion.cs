@@ -9,6 +9,7 @@ using RaftAkka.Cluster.Aggregates.Deciding;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Cluster.Rollout;
+using RaftAkka.Persistence.Connections;
 
 namespace RaftAkka.Cluster.Aggregates.Sharding;
 
@@ -46,7 +47,10 @@ internal sealed class AggregateRegion
             ClusterPart.AggregatePrefix + services.Type.Name,
             Props.Create<ShardActor>(this).WithDeploy(Deploy.Local), settings, new ActorPerShard(),
             sharding.DefaultShardAllocationStrategy(settings), ShardActor.HandOff);
-        RaftReminders.Get(system).Recipients.Add($"{services.Type.Options.Region}/", _region, Notify);
+        var (reminders, options) = (RaftReminders.Get(system), services.Type.Options);
+        reminders.Recipients.Add($"{options.Region}/", _region, Notify);
+        JournalConnection.Of(system, reminders.Settings.Journal).Aggregates
+            .Add(new(options.IdPrefix, options.Region));
         services.Metrics.ObserveLive(() => Shards.Sum(shard => shard.Count));
     }
 

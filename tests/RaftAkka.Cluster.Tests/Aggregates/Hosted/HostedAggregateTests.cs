@@ -9,6 +9,8 @@ using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Sharding;
 using RaftAkka.Cluster.Entities;
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence;
 using RaftAkka.Testing;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Hosted;
@@ -40,6 +42,31 @@ public sealed class HostedAggregateTests : IDisposable
         Assert.Empty(await courses.QueryAsync("yoga", new GetGuests()));
         Assert.Equal(1, await courses.ExecuteAsync("yoga", new Book("di"), "key-1"));
         Assert.Equal(HealthStatus.Healthy, (await application.HealthAsync()).Status);
+    }
+
+    [Theory]
+    [InlineData("course", "course-"), InlineData("courses", "course-"), InlineData("classes", "c:")]
+    public async Task An_erase_by_persistence_id_cancels_what_others_have_sent(string region, string prefix)
+    {
+        await using var application =
+            await StartAsync(options => (options.Region, options.IdPrefix) = (region, prefix));
+        var (courses, reminders) = (application.ClientOf<Course>(), RaftReminders.Get(application.System));
+        foreach (var id in (string[])["hot-yoga", "judo"])
+        {
+            await courses.ExecuteAsync(id, new Book("ann"));
+            await reminders.ScheduleAsync(
+                Recipient.Entity(region, id), "guest", new Arrival("bea"), TimeSpan.FromDays(1));
+        }
+
+        // Its handler throws, so this message is still pending at the erase.
+        await courses.ExecuteAsync("judo", new Pass(region, "hot-yoga", Course.Unwelcome));
+
+        Assert.True(await RaftPersistence.Get(application.System).EraseAsync($"{prefix}hot-yoga"));
+
+        Assert.Empty(await reminders.ListAsync(Recipient.Entity(region, "hot-yoga")).ToListAsync());
+        await application.Kit.RunRemindersAsync(TimeSpan.FromDays(2));
+        Assert.Empty(await courses.QueryAsync("hot-yoga", new GetGuests()));
+        Assert.Equal(["ann", "bea"], await courses.QueryAsync("judo", new GetGuests()));
     }
 
     [Fact]

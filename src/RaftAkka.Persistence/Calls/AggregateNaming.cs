@@ -1,0 +1,11 @@
+namespace RaftAkka.Persistence.Calls;
+
+/// <summary>How a class of aggregates derives its persistence ids and its recipients from its ids.</summary>
+internal sealed record AggregateNaming(string IdPrefix, string Region)
+{
+    /// <summary>The aggregate that has a persistence id; null if none of this class has it.</summary>
+    public EntityRecipient? OwnerOf(string persistenceId) =>
+        persistenceId.Length > IdPrefix.Length && persistenceId.StartsWith(IdPrefix, StringComparison.Ordinal)
+            ? new EntityRecipient(Region, persistenceId[IdPrefix.Length..])
+            : null;
+}
