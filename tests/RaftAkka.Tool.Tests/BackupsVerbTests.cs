@@ -242,6 +242,17 @@ public sealed class BackupsVerbTests : IDisposable
         Assert.Contains("two histories", called.Error);
     }
 
+    // After a lost quorum, an operator compares the two to choose between a survivor and the backups.
+    [Fact]
+    public void A_check_names_the_last_entry_as_inspect_does()
+    {
+        var last = $"entry 40 of term {Id(40).Term}";
+        Restore();
+
+        Assert.Contains($"\nlast {last}\n", _call.With("inspect", Data).Out);
+        Assert.Contains($"\ngroup raft: last {last}\n", _call.With("backups", "check", Target).Out);
+    }
+
     [Fact]
     public void A_check_fails_for_damage_even_if_an_older_backup_helps()
     {

@@ -101,7 +101,7 @@ internal static class InspectionText
 
     private static string Index(EntryId? entry) => entry?.Index.ToString() ?? "-";
 
-    private static string At(EntryId entry) =>
+    public static string At(EntryId entry) =>
         entry == EntryId.Zero ? "nothing" : $"entry {entry.Index} of term {entry.Term}";
 
     private static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);

@@ -83,6 +83,8 @@ internal static class BackupsCheckVerb
 
         if (damages.Count > 0) throw ToolException.Failed(string.Join('\n', damages));
 
+        foreach (var (_, group) in restored)
+            console.Out.WriteLine($"group {group.Identity.Group}: last {InspectionText.At(group.Last)}");
         BackupsVerbs.WritePosition(restored, console.Out);
     }
 }
