@@ -15,7 +15,7 @@ public sealed class Clerk : ReceiveActor
             Outcome { Reserved: true } => "yours",
             Outcome => "taken",
             Status.Failure { Cause: CommandNotAppliedException } => "try again",
-            _ => "ask later",   // The outcome is unknown, so only a query can tell.
+            _ => "ask later",   // The outcome is unknown: it may still be applied.
         }));
     }
 }

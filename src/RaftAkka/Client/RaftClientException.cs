@@ -43,7 +43,8 @@ public sealed class NotPermittedException(string reason) : RaftClientException(r
 
 /// <summary>
 /// It is unknown whether the command was, or will be, applied: after it had been sent, the call timed out or the session
-/// expired. Query the state before you call again.
+/// expired. After a timeout, it can still be applied although a query does not show it yet. So call again only if the
+/// command is safe to repeat.
 /// </summary>
 public sealed class OutcomeUnknownException(string reason, Exception? inner = null)
     : RaftClientException(reason, inner);

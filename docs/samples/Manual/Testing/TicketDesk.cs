@@ -28,7 +28,7 @@ public sealed class TicketDesk(IRaftClient cluster)
         }
         catch (OutcomeUnknownException)
         {
-            return Reservation.AskLater;    // It may be reserved by now, so only a query can tell.
+            return Reservation.AskLater;    // It may be reserved by now, or a moment later.
         }
     }
 }
