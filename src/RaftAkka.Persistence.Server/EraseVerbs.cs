@@ -92,6 +92,7 @@ internal static class EraseVerbs
         foreach (var kept in reminders.Kept)
             console.Error.WriteLine(
                 $"Kept {kept}: the tool cannot ask that entity whether it has this id. If it has, run "
-                + $"'reminders cancel {MessageText.Line(kept.Entity.ToString())}'.");
+                + $"'reminders cancel {MessageText.Line(kept.Entity.ToString())}'. Then erase the id again, "
+                + "because a reminder that has arrived meanwhile may have stored new events.");
     }
 }

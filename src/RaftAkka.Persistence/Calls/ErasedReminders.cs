@@ -103,7 +103,10 @@ internal sealed class ErasedReminders(JournalClient client, byte[] id)
         var keys = await ListAsync(client, recipient, token)
             .Where(reminder => reminder.Writer != _text).Select(reminder => reminder.Key)
             .ToListAsync(token).ConfigureAwait(false);
-        if (keys.Count == 0 || !await HasStoredAsync(token).ConfigureAwait(false)) return;
+        if (keys.Count == 0) return;
+
+        // A mistyped id must start no entity. A report is still due, because a first message may be pending.
+        if (ask is not null && !await HasStoredAsync(token).ConfigureAwait(false)) return;
 
         var told = ask is null ? null : await ask(candidate, token).ConfigureAwait(false);
         if (told is null) _kept.Add(new KeptReminders(candidate, keys));

@@ -105,6 +105,18 @@ public sealed class ErasedRemindersTests : IDisposable
         Assert.Equal($"the reminder 'key' of '{recipient}'", $"{Assert.Single(reminders.Kept)}");
     }
 
+    [Theory]
+    [InlineData("wallet/ann"), InlineData("wallets/ann")]
+    public async Task The_tool_reports_the_first_message_to_an_id_that_has_stored_nothing(string recipient)
+    {
+        Store("sender", recipient);
+        var reminders = new ErasedReminders(_journal.Client, Name("wallet-ann"));
+
+        Assert.Null(await _journal.Client.EraseAsync(Name("wallet-ann"), default, reminders));
+
+        Assert.Equal($"the reminder 'key' of '{recipient}'", $"{Assert.Single(reminders.Kept)}");
+    }
+
     [Fact]
     public async Task They_stay_if_the_id_has_never_existed()
     {
