@@ -48,8 +48,9 @@ internal static class DirectoryVerbs
             console, JournalProgram.Name,
             (directory, line) => new ServerDirectory(directory).GroupsToRecover(line.GetValue(group)));
         verb.Add(group);
-        verb.Description += BothGroups + " The command checks the data of both Raft groups before it changes "
-            + "anything. If the command is interrupted, run it again.";
+        verb.Description += BothGroups + " To choose the survivor, compare the last entries of the journal. "
+            + "The command checks the data of both Raft groups before it changes anything. "
+            + "If the command is interrupted, run it again.";
         return verb;
     }
 }

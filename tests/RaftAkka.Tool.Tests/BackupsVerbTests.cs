@@ -261,6 +261,7 @@ public sealed class BackupsVerbTests : IDisposable
 
         Assert.Equal(1, called.Status);
         Assert.StartsWith("restorable: group raft", called.Out);
+        Assert.Contains("group raft: last entry 40 of term", called.Out);
         Assert.Contains($"{_journal.Full(20)} is damaged", called.Error);
     }
 

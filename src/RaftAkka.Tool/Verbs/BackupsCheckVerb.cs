@@ -67,7 +67,7 @@ internal static class BackupsCheckVerb
             else if (TrialServer.MachineOf(report, journal) is not { } machine)
             {
                 console.Out.WriteLine(
-                    $"restorable: {group}\nnot replayed: group {group.Identity.Group}, because no state "
+                    $"{Restorable(group)}\nnot replayed: group {group.Identity.Group}, because no state "
                     + "machine of this program reads its state."
                     + (journal is null ? " For a journal, use raftakka-journal." : ""));
             }
@@ -77,14 +77,15 @@ internal static class BackupsCheckVerb
             }
             else
             {
-                console.Out.WriteLine($"restorable: {group}\nreplayed: group {group.Identity.Group}");
+                console.Out.WriteLine($"{Restorable(group)}\nreplayed: group {group.Identity.Group}");
             }
         }
 
         if (damages.Count > 0) throw ToolException.Failed(string.Join('\n', damages));
 
-        foreach (var (_, group) in restored)
-            console.Out.WriteLine($"group {group.Identity.Group}: last {InspectionText.At(group.Last)}");
         BackupsVerbs.WritePosition(restored, console.Out);
     }
+
+    private static string Restorable(RestoredGroup group) =>
+        $"restorable: {group}\ngroup {group.Identity.Group}: last {InspectionText.At(group.Last)}";
 }

@@ -208,7 +208,7 @@ internal sealed class SiteOperator
     }
 
     /// <summary>
-    /// Waits for the verdict NO QUORUM, and recovers the survivor with the highest last index, as the manual
+    /// Waits for the verdict NO QUORUM, and recovers the survivor with the newest last entry, as the manual
     /// says. Call if a majority is taken for lost.
     /// </summary>
     public SiteMachine Recover()
@@ -220,7 +220,7 @@ internal sealed class SiteOperator
                 Center.Now < deadline, OperatorPromises.AdviceHelps, () => StatusChecks.Text(status));
 
         foreach (var machine in _site.Machines) machine.Stop();
-        var survivor = _site.Machines.MaxBy(machine => machine.Volume.Tool.Inspect().LogLast.Index)!;
+        var survivor = _site.Machines.MaxBy(machine => machine.Volume.Tool.Inspect().Last)!;
         Center.Note("runs recover", survivor.Name);
         var isRecovered = survivor.Volume.Tool.TryRecover(address: null);
         Center.Require(isRecovered, OperatorPromises.AdviceHelps, () => "recover fails");
