@@ -115,7 +115,7 @@ internal sealed class CallExpiry(ClientContext context, OpenCalls calls, OpenBat
         else if (mayBeInLog)
             call.LeaveUnknown(
                 $"The command was sent, and its result did not come {within}: it may be applied or not. Last error: {error}. "
-                + "Query the state before you call again. If the query does not show the command, it can still be applied later.");
+                + "It can still be applied after a query has missed it, so call again only if the command is safe to repeat.");
         else
             call.Refuse(
                 $"No leader accepted the command {within}, so it was not applied and never will be. Asked: {asked}. Last error: "
