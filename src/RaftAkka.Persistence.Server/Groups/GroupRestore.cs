@@ -92,6 +92,7 @@ internal sealed class GroupRestore(ServerDirectory directory, ServerId server, T
         if (cluster is not { } name)
         {
             console.Error.WriteLine($"{BackupsVerbs.NextSteps(JournalAdvice.Tool)} {layout}".TrimEnd());
+            if (isJournal && layout is not null) console.Error.WriteLine(LeasesBeginEmpty);
             return;
         }
 
@@ -100,6 +101,11 @@ internal sealed class GroupRestore(ServerDirectory directory, ServerId server, T
             "Restore the file on each server, with another --id, and give them a new backup target. "
             + (layout ?? $"If they then wait to be bootstrapped, run '{JournalAdvice.Tool} init'."));
     }
+
+    private static string LeasesBeginEmpty =>
+        "The file holds only the journal. Unless you restore the leases too, they begin empty, which a "
+        + "target with their backups does not allow. So give the application a new backup target. If "
+        + $"auto-initialize is off, run '{JournalAdvice.Tool} init' after the start.";
 
     private static string Renaming(ClusterId cluster) =>
         $"Set cluster-id, or the option Cluster, to {cluster} on every server and client.";

@@ -92,6 +92,35 @@ public sealed class StoppedApplicationTests : IAsyncLifetime, IDisposable
         Assert.Equal([Opened], await alone.RecoverAsync(OperatedShop.Account));
     }
 
+    [Fact]
+    public async Task A_file_comes_back_under_its_old_name_with_the_settings_of_production()
+    {
+        var file = _shop["friday.backup"];
+        _shop.Hocon = BackupsIn("old");
+        await _shop.StartAsync(0, 1, 2);
+        await _shop.AwaitVotersAsync(3);
+        await _shop.Copy(0).WriteAsync(OperatedShop.Account, Opened);
+        await _shop.Tool.LinesAsync("backup", file);
+        await _shop.StopAllAsync();
+        for (var copy = 0; copy < 3; copy++) Directory.Delete(_shop.DirectoryOf(copy), recursive: true);
+
+        var restore = await _tool.RunAsync("restore", file, "--data", First, "--id", _shop.IdOf(0));
+        Assert.Contains("give the application a new backup target", restore.Error, StringComparison.Ordinal);
+        Assert.Contains("If auto-initialize is off", restore.Error, StringComparison.Ordinal);
+
+        _shop.Hocon = $"{BackupsIn("new")}\nakka.raft-cluster.auto-initialize = off";
+        var started = _shop.StartAsync(0, 1, 2);
+        await Within.Eventually(
+            "the leases are founded", () => _shop.Tool.RunAsync("init", "--cluster", "shop"),
+            ended => ended.Status == 0);
+        await started;
+        await _shop.AwaitVotersAsync(3);
+        Assert.Equal([Opened], await _shop.Copy(2).RecoverAsync(OperatedShop.Account));
+
+        string BackupsIn(string folder) =>
+            $"akka.raft-cluster.backup.target = {HoconPath.Quoted(_shop[folder])}";
+    }
+
     [Theory, InlineData(false), InlineData(true)]
     public async Task An_application_starts_with_the_data_of_a_target(bool isOneByOne)
     {
