@@ -142,7 +142,8 @@ public sealed class RaftPersistence : IExtension
             LogId.RemindersKept,
             "The erase of '{0}' has kept {1}, because that entity has not told its persistence id. If it has "
             + "the erased id, call EraseAsync with its Recipient, or run 'raftakka-journal reminders cancel' "
-            + "for it.",
+            + "for it. After such a cancel, erase the id again, because a reminder that has arrived "
+            + "meanwhile may have stored new events.",
             MessageText.Line(persistenceId), kept.ToString());
 }
 

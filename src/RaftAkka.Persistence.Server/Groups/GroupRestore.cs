@@ -89,10 +89,11 @@ internal sealed class GroupRestore(ServerDirectory directory, ServerId server, T
         var layout = place == directory.FullPath
             ? null
             : $"This is the layout of WithRaftCluster. For a journal alone, data-directory is {place}.";
+        var lacksLeases = isJournal && layout is not null;
         if (cluster is not { } name)
         {
             console.Error.WriteLine($"{BackupsVerbs.NextSteps(JournalAdvice.Tool)} {layout}".TrimEnd());
-            if (isJournal && layout is not null) console.Error.WriteLine(LeasesBeginEmpty);
+            if (lacksLeases) console.Error.WriteLine($"{LeasesNeedNewTarget} {LeasesNeedInit}");
             return;
         }
 
@@ -100,12 +101,16 @@ internal sealed class GroupRestore(ServerDirectory directory, ServerId server, T
         console.Error.WriteLine(
             "Restore the file on each server, with another --id, and give them a new backup target. "
             + (layout ?? $"If they then wait to be bootstrapped, run '{JournalAdvice.Tool} init'."));
+        if (lacksLeases) console.Error.WriteLine(LeasesNeedInit);
     }
 
-    private static string LeasesBeginEmpty =>
+    private static string LeasesNeedNewTarget =>
         "The file holds only the journal. Unless you restore the leases too, they begin empty, which a "
-        + "target with their backups does not allow. So give the application a new backup target. If "
-        + $"auto-initialize is off, run '{JournalAdvice.Tool} init' after the start.";
+        + "target with their backups does not allow. So give the application a new backup target.";
+
+    private static string LeasesNeedInit =>
+        $"If auto-initialize is off, run '{JournalAdvice.Tool} init' with --seed and --cluster after the "
+        + "start, to create the group of the leases.";
 
     private static string Renaming(ClusterId cluster) =>
         $"Set cluster-id, or the option Cluster, to {cluster} on every server and client.";

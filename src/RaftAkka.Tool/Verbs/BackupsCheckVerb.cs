@@ -67,9 +67,10 @@ internal static class BackupsCheckVerb
             else if (TrialServer.MachineOf(report, journal) is not { } machine)
             {
                 console.Out.WriteLine(
-                    $"{Restorable(group)}\nnot replayed: group {group.Identity.Group}, because no state "
+                    $"restorable: {group}\nnot replayed: group {group.Identity.Group}, because no state "
                     + "machine of this program reads its state."
                     + (journal is null ? " For a journal, use raftakka-journal." : ""));
+                console.Out.WriteLine(LastEntryOf(group));
             }
             else if (await TrialServer.ReplayAsync(report, machine, stop) is { } problem)
             {
@@ -77,7 +78,8 @@ internal static class BackupsCheckVerb
             }
             else
             {
-                console.Out.WriteLine($"{Restorable(group)}\nreplayed: group {group.Identity.Group}");
+                console.Out.WriteLine($"restorable: {group}\nreplayed: group {group.Identity.Group}");
+                console.Out.WriteLine(LastEntryOf(group));
             }
         }
 
@@ -86,6 +88,6 @@ internal static class BackupsCheckVerb
         BackupsVerbs.WritePosition(restored, console.Out);
     }
 
-    private static string Restorable(RestoredGroup group) =>
-        $"restorable: {group}\ngroup {group.Identity.Group}: last {InspectionText.At(group.Last)}";
+    private static string LastEntryOf(RestoredGroup group) =>
+        $"group {group.Identity.Group}: last {InspectionText.At(group.Last)}";
 }
