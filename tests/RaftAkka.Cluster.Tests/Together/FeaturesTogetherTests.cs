@@ -16,7 +16,9 @@ public sealed class FeaturesTogetherTests(ITestOutputHelper output) : IDisposabl
     private readonly ExtendedActorSystem _system = TimerlessSystem.Create(
         "simulated", "akka { loglevel = OFF, stdout-loglevel = OFF }");
 
-    private readonly List<JournalModel> _models = [];
+    // A model holds its whole cluster, so only the counts of earlier seeds are kept.
+    private readonly List<Dictionary<string, int>> _counts = [];
+    private JournalModel? _model;
 
     [Fact]
     public void No_acknowledged_event_is_lost_where_features_meet()
@@ -25,7 +27,7 @@ public sealed class FeaturesTogetherTests(ITestOutputHelper output) : IDisposabl
 
         var report = Run(seeds, PlantedFault.None);
 
-        var seen = _models.SelectMany(model => model.Seen)
+        var seen = _counts.SelectMany(counts => counts)
             .AggregateBy(pair => pair.Key, 0, (sum, pair) => sum + pair.Value).ToDictionary();
         output.WriteLine($"{report}; {string.Join(", ", seen)}");
         string[] wanted =
@@ -42,7 +44,7 @@ public sealed class FeaturesTogetherTests(ITestOutputHelper output) : IDisposabl
         Run(Sweep.Of(whole: 200, part: 2), PlantedFault.None, usesIds: true);
 
         string[] wanted = [nameof(CommandAlreadyStored), "current", "behind"];
-        Assert.Empty(wanted.Except(_models.SelectMany(model => model.Seen.Keys)));
+        Assert.Empty(wanted.Except(_counts.SelectMany(counts => counts.Keys)));
     }
 
     [Theory]
@@ -60,11 +62,12 @@ public sealed class FeaturesTogetherTests(ITestOutputHelper output) : IDisposabl
     public void Dispose() => _system.Dispose();
 
     private SimulationReport Run(int seeds, PlantedFault fault, bool usesIds = false) => Simulator.Run(
-        () => new RestorableJournal(() => _models[^1], fault),
+        () => new RestorableJournal(() => _model!, fault),
         cluster =>
         {
-            _models.Add(new JournalModel(cluster.Require));
-            var users = new JournalUsers((ExtendedActorSystem)_system, cluster, _models[^1])
+            _model = new JournalModel(cluster.Require);
+            _counts.Add(_model.Seen);
+            var users = new JournalUsers((ExtendedActorSystem)_system, cluster, _model)
             {
                 UsesCommandIds = usesIds,
             };
