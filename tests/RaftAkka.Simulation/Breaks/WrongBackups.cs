@@ -60,7 +60,11 @@ internal sealed class StatusTrustsLastPiece : Breakage
             return true;
 
         envelope = new(envelope.Message, new Asker(
-            server.Host!, status => asker.Tell((ServerStatus)status with { LastRestorable = time })));
+            server.Host!, status => asker.Tell(WithTime((ServerStatus)status, time))));
         return true;
     }
+
+    // A time comes with a position, which the checks read too.
+    private static ServerStatus WithTime(ServerStatus status, DateTimeOffset time) =>
+        status.LastRestorable is null ? status : status with { LastRestorable = time };
 }

@@ -18,7 +18,7 @@ public sealed class KnownBugTests(ITestOutputHelper testOutput)
     private static readonly Dictionary<string, ulong> LikelySeeds = new()
     {
         ["backup-of-uncommitted"] = 14,   // At seed 3, it first breaks another promise of the backups.
-        ["backup-status-trusts-last-piece"] = 8,
+        ["backup-status-trusts-last-piece"] = 6,
         ["backup-stop-leaves-log"] = 2,
         ["backup-without-quorum"] = 3,
         ["client-keeps-term"] = 30,
