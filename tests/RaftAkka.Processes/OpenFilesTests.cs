@@ -51,6 +51,12 @@ public sealed class OpenFilesTests : IDisposable
     public async Task Clients_of_raft_are_refused_before_the_reserve_is_gone()
     {
         using var server = new OneServer();
+
+        // Without this, the first silent clients would be dropped before the last ones connect.
+        File.AppendAllText(
+            server.NodeFile,
+            "\nakka.remote.transport-failure-detector.acceptable-heartbeat-pause = "
+            + $"{Patience.Limit.TotalSeconds} s\n");
         using var node = await server.StartAsync();
         SetLimit(node, Limit);
 
