@@ -109,8 +109,8 @@ internal sealed class GroupRestore(ServerDirectory directory, ServerId server, T
         + "target with their backups does not allow. So give the application a new backup target.";
 
     private static string LeasesNeedInit =>
-        $"If auto-initialize is off, run '{JournalAdvice.Tool} init' with --seed and --cluster after the "
-        + "start, to create the group of the leases.";
+        $"If auto-initialize is off, or the list of servers has 'dns:', run '{JournalAdvice.Tool} init' with "
+        + "--seed and --cluster after the start, to create the group of the leases.";
 
     private static string Renaming(ClusterId cluster) =>
         $"Set cluster-id, or the option Cluster, to {cluster} on every server and client.";

@@ -76,7 +76,11 @@ public sealed class StoppedApplicationTests : IAsyncLifetime, IDisposable
         await _tool.FailsAsync(2, "leases has data of cluster shop,", [.. restore, First]);
         Directory.Delete(First, recursive: true);
         for (var copy = 0; copy < 3; copy++)
-            await _tool.LinesAsync([.. restore, _shop.DirectoryOf(copy), "--id", $"n{copy + 1}"]);
+        {
+            var ended = await _tool.RunAsync([.. restore, _shop.DirectoryOf(copy), "--id", $"n{copy + 1}"]);
+            Assert.Equal(0, ended.Status);
+            Assert.Contains("has 'dns:', run 'raftakka-journal init'", ended.Error, StringComparison.Ordinal);
+        }
 
         (_shop.Servers, _shop.Hocon) = (3, "akka.raft-cluster.cluster-id = shop-2");
         await _shop.StartAsync(0, 1, 2);
