@@ -12,7 +12,8 @@ internal readonly record struct EntityRecipient(string ShardType, string EntityI
         AggregateCandidatesFor(persistenceId).Select(one => one with { ShardType = PluralOf(one.ShardType) });
 
     /// <summary>
-    /// The same by the default naming of aggregates: <c>wallet-ann</c> suggests <c>wallet/ann</c>.
+    /// The aggregates that may have a persistence id, by their default naming: <c>wallet-ann</c> suggests the
+    /// aggregate <c>ann</c> of the region <c>wallet</c>.
     /// </summary>
     public static IEnumerable<EntityRecipient> AggregateCandidatesFor(string persistenceId)
     {

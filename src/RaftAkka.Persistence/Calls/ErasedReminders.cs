@@ -105,7 +105,8 @@ internal sealed class ErasedReminders(JournalClient client, byte[] id)
             .ToListAsync(token).ConfigureAwait(false);
         if (keys.Count == 0) return;
 
-        // A mistyped id must start no entity. A report is still due, because a first message may be pending.
+        // An id without stored data may be mistyped, so do not start its entity by asking it. Where nobody is
+        // asked, report the reminders anyway: one of them may be the first message to that id.
         if (ask is not null && !await HasStoredAsync(token).ConfigureAwait(false)) return;
 
         var told = ask is null ? null : await ask(candidate, token).ConfigureAwait(false);

@@ -90,7 +90,8 @@ public sealed class ErasedRemindersTests : IDisposable
         Assert.Equal("the reminder 'key' of 'orders/42'", $"{Assert.Single(reminders.Kept)}");
     }
 
-    // The tool does not know the application's aggregates, and only a plural name is ever asked.
+    // A process that has not added the aggregate, such as the tool, cannot know that this recipient owns the
+    // id. It must not cancel on a guess, so it reports.
     [Theory]
     [InlineData("wallet-ann", "wallet/ann")]
     [InlineData("wallet-a-b", "wallet/a-b")]
