@@ -24,7 +24,7 @@ build() {
   mv -T "$unfinished" "$2" 2>/dev/null || rm -r "$unfinished"   # Another run was faster.
 }
 
-old=${1:-1783075d}
+old=${1:-4fad736b}
 if [ ! -f "$old" ]; then
   if ! commit=$(git -C "$root" rev-parse --quiet --verify "$old^{commit}" 2>/dev/null); then
     echo "The upgrade is not checked: git lacks the commit $old. It needs a clone with the whole history." >&2

@@ -22,7 +22,7 @@ public sealed class ReleasedDataTests
     public void Each_release_has_its_fixtures()
     {
         HashSet<string> releases =
-            ["aed9852", "70fefb1", "0fb5db39", "d949f0fb", "460a43d6", "16e8e4ab", "1783075d"];
+            ["aed9852", "70fefb1", "0fb5db39", "d949f0fb", "460a43d6", "16e8e4ab", "1783075d", "4fad736b"];
 
         Assert.Superset(releases, Fixture.Releases.ToHashSet());
         Assert.All(Fixture.Releases, release => Assert.Superset(
@@ -106,10 +106,10 @@ public sealed class ReleasedDataTests
         Assert.Equal(fixture.Told[Library.Rows], view[Library.Rows]);
     }
 
-    [Fact]
-    public async Task A_view_of_0_6_0_keeps_its_file()
+    [Theory, InlineData("1783075d"), InlineData("4fad736b")]
+    public async Task A_view_of_0_6_0_or_later_keeps_its_file(string release)
     {
-        using var fixture = new Fixture("1783075d", "journal-views");
+        using var fixture = new Fixture(release, "journal-views");
         var file = Assert.Single(FilesOfViews(fixture));
         await using var cluster = fixture.Start("released", fixture.Servers);
 

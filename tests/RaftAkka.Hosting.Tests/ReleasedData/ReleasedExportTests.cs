@@ -10,7 +10,7 @@ public sealed class ReleasedExportTests
     [InlineData("d949f0fb", "journal-shop"), InlineData("d949f0fb", "journal-gaps")]
     [InlineData("d949f0fb", "journal-import"), InlineData("460a43d6", "journal-shop")]
     [InlineData("460a43d6", "journal-views"), InlineData("16e8e4ab", "journal-views")]
-    [InlineData("1783075d", "journal-command-ids")]
+    [InlineData("1783075d", "journal-command-ids"), InlineData("4fad736b", "journal-decisions")]
     public async Task An_old_export_imports_to_the_state_that_the_old_log_replays_to(
         string release, string name)
     {

@@ -19,7 +19,7 @@ internal sealed record StoredFormat(
     private const string LabeledViews = "16e8e4ab/journal-views";
     private const string TypedJournal = "16e8e4ab/journal-typed";
     private const string CommandIds = "1783075d/journal-command-ids";
-    private const string Decisions = $"{FormatSamples.ThisBuild}/journal-decisions";
+    private const string Decisions = "4fad736b/journal-decisions";
     private const string Typed = "70fefb1/typed";
     private const string Etcd = "0fb5db39/etcd";
     private const string EtcdUsers = "d949f0fb/etcd-users";

@@ -185,7 +185,7 @@ internal static class JsonFields
     {
         var lines = new PlainEventLines(new ToolConsole(Stream.Null, Stream.Null, Stream.Null));
         var stored = new RawEvent(1, "a", 1, DateTime.UnixEpoch, "", ["t"], "", SerializerId: 1, "", payload);
-        return Fields("journal-events-plain", lines.Format(stored));
+        return Fields("journal-events-plain", lines.Format(stored with { CommandId = "c" }));
     }
 
     private static IEnumerable<string> OfBench()
