@@ -2,9 +2,9 @@ using Akka.Persistence.Query;
 using RaftAkka.Campaigns.Shopping;
 using Shop;
 
-namespace RaftAkka.Cluster.Tests.Campaign;
+namespace RaftAkka.Processes;
 
-/// <summary>The campaign's checks find planted faults.</summary>
+/// <summary>The checks of the shop's campaign find planted faults.</summary>
 public sealed class CampaignVerdictTests
 {
     private static readonly object[] Sound =
