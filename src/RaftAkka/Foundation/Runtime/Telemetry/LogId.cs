@@ -148,6 +148,8 @@ internal enum LogId
     AggregatesOverloaded = 864, // Too many requests to aggregates wait, so further ones are refused.
     AggregateSnapshotProblem = 865, // An aggregate cannot save or read a snapshot, or must use an old one.
     AggregatesMismatched = 866, // An instance has another number of shards, or still has the entity's region.
+    AggregateReadFailed = 867, // A load of an aggregate, or a read of its keys or messages, has failed.
+    EraseDropsMessages = 868, // An erase drops pending messages, or cannot tell whether it does.
 
     TlsReloaded = 900, // New connections use new TLS files.
     TlsFilesUnusable = 901, // The TLS files are unusable, or others will probably refuse them.
