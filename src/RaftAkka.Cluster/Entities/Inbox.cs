@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 using RaftAkka.UserCode;

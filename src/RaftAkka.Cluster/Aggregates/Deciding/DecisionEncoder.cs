@@ -7,6 +7,7 @@ using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 

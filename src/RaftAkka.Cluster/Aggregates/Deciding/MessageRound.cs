@@ -1,6 +1,5 @@
 using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Cluster.Aggregates.Requests;
-using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;

@@ -1,5 +1,5 @@
 using RaftAkka.Cluster.Aggregates.Requests;
-using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 

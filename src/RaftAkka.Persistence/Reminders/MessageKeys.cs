@@ -1,4 +1,4 @@
-namespace RaftAkka.Cluster.Reminders;
+namespace RaftAkka.Persistence.Reminders;
 
 /// <summary>
 /// A message is a reminder with the key <c>$from/SENDER/POSITION</c>. The journal lists keys in their order,
