@@ -150,6 +150,8 @@ internal enum LogId
     AggregatesMismatched = 866, // An instance has another number of shards, or still has the entity's region.
     AggregateReadFailed = 867, // A load of an aggregate, or a read of its keys or messages, has failed.
     EraseDropsMessages = 868, // An erase drops pending messages, or cannot tell whether it does.
+    AggregateApplyVaries = 880, // The Apply of an aggregate reads a clock or a random number.
+    AggregateStateReplaced = 881, // An aggregate has served from a snapshot that its replay contradicts.
 
     TlsReloaded = 900, // New connections use new TLS files.
     TlsFilesUnusable = 901, // The TLS files are unusable, or others will probably refuse them.
