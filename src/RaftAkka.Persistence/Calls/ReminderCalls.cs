@@ -1,5 +1,7 @@
 using System.Runtime.CompilerServices;
+using System.Text;
 using RaftAkka.Client;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Wire;
 
@@ -26,6 +28,30 @@ internal static class ReminderCalls
         }
     }
 
+    /// <summary>
+    /// Lists the pending messages that an id has sent, and those that are addressed to a recipient, without
+    /// their payloads. Each page comes from one view of the state. So a handler that replaces a message
+    /// to the id with one from it cannot hide both from a list that fits one page.
+    /// </summary>
+    /// <exception cref="MessagesUnlistedException">The server is too old, or the role is limited.</exception>
+    public static async IAsyncEnumerable<StoredReminder> ListMessagesAsync(
+        this JournalClient client, byte[] id, string? recipient, long count,
+        [EnumeratorCancellation] CancellationToken token)
+    {
+        var name = Encoding.UTF8.GetBytes(recipient ?? "");
+        if (name.Length > JournalLimits.ReminderNameBytesMax) name = [];   // No message can have it.
+
+        var query = new ListMessages(id, name, count);
+        while (query.CountMax > 0)
+        {
+            var page = await ReadMessagePageAsync(client, query, token).ConfigureAwait(false);
+            foreach (var message in page.Messages) yield return message;
+            if (page.Next is []) break;
+
+            query = query with { From = page.Next, CountMax = query.CountMax - page.Messages.Count };
+        }
+    }
+
     /// <returns>The answer to <see cref="FindOldestReminder"/>; null from a server of 0.3.0.</returns>
     public static async Task<List<StoredReminder>?> FindOldestReminderAsync(
         this JournalClient client, byte[] prefix, long before, CancellationToken token)
@@ -42,6 +68,23 @@ internal static class ReminderCalls
         catch (NotPermittedException) when (prefix is not [])
         {
             return null;   // Such a server cannot see that the query stays within the keys of the role.
+        }
+    }
+
+    private static async Task<MessagePage> ReadMessagePageAsync(
+        JournalClient client, ListMessages query, CancellationToken token)
+    {
+        try
+        {
+            return await client.QueryAsync(query, token).ConfigureAwait(false);
+        }
+        catch (QueryFailedException e) when (OldServers.DoNotKnow(e))
+        {
+            throw new MessagesUnlistedException("a server of the journal runs RaftAkka 0.7.0 or older", e);
+        }
+        catch (NotPermittedException e)
+        {
+            throw new MessagesUnlistedException("this client's role may not read all ids", e);
         }
     }
 }

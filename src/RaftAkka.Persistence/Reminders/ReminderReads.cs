@@ -62,20 +62,25 @@ internal static class ReminderReads
         }
     }
 
+    /// <summary>Null if the writer is gone: its reminders vanish with the first step of its erase.</summary>
+    public static StoredReminder? WithWriter(IStateReader view, ReminderRow row)
+    {
+        if (row.Writer == 0) return row.Reminder;
+
+        var id = view.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Number(row.Writer));
+        return id is null ? null : row.Reminder with { Writer = Encoding.UTF8.GetString(id) };
+    }
+
     private sealed class ReminderPage(IStateReader view)
     {
         public List<StoredReminder> Reminders { get; } = [];
 
         public int Bytes { get; private set; }
 
-        // The reminders of an id vanish with the first step of its erase.
         public void Add(ReminderRow row)
         {
-            var keys = new Keys(stackalloc byte[Keys.ShortBytes]);
-            var id = row.Writer == 0 ? null : view.Find(keys.Number(row.Writer));
-            if (row.Writer > 0 && id is null) return;
+            if (WithWriter(view, row) is not { } reminder) return;
 
-            var reminder = row.Reminder with { Writer = id is null ? null : Encoding.UTF8.GetString(id) };
             using var encoded = new Packer();
             Bytes += reminder.WriteTo(encoded).Length;
             Reminders.Add(reminder);

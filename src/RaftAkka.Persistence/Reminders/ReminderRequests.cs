@@ -55,6 +55,18 @@ internal sealed record ListReminders(
 }
 
 /// <summary>
+/// Reads a page of the pending messages that the writes of an id have sent, or that are addressed to a
+/// recipient, in the order of their names. The answer names other ids, so the query has no scope.
+/// </summary>
+/// <param name="Id">The persistence id.</param>
+/// <param name="Recipient">Empty for none.</param>
+/// <param name="CountMax">The most that the page may have.</param>
+/// <param name="From">The <see cref="MessagePage.Next"/> of the page before; empty for the first.</param>
+internal sealed record ListMessages(
+    ReadOnlyMemory<byte> Id, ReadOnlyMemory<byte> Recipient, long CountMax,
+    ReadOnlyMemory<byte> From = default) : JournalQuery<MessagePage>;
+
+/// <summary>
 /// Finds the reminder with the earliest due time among the next ones of each queue. The answer has at most
 /// one. The work does not grow with the number of reminders.
 /// </summary>

@@ -32,6 +32,7 @@ internal static class AnswerCodec
             ReadProgress => bytes.IsEmpty ? null : DecodeProgress(bytes.Span),
             JournalQuery<PairPage> => new PairPage(bytes),
             JournalQuery<List<StoredReminder>> => StoredReminder.ReadAll(bytes.Span),
+            ListMessages => DecodeMessages(bytes),
             PollReminders => new QueueStart(ReplyFrame.Decode(bytes).N1),
             PollErases => DecodeEraseNews(bytes.Span),
             ReadView => DecodeViewPage(bytes),
@@ -106,6 +107,12 @@ internal static class AnswerCodec
         return fields.ToArray();
     }
 
+    public static byte[] Encode(MessagePage page)
+    {
+        using var fields = new Packer();
+        return fields.Bytes(page.Next).Raw(Encode(page.Messages)).ToArray();
+    }
+
     public static byte[] Encode(QueueStart start) => new ReplyFrame(ReplyCode.Done, start.First).Encode();
 
     public static byte[] Encode(ViewPage page)
@@ -128,6 +135,13 @@ internal static class AnswerCodec
         fields.Number(news.LastOffset).Number(news.Fingerprints is null ? 0 : 1);
         foreach (var fingerprint in news.Fingerprints ?? []) fields.Number(fingerprint);
         return fields.ToArray();
+    }
+
+    private static MessagePage DecodeMessages(ReadOnlyMemory<byte> bytes)
+    {
+        var fields = new Unpacker(bytes.Span);
+        var next = fields.Bytes().ToArray();
+        return new MessagePage(StoredReminder.ReadAll(fields.RestOf(bytes).Span), next);
     }
 
     private static EraseNews DecodeEraseNews(ReadOnlySpan<byte> bytes)

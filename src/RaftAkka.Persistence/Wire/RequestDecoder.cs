@@ -109,10 +109,18 @@ internal static class RequestDecoder
             new ListReminders(
                 frame.Name, CountMax: frame.N2, After: frame.Data)
             { IsOfImport = frame.N1 > 0 },
+        FrameKind.ListMessages => OfMessages(frame),
         FrameKind.PollReminders => new PollReminders(frame.Name, KnownFirst: frame.N1),
         FrameKind.FindOldestReminder => new FindOldestReminder(frame.Name, Before: frame.N1),
         _ => null,
     };
+
+    private static ListMessages OfMessages(in RequestFrame frame)
+    {
+        var data = new Unpacker(frame.Data.Span);
+        var recipient = data.BytesOf(frame.Data, JournalLimits.ReminderNameBytesMax);
+        return new ListMessages(frame.Name, recipient, CountMax: frame.N1, From: data.RestOf(frame.Data));
+    }
 
     private static JournalRequest? OfProjections(in RequestFrame frame) => frame.Kind switch
     {

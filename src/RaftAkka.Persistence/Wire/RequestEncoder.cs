@@ -144,10 +144,18 @@ internal static class RequestEncoder
             N2 = list.CountMax,
             Data = list.After,
         },
+        ListMessages list => OfMessages(list),
         PollReminders poll => OfId(FrameKind.PollReminders, poll.Queue) with { N1 = poll.KnownFirst },
         FindOldestReminder find => OfId(FrameKind.FindOldestReminder, find.Prefix) with { N1 = find.Before },
         _ => null,
     };
+
+    private static RequestFrame OfMessages(ListMessages list)
+    {
+        using var data = new Packer();
+        data.Bytes(list.Recipient.Span).Raw(list.From.Span);
+        return OfId(FrameKind.ListMessages, list.Id) with { N1 = list.CountMax, Data = data.ToArray() };
+    }
 
     private static RequestFrame? OfProjections(JournalRequest request) => request switch
     {

@@ -71,6 +71,7 @@ internal enum FrameKind
     ReadMessages = 98,
     ExportKeys = 99,
     ImportKeys = 100,
+    ListMessages = 101,
 }
 
 /// <summary>
@@ -159,6 +160,8 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
         var level = (byte)(version - Version);
         var hasIds = level == LevelOfCommandIds && MayHaveCommandIds(kind);
         var hasLevel = level == LevelOf(kind) || (level == 2 && HasContentLevel(kind)) || hasIds;
+
+        // Later clients recognize a server that lacks a query by these words, too.
         if (!Enum.IsDefined(kind) || !Fits(kind, source) || !hasLevel)
             throw new InvalidDataException($"the request has the unknown kind {(int)kind}.{(int)source}");
 

@@ -132,6 +132,7 @@ public sealed class RequestBytesTests
         (new ReadMessages(N, CountMax: 1), "4A06 6200 016E 0100000000"),
         (new ExportKeys(Owner: 1, From: Data), "4A06 6302 00 0100000000 DD"),
         (new ImportKeys(Data), "4A06 6402 00 0000000000 DD"),
+        (new ListMessages(N, Recipient: N, CountMax: 1, From: Data), "4A06 6500 016E 0100000000 016E DD"),
     ];
 
     // The code, two numbers, and the rest; with the type of a command that can get the reply.
