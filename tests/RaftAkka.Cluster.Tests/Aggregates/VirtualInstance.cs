@@ -20,6 +20,8 @@ namespace RaftAkka.Cluster.Tests.Aggregates;
 /// <summary>Makes the services of aggregates that run in virtual time, on one thread.</summary>
 internal sealed class VirtualInstance : IDisposable
 {
+    public const int LoadsMax = 8;
+
     private readonly EventAdapters _adapters;
 
     /// <param name="includes">Chooses the typed values among the types of the tests.</param>
@@ -44,7 +46,7 @@ internal sealed class VirtualInstance : IDisposable
 
     public EngineServices ServicesOf(
         AggregateType type, IRaftClient journal, TimeProvider clock, Random random,
-        Func<bool>? isStopping = null)
+        Func<bool>? isStopping = null, Func<bool>? isShortOfMemory = null)
     {
         var scheduler = new WorkScheduler(
             clock, action => clock.CreateTimer(_ => action(), null, default, Timeout.InfiniteTimeSpan),
@@ -53,6 +55,7 @@ internal sealed class VirtualInstance : IDisposable
             System.Name, new JournalClient(journal), Values, new EventCodec(Payloads, _adapters, clock),
             scheduler, NoLogger.Instance)
         {
+            Loads = new LoadLimiter(scheduler, LoadsMax, isShortOfMemory ?? (() => false)),
             Types = new Dictionary<Type, AggregateType> { [type.Class] = type },
             Now = clock.GetUtcNow,
             EncodeReminders = changes =>

@@ -1,5 +1,6 @@
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Storing;
+using RaftAkka.Cluster.Aggregates.Values;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
@@ -41,15 +42,15 @@ internal sealed class AggregateShard(EngineServices services)
         lock (_gate)
         {
             if (_drained is not null) reply(new(request.CallId, Attempts: 1, RoundLoop.Moving));
-            else if (request.Kind == InputKind.Query) Wake(request.Id).Queries.Add(request, body, reply);
-            else Wake(request.Id).Commands.Add(request, body, reply);
+            else Wake(request.Id).Add(request, body, reply);
         }
     }
 
     public void Receive(DueNotice notice)
     {
         lock (_gate)
-            if (_drained is null) Wake(notice.Id).Commands.Add(notice);
+            if (_drained is null && (!services.Backlog.DropsNotices || IsInMemory(notice.Id)))
+                Wake(notice.Id).Commands.Add(notice);
     }
 
     /// <summary>Call it several times a second.</summary>
@@ -100,6 +101,9 @@ internal sealed class AggregateShard(EngineServices services)
         }
     }
 
+    private bool IsInMemory(string id) =>
+        _busy.ContainsKey(id) || _young.ContainsKey(id) || _old.ContainsKey(id);
+
     private Busy Wake(string id)
     {
         if (_busy.TryGetValue(id, out var busy)) return busy;
@@ -124,9 +128,16 @@ internal sealed class AggregateShard(EngineServices services)
 
         public CommandLoop Commands => _commands ??= new(cache, services, shard._gate, OnLoopIdle);
 
-        public QueryLoop Queries => _queries ??= new(cache, services, shard._gate, OnLoopIdle);
-
         public IEnumerable<RoundLoop> Loops => new RoundLoop?[] { _commands, _queries }.OfType<RoundLoop>();
+
+        public void Add(AggregateRequest request, TypedBytes body, Action<AggregateReply> reply)
+        {
+            RoundLoop loop = request.Kind == InputKind.Query
+                ? _queries ??= new(cache, services, shard._gate, OnLoopIdle)
+                : Commands;
+            cache.OnCaller();
+            loop.Add(request, body, reply);
+        }
 
         public IEnumerable<(string Subject, TimeSpan Duration)> Running()
         {

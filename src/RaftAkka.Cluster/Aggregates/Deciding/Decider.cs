@@ -52,6 +52,7 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
         }
         catch (Exception e)
         {
+            services.WarnOfFailedRead(cache.Id, e);
             var outcome = services.OutcomeOf(e);
             foreach (var work in works) work.Outcome ??= outcome;
         }

@@ -6,6 +6,7 @@ using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
@@ -15,6 +16,8 @@ internal sealed record InstanceServices(
     ILoggingAdapter Log)
 {
     public RequestBudget Waiting { get; } = new(RequestBudget.WaitingMax);
+
+    public LoadLimiter Loads { get; init; } = new(Scheduler, loadsMax: 32, isShortOfMemory: () => false);
 
     public required IReadOnlyDictionary<Type, AggregateType> Types { get; init; }
 
@@ -49,6 +52,8 @@ internal sealed class EngineServices
 
     public FailingMessages FailingMessages { get; }
 
+    public LoadBacklog Backlog { get; } = new();
+
     public StateLoader Loader { get; }
 
     public SnapshotWriter Snapshots { get; }
@@ -56,6 +61,18 @@ internal sealed class EngineServices
     public JournalClient Journal => Instance.Journal;
 
     public WorkScheduler Scheduler => Instance.Scheduler;
+
+    /// <summary>Call it when a load or another read has failed. A retry would otherwise hide that.</summary>
+    public void WarnOfFailedRead(string id, Exception failure)
+    {
+        // The loader has named an unusable history, and the loop has named the handler of an abandoned round.
+        if (failure is UnusableHistoryException or OperationCanceledException || Instance.IsStopping()) return;
+
+        Warnings.Add(
+            LogId.AggregateReadFailed,
+            $"A read of the {Type.Describe(id)} has failed with {failure.GetType().Name}: "
+            + $"{Outcome.ReasonOf(failure)} Its messages stay pending, and its callers retry or get the error.");
+    }
 
     /// <summary>Judges the failure of a load, a read, or a write that is surely not applied.</summary>
     public Outcome OutcomeOf(Exception failure)

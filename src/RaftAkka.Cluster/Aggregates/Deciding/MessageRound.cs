@@ -30,8 +30,7 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
         var began = services.Scheduler.Now;
 
         // The state is older than the list, so its confirmation shows that no rival has handled a message.
-        await ((Task)cache.ReplaceAsync(outdated: null).AsTask())
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await LoadAsync().ConfigureAwait(false);
         var reads = senders.ConvertAll(sender => ReadAsync(sender, countMax / senders.Count));
         var lists = await Task.WhenAll(reads).ConfigureAwait(false);
         await services.Scheduler.Switch();
@@ -75,6 +74,19 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
     private static bool HasLater(DueSender sender, PendingMessage last) =>
         string.CompareOrdinal(sender.LastKey, last.Stored.Key) > 0;
 
+    // After a failure, the decider loads again, and names the message that a lasting failure blocks.
+    private async Task LoadAsync()
+    {
+        try
+        {
+            await cache.ReplaceAsync(outdated: null).ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            services.WarnOfFailedRead(cache.Id, e);
+        }
+    }
+
     private async Task<IReadOnlyList<StoredReminder>> ReadAsync(DueSender sender, int countMax)
     {
         var isMessage = MessageKeys.IsMessage(sender.Prefix);
@@ -89,8 +101,9 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
             var isNoticed = (first.Token, first.Due) == (sender.First.Token, sender.First.Due);
             return isNoticed || (isMessage && !services.FailingMessages.Contains(first)) ? list : [];
         }
-        catch (Exception)
+        catch (Exception e)
         {
+            services.WarnOfFailedRead(cache.Id, e);
             return [];
         }
     }

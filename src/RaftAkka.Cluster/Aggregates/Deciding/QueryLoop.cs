@@ -44,6 +44,7 @@ internal sealed class QueryLoop(StateCache cache, EngineServices services, Lock 
         }
         catch (Exception e)
         {
+            Services.WarnOfFailedRead(Cache.Id, e);
             var outcome = Services.OutcomeOf(e);
             foreach (var query in queries) query.Outcome ??= outcome;
         }

@@ -15,6 +15,8 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
     // A semaphore would continue on the thread pool, which the simulator does not control.
     private readonly Queue<TaskCompletionSource> _waiting = new();
     private volatile CommittedState? _current = cached;
+    private LoadLimiter.Ticket? _load;
+    private bool _hasCaller;
     private bool _isChanging;
 
     public string Id => id;
@@ -27,6 +29,16 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
 
     /// <summary>The monotonic time at which the open load has begun; null without one.</summary>
     public TimeSpan? LoadsSince { get; private set; }
+
+    /// <summary>Call it for each command and query, so that its load does not wait behind messages.</summary>
+    public void OnCaller()
+    {
+        lock (_waiting)
+        {
+            _hasCaller = true;
+            _load?.OnCaller();
+        }
+    }
 
     /// <summary>Returns a state with all events that were stored before the call.</summary>
     public async ValueTask<CommittedState> ReadConfirmedAsync()
@@ -62,7 +74,7 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
             _current = null;
             LoadsSince = services.Scheduler.Now;
             services.Metrics.OnLoad();
-            var loaded = await services.Loader.LoadAsync(id).ConfigureAwait(false);
+            var loaded = await LoadAsync().ConfigureAwait(false);
             return (_current = services.Snapshots.SaveIfDue(id, loaded), true);
         }
         finally
@@ -85,6 +97,27 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
         finally
         {
             EndChange();
+        }
+    }
+
+    private async Task<CommittedState> LoadAsync()
+    {
+        var ticket = new LoadLimiter.Ticket(services.Instance.Loads);
+        bool isForMessages;
+        lock (_waiting)
+        {
+            (_load, isForMessages) = (ticket, !_hasCaller);
+            if (_hasCaller) ticket.OnCaller();
+        }
+
+        if (isForMessages) services.Backlog.OnLoadBegun();
+        try
+        {
+            return await services.Loader.LoadAsync(id, ticket).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (isForMessages) services.Backlog.OnLoadEnded();
         }
     }
 

@@ -32,7 +32,8 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         if (Regions.IsCompleted) return;
 
         system.Settings.InjectTopLevelFallback(Defaults);
-        var instance = ServicesOf(system);
+        var heap = new HeapWatch(() => WorkScheduler.OfThreadPool.Post(DropIdleAggregates));
+        var instance = ServicesOf(system, heap);
         var types = instance.Types.Values.ToList();
         types.ForEach(instance.Values.RequireTypesOf);
 
@@ -44,20 +45,21 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
             type => type.Class, type => new AggregateRegion(system, new(type, instance), calls, replies));
         PoolWork.Shared.RelieveDuring(new(TimeProvider.System, () => ThreadPool.CompletedWorkItemCount));
         _regions.SetResult(regions);
-        _ = TickAsync([.. regions.Values], calls);
+        _ = TickAsync([.. regions.Values], calls, heap, instance.Loads);
     }
 
-    private static async Task TickAsync(List<AggregateRegion> regions, CallTable calls)
+    private static async Task TickAsync(
+        List<AggregateRegion> regions, CallTable calls, HeapWatch heap, LoadLimiter loads)
     {
-        var heap = new HeapWatch();
         using var timer = new PeriodicTimer(TickInterval);
         do
         {
             try
             {
-                var isShortOfMemory = heap.HasNewShortage();
+                heap.Check();
+                loads.Tick();
                 foreach (var shard in regions.SelectMany(region => region.Shards))
-                    shard.Tick(isShortOfMemory);
+                    shard.Tick(isShortOfMemory: false);
                 regions.ForEach(region => region.Peers.Tick());
             }
             catch (OutOfMemoryException)
@@ -70,8 +72,23 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         regions.ForEach(region => region.Services.Metrics.StopObserving());
     }
 
+    private void DropIdleAggregates()
+    {
+        if (!Regions.IsCompleted) return;
+
+        try
+        {
+            foreach (var shard in Regions.Result.Values.SelectMany(region => region.Shards))
+                shard.Tick(isShortOfMemory: true);
+        }
+        catch (OutOfMemoryException)
+        {
+            // An exception would end the process here, and the heap's next check calls this again.
+        }
+    }
+
     // One write has the events and the messages, so aggregates use the journal of the reminders.
-    private InstanceServices ServicesOf(ExtendedActorSystem system)
+    private InstanceServices ServicesOf(ExtendedActorSystem system, HeapWatch heap)
     {
         var (reminders, shutdown) = (RaftReminders.Get(system), CoordinatedShutdown.Get(system));
         var (plugin, scheduler) = (reminders.Settings.Journal, WorkScheduler.OfThreadPool);
@@ -83,6 +100,7 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
             system.Name, connection.Client, new InputValues(system), events, scheduler,
             Logging.GetLogger(system, typeof(Aggregate)))
         {
+            Loads = new LoadLimiter(scheduler, LoadLimiter.LoadsMaxFor(HeapWatch.Limit), heap.Check),
             Types = added.ToDictionary(
                 one => one.Class, one => new AggregateType(one.Class, one.Name, one.Options, services)),
             Now = () => reminders.Store.Now,

@@ -1,20 +1,37 @@
 namespace RaftAkka.Cluster.Aggregates.Sharding;
 
-/// <summary>Tells when idle aggregates should make room. One caller at a time.</summary>
-internal sealed class HeapWatch
+/// <summary>Tells whether memory is short, and when to drop idle aggregates for that. Thread-safe.</summary>
+/// <param name="dropIdle">Drops the older half of the idle aggregates. It must return at once.</param>
+internal sealed class HeapWatch(Action dropIdle)
 {
     // The rest is for the young generation, open requests, and the collector's own work.
-    private const double ShareMax = 0.5;
+    private const double SurvivorsShareMax = 0.5;
 
-    private long _lastCollection;
+    // Large states can fill the heap between two collections, so its present size counts too, with garbage.
+    private const double PresentShareMax = 0.75;
 
-    /// <summary>Whether a collection since the last call has left the heap too full.</summary>
-    public bool HasNewShortage()
+    // While memory is short, idle aggregates are dropped each time that this share has been allocated.
+    private const double ShareBetweenDrops = 0.125;
+
+    private long _allocatedAtDrop;
+
+    /// <summary>The most bytes that the heap may have.</summary>
+    public static long Limit => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    /// <summary>Measures the heap, and drops idle aggregates if that is due.</summary>
+    /// <returns>Whether memory is short.</returns>
+    public bool Check()
     {
         var heap = GC.GetGCMemoryInfo();
-        if (heap.Index == _lastCollection) return false;
+        var limit = heap.TotalAvailableMemoryBytes;
+        if (heap.HeapSizeBytes - heap.FragmentedBytes <= SurvivorsShareMax * limit
+            && GC.GetTotalMemory(forceFullCollection: false) <= PresentShareMax * limit)
+            return false;
 
-        _lastCollection = heap.Index;
-        return heap.HeapSizeBytes - heap.FragmentedBytes > ShareMax * heap.TotalAvailableMemoryBytes;
+        var (allocated, last) = (GC.GetTotalAllocatedBytes(), Volatile.Read(ref _allocatedAtDrop));
+        if (allocated - last >= ShareBetweenDrops * limit
+            && Interlocked.CompareExchange(ref _allocatedAtDrop, allocated, last) == last)
+            dropIdle();
+        return true;
     }
 }

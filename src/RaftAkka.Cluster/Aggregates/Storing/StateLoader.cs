@@ -18,10 +18,12 @@ internal sealed class UnusableHistoryException(string message, Exception? cause)
 internal sealed class StateLoader(
     AggregateType type, JournalClient journal, EventCodec codec, WorkScheduler scheduler, Warnings warnings)
 {
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="ticket">Only an id with events waits for it. This call disposes it after the replay.</param>
     /// <returns>A state that the journal has had during the call.</returns>
     /// <exception cref="UnusableHistoryException">An event is deleted, unreadable or not applied.</exception>
     /// <exception cref="Exception">The journal has failed, or has changed under the load.</exception>
-    public async Task<CommittedState> LoadAsync(string id)
+    public async Task<CommittedState> LoadAsync(string id, LoadLimiter.Ticket ticket)
     {
         var name = Encoding.UTF8.GetBytes(type.PersistenceIdOf(id));
         var status = await journal.QueryAsync(new ReadOutcomes(name, []), default).ConfigureAwait(false);
@@ -31,8 +33,12 @@ internal sealed class StateLoader(
 
         try
         {
-            (state, var page) = await BeginAsync(id, name, state).ConfigureAwait(false);
-            state = await ReplayAsync(name, state, page).ConfigureAwait(false);
+            using (ticket)
+            {
+                var found = await FindSnapshotAsync(name, state.Highest, ticket).ConfigureAwait(false);
+                (state, var page) = await BeginAsync(id, name, state, found).ConfigureAwait(false);
+                state = await ReplayAsync(name, state, page, ticket).ConfigureAwait(false);
+            }
         }
         catch (UnusableHistoryException e)
         {
@@ -65,12 +71,30 @@ internal sealed class StateLoader(
             throw Changed();
     }
 
-    // Chooses between the snapshot and the initial state, and returns the first page after that.
-    private async Task<(CommittedState State, Page Page)> BeginAsync(
-        string id, byte[] name, CommittedState initial)
+    // Only the first answer shows whether a load is long. Thousands of long ones may wait, so such a load drops
+    // that answer before it waits again.
+    private async Task<FoundSnapshot> FindSnapshotAsync(byte[] name, long highest, LoadLimiter.Ticket ticket)
     {
         var query = new FindSnapshot(name, new(0, long.MaxValue), SnapshotExtras.LastOffsetAndEvents);
-        var found = await journal.QueryAsync(query, default).ConfigureAwait(false);
+        await ticket.WaitAsync(isLong: false).ConfigureAwait(false);
+        if (await TryFindAsync().ConfigureAwait(false) is { } first) return first;
+
+        await ticket.WaitAsync(isLong: true).ConfigureAwait(false);
+        return await journal.QueryAsync(query, default).ConfigureAwait(false);
+
+        async Task<FoundSnapshot?> TryFindAsync()
+        {
+            var found = await journal.QueryAsync(query, default).ConfigureAwait(false);
+            var isWhole = found.Events?.Reached >= highest
+                && (found.Header is null || LabelOf(found.LastBytes.Span) == type.Label);
+            return isWhole || ticket.TryBecomeLong() ? found : null;
+        }
+    }
+
+    // Chooses between the snapshot and the initial state, and returns the first page after that.
+    private async Task<(CommittedState State, Page Page)> BeginAsync(
+        string id, byte[] name, CommittedState initial, FoundSnapshot found)
+    {
         var page = found.Events ?? await ReadAsync(name, found.Header?.SequenceNr ?? 0).ConfigureAwait(false);
         if (found.Header is not { SequenceNr: var number } header) return (initial, page);
 
@@ -117,7 +141,8 @@ internal sealed class StateLoader(
         }
     }
 
-    private async Task<CommittedState> ReplayAsync(byte[] name, CommittedState state, Page page)
+    private async Task<CommittedState> ReplayAsync(
+        byte[] name, CommittedState state, Page page, LoadLimiter.Ticket ticket)
     {
         for (var after = state.Snapshot.SequenceNr; after < state.Highest;)
         {
@@ -130,6 +155,7 @@ internal sealed class StateLoader(
 
             await scheduler.Switch();
             state = state with { Value = await ApplyAsync(state, page).ConfigureAwait(false) };
+            ticket.OnProgress();
             after = page.Reached;
             if (after < state.Highest) page = await ReadAsync(name, after).ConfigureAwait(false);
         }

@@ -32,7 +32,7 @@ public abstract class CartTest : IDisposable
         Link = new JournalLink(Journal, Clock);
         Start<Cart>();
         Caller = NewCaller();
-        Clock.CreateTimer(_ => Shard.Tick(isShortOfMemory: false), null, Seconds(0.25), Seconds(0.25));
+        Clock.CreateTimer(_ => Tick(), null, Seconds(0.25), Seconds(0.25));
     }
 
     private protected DirectJournal Journal { get; } = new();
@@ -58,6 +58,8 @@ public abstract class CartTest : IDisposable
     private protected TimeSpan Delay { get; set; }
 
     private protected bool IsStopping { get; set; }
+
+    private protected bool IsShortOfMemory { get; set; }
 
     /// <summary>What the shards have replied to the attempts.</summary>
     private protected List<Outcome> Replies { get; } = [];
@@ -178,10 +180,17 @@ public abstract class CartTest : IDisposable
         Pass(seconds: 0);
     }
 
+    private void Tick()
+    {
+        Services.Instance.Loads.Tick();
+        Shard.Tick(isShortOfMemory: false);
+    }
+
     private EngineServices ServicesOf<TCart>()
     {
         var services = new ServiceCollection().AddSingleton(Provider).BuildServiceProvider();
         return Instance.ServicesOf(
-            new(typeof(TCart), "cart", Options, services), Link, Clock, _random, () => IsStopping);
+            new(typeof(TCart), "cart", Options, services), Link, Clock, _random, () => IsStopping,
+            () => IsShortOfMemory);
     }
 }

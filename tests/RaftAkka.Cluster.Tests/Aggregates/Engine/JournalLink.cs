@@ -29,6 +29,9 @@ internal sealed class JournalLink(DirectJournal journal, TimeProvider clock) : I
 
     public TimeSpan LeaderAhead { get; set; }
 
+    /// <summary>Each request reaches the journal when its task has ended.</summary>
+    public Func<JournalRequest, Task> BeforeEach { get; set; } = _ => Task.CompletedTask;
+
     /// <summary>Runs before the next such request reaches the journal. An exception fails it.</summary>
     public void BeforeNext<TRequest>(Action action) => _beforeRequest[typeof(TRequest)] = () =>
     {
@@ -72,6 +75,7 @@ internal sealed class JournalLink(DirectJournal journal, TimeProvider clock) : I
         Requests.Add(request);
         if (IsExhausted) await new TaskCompletionSource().Task;
         if (_beforeRequest.Remove(request.GetType(), out var step)) await step();
+        await BeforeEach(request);
         var reply = await send(request);
         if (_beforeReply.Remove(request.GetType(), out step)) await step();
         return reply;

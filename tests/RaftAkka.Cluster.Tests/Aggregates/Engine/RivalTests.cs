@@ -90,7 +90,7 @@ public sealed class RivalTests : CartTest
         AtRival(() => AddEach("a"));
         var status = Link.HoldReplyToNext<ReadOutcomes>();
         var load = default(Task<CommittedState>)!;
-        Do(() => load = Services.Loader.LoadAsync("ann"));
+        Do(() => load = Services.Loader.LoadAsync("ann", new(Services.Instance.Loads)));
         AtRival(() => AddEach(later));
 
         Do(status);

@@ -1,0 +1,158 @@
+using RaftAkka.Cluster.Aggregates.Requests;
+
+namespace RaftAkka.Cluster.Aggregates.Storing;
+
+/// <summary>
+/// Limits the loads that run at one instance, because one command can wake thousands of large states. Loads
+/// wait in four queues that are served in rotation: short and long ones, each with and without a caller. So
+/// a backlog of messages or of long histories does not hold up the other kinds. Thread-safe.
+/// </summary>
+/// <param name="scheduler">Continues the loads that have waited.</param>
+/// <param name="loadsMax">The most that run at once. A quarter of them may be long.</param>
+/// <param name="isShortOfMemory">While it returns true, only one load runs. It must return at once.</param>
+internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bool> isShortOfMemory)
+{
+    /// <summary>
+    /// An <c>Apply</c> that hangs cannot be ended. So a load stops counting when it has made no progress for
+    /// this long.
+    /// </summary>
+    public static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(10);
+
+    private const long HeapBytesPerLoad = 12 << 20;
+
+    private readonly Lock _gate = new();
+    private readonly LinkedList<Ticket>[] _queues = [[], [], [], []];
+    private readonly LinkedList<Ticket> _running = [];
+    private int _longLoads;
+    private int _nextQueue;
+
+    private TimeSpan Now => scheduler.Now;
+
+    private bool MayRunLongLoad => _longLoads < loadsMax / 4;
+
+    /// <summary>The limit for a heap of at most so many bytes.</summary>
+    public static int LoadsMaxFor(long heapBytes) => (int)Math.Clamp(heapBytes / HeapBytesPerLoad, 8, 256);
+
+    /// <summary>Call it several times a second.</summary>
+    public void Tick()
+    {
+        lock (_gate)
+        {
+            foreach (var stalled in _running.Where(load => Now - load.LastProgress >= StallTimeout).ToList())
+                Remove(stalled);
+            StartWaitingLoads();
+        }
+    }
+
+    private void Enqueue(Ticket load) =>
+        _queues[(load.IsLong ? 2 : 0) + (load.HasCaller ? 1 : 0)].AddLast(load.Node);
+
+    private void Remove(Ticket load)
+    {
+        if (load.Node.List == _running && load.IsLong) _longLoads--;
+        load.Node.List?.Remove(load.Node);
+    }
+
+    private void StartWaitingLoads()
+    {
+        while (_running.Count < loadsMax && FindNextQueue() is { } next)
+        {
+            if (isShortOfMemory() && _running.Count > 0) return;
+
+            var load = _queues[next].First!.Value;
+            _nextQueue = next + 1;
+            Remove(load);
+            _running.AddLast(load.Node);
+            if (load.IsLong) _longLoads++;
+            load.OnProgress();
+            if (load.Start is { } start) scheduler.Post(start.SetResult);
+        }
+    }
+
+    private int? FindNextQueue()
+    {
+        for (var step = 0; step < _queues.Length; step++)
+        {
+            var at = (_nextQueue + step) % _queues.Length;
+            if (_queues[at].First?.Value is { } first && (!first.IsLong || MayRunLongLoad)) return at;
+        }
+
+        return null;
+    }
+
+    /// <summary>One load, which waits in a queue or runs. Dispose it when the load has ended.</summary>
+    public sealed class Ticket : IDisposable
+    {
+        private readonly LoadLimiter _limiter;
+
+        public Ticket(LoadLimiter limiter) => (_limiter, Node) = (limiter, new(this));
+
+        public LinkedListNode<Ticket> Node { get; }
+
+        public bool IsLong { get; private set; }
+
+        public bool HasCaller { get; private set; }
+
+        public TimeSpan LastProgress { get; private set; }
+
+        /// <summary>Null unless the load has to wait.</summary>
+        public TaskCompletionSource? Start { get; private set; }
+
+        /// <summary>Ends when the load may run. A load that runs stops counting meanwhile.</summary>
+        /// <param name="isLong">Whether it needs more than one answer of the journal.</param>
+        public Task WaitAsync(bool isLong)
+        {
+            lock (_limiter._gate)
+            {
+                _limiter.Remove(this);
+                (IsLong, Start) = (isLong, null);
+                _limiter.Enqueue(this);
+                _limiter.StartWaitingLoads();
+                return Node.List == _limiter._running ? Task.CompletedTask : (Start = new()).Task;
+            }
+        }
+
+        /// <summary>Lets a short load that runs continue as a long one, unless that has to wait.</summary>
+        public bool TryBecomeLong()
+        {
+            lock (_limiter._gate)
+            {
+                if (Node.List != _limiter._running || !_limiter.MayRunLongLoad) return false;
+
+                IsLong = true;
+                _limiter._longLoads++;
+                return true;
+            }
+        }
+
+        /// <summary>Call it when a command or a query needs the load, which then passes the messages.</summary>
+        public void OnCaller()
+        {
+            lock (_limiter._gate)
+            {
+                if (HasCaller) return;
+
+                HasCaller = true;
+                if (Node.List is null || Node.List == _limiter._running) return;
+
+                _limiter.Remove(this);
+                _limiter.Enqueue(this);
+            }
+        }
+
+        /// <summary>Call it after each page of events.</summary>
+        public void OnProgress()
+        {
+            lock (_limiter._gate) LastProgress = _limiter.Now;
+        }
+
+        public void Dispose()
+        {
+            lock (_limiter._gate)
+            {
+                _limiter.Remove(this);
+                _limiter.StartWaitingLoads();
+            }
+        }
+    }
+}

@@ -1,0 +1,183 @@
+using System.Text;
+using RaftAkka.Client;
+using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Cluster.Aggregates.Storing;
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Snapshots;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Cluster.Tests.Aggregates.Engine;
+
+public sealed class LoadLimitTests : CartTest
+{
+    private const int LoadsMax = VirtualInstance.LoadsMax;
+
+    private static readonly string[] Ids = [.. Enumerable.Range(10, 3 * LoadsMax).Select(n => $"{n}")];
+
+    private readonly List<(string Id, TaskCompletionSource Release)> _held = [];
+
+    [Fact]
+    public void Queries_of_many_ids_load_a_limited_number_at_once()
+    {
+        StoreAndForget(Ids);
+        Hold<FindSnapshot>();
+
+        var queries = Array.ConvertAll(Ids, id => Ask(new GetItems(), id));
+        Pass(seconds: 0);
+
+        Assert.Equal(LoadsMax, ReleaseAll());
+        Assert.All(queries, query => Assert.Single(End(query)));
+    }
+
+    [Fact]
+    public void While_memory_is_short_messages_load_one_id_at_a_time()
+    {
+        StoreAndForget(Ids);
+        Array.ForEach(Ids, id => Execute(new Give(id, "tea")));
+        IsShortOfMemory = true;
+        Hold<FindSnapshot>();
+
+        Notify(Pending());
+
+        Assert.Equal(1, ReleaseAll());
+        Assert.Empty(Pending());
+    }
+
+    [Fact]
+    public void The_limit_does_not_cover_handlers()
+    {
+        StoreAndForget(Ids);
+        Array.ForEach(Ids, id => Execute(new Give(id, "tea", IsMailed: true)));
+        IsShortOfMemory = true;
+
+        Notify(Pending());
+
+        Assert.Equal(Ids.Length, Provider.Calls.Count);
+    }
+
+    [Fact]
+    public void Long_loads_hold_up_no_short_one()
+    {
+        StoreAndForget(["ann"]);
+        StoreAndForget(Ids, new Spill(Events: 2, ItemLength: Page.BytesMax));
+        Hold<ReadPage>();
+
+        var queries = Array.ConvertAll(Ids, id => Ask(new GetItems(), id));
+
+        Assert.Single(ItemsOf("ann"));
+        Assert.Equal(LoadsMax / 4, ReleaseAll());
+        Assert.All(queries, query => Assert.True(query.IsCompleted));
+    }
+
+    [Fact]
+    public void A_caller_takes_its_ids_load_past_those_of_messages()
+    {
+        StoreAndForget(Ids);
+        Array.ForEach(Ids, id => Execute(new Give(id, "tea")));
+        IsShortOfMemory = true;
+        Hold<FindSnapshot>();
+        Notify(Pending());
+
+        _ = Send(new Add("jam"), id: Ids[^1]);
+        Do(_held[0].Release.SetResult);
+
+        Assert.Equal([$"cart-{Ids[0]}", $"cart-{Ids[^1]}"], _held.Select(load => load.Id));
+    }
+
+    [Fact]
+    public void A_load_that_hangs_stops_counting_after_ten_seconds()
+    {
+        StoreAndForget(["ann", "bob"]);
+        IsShortOfMemory = true;
+        Link.HoldNext<FindSnapshot>();
+        _ = Ask(new GetItems(), "ann");
+        var other = Ask(new GetItems(), "bob");
+
+        Pass(LoadLimiter.StallTimeout.TotalSeconds - 1);
+        Assert.False(other.IsCompleted);
+        Pass(seconds: 2);
+
+        Assert.Single(End(other));
+    }
+
+    [Fact]
+    public void A_load_that_fails_lets_the_next_one_run_and_is_logged()
+    {
+        StoreAndForget(["ann", "bob"]);
+        IsShortOfMemory = true;
+        Link.BeforeNext<FindSnapshot>(() => throw new QueryFailedException("No leader."));
+
+        _ = Ask(new GetItems(), "ann");
+
+        Assert.Single(ItemsOf("bob"));
+        Assert.Matches("cart \"ann\" has failed .* No leader", FailedRead());
+    }
+
+    [Theory]
+    [InlineData(typeof(ReadOutcomes)), InlineData(typeof(FindSnapshot)), InlineData(typeof(ReadIdStatus))]
+    [InlineData(typeof(ReadMessages))]
+    public void Each_failed_read_for_a_message_is_logged(Type read)
+    {
+        StoreAndForget(["bob"]);
+        Execute(new Give("bob", "tea"));
+        Link.BeforeEach = request =>
+            request.GetType() == read ? throw new QueryFailedException("No leader.") : Task.CompletedTask;
+
+        Notify(Pending());
+
+        Assert.Single(Pending());
+        Assert.Matches("cart \"bob\" has failed .* No leader", FailedRead());
+    }
+
+    [Fact]
+    public void A_large_backlog_of_loads_drops_only_the_notices_that_would_add_to_it()
+    {
+        StoreAndForget(["bob"]);
+        Array.ForEach(["ann", "bob"], id => Execute(new Give(id, "tea")));
+        for (var load = 0; load < LoadBacklog.DropsNoticesAt; load++) Services.Backlog.OnLoadBegun();
+        AddEach("jam");
+
+        Notify(Pending());
+        Assert.Equal("cart/bob", Assert.Single(Pending()).Recipient);
+        Services.Backlog.OnLoadEnded();
+        Notify(Pending());
+
+        Assert.Empty(Pending());
+    }
+
+    [Theory]
+    [InlineData(64, 8), InlineData(384, 32), InlineData(65_536, 256)]
+    public void The_limit_grows_with_the_heap(long mebibytes, int loads) =>
+        Assert.Equal(loads, LoadLimiter.LoadsMaxFor(mebibytes << 20));
+
+    private string? FailedRead() => Services.Warnings.FindRecent(LogId.AggregateReadFailed);
+
+    private void StoreAndForget(string[] ids, Spill? events = null)
+    {
+        foreach (var id in ids) End(Send(events ?? new Spill(Events: 1), id: id));
+        Start<PayingCart>();
+    }
+
+    private void Hold<TRequest>() => Link.BeforeEach = request =>
+    {
+        if (request is not TRequest) return Task.CompletedTask;
+
+        _held.Add((Encoding.UTF8.GetString(request.Scope.Span), new TaskCompletionSource()));
+        return _held[^1].Release.Task;
+    };
+
+    /// <returns>The most requests that were held at once.</returns>
+    private int ReleaseAll()
+    {
+        var most = 0;
+        for (; _held is [var first, ..]; Do(first.Release.SetResult))
+        {
+            most = Math.Max(most, _held.Count);
+            _held.RemoveAt(0);
+        }
+
+        return most;
+    }
+}
