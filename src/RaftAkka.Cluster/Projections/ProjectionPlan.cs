@@ -44,6 +44,9 @@ internal sealed record ProjectionPlan(
     /// </summary>
     public string? WorkerError { get; set; }
 
+    /// <summary>Null without Akka.Cluster.</summary>
+    public PeerInterests? Peers { get; set; }
+
     /// <summary>The simulator replaces it.</summary>
     public Random Random { get; init; } = Random.Shared;
 

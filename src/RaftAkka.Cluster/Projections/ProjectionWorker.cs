@@ -118,8 +118,10 @@ internal sealed class ProjectionWorker : IWatchedWorker
                 ? Outcome.Passed
                 : Outcome.ClaimLost;
 
-        ArraySegment<PendingEvent> rest =
-            page.ReadItems().Select(item => new PendingEvent(item.Position, item.Bytes)).ToArray();
+        var events = page.ReadItems().Select(item => new PendingEvent(item.Position, item.Bytes)).ToArray();
+        if (_plan.Peers is { } peers) await peers.MarkAsync(events, stop).ConfigureAwait(false);
+
+        ArraySegment<PendingEvent> rest = events;
         while (rest.Count > 0)
         {
             var batch = new ProjectionBatch(_plan.Clock, rest, page.Reached)

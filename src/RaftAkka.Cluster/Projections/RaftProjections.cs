@@ -169,6 +169,12 @@ public sealed class RaftProjections : ProjectionClient, IExtension
         if (!_started.TryAdd(name, monitor))
             throw new ArgumentException($"This actor system has started the projection '{name}' already.");
 
+        if (_system.Settings.HasCluster)
+        {
+            InterestActor.Start(_system, name, plan.Types);
+            plan.Peers = new PeerInterests(_system, name, plan.Types);
+        }
+
         var stop = new CancellationTokenSource();
         NodeRuntime.Of(_system).OnStop(StopSteps.StopProjections, stop.CancelAsync);
         _ = Task.Run(() => monitor.RunAsync(stop.Token), CancellationToken.None);

@@ -1,3 +1,4 @@
+using System.Runtime.Serialization;
 using RaftAkka.Persistence.Handling;
 
 namespace RaftAkka.Cluster.Projections;
@@ -22,19 +23,31 @@ internal sealed class WorkerHandler(ProjectionPlan plan, int worker) : ScopedHan
         var effects = new EventEffects(plan, pending);
         var context = new ProjectionContext(token) { Effects = effects };
         _context = context;
+        var isHandled = false;
         try
         {
             foreach (var envelope in PartsOf(pending))
             {
                 if (plan.Types.Includes(envelope.Event))
+                {
+                    isHandled = true;
                     await _handler!.HandleAsync(envelope, context).ConfigureAwait(false);
+                }
+
                 context.EndPart();
             }
+        }
+        catch (SerializationException) when (!isHandled && pending.Wait is { } reason)
+        {
+            // As a failed attempt, an unreadable event would be skipped with ProjectionFailure.Skip.
+            throw new EventWaitsException(reason);
         }
         finally
         {
             context.Close();
         }
+
+        if (!isHandled && pending.Wait is { } wait) throw new EventWaitsException(wait);
 
         return effects.Finish();
     }

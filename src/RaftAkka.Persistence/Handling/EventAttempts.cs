@@ -12,6 +12,7 @@ internal sealed class EventAttempts(HandlerPlan plan)
 
     private long _offset;
     private int _attempts;
+    private string? _loggedWait;
 
     /// <summary>The number of the event's failures, with those that were no attempt.</summary>
     public int Failures { get; private set; }
@@ -29,6 +30,15 @@ internal sealed class EventAttempts(HandlerPlan plan)
             var cause = ProjectionText.Of(error);
             Warn(error, $"has no handler for {failed}, and tries again: {cause}.");
             return ProjectionText.ForStatus($"It has no handler for {failed}: {cause}.");
+        }
+
+        if (failure is EventWaits)
+        {
+            var wait = $"waits at {failed}, because {error.Message}";
+            if (wait != _loggedWait)
+                plan.Log.Warning(LogId.ProjectionWaits, "The {0} {1} {2}", plan.Noun, plan.Name, wait);
+            _loggedWait = wait;
+            return ProjectionText.ForStatus($"It {wait}");
         }
 
         _attempts++;

@@ -43,6 +43,8 @@ internal sealed class EventTypeFilter(
 
     public EventAdapters Adapters => adapters;
 
+    public IEnumerable<string> ListedNames => named.Select(type => type.ToString());
+
     public static IEnumerable<string> Mistakes(IReadOnlyList<Type>? types)
     {
         if (types is null || types.Any(type => type is null || type.ContainsGenericParameters))
@@ -51,6 +53,22 @@ internal sealed class EventTypeFilter(
 
     /// <summary>Whether the handler gets an event that has passed the adapters.</summary>
     public bool Includes(object adapted) => named.Count == 0 || IsNamed(adapted.GetType());
+
+    /// <summary>The stored name of an event's class; empty if only its serializer can tell it.</summary>
+    public StoredType ClassOf(ReadOnlySpan<byte> record) =>
+        StoredType.Of(record) is var stored && (IsTypedValue(stored) || NamesClass(stored))
+            ? stored
+            : stored with { Name = "" };
+
+    /// <param name="stored">What <see cref="ClassOf"/> has returned, in any process.</param>
+    public TypeInterest InterestIn(StoredType stored)
+    {
+        if (stored.Name is "") return named.Count == 0 ? TypeInterest.Listed : TypeInterest.Possible;
+        if (FindClass(stored) is not { } type) return TypeInterest.None;
+        if (named.Count == 0 || IsNamed(type)) return TypeInterest.Listed;
+
+        return MayBecomeNamed(type) ? TypeInterest.Possible : TypeInterest.None;
+    }
 
     /// <returns>Null if the handler has no use for the event.</returns>
     /// <exception cref="SerializationException">It is unreadable, and may be of a named type.</exception>
@@ -84,6 +102,7 @@ internal sealed class EventTypeFilter(
         log.Warning(
             LogId.EventClassMissing,
             "A projection or a view passes over the events of the class {0}, which this process lacks. "
+            + "A projection first waits while another instance lists the class. "
             + "If you have renamed one of its EventTypes, give it [StoredName] with typed values, or "
             + "convert the old events with WithEventMender.",
             ProjectionText.Line(stored.Name, bytesMax: 400));
@@ -94,14 +113,18 @@ internal sealed class EventTypeFilter(
     // Null if the name is that of a class which this process lacks.
     private bool? Judge(StoredType stored)
     {
-        if (stored.Serializer == TypedValueSerializer.Id && payloads.TypedValues is { } typed)
-            return typed.Names.Find(stored.Name) is { } known ? MayBecomeNamed(known) : null;
-        if (!NamesClass(stored)) return Manifests.Count == 0 || Manifests.Contains(stored.Name);
+        if (!IsTypedValue(stored) && !NamesClass(stored))
+            return Manifests.Count == 0 || Manifests.Contains(stored.Name);
 
-        return (stored.FindClass() ?? stored.FindRenamedClass(payloads.JsonBinder)) is { } type
-            ? MayBecomeNamed(type)
-            : null;
+        return FindClass(stored) is { } type ? MayBecomeNamed(type) : null;
     }
+
+    private bool IsTypedValue(StoredType stored) =>
+        stored.Serializer == TypedValueSerializer.Id && payloads.TypedValues is not null;
+
+    private Type? FindClass(StoredType stored) => IsTypedValue(stored)
+        ? payloads.TypedValues!.Names.Find(stored.Name)
+        : stored.FindClass() ?? stored.FindRenamedClass(payloads.JsonBinder);
 
     private bool IsNamed(Type type)
     {

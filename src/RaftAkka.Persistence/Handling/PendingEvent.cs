@@ -12,6 +12,9 @@ internal readonly record struct PendingEvent(long Offset, ReadOnlyMemory<byte> R
 {
     private const int ShownIdBytesMax = 400;
 
+    /// <summary>Why the worker may handle the event, but must not pass over it; null if it may.</summary>
+    public string? Wait { get; init; }
+
     public long SequenceNr => EventFields.OfRecord(Record.Span, out _).SequenceNr;
 
     /// <summary>A copy of the persistence id, in UTF-8.</summary>

@@ -111,7 +111,10 @@ internal sealed class ProjectionBatch(TimeProvider clock, ArraySegment<PendingEv
         lock (_lock)
         {
             if (_phase == Phase.Creating) Failure = new HandlerMissing(events[_position], error);
-            if (_phase == Phase.Handling) Failure = new AttemptFailed(events[_position], error);
+            if (_phase == Phase.Handling)
+                Failure = error is EventWaitsException
+                    ? new EventWaits(events[_position], error)
+                    : new AttemptFailed(events[_position], error);
             _phase = Phase.Closed;
         }
     }

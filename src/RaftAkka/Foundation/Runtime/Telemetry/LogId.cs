@@ -199,6 +199,7 @@ internal enum LogId
     ProjectionMissedEvents = 1412, // Events were deleted or erased before a projection had passed them.
     ProjectionAfterRestore = 1413, // A projection continues after a restore or a forced recovery.
     OffsetNotStored = 1414, // A projection's worker waits to store its offset.
+    ProjectionWaits = 1415, // A projection waits at an event that another instance's release may handle.
     ViewCannotRun = 1420, // A view cannot run, and waits.
     ViewRebuilt = 1421, // A view cannot continue its file, and builds another.
     ViewBatchSplit = 1422, // A view handles a batch one event at a time.
