@@ -1,5 +1,6 @@
 using RaftAkka.Log;
 using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Simulation.Cli;
 using RaftAkka.TestKit.Disks;
 using RaftAkka.TestKit.Worlds;
 
@@ -42,6 +43,18 @@ public sealed class FoundBugs
 
         follower.Disk.Faults.SlowedBy = TimeSpan.Zero;
         story.EndsWell();
+    }
+
+    // The candidate asked again just after a voter's sync, which ended that voter's back-off. It campaigned
+    // while the last vote was still being written, and deposed the winner. SlowClusterTests has the story.
+    [Fact]
+    public void A_slow_cluster_keeps_the_leader_that_had_to_ask_again_for_its_votes()
+    {
+        var output = new StringWriter();
+
+        var exit = SimulateCommand.Run(["--workload", "slow", "--seeds", "785976948"], output, output);
+
+        Assert.True(exit == SimulateCommand.Held, output.ToString());
     }
 
     // The seal promises a next segment. Without that, no start was possible ever after.

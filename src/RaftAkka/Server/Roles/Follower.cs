@@ -194,7 +194,7 @@ internal sealed class Follower : Role
         if (!Context.Elections.OnRequestVote(request)) return;
 
         _awaitsSync = Context.Elections.IsSyncing;
-        _watch.AwaitElection(Server.Now, TimeSpan.Zero);
+        _watch.OnVoteRequested(Server.Now);
     }
 
     private void OnRequestPreVote(RequestPreVote request)

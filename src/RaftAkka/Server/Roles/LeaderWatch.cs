@@ -53,4 +53,11 @@ internal sealed class LeaderWatch(ServerId? leader, TimeSpan now, TimeSpan elect
 
     /// <summary>Restarts the election timeout during another server's election, and lengthens it until a leader is heard.</summary>
     public void AwaitElection(TimeSpan now, TimeSpan backoff) => (LastHeard, _backoff) = (now, backoff);
+
+    /// <summary>
+    /// Restarts the election timeout, but never shortens it. A candidate asks again while it waits for a
+    /// slower voter, and this server must not campaign meanwhile.
+    /// </summary>
+    public void OnVoteRequested(TimeSpan now) =>
+        AwaitElection(now, LastHeard + _backoff > now ? LastHeard + _backoff - now : TimeSpan.Zero);
 }

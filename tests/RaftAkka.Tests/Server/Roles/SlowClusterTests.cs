@@ -65,6 +65,21 @@ public sealed class SlowClusterTests : ServerStory
         WaitUntil(ServerRole.PreCandidate);
     }
 
+    // Seed 785976948 of the workload "slow": this voter deposed the leader that it had just elected.
+    [Fact]
+    public void A_repeated_request_for_its_vote_does_not_shorten_the_timeout_of_a_voter()
+    {
+        Follows(term: 1);
+        VotesForAnn(2, 3, 4, 5);
+
+        Ann.AsksForVote(5, Id(0, 0));
+        Wait(1900);
+
+        Assert.Equal((ServerRole.Follower, 5), Role());
+        Wait(2200);
+        Assert.Equal((ServerRole.PreCandidate, 5), Role());
+    }
+
     [Fact]
     public void A_candidate_with_a_long_timeout_asks_again_for_a_missing_vote()
     {
