@@ -30,6 +30,14 @@ public sealed class PositionTests
     }
 
     [Fact]
+    public void The_numbers_of_a_position_may_have_leading_zeros_as_in_a_file_name_or_lack_them()
+    {
+        Assert.Equal(5, EndOf($"{History}@0000000000000000005"));
+        Assert.Equal(5, EndOf("raft/1-0000000700000001-0000000001@05"));
+        Assert.Null(BackupName.Parse(_fulls[0].Path.Replace("/000001-", "/1-", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public void A_position_may_keep_the_full_stop_of_its_sentence_but_no_ellipsis()
     {
         Assert.Equal((5, 12), (EndOf($"{History}@5."), EndOf($"{History}. ")));

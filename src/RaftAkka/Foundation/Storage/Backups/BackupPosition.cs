@@ -9,18 +9,22 @@ namespace RaftAkka.Backups;
 /// <param name="Index">The last entry to restore; null for the history's end.</param>
 internal sealed record BackupPosition(GroupName Group, HistoryId History, LogIndex? Index)
 {
-    /// <summary>The reverse of <see cref="ToString"/>; null for any other text.</summary>
+    /// <summary>
+    /// The reverse of <see cref="ToString"/>; null for another text. People copy the index from a backup's
+    /// name, so numbers may have leading zeros.
+    /// </summary>
     public static BackupPosition? Parse(string text)
     {
-        if (text.Split('/', '@') is not [var group, var historyText, .. var rest] || !Names.IsValid(group)
+        if (text.Split('@') is not [var path, .. var rest]
+            || path.Split('/') is not [var group, var historyText] || !Names.IsValid(group)
             || HistoryId.Parse(historyText) is not { } history)
             return null;
 
         var position = new BackupPosition(new GroupName(group), history, Index: null);
         if (rest is [var digits]
             && long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var index))
-            position = position with { Index = new LogIndex(index) };
-        return position.ToString() == text ? position : null;
+            return position with { Index = new LogIndex(index) };
+        return rest is [] ? position : null;
     }
 
     /// <summary>The positions of several groups as the one text that a restore takes.</summary>

@@ -16,7 +16,7 @@ namespace RaftAkka.Backups;
 /// </param>
 internal readonly record struct HistoryId(int Number, FoundingId Founding, Term Term)
 {
-    /// <summary>The reverse of <see cref="ToString"/>; null for any other text.</summary>
+    /// <summary>The reverse of <see cref="ToString"/>, with any leading zeros; null for another text.</summary>
     public static HistoryId? Parse(string text)
     {
         if (text.Split('-') is not [var number, var founding, var term]
@@ -26,7 +26,7 @@ internal readonly record struct HistoryId(int Number, FoundingId Founding, Term 
             return null;
 
         var id = new HistoryId(numberValue, new FoundingId(foundingValue), new Term(termValue));
-        return id.ToString() == text ? id : null;
+        return id.Founding.ToString() == founding ? id : null;
     }
 
     /// <summary>The name of the history's folder.</summary>
