@@ -21,6 +21,9 @@ internal sealed class StatusCall(TimeSpan timeout) : AdminCall<ClusterStatus>(ti
     /// <summary>Whether to ask every seed, even if the known members name a leader.</summary>
     public bool AsksAllSeeds { get; init; }
 
+    /// <summary>The only address to ask, so that an answer shows who is there; null for all.</summary>
+    public string? OnlyAt { get; init; }
+
     /// <summary>After a refusal, the cluster that all refusing servers have named; otherwise null.</summary>
     public ClusterId? OtherCluster { get; set; }
 
@@ -90,6 +93,8 @@ internal sealed class StatusCollector(
     {
         RetryAfter(RetryInterval, OnRetry);
 
+        if (call.OnlyAt is { } only) Ask(only);
+
         // Known members go first, because dialing an alias interrupts the connection to its server.
         foreach (var member in Members) Ask(member.Address);
         if (Members.Count == 0 || call.AsksAllSeeds) AskSeeds();
@@ -158,7 +163,11 @@ internal sealed class StatusCollector(
         EndIfComplete();
     }
 
-    private void Send(string address) => Send(address, new AskStatus(settings.Cluster, settings.Group));
+    private void Send(string address)
+    {
+        if ((call.OnlyAt ?? address) == address)
+            Send(address, new AskStatus(settings.Cluster, settings.Group));
+    }
 
     private bool HasAnswered(MemberAddress member) =>
         _answers.StatusOf(member) is not null || _refusals.ContainsKey(member.Server);

@@ -34,6 +34,17 @@ public sealed class StatusMembersTests : ClientTest
     }
 
     [Fact]
+    public void A_call_for_one_address_asks_no_other()
+    {
+        _call = new(TimeSpan.FromSeconds(2)) { OnlyAt = N3.Address, Until = _ => true };
+        Ask(known: Empty(N1).View.Members);
+        Pass(Seconds(1));
+
+        N3.Sessions.ExpectMsg<AskStatus>();
+        Assert.False(N1.Sessions.HasMessages || N2.Sessions.HasMessages);
+    }
+
+    [Fact]
     public void Without_a_log_the_members_are_unknown_and_the_silent_seeds_are_listed()
     {
         Ask(known: []);
