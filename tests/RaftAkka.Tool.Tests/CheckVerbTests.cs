@@ -53,6 +53,7 @@ public sealed class CheckVerbTests : IDisposable
     [InlineData(Tcp + ".connections-max = 5k", "Expected a whole number")]
     [InlineData("raft.data-directory = '/data'", "a quote")]
     [InlineData("raft.data-directory = “/data”", "a quote")]
+    [InlineData("raft.data-directory = \"\\\"data\\\"\"", "Remove the quotes")]
     [InlineData("raft.data-directory = ~/raft", "only a shell")]
     [InlineData("raft.data-directory = /data;", "';'")]
     [InlineData("raft.data-directory = \"${HOME}/raft\"", "not expanded")]

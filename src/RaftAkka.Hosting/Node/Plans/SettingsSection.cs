@@ -40,13 +40,14 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
     public SettingsSection Duration(string name, Action<TimeSpan> set) => Text(name, text =>
     {
         if (Units.TryDuration(WithSeconds(text), out var duration)) set(duration.Value);
-        else found.Mistakes.Add($"{name} is '{text}'. Expected a duration like 5 s or 00:00:05.");
+        else found.Mistakes.Add(
+            $"{name} is '{text}'. Expected a duration like 5 s or 00:00:05.{Quotes.NoteOn(text)}");
     });
 
     public SettingsSection Switch(string name, Action<bool> set) => Text(name, text =>
     {
         if (Units.TryBoolean(text, out var isOn)) set(isOn);
-        else found.Mistakes.Add($"{name} is '{text}'. Expected true or false.");
+        else found.Mistakes.Add($"{name} is '{text}'. Expected true or false.{Quotes.NoteOn(text)}");
     });
 
     /// <summary>Adds a list of addresses, or one text with commas.</summary>

@@ -25,7 +25,27 @@ internal static class AddressRules
     };
 
     /// <summary>The mistake in an address to listen on, which may be a wildcard; null if it is valid.</summary>
-    public static string? MistakeOfForm(string address)
+    public static string? MistakeOfForm(string address) => MistakeOfParts(address) switch
+    {
+        null => null,
+        _ when IsOfList(string.Concat(address.Where(one => !Quotes.IsQuote(one)))) =>
+            "has a bracket of a list as a part of its value. In an environment variable or an argument, "
+            + "write addresses without brackets and quotes, and with commas between them.",
+        _ when address.Any(Quotes.IsQuote) => Quotes.Mistake,
+        var mistake => mistake,
+    };
+
+    // An IPv6 host has brackets, too, so they only count if the text is an address without them.
+    private static bool IsOfList(string text) => text switch
+    {
+        "[" or "]" or "[]" => true,
+        ['[', .. var inner, ']'] when MistakeOfParts(inner) is null => true,
+        ['[', .. var rest] when MistakeOfParts(rest) is null => true,
+        [.. var rest, ']'] => MistakeOfParts(rest) is null,
+        _ => false,
+    };
+
+    private static string? MistakeOfParts(string address)
     {
         if (address.Length > Addresses.LengthMax)
             return $"is too long: the maximum is {Addresses.LengthMax} characters. {Form}";

@@ -20,8 +20,7 @@ internal static partial class PathRules
         _ when path.Any(char.IsControl) =>
             @"has a control character. In quotes, a backslash starts an escape: write '/' or '\\'.",
         _ when path.Contains('\uFFFD', StringComparison.Ordinal) => "is not valid UTF-8. Convert it.",
-        ['\'' or '"' or '«' or '»' or (>= '‘' and <= '„'), ..] =>
-            "has a quote as a part of its name. Use one pair of straight double quotes.",
+        [var first, ..] when Quotes.IsQuote(first) => Quotes.Mistake,
         ['~', ..] => "starts with '~', which only a shell expands. Write the full path.",
         _ when Variable().IsMatch(path) =>
             "has a variable that was not expanded. In HOCON, write it outside the quotes: ${HOME}\"/raft\".",

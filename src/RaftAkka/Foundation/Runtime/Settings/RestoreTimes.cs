@@ -32,6 +32,7 @@ internal static partial class RestoreTimes
     /// <summary>What is wrong with an invalid text, as a sentence after a space; empty if unknown.</summary>
     public static string FaultOf(string text) => Spelling().Match(Tidy(text)).Groups switch
     {
+        _ when Quotes.NoteOn(text) is not "" and var quoted => quoted,
         _ when text.Contains('@', StringComparison.Ordinal) =>
             " A position is GROUP/HISTORY@INDEX, once for each group, with commas between them.",
         [{ Success: false }, ..] => "",

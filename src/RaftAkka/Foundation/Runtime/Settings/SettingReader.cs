@@ -310,7 +310,8 @@ internal sealed class SettingReader
 
     private T Wrong<T>(string key, string found, string expected, T defaultValue)
     {
-        Refuse(key, $"is {found}. Expected {expected}.");
+        var text = Find(key) is { } value && IsText(value) ? Trimmed(value) : null;
+        Refuse(key, $"is {found}. Expected {expected}.{Quotes.NoteOn(text)}");
         return defaultValue;
     }
 

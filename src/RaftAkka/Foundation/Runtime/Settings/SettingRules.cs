@@ -25,7 +25,7 @@ internal static class SettingRules
         text is null || Names.IsValid(text)
             ? []
             : [$"{name} is '{text}'; expected 1 to {Names.LengthMax} letters, digits, dots, dashes or "
-                + "underscores."];
+                + $"underscores.{Quotes.NoteOn(text)}"];
 
     public static IEnumerable<string> Duration(TimeSpan duration, string name) => If(
         duration <= TimeSpan.Zero || duration > DurationMax,
