@@ -4,14 +4,17 @@ using Akka.Cluster.Sharding;
 using Akka.Event;
 using RaftAkka.Cluster.Rollout;
 using RaftAkka.Hosting.Runtime;
+using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Cluster.Reminders;
 
 /// <summary>Finds the named actors and shard regions of this node, and runs a delivery for each.</summary>
 /// <param name="system">The node.</param>
 /// <param name="create">Makes the delivery of a queue, with the function that sends a reminder.</param>
+/// <param name="onClaimed">Gets the oldest reminder of each claim.</param>
 internal sealed class LocalRecipients(
-    ActorSystem system, Func<string, Action<Reminder>, ReminderDelivery> create)
+    ActorSystem system, Func<string, Action<Reminder>, ReminderDelivery> create,
+    Action<StoredReminder> onClaimed)
 {
     // Akka tells nobody that a region or an actor has started.
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(250);
@@ -89,11 +92,14 @@ internal sealed class LocalRecipients(
     }
 
     /// <summary>Repeats a delivery without a new attempt, if this node still has its recipient.</summary>
-    public void SendAgain(Reminder reminder)
+    public void SendAgain(Reminder reminder) =>
+        (FindDelivery(reminder.Stored.Queue) as ReminderDelivery)?.SendAgain(reminder);
+
+    /// <summary>Null unless this node delivers a queue now.</summary>
+    public ClaimLoop? FindDelivery(string queue)
     {
-        Running? running;
-        lock (_changing) running = _deliveries.GetValueOrDefault(reminder.Stored.Queue);
-        if (running is { IsStopped: false }) running.Send(reminder);
+        lock (_changing)
+            return _deliveries.GetValueOrDefault(queue) is { IsStopped: false } one ? one.Delivery : null;
     }
 
     public void Stop()
@@ -108,15 +114,20 @@ internal sealed class LocalRecipients(
             IsProxy = !ShardTypes.Contains(type),
         });
 
-    public void Add(string queue, IActorRef actor, Action<Reminder> send)
+    private void Add(string queue, IActorRef actor, Action<Reminder> send) => Add(create(queue, send), actor);
+
+    /// <summary>Runs a delivery until an actor terminates, unless that actor has one for the queue.</summary>
+    public void Add(ClaimLoop delivery, IActorRef actor)
     {
+        var queue = delivery.Queue;
+        delivery.OnClaimed = onClaimed;
         Running? old;
         Running added;
         lock (_changing)
         {
             if (_isStopped || (_deliveries.TryGetValue(queue, out old) && old.Target.Equals(actor))) return;
 
-            added = _deliveries[queue] = new Running(actor, send, create(queue, send));
+            added = _deliveries[queue] = new Running(actor, delivery);
         }
 
         old?.Stop.Cancel();
@@ -147,7 +158,7 @@ internal sealed class LocalRecipients(
     }
 
     /// <summary>A delivery that ends when its target terminates or is replaced.</summary>
-    private sealed record Running(IActorRef Target, Action<Reminder> Send, ReminderDelivery Delivery)
+    private sealed record Running(IActorRef Target, ClaimLoop Delivery)
     {
         public CancellationTokenSource Stop { get; } = new();
 

@@ -34,12 +34,13 @@ public sealed class RaftReminders : IExtension
 
         var overdue = new OverdueReminders(journal, Store.Clock, () => Recipients!.Queues());
         Monitor = new ReminderMonitor(system.Name, overdue, Store, Settings);
-        Recipients = new(system, (queue, send) =>
-            new ReminderDelivery(queue, send, Store, Settings, log) { OnClaimed = overdue.Report });
+        Recipients = new(
+            system, (queue, send) => new ReminderDelivery(queue, send, Store, Settings, log), overdue.Report);
         foreach (var (name, path) in Settings.Actors) Recipients.Expect(name, system.ActorSelection(path));
         Entities = new LocalEntities(system, this, journal);
         connection.AskEntity = EntityIdRelay.Start(system, Entities);
-        runtime.Register<IReminderWork>(new ReminderWork(Store, Recipients));
+        Work = new ReminderWork(Store, Recipients);
+        runtime.Register<IReminderWork>(Work);
         runtime.OnStop(StopSteps.StopReminders, Stop);
         runtime.OnStop(StopSteps.StoreAcknowledgements, () => Store.Acknowledged);
         _ = Recipients.RunAsync();
@@ -61,6 +62,8 @@ public sealed class RaftReminders : IExtension
     internal LocalEntities Entities { get; }
 
     internal ReminderMonitor Monitor { get; }
+
+    internal ReminderWork Work { get; }
 
     /// <summary>Starts the reminders of an actor system, and its journal, unless they run.</summary>
     /// <exception cref="RaftConfigurationException">

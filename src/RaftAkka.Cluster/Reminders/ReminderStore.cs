@@ -32,6 +32,8 @@ internal sealed class ReminderStore(
 
     public ChangeWarnings ChangeWarnings { get; } = new("The message of a reminder", log);
 
+    public JournalClock JournalClock => LazyInitializer.EnsureInitialized(ref field, () => new(Clock));
+
     public DateTimeOffset Now => TestTime() ?? Clock.GetUtcNow();
 
     /// <summary>Whether a test sets the time, which the journal's clock must then not limit.</summary>
@@ -72,26 +74,37 @@ internal sealed class ReminderStore(
         }
     }
 
-    /// <summary>
-    /// Claims the due reminders of a tenth of a second, which nobody gets again for a back-off.
-    /// </summary>
-    public async Task<ReminderClaim> ClaimAsync(byte[] queue, CancellationToken token)
+    /// <summary>Claims due reminders, which nobody gets again for a back-off.</summary>
+    public async Task<RemindersClaimed> ClaimAsync(byte[] queue, int countMax, CancellationToken token)
     {
-        var count = Math.Clamp(settings.MaxRate / 10, 1, BatchMax);
         var claim = new ClaimReminders(
-            queue, Now.UtcTicks, count, settings.MinBackoff.Ticks, settings.MaxBackoff.Ticks)
+            queue, Now.UtcTicks, countMax, settings.MinBackoff.Ticks, settings.MaxBackoff.Ticks)
         {
             IgnoresLeaderClock = HasTestClock,
         };
         var claimed = await ExecuteAsync<RemindersClaimed>(claim, token).ConfigureAwait(false);
-        var due = await MatchAsync(queue, [.. claimed.Positions], token).ConfigureAwait(false);
-        return new ReminderClaim(due, claimed.First, claimed.LeaderTime);
+        JournalClock.OnLeaderTime(claimed.LeaderTime);
+        return claimed;
     }
 
     /// <summary>The reminders that are still at the positions of their claims, in that order.</summary>
     public Task<List<StoredReminder>> ReadAsync(
         byte[] queue, QueuePosition[] positions, CancellationToken token) =>
         journal.QueryAsync(new ReadClaimed(queue, positions), token);
+
+    /// <summary>Reads claimed reminders with their positions.</summary>
+    /// <remarks>An answer leaves out those that have ended since their claim, and does not say which.</remarks>
+    public async Task<List<ClaimedReminder>> MatchAsync(
+        byte[] queue, QueuePosition[] positions, CancellationToken token)
+    {
+        var found = positions is [] ? [] : await ReadAsync(queue, positions, token).ConfigureAwait(false);
+        if (found.Count == 0 || found.Count == positions.Length)
+            return [.. found.Zip(positions, (reminder, position) => new ClaimedReminder(reminder, position))];
+
+        var half = positions.Length / 2;
+        var first = await MatchAsync(queue, positions[..half], token).ConfigureAwait(false);
+        return [.. first, .. await MatchAsync(queue, positions[half..], token).ConfigureAwait(false)];
+    }
 
     /// <summary>Returns the queue's first time when it is not the known one, or after some seconds.</summary>
     public async Task<long> PollAsync(byte[] queue, long known, CancellationToken token)
@@ -163,19 +176,6 @@ internal sealed class ReminderStore(
     {
         var reply = await journal.ExecuteAsync(command, token).ConfigureAwait(false);
         return reply is JournalRefusal refusal ? throw ReminderRefusedException.Of(refusal) : (TReply)reply;
-    }
-
-    // An answer leaves out the reminders that have ended since their claim, and does not say which.
-    private async Task<List<ClaimedReminder>> MatchAsync(
-        byte[] queue, QueuePosition[] positions, CancellationToken token)
-    {
-        var found = positions is [] ? [] : await ReadAsync(queue, positions, token).ConfigureAwait(false);
-        if (found.Count == 0 || found.Count == positions.Length)
-            return [.. found.Zip(positions, (reminder, position) => new ClaimedReminder(reminder, position))];
-
-        var half = positions.Length / 2;
-        var first = await MatchAsync(queue, positions[..half], token).ConfigureAwait(false);
-        return [.. first, .. await MatchAsync(queue, positions[half..], token).ConfigureAwait(false)];
     }
 
     private async Task AcknowledgeAsync(Task earlier)

@@ -1,6 +1,7 @@
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Cluster.Aggregates.Values;
+using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
@@ -51,6 +52,14 @@ internal sealed class AggregateShard(EngineServices services)
         lock (_gate)
             if (_drained is null && (!services.Backlog.DropsNotices || IsInMemory(notice.Id)))
                 Wake(notice.Id).Commands.Add(notice);
+    }
+
+    /// <summary>Whether the message of a notice has failed, and will not run before its next notice.</summary>
+    public bool AwaitsRetry(DueNotice message)
+    {
+        lock (_gate)
+            return services.Attempts.HasFailed(message.Token, message.Due)
+                && _busy.GetValueOrDefault(message.Id)?.HasSender(MessageKeys.PrefixOf(message.Key)) != true;
     }
 
     /// <summary>Call it several times a second.</summary>
@@ -129,6 +138,8 @@ internal sealed class AggregateShard(EngineServices services)
         public CommandLoop Commands => _commands ??= new(cache, services, shard._gate, OnLoopIdle);
 
         public IEnumerable<RoundLoop> Loops => new RoundLoop?[] { _commands, _queries }.OfType<RoundLoop>();
+
+        public bool HasSender(string prefix) => _commands?.HasSender(prefix) == true;
 
         public void Add(AggregateRequest request, TypedBytes body, Action<AggregateReply> reply)
         {

@@ -20,6 +20,9 @@ internal sealed class CommandLoop(StateCache cache, EngineServices services, Loc
         StartIfIdle();
     }
 
+    /// <summary>Whether the messages of a sender wait for a round, or are in the open one.</summary>
+    public bool HasSender(string prefix) => _senders?.Has(prefix) == true || _messages?.Has(prefix) == true;
+
     protected override Func<ValueTask>? TakeRound(Progress progress)
     {
         var decider = _decider ??= new Decider(Cache, progress, Services);

@@ -52,6 +52,8 @@ internal sealed class EngineServices
 
     public FailingMessages FailingMessages { get; }
 
+    public MessageAttempts Attempts { get; } = new();
+
     public LoadBacklog Backlog { get; } = new();
 
     public StateLoader Loader { get; }

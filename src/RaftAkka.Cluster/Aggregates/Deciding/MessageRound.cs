@@ -24,6 +24,8 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
     /// <summary>Whether its first message has an asynchronous handler, which leaves no room.</summary>
     public bool IsAsync { get; private set; }
 
+    public bool Has(string senderPrefix) => senders.Exists(sender => sender.Prefix == senderPrefix);
+
     /// <summary>Never throws. If the journal fails, the notices come again after their back-off.</summary>
     public async Task RunAsync(Decider decider, int countMax)
     {
@@ -35,7 +37,8 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
         var lists = await Task.WhenAll(reads).ConfigureAwait(false);
         await services.Scheduler.Switch();
         foreach (var (sender, list) in senders.Zip(lists).Where(one => one.Second.Count > 0))
-            _pending.Add((sender, [.. list.Select(one => new PendingMessage(one, sender.Since, services))]));
+            _pending.Add(
+                (sender, [.. list.Select(one => new PendingMessage(cache.Id, one, sender.Since, services))]));
         if (_pending is not [(_, [var first, ..]), ..]) return;
 
         IsAsync = first.IsAsync;
@@ -54,10 +57,11 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
         {
             var handled = messages.TakeWhile(message => outcomeOf(message) is Answered).ToList();
             var hasBlocked = handled is [var first, ..]
-                && (first.Stored.Attempts > 1 || services.FailingMessages.Contains(first.Stored));
+                && (first.Stored.Attempts > 1 || HasFailed(first.Stored));
             var returned = hasBlocked ? sender.WithAllLater() : sender;
             foreach (var message in handled)
             {
+                services.Attempts.OnHandled(message.Stored.Token, message.Stored.Due);
                 services.FailingMessages.Remove(message.Stored);
                 services.Metrics.OnMessage(failure: null);
             }
@@ -73,6 +77,8 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
 
     private static bool HasLater(DueSender sender, PendingMessage last) =>
         string.CompareOrdinal(sender.LastKey, last.Stored.Key) > 0;
+
+    private bool HasFailed(StoredReminder message) => services.Attempts.HasFailed(message.Token, message.Due);
 
     // After a failure, the decider loads again, and names the message that a lasting failure blocks.
     private async Task LoadAsync()
@@ -99,7 +105,7 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
 
             // Only its own notice shows that a reminder is due, or that a failed message's back-off is over.
             var isNoticed = (first.Token, first.Due) == (sender.First.Token, sender.First.Due);
-            return isNoticed || (isMessage && !services.FailingMessages.Contains(first)) ? list : [];
+            return isNoticed || (isMessage && !HasFailed(first)) ? list : [];
         }
         catch (Exception e)
         {
@@ -118,6 +124,7 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
             + "all that are pending. To drop this one, and lose its effect for good, use 'raftakka-journal "
             + $"reminders cancel': give it the recipient \"{MessageText.Line(message.Stored.Recipient)}\" "
             + $"and that key, quoted for your shell.{Spans.Mention(message.Trace)}";
+        services.Attempts.OnFailed(message.Stored.Token, message.Stored.Due);
         services.FailingMessages.Add(message.Stored, text);
         services.Metrics.OnMessage(failed.Failure);
         services.Warnings.Add(LogId.AggregateMessageFailed, text, failed.Cause);

@@ -28,6 +28,8 @@ internal sealed class SenderQueue
 
     public bool IsEmpty => _order.Count == 0;
 
+    public bool Has(string prefix) => _byPrefix.ContainsKey(prefix);
+
     public void Add(DueNotice notice, TimeSpan now)
     {
         var sender = new DueSender(MessageKeys.PrefixOf(notice.Key), notice, notice.Key, now);

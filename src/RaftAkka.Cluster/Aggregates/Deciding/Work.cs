@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Values;
-using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
@@ -94,18 +93,15 @@ internal sealed class PendingMessage : Work
     private readonly Lazy<object> _input;
     private readonly Lazy<ActivityContext>? _ownTrace;
 
-    public PendingMessage(StoredReminder stored, TimeSpan noticed, EngineServices services)
+    public PendingMessage(string id, StoredReminder stored, TimeSpan noticed, EngineServices services)
         : base(InputKind.Message, Spans.Decode(stored.Trace), noticed)
     {
         Stored = stored;
         if (Traces.IsListening && !MessageKeys.IsMessage(stored.Key))
             _ownTrace = new(
                 () => Spans.BeginReminder(services.Type.Name, base.Trace, services.Scheduler.Now - noticed));
-        _input = new(() =>
-        {
-            var manifest = default(RepeatedText);
-            return services.Instance.Events.Payloads.Read(new Unpacker(stored.Message), ref manifest);
-        });
+        _input = new(() => StoredMessage.Read(
+            stored.Message, services.Type.PersistenceIdOf(id), services.Instance.Events.Payloads));
         try
         {
             var type = _input.Value.GetType();
@@ -127,6 +123,14 @@ internal sealed class PendingMessage : Work
     public override string Name { get; }
 
     public override bool IsAsync { get; }
+
+    /// <summary>
+    /// The due time, if a claim has seen it pass. A message can also run unclaimed, behind an earlier one of
+    /// its sender, and its due time is then no evidence.
+    /// </summary>
+    public DateTimeOffset? PassedDue => Stored.Attempts > 0 || !MessageKeys.IsMessage(Stored.Key)
+        ? new DateTimeOffset(Stored.Due, TimeSpan.Zero)
+        : null;
 
     public override object ReadInput() => _input.Value;
 

@@ -5,16 +5,14 @@ using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Cluster.Aggregates.Diagnosis;
 
-/// <summary>The messages and reminders whose last attempt at this instance has failed. Thread-safe.</summary>
+/// <summary>Describes failed messages and reminders for the health check. Thread-safe.</summary>
 internal sealed class FailingMessages(JournalClient journal)
 {
-    // Forgetting one only lets it run before its back-off has ended.
+    // The check names only one, and a forgotten one returns with its next failure.
     private const int CountMax = 2_000;
     private const int ChecksMax = 20;
 
     private readonly ConcurrentDictionary<(long Token, long Due), (byte[] Name, string Text)> _all = new();
-
-    public bool Contains(StoredReminder message) => _all.ContainsKey((message.Token, message.Due));
 
     public void Add(StoredReminder message, string text)
     {

@@ -6,6 +6,7 @@ using Akka.Configuration;
 using Akka.Util;
 using RaftAkka.Cluster.Aggregates.Calling;
 using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Cluster.Aggregates.Delivering;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Cluster.Rollout;
@@ -14,9 +15,11 @@ using RaftAkka.Persistence.Connections;
 namespace RaftAkka.Cluster.Aggregates.Sharding;
 
 /// <summary>One class of aggregates at this instance: its shard region, its shards and its caller.</summary>
-internal sealed class AggregateRegion
+internal sealed class AggregateRegion : IShardRoute
 {
     private static readonly Postponed Joining = new("This instance has not joined its cluster yet.");
+
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
 
     // The coordinator sends each step of a move once, so a lost one closes the shard until this timeout. The
     // shards drop idle aggregates themselves, and the journal's reminders wake them.
@@ -48,7 +51,8 @@ internal sealed class AggregateRegion
             Props.Create<ShardActor>(this).WithDeploy(Deploy.Local), settings, new ActorPerShard(),
             sharding.DefaultShardAllocationStrategy(settings), ShardActor.HandOff);
         var (reminders, options) = (RaftReminders.Get(system), services.Type.Options);
-        reminders.Recipients.Add($"{options.Region}/", _region, Notify);
+        reminders.Recipients.Add(
+            new AggregateDelivery(services, route: this, reminders.Store, reminders.Settings), _region);
         JournalConnection.Of(system, reminders.Settings.Journal).Aggregates
             .Add(new(options.IdPrefix, options.Region));
         services.Metrics.ObserveLive(() => Shards.Sum(shard => shard.Count));
@@ -63,6 +67,25 @@ internal sealed class AggregateRegion
     public AggregateCaller Caller { get; }
 
     public IEnumerable<AggregateShard> Shards => _shards.Select(shard => shard.Key);
+
+    public bool IsOpen => Peers.First.IsCompleted && Peers.Obstacle is null;
+
+    public void Notify(DueNotice notice) => _ = NotifyAsync(notice);
+
+    public async Task<bool> AwaitsRetryAsync(DueNotice message)
+    {
+        if (!IsOpen) return false;
+
+        try
+        {
+            var question = new RetryQuestion(ShardOf(message.Id), message);
+            return (await _region.Ask<RetryAnswer>(question, AnswerTimeout).ConfigureAwait(false)).AwaitsRetry;
+        }
+        catch (AskTimeoutException)
+        {
+            return false;
+        }
+    }
 
     public AggregateShard AddShard()
     {
@@ -95,10 +118,7 @@ internal sealed class AggregateRegion
             _region.Tell(new RequestEnvelope(ShardOf(request.Id), request), _replies);
     }
 
-    private void Notify(Reminder reminder) => _ = NotifyAsync(
-        new DueNotice(
-            reminder.Recipient.EntityId!, reminder.Key, reminder.Stored.Token, reminder.Stored.Due));
-
+    // The test kit claims messages also before this instance has joined its cluster.
     private async Task NotifyAsync(DueNotice notice)
     {
         await Peers.First.ConfigureAwait(false);

@@ -17,6 +17,9 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
 {
     public const int Id = 4715;
 
+    // Follows the fields of a notice. With a manifest of its own, 0.7.0 would log an error for each question.
+    private const int RetryQuestionMark = 1;
+
     private readonly ArrivedBodies _arrived = new();
 
     public override int Identifier => Id;
@@ -26,7 +29,8 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
     public override string Manifest(object o) => o switch
     {
         RequestEnvelope => "Q",
-        NoticeEnvelope => "N",
+        NoticeEnvelope or RetryQuestion => "N",
+        RetryAnswer => "A",
         _ => "R",
     };
 
@@ -38,6 +42,11 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
             RequestEnvelope(var shard, var request) => Write(fields.Text(shard), request),
             NoticeEnvelope(var shard, var notice) =>
                 fields.Text(shard).Text(notice.Id).Text(notice.Key).Number(notice.Token).Number(notice.Due),
+
+            // An instance of 0.7.0 reads a notice that fits no message, and so runs no failed one early.
+            RetryQuestion(var shard, var message) => fields.Text(shard).Text(message.Id).Text(message.Key)
+                .Number(0).Number(message.Due).Number(RetryQuestionMark).Number(message.Token),
+            RetryAnswer answer => fields.Number(answer.AwaitsRetry ? 1 : 0),
             AggregateReply reply =>
                 fields.Number(reply.CallId).Number(reply.Attempts).Bytes(reply.Outcome.Encode()),
             _ => throw new SerializationException($"A {obj.GetType()} is no message of aggregates."),
@@ -50,8 +59,8 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
         return manifest switch
         {
             "Q" => new RequestEnvelope(fields.Text(), _arrived.Add(ReadRequest(ref fields))),
-            "N" => new NoticeEnvelope(
-                fields.Text(), new DueNotice(fields.Text(), fields.Text(), fields.Number(), fields.Number())),
+            "N" => ReadNoticeOrQuestion(ref fields),
+            "A" => new RetryAnswer(fields.Number(1) == 1),
             "R" => new AggregateReply(
                 fields.Number(), (int)fields.Number(int.MaxValue), Outcome.Decode(fields.Bytes())),
             _ => throw new SerializationException($"The message of aggregates has the kind '{manifest}'."),
@@ -65,6 +74,15 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
         request.Key.WriteTo(fields).Bytes(request.Fingerprint);
         fields.Number(Math.Max((request.Deadline - Now).Ticks, 0)).Bytes(Spans.Encode(request.Trace));
         return request.Body is { } body ? body.WriteTo(fields.Number(1)) : fields.Number(0);
+    }
+
+    private static ShardEnvelope ReadNoticeOrQuestion(ref Unpacker fields)
+    {
+        var shard = fields.Text();
+        var notice = new DueNotice(fields.Text(), fields.Text(), fields.Number(), fields.Number());
+        return fields.HasMore && fields.Number() == RetryQuestionMark
+            ? new RetryQuestion(shard, notice with { Token = fields.Number() })
+            : new NoticeEnvelope(shard, notice);
     }
 
     private static AggregateRequest ReadRequest(ref Unpacker fields) => new(

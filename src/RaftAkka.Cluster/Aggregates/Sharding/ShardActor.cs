@@ -24,6 +24,9 @@ internal sealed class ShardActor(AggregateRegion region) : UntypedActor
             case NoticeEnvelope envelope:
                 _shard.Receive(envelope.Notice);
                 break;
+            case RetryQuestion question:
+                Sender.Tell(new RetryAnswer(_shard.AwaitsRetry(question.Message)));
+                break;
             case HandOff:
                 _shard.DrainAsync().WaitAsync(DrainTimeout)
                     .PipeTo(Self, success: () => PoisonPill.Instance, failure: _ => PoisonPill.Instance);

@@ -14,6 +14,14 @@ internal sealed record RequestEnvelope(string Shard, AggregateRequest Request) :
 
 internal sealed record NoticeEnvelope(string Shard, DueNotice Notice) : ShardEnvelope(Shard);
 
+/// <summary>
+/// Asks whether a message has failed, and waits for its next attempt. The answer is a
+/// <see cref="RetryAnswer"/>. An instance of 0.7.0 gives none.
+/// </summary>
+internal sealed record RetryQuestion(string Shard, DueNotice Message) : ShardEnvelope(Shard);
+
+internal sealed record RetryAnswer(bool AwaitsRetry) : IDeadLetterSuppression;
+
 /// <summary>Each shard has one actor with its name, so no application's id becomes an actor's name.</summary>
 internal sealed class ActorPerShard() : HashCodeMessageExtractor(1)
 {

@@ -1,0 +1,52 @@
+using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Reminders;
+
+namespace RaftAkka.Cluster.Aggregates.Delivering;
+
+/// <summary>
+/// Tells the aggregates of one class that messages or reminders are due. A notice holds no message, and an
+/// aggregate merges those of one sender. So unhandled messages take no memory, and claims never wait for a
+/// handler.
+/// </summary>
+/// <param name="services">Those of the class at this instance.</param>
+/// <param name="route">Takes the notices.</param>
+/// <param name="store">The journal, and the clock for all waits.</param>
+/// <param name="settings">The rate and the back-off.</param>
+internal sealed class AggregateDelivery(
+    EngineServices services, IShardRoute route, ReminderStore store, ReminderSettings settings)
+    : ClaimLoop($"{services.Type.Options.Region}/", store, settings, services.Instance.Log)
+{
+    /// <summary>Lets a pending message run now, whatever its back-off.</summary>
+    public void Notify(StoredReminder message) => route.Notify(NoticeOf(message));
+
+    public override Task<bool> AwaitsRetryAsync(StoredReminder reminder) =>
+        route.AwaitsRetryAsync(NoticeOf(reminder));
+
+    // The due time of this instance's first message already depends on the journal's clock.
+    protected override Task BeginAsync(CancellationToken token) =>
+        Store.ClaimAsync(QueueBytes, countMax: 0, token);
+
+    protected override Task<bool> IsPausedAsync(CancellationToken token) =>
+        Task.FromResult(!route.IsOpen || services.Backlog.PausesClaims);
+
+    protected override async Task<int> SendAsync(RemindersClaimed claim, CancellationToken token)
+    {
+        var claimed = await Store.ReadAsync(QueueBytes, [.. claim.Positions], token).ConfigureAwait(false);
+        ReportOldest(claimed);
+
+        // The oldest message of a sender may have failed, and the newest brings all before it along.
+        foreach (var ofSender in claimed.GroupBy(one => (one.Recipient, MessageKeys.PrefixOf(one.Key))))
+        {
+            var ordered = ofSender.OrderBy(one => one.Key, StringComparer.Ordinal).ToList();
+            Notify(ordered[0]);
+            if (ordered.Count > 1) Notify(ordered[^1]);
+        }
+
+        return claimed.Count;
+    }
+
+    private DueNotice NoticeOf(StoredReminder reminder) =>
+        new(reminder.Recipient[Queue.Length..], reminder.Key, reminder.Token, reminder.Due);
+}
