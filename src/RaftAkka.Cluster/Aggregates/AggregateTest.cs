@@ -14,6 +14,7 @@ public sealed class AggregateTest<TState>
     private readonly Func<Aggregate<TState>> _create;
     private readonly Recipient _self;
     private readonly Dictionary<string, (object Message, DateTimeOffset Due)> _reminders = [];
+    private readonly Dictionary<object, int> _runsOfUnhandled = [];
     private int _decisions;
 
     /// <param name="create">Makes an object of your class for each run, with any fake services.</param>
@@ -64,7 +65,10 @@ public sealed class AggregateTest<TState>
     public async Task<TAnswer> QueryAsync<TAnswer>(IQuery<TAnswer> query) =>
         (TAnswer)((AnswerStep)(await RunAsync(InputKind.Query, query).ConfigureAwait(false))[0]).From(State)!;
 
-    /// <summary>Runs the handler of a message, and applies its decision.</summary>
+    /// <summary>
+    /// Runs the handler of a message, and applies its decision. If the handler throws, the next delivery of an
+    /// equal message has the next <see cref="HandlerContext.Attempt"/>.
+    /// </summary>
     public Task DeliverAsync(object message) => DecideAsync(InputKind.Message, message);
 
     /// <summary>Delivers a pending reminder. If it is not due yet, <see cref="Now"/> moves there.</summary>
@@ -89,7 +93,12 @@ public sealed class AggregateTest<TState>
     {
         ArgumentNullException.ThrowIfNull(input);
         var key = $"{_self.EntityId}-{_decisions + 1}";
-        var context = new HandlerContext(_self.EntityId!, Now, () => key, CancellationToken.None);
+        var context = new HandlerContext(_self.EntityId!, Now, () => key, CancellationToken.None)
+        {
+            Attempt = kind == InputKind.Message
+                ? _runsOfUnhandled[input] = _runsOfUnhandled.GetValueOrDefault(input) + 1
+                : 1,
+        };
         return _create().Handlers.RunAsync(kind, State, input, context);
     }
 
@@ -98,6 +107,7 @@ public sealed class AggregateTest<TState>
         (Events, Messages) = ([], []);
         var steps = await RunAsync(kind, input).ConfigureAwait(false);
         _decisions++;
+        _runsOfUnhandled.Remove(input);
         if (steps is [RefuseStep refusal])
             throw new AggregateCallException(refusal.Code, refusal.Reason);
 

@@ -11,8 +11,17 @@ public sealed class HandlerContext
     /// <summary>The aggregate's id, as its callers name it.</summary>
     public string Id { get; }
 
-    /// <summary>This instance's time in UTC when the handler began. The test kit can move it.</summary>
+    /// <summary>
+    /// This instance's time in UTC when the handler began. For a reminder, it is at least the due time, even if
+    /// this instance's clock is behind. The test kit can move it.
+    /// </summary>
     public DateTimeOffset Now { get; }
+
+    /// <summary>
+    /// The number of this run for a message or a reminder, from 1 on. After a restart, or a move to another
+    /// instance, it may be too low, but it is never too high. It is always 1 for a command and a query.
+    /// </summary>
+    public int Attempt { get; internal init; } = 1;
 
     /// <summary>
     /// A key of 32 hexadecimal digits to pass on to another service. It is the same in each run for one

@@ -26,6 +26,9 @@ public sealed class ReminderChange
     /// <summary>Whether the application has given it to a write.</summary>
     internal bool IsUsed { get; set; }
 
+    /// <summary>The <c>Now</c> of the aggregate's handler that has made it; null for other senders.</summary>
+    internal DateTimeOffset? HandlerTime { get; set; }
+
     /// <summary>Who gets the reminder.</summary>
     public Recipient Recipient => Recipient.Parse(Target.Recipient);
 

@@ -78,10 +78,11 @@ internal sealed class ReminderEdits(
         Require(change.Due, DateTimeOffset.UnixEpoch, now + Century, "due", "1970 to 100 years ahead");
         Require(change.Delay, TimeSpan.Zero, Century, "delay", "0 to 100 years");
         Require(change.Interval, TimeSpan.FromMilliseconds(1), Century, "interval", "1 ms to 100 years");
+        var due = DueTime.Of(change, store);
         var reminder = target with
         {
             Token = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(8)) & long.MaxValue,
-            Due = (change.Due ?? now + change.Delay).UtcTicks,
+            Due = due.Ticks,
             Interval = change.Interval?.Ticks ?? 0,
             Message = _messages.Finish(message),
         };
@@ -91,9 +92,7 @@ internal sealed class ReminderEdits(
             ? ReminderAction.ScheduleKnown
             : ReminderAction.ScheduleKnownUnlessExists;
         return new ReminderEdit(
-            recipients.Has(target.Queue) ? known : change.Action, reminder,
-            change.Due is null && !store.HasTestClock ? Math.Max(change.Delay.Ticks, 1) : 0,
-            settings.MaxPending);
+            recipients.Has(target.Queue) ? known : change.Action, reminder, due.Delay, settings.MaxPending);
 
         void Require<T>(T? value, T min, T max, string name, string range)
             where T : struct, IComparable<T>

@@ -26,7 +26,8 @@ internal sealed record Proposal(Outcome Outcome, CommittedState After)
 /// Turns the steps that a handler has returned into bytes. All that can be wrong with them throws here, where
 /// it fails only this decision.
 /// </summary>
-internal readonly struct DecisionEncoder(string id, Aggregate aggregate, EngineServices services)
+internal readonly struct DecisionEncoder(
+    string id, Aggregate aggregate, DateTimeOffset handlerTime, EngineServices services)
 {
     private readonly string _persistenceId = services.Type.PersistenceIdOf(id);
 
@@ -91,7 +92,11 @@ internal readonly struct DecisionEncoder(string id, Aggregate aggregate, EngineS
     private byte[] EncodeChanges(List<ReminderChange> changes)
     {
         foreach (var change in changes)
+        {
+            change.HandlerTime = handlerTime;
             if (change.Message is { } message) services.Instance.Values.RequireNoIgnoredValue(message);
+        }
+
         return changes is [] ? [] : services.Instance.EncodeReminders(changes);
     }
 

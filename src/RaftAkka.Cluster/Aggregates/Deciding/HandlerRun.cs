@@ -33,10 +33,10 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
         {
             input = work.ReadInput();
             await using var scoped = await services.Type.CreateAsync().ConfigureAwait(false);
-            var context = new HandlerContext(id, services.Instance.Now(), MakeKey, _limit.Token);
+            var context = MakeContext();
             var steps = await scoped.Aggregate.Handlers.RunAsync(work.Kind, state.Value, input, context)
                 .ConfigureAwait(false);
-            return new DecisionEncoder(id, scoped.Aggregate, services)
+            return new DecisionEncoder(id, scoped.Aggregate, context.Now, services)
                 .Encode(work, steps, state, span?.Context ?? default);
         }
         catch (Exception e)
@@ -72,6 +72,19 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
         });
         services.Warnings.Add(LogId.AggregateHandlerHangs, reason + Spans.Mention(work.Trace));
         return new Failed(AggregateFailure.Faulted, reason);
+    }
+
+    // Another instance may have claimed the reminder. If Now were before its due time, a handler that schedules
+    // the next occurrence of a job would schedule the same one again.
+    private HandlerContext MakeContext()
+    {
+        var now = services.Instance.Now();
+        if (work is not PendingMessage message) return new(id, now, MakeKey, _limit.Token);
+
+        return new(id, message.PassedDue is { } due && due > now ? due : now, MakeKey, _limit.Token)
+        {
+            Attempt = services.Attempts.OnRun(message.Stored.Token, message.Stored.Due),
+        };
     }
 
     private string MakeKey() => work.KeyFor(services.Type.PersistenceIdOf(id));
