@@ -141,7 +141,8 @@ public abstract class Aggregate<TState> : Aggregate
     protected Changes Send(Recipient recipient, object message) => NoChanges.Send(recipient, message);
 
     /// <summary>
-    /// Sends this aggregate a message after a delay, in place of its reminder with that name.
+    /// Sends this aggregate a message after a delay, in place of its reminder with that name. A negative
+    /// delay means now, but <see cref="Timeout.InfiniteTimeSpan"/> is refused.
     /// </summary>
     [Pure]
     protected Changes ScheduleReminder(string name, object message, TimeSpan delay) =>
@@ -234,11 +235,16 @@ public abstract class Aggregate<TState> : Aggregate
         }
 
         /// <summary>
-        /// Sends this aggregate a message after a delay, in place of its reminder with that name.
+        /// Sends this aggregate a message after a delay, in place of its reminder with that name. A negative
+        /// delay means now, but <see cref="Timeout.InfiniteTimeSpan"/> is refused.
         /// </summary>
         [Pure]
-        public Changes ScheduleReminder(string name, object message, TimeSpan delay) =>
-            With(new ReminderStep(message, self => ReminderChange.Schedule(self, name, message, delay)));
+        public Changes ScheduleReminder(string name, object message, TimeSpan delay)
+        {
+            if (delay < TimeSpan.Zero && delay != Timeout.InfiniteTimeSpan) delay = TimeSpan.Zero;
+            return With(
+                new ReminderStep(message, self => ReminderChange.Schedule(self, name, message, delay)));
+        }
 
         /// <summary>
         /// Sends this aggregate a message at a time, in place of its reminder with that name.
