@@ -14,6 +14,9 @@ public sealed class JournalTestKit : IExtension
 {
     private const string DirectoryKey = "akka.raft-test-kit.temporary-directory";
 
+    // A handler that always fails would otherwise run for as long as a test lets time pass.
+    private const int BackoffsMax = 10;
+
     private static readonly TimeSpan AcknowledgementTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(10);
 
@@ -78,7 +81,8 @@ public sealed class JournalTestKit : IExtension
 
     /// <summary>
     /// Lets time pass as in a running application. It stops at the time of each reminder until that is
-    /// acknowledged. So it follows a chain, in which the handler of one reminder schedules the next.
+    /// acknowledged. So it follows a chain, in which the handler of one reminder schedules the next. If the
+    /// handler of an aggregate or an entity fails, the time moves on to its next attempt, up to ten times.
     /// </summary>
     /// <param name="time">How far the time moves. Default: zero, which runs those that are due.</param>
     /// <param name="timeout">The real time that it waits for each acknowledgement. Default 30 s.</param>
@@ -90,10 +94,17 @@ public sealed class JournalTestKit : IExtension
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
         var end = Now + time;
-        while (await FindFirstAsync(cancellationToken).ConfigureAwait(false) is { } next && next.Due <= end)
+        var backoffs = new Dictionary<Guid, int>();
+        while (await FindFirstAsync(end, cancellationToken).ConfigureAwait(false) is { } next)
         {
-            if (next.Due > Now) MoveTo(next.Due);
-            await AwaitAcknowledgementAsync(next, timeout ?? AcknowledgementTimeout, cancellationToken)
+            var passed = backoffs.GetValueOrDefault(next.Id);
+            if (next.Time > Now && next.Time <= end && passed < BackoffsMax)
+            {
+                if (next.HasFailed) backoffs[next.Id] = passed + 1;
+                MoveTo(next.Time);
+            }
+
+            await AwaitChangeAsync(next, end, timeout ?? AcknowledgementTimeout, cancellationToken)
                 .ConfigureAwait(false);
         }
 
@@ -161,22 +172,26 @@ public sealed class JournalTestKit : IExtension
     private Task DeliverAsync(CancellationToken token) =>
         _node.Find<IReminderWork>()?.DeliverAsync(token) ?? Task.CompletedTask;
 
-    private Task<PendingReminder?> FindFirstAsync(CancellationToken token) =>
-        _node.Find<IReminderWork>()?.FindFirstAsync(token) ?? Task.FromResult<PendingReminder?>(null);
+    private Task<PendingReminder?> FindFirstAsync(DateTimeOffset end, CancellationToken token) =>
+        _node.Find<IReminderWork>()?.FindFirstAsync(end, token) ?? Task.FromResult<PendingReminder?>(null);
 
-    // The journal tells nobody of an acknowledgement.
-    private async Task AwaitAcknowledgementAsync(
-        PendingReminder reminder, TimeSpan timeout, CancellationToken token)
+    // Ends when the reminder is acknowledged or has failed. The journal tells nobody of either.
+    private async Task AwaitChangeAsync(
+        PendingReminder reminder, DateTimeOffset end, TimeSpan timeout, CancellationToken token)
     {
         var start = TimeProvider.System.GetTimestamp();
+        var failed = $"Its handler has failed, and its next attempt is {(reminder.Time - Now).TotalSeconds} s "
+            + $"ahead. One call passes up to {BackoffsMax} back-offs, within the time that you give it. ";
         using var look = new PeriodicTimer(LookInterval);
         await DeliverAsync(token).ConfigureAwait(false);
-        while (await FindFirstAsync(token).ConfigureAwait(false) == reminder)
+        while (await FindFirstAsync(end, token).ConfigureAwait(false) == reminder)
         {
             if (TimeProvider.System.GetElapsedTime(start) > timeout)
                 throw new TimeoutException(
-                    $"Nobody has acknowledged {reminder.Name} within {timeout.TotalSeconds} s. Look for its "
-                    + "recipient in the log. For a recipient that does not acknowledge, call AdvanceAsync.");
+                    $"Nobody has acknowledged {reminder.Name} within {timeout.TotalSeconds} s. "
+                    + (reminder.HasFailed ? failed : "")
+                    + "Look for its recipient in the log. For a recipient that does not acknowledge, call "
+                    + "AdvanceAsync.");
 
             await look.WaitForNextTickAsync(token).ConfigureAwait(false);
         }

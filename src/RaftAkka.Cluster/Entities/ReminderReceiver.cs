@@ -59,6 +59,7 @@ internal sealed class ReminderReceiver<TState>(
         catch (Exception e)
         {
             _inbox.WarnOfFailure(next, e);
+            RaftReminders.Get(context.System).Work.OnEntityFailed(next);
             throw;
         }
         finally

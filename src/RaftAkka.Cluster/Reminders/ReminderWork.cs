@@ -1,10 +1,15 @@
+using System.Collections.Concurrent;
 using RaftAkka.Hosting.Runtime;
+using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Cluster.Reminders;
 
 /// <summary>Lets the test kit drive a node's reminders.</summary>
 internal sealed class ReminderWork(ReminderStore store, LocalRecipients recipients) : IReminderWork
 {
+    // The attempt in which each reminder has last failed.
+    private readonly ConcurrentDictionary<Guid, int> _failedAtEntities = new();
+
     public async Task DeliverAsync(CancellationToken token)
     {
         await store.Acknowledged.WaitAsync(token).ConfigureAwait(false);
@@ -12,10 +17,38 @@ internal sealed class ReminderWork(ReminderStore store, LocalRecipients recipien
     }
 
     // It reads all reminders, of which a test has few.
-    public async Task<PendingReminder?> FindFirstAsync(CancellationToken token)
+    public async Task<PendingReminder?> FindFirstAsync(DateTimeOffset end, CancellationToken token)
     {
-        var first = await store.ListAllAsync(token).Where(one => recipients.Has(one.Stored.Queue))
-            .MinByAsync(one => one.Due, cancellationToken: token).ConfigureAwait(false);
-        return first is null ? null : new PendingReminder(first.Id, first.Due, ReminderText.Of(first.Stored));
+        var due = store.ListAllAsync(token).Where(one => one.Due <= end && recipients.Has(one.Stored.Queue));
+        var blockedSenders = new HashSet<(string Recipient, string Prefix)>();
+        PendingReminder? first = null;
+        await foreach (var reminder in due.OrderBy(one => one.Due).ConfigureAwait(false))
+        {
+            if (first?.Time < reminder.Due) break;
+
+            var stored = reminder.Stored;
+            var sender = (stored.Recipient, MessageKeys.PrefixOf(stored.Key));
+            if (blockedSenders.Contains(sender)) continue;
+
+            var pending = new PendingReminder(reminder.Id, reminder.Due, ReminderText.Of(stored));
+            if (!await AwaitsRetryAsync(reminder).ConfigureAwait(false)) return pending;
+
+            blockedSenders.Add(sender);
+            var retry = pending with { Time = new(stored.Next, TimeSpan.Zero), HasFailed = true };
+            if (first is null || retry.Time < first.Time) first = retry;
+        }
+
+        return first;
     }
+
+    /// <summary>Call it when an entity's handler has thrown, with the reminder as the entity has read it.</summary>
+    public void OnEntityFailed(Reminder reminder)
+    {
+        if (store.HasTestClock) _failedAtEntities[reminder.Id] = reminder.Attempts;
+    }
+
+    private async Task<bool> AwaitsRetryAsync(Reminder reminder) => reminder.Attempts > 0
+        && (_failedAtEntities.GetValueOrDefault(reminder.Id) == reminder.Attempts
+            || (recipients.FindDelivery(reminder.Stored.Queue) is { } delivery
+                && await delivery.AwaitsRetryAsync(reminder.Stored).ConfigureAwait(false)));
 }

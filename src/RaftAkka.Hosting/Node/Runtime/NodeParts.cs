@@ -19,15 +19,19 @@ internal interface IReminderWork : INodePart
     /// <summary>Stores the acknowledgements so far, and sends all reminders that are due.</summary>
     Task DeliverAsync(CancellationToken token);
 
-    /// <summary>Finds the pending reminder that is due first, among those for this node.</summary>
-    Task<PendingReminder?> FindFirstAsync(CancellationToken token);
+    /// <summary>Finds the reminder that runs next, among those for this node that are due by a time.</summary>
+    Task<PendingReminder?> FindFirstAsync(DateTimeOffset end, CancellationToken token);
 }
 
 /// <summary>A reminder that is not acknowledged.</summary>
 /// <param name="Id">New for each repetition and each replacement.</param>
-/// <param name="Due">Its time.</param>
+/// <param name="Time">Its due time; or the time of its next attempt, if it has failed.</param>
 /// <param name="Name">Its key and its recipient, for an error.</param>
-internal sealed record PendingReminder(Guid Id, DateTimeOffset Due, string Name);
+internal sealed record PendingReminder(Guid Id, DateTimeOffset Time, string Name)
+{
+    /// <summary>Whether an aggregate or an entity says that its handler has failed in the last attempt.</summary>
+    public bool HasFailed { get; init; }
+}
 
 /// <summary>The projections that a node has started.</summary>
 internal interface IProjectionWork : INodePart
