@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Settings;
 using RaftAkka.Tool.Cli;
@@ -25,9 +26,10 @@ internal static class EraseVerbs
         return new Verb(
             "erase",
             "Removes a persistence id with its events, tags and snapshots. The data stays on the disks until "
-                + "you run 'purge'. Exit status 0: erased; 1: no such id, or refused; 2: wrong usage; 3: the "
-                + "outcome is unknown or the erase is unfinished, so run the command again; 4: not "
-                + "permitted.",
+                + "you run 'purge'. Messages that the id has sent and that are still pending never arrive, "
+                + "and a warning names them. Exit status 0: erased; 1: no such id, or refused; 2: wrong "
+                + "usage; 3: the outcome is unknown or the erase is unfinished, so run the command again; 4: "
+                + "not permitted.",
             "raftakka-journal erase --seed 127.0.0.1:4051 account-7") { argument, recipient }
             .WithJournal(console, async run =>
             {
@@ -35,7 +37,7 @@ internal static class EraseVerbs
                 var name = ClientVerb.Name(id);
                 var named = run.Line.GetValue(recipient) is { } text ? RecipientOf(run, text) : null;
                 var reminders = new ErasedReminders(run.Journal, name) { Named = named };
-                var first = await run.Journal.EraseAsync(name, run.Stop, reminders);
+                var first = await EraseAsync(run, console, name, reminders);
                 Report(console, reminders);
                 if (first is null) throw ToolException.Failed($"The journal has no id '{id}'.");
 
@@ -73,6 +75,20 @@ internal static class EraseVerbs
             return ExitCode.Done;
         });
 
+    private static async Task<EraseContinues?> EraseAsync(
+        VerbRun run, ToolConsole console, byte[] id, ErasedReminders reminders)
+    {
+        try
+        {
+            return await run.Journal.EraseAsync(id, run.Stop, reminders);
+        }
+        finally
+        {
+            // An interrupted erase may have dropped them too, and a second run would not find them.
+            if (reminders.Dropped.Warning is { } warning) console.Warn([warning]);
+        }
+    }
+
     private static NamedRecipient RecipientOf(VerbRun run, string text)
     {
         ClientVerb.Name(text, "recipient", JournalLimits.ReminderNameBytesMax);
@@ -92,7 +108,8 @@ internal static class EraseVerbs
         foreach (var kept in reminders.Kept)
             console.Error.WriteLine(
                 $"Kept {kept}: the tool cannot ask that entity whether it has this id. If it has, run "
-                + $"'reminders cancel {MessageText.Line(kept.Entity.ToString())}'. Then erase the id again, "
-                + "because a reminder that has arrived meanwhile may have stored new events.");
+                + $"'reminders cancel {MessageText.Line(kept.Entity.ToString())}', which also drops the "
+                + "pending messages to it. Then erase the id again, because a reminder that has arrived "
+                + "meanwhile may have stored new events.");
     }
 }

@@ -6,6 +6,7 @@ using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
+using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Inspecting;
 using RaftAkka.Settings;
@@ -131,7 +132,19 @@ public sealed class RaftPersistence : IExtension
             Aggregates = connection.Aggregates,
             AskEntity = connection.AskEntity,
         };
-        var first = await connection.Client.EraseAsync(id, token, reminders).ConfigureAwait(false);
+        EraseContinues? first;
+        try
+        {
+            first = await connection.Client.EraseAsync(id, token, reminders).ConfigureAwait(false);
+        }
+        finally
+        {
+            // An interrupted erase may have dropped them too, and a second call would not find them.
+            if (reminders.Dropped.Warning is { } warning)
+                Logging.GetLogger(_system, typeof(RaftPersistence))
+                    .Warning(LogId.EraseDropsMessages, "{0}", warning);
+        }
+
         foreach (var kept in reminders.Kept) WarnOf(kept, persistenceId);
         await connection.Erases.RestartEverywhereAsync(persistenceId, token).ConfigureAwait(false);
         return first is { HasRemovedId: true };
@@ -142,8 +155,8 @@ public sealed class RaftPersistence : IExtension
             LogId.RemindersKept,
             "The erase of '{0}' has kept {1}, because that entity has not told its persistence id. If it has "
             + "the erased id, call EraseAsync with its Recipient, or run 'raftakka-journal reminders cancel' "
-            + "for it. After such a cancel, erase the id again, because a reminder that has arrived "
-            + "meanwhile may have stored new events.",
+            + "for it. Both also drop the pending messages to it. After such a cancel, erase the id again, "
+            + "because a reminder that has arrived meanwhile may have stored new events.",
             MessageText.Line(persistenceId), kept.ToString());
 }
 

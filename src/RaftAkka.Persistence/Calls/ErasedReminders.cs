@@ -34,6 +34,9 @@ internal sealed class ErasedReminders(JournalClient client, byte[] id)
 
     public IReadOnlyList<KeptReminders> Kept => _kept;
 
+    /// <summary>The pending messages that the cancels and the erase itself drop.</summary>
+    public DroppedMessages Dropped { get; } = new(client, id);
+
     public async Task CancelAsync(CancellationToken token)
     {
         if (Named is (var journal, var name))
@@ -54,15 +57,17 @@ internal sealed class ErasedReminders(JournalClient client, byte[] id)
         // An aggregate that runs elsewhere cannot be asked, so its reminders are only reported.
         await CancelConfirmedAsync(EntityRecipient.AggregateCandidatesFor(_text), ask: null, token)
             .ConfigureAwait(false);
+
+        await Dropped.AddSentAsync(token).ConfigureAwait(false);
     }
 
-    private static async Task<long> CancelAllAsync(
-        JournalClient journal, string recipient, CancellationToken token)
+    private async Task<long> CancelAllAsync(JournalClient journal, string recipient, CancellationToken token)
     {
         var count = 0L;
         var pending = ListAsync(journal, recipient, token);
         await foreach (var some in pending.Chunk(CancelsMax).ConfigureAwait(false))
         {
+            foreach (var one in some) Dropped.AddCanceled(one);
             var cancels =
                 some.Select(one => new ReminderEdit(ReminderAction.Cancel, new(one.Recipient, one.Key)));
             var command = new ChangeReminders(ReminderEdit.Encode(cancels));

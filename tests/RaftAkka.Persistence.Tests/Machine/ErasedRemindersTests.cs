@@ -1,5 +1,7 @@
 using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Protocol;
 using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
 using static RaftAkka.Persistence.Tests.Machine.ReminderStateTests;
@@ -142,6 +144,54 @@ public sealed class ErasedRemindersTests : IDisposable
         Assert.Equal(left, (await RecipientsAsync()).Count);
     }
 
+    [Fact]
+    public async Task The_warning_counts_each_dropped_message_once_and_names_the_first_ten()
+    {
+        Send("bob", ("w/ann", "$from/bob/1"), ("w/cy", "$from/bob/2"));
+        Send("ann", [.. "0123456789".Select(n => ("w/bob", $"$from/ann/{n}")), ("w/ann", "$from/ann/a")]);
+        _journal.Apply(Change(Due("w/ann", "fee", DateTimeOffset.UnixEpoch)));
+        var reminders = new ErasedReminders(_journal.Client, Name("ann"))
+        {
+            Named = new(_journal.Client, "w/ann"),
+        };
+
+        await _journal.Client.EraseAsync(Name("ann"), default, reminders);
+
+        Assert.StartsWith(
+            "The erase of 'ann' drops 12 pending messages: '$from/ann/a' to 'w/ann', '$from/bob/1' to "
+            + "'w/ann', '$from/ann/0' to 'w/bob', ", reminders.Dropped.Warning);
+        Assert.EndsWith("'$from/ann/7' to 'w/bob' and 2 more.", reminders.Dropped.Warning);
+        Assert.Equal(["w/cy"], await RecipientsAsync());
+    }
+
+    [Fact]
+    public async Task No_warning_names_timers_or_the_messages_that_stay()
+    {
+        Send("bob", ("w/ann", "$from/bob/1"));
+        Send("ann", ("w/ann", "fee"));
+
+        Assert.Null((await EraseAsync("ann", told: null)).Dropped.Warning);
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_limited_role_gets_a_general_warning_only_for_an_aggregate(bool isAggregate)
+    {
+        var write = WriteOf("ann", 0, (1, 1, []));
+        using var decision = new Packer();
+        new StoredDecision(new DecidedCommand(new("k"), Name("p"), Name("a")), write.Events, default, default)
+            .WriteTo(decision);
+        _journal.Apply(
+            isAggregate ? new StoreDecisions(write.Id, 0, 0, decision.ToArray()) { Retention = 1 } : write);
+        var client = new JournalClient(new LimitedRole(_journal, [Name("ann")]));
+        var reminders = Asking(client, "ann", told: null);
+
+        Assert.True((await client.EraseAsync(Name("ann"), default, reminders))!.HasRemovedId);
+
+        const string General = "The erase of 'ann' drops any pending messages that this aggregate has sent. "
+            + "They cannot be listed, because this client's role may not read all ids.";
+        Assert.Equal(isAggregate ? General : null, reminders.Dropped.Warning);
+    }
+
     private static ErasedReminders Asking(JournalClient client, string id, string? told) =>
         new(client, Name(id)) { AskEntity = (_, _) => Task.FromResult(told) };
 
@@ -151,6 +201,10 @@ public sealed class ErasedRemindersTests : IDisposable
         await _journal.Client.EraseAsync(Name(id), default, reminders);
         return reminders;
     }
+
+    private void Send(string id, params (string Recipient, string Key)[] messages) => _journal.Apply(With(
+        WriteOf(id, 0, (1, 1, [])),
+        [.. messages.Select(one => Due(one.Recipient, one.Key, DateTimeOffset.UnixEpoch))]));
 
     private void Store(string id, string recipient)
     {

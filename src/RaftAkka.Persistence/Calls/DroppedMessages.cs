@@ -1,0 +1,67 @@
+using System.Text;
+using RaftAkka.Client;
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Persistence.Calls;
+
+/// <summary>Finds the pending messages that the erase of an id drops, and words the warning.</summary>
+internal sealed class DroppedMessages(JournalClient client, byte[] id)
+{
+    private readonly MessageTally _tally = new();
+    private string? _whyUnlisted;
+
+    /// <summary>Null if the erase drops no message.</summary>
+    public string? Warning
+    {
+        get
+        {
+            var erase = $"The erase of '{MessageText.Line(Encoding.UTF8.GetString(id))}'";
+            var unlisted = "any pending messages that this aggregate has sent. They cannot be listed, "
+                + $"because {_whyUnlisted}.";
+            return (_tally.Count, _whyUnlisted) switch
+            {
+                (0, null) => null,
+                (0, _) => $"{erase} drops {unlisted}",
+                (_, null) => $"{erase} drops {_tally}.",
+                _ => $"{erase} drops {_tally}. It also drops {unlisted}",
+            };
+        }
+    }
+
+    /// <summary>Counts a reminder that the erase cancels, if it is a message.</summary>
+    public void AddCanceled(StoredReminder reminder) => _tally.Add(reminder);
+
+    /// <summary>Call it after the cancels, or a message from the id to itself counts twice.</summary>
+    public async Task AddSentAsync(CancellationToken token)
+    {
+        try
+        {
+            var sent = client.ListMessagesAsync(id, recipient: null, long.MaxValue, token);
+            await foreach (var message in sent.ConfigureAwait(false)) _tally.Add(message);
+        }
+        catch (MessagesUnlistedException e)
+        {
+            if (await IsAggregateAsync(token).ConfigureAwait(false)) _whyUnlisted = e.Message;
+        }
+    }
+
+    private async Task<bool> IsAggregateAsync(CancellationToken token)
+    {
+        try
+        {
+            var status = await client.QueryAsync(new ReadOutcomes(id, []), token).ConfigureAwait(false);
+            return status.Revision > 0;
+        }
+        catch (QueryFailedException e) when (OldServers.DoNotKnow(e))
+        {
+            return false;   // A journal has no aggregate while a server of 0.6.0 is a member.
+        }
+        catch (NotPermittedException)
+        {
+            return false;   // Such a server cannot see that the query stays within the keys of a role.
+        }
+    }
+}
