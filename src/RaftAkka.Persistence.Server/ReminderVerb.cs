@@ -19,9 +19,6 @@ internal sealed class ReminderVerb(ToolConsole console)
 {
     private const string CancelUsage = "To cancel reminders, run 'reminders cancel RECIPIENT [KEY]'.";
 
-    // So many fit a command, even with the longest names.
-    private const int CancelsMax = 500;
-
     private readonly Argument<string[]> _words = new("RECIPIENT")
     {
         Description =
@@ -35,6 +32,17 @@ internal sealed class ReminderVerb(ToolConsole console)
         Description = "Stop the list after this many lines.",
         HelpName = "COUNT",
         CustomParser = Parse.Count("limit", 1, int.MaxValue),
+    };
+
+    private readonly Option<bool> _keepMessages = new("--keep-messages")
+    {
+        Description = "Cancel only timers, and spare the pending messages from aggregates and entities.",
+    };
+
+    private readonly Option<bool> _yes = new("--yes")
+    {
+        Description = "Do not ask before pending messages are canceled. The tool asks only if its standard "
+            + "input and output are a terminal.",
     };
 
     public static Verb Make(ToolConsole console) => new ReminderVerb(console).Make();
@@ -56,10 +64,8 @@ internal sealed class ReminderVerb(ToolConsole console)
         return run.Journal.ListRemindersAsync(IsMany(recipient) ? bytes : [.. bytes, 0xFF], count, run.Stop);
     }
 
-    private static IAsyncEnumerable<StoredReminder> Select(VerbRun run, string recipient, string? key)
+    private static IAsyncEnumerable<StoredReminder> Select(VerbRun run, string recipient, string key)
     {
-        if (key is null) return Read(run, recipient, long.MaxValue);
-
         ClientVerb.Name(key, "key", JournalLimits.ReminderNameBytesMax);
         if (IsMany(recipient)) return Read(run, recipient, long.MaxValue).Where(one => one.Key == key);
 
@@ -71,12 +77,16 @@ internal sealed class ReminderVerb(ToolConsole console)
         "reminders",
         "Lists the pending reminders. Each line has these tab-separated fields: recipient, key, due time, "
             + "interval, unacknowledged attempts, manifest and payload. 'reminders cancel RECIPIENT [KEY]' "
-            + "cancels all of the recipient's reminders, or only those with the given key. To list "
+            + "cancels all of the recipient's reminders, or only those with the given key. The pending "
+            + "messages from aggregates and entities are stored as reminders, whose keys begin with $from/. "
+            + "A cancel without a key also drops them, unless you pass --keep-messages. To list "
             + "reminders, you do not need to know the cluster's name. The name is checked only if you give "
             + "one with --cluster or in the --config file. Exit status 0: done; 1: no journal, or nothing to "
-            + "cancel; 2: wrong usage; 3: no answer; 4: not permitted.",
+            + "cancel; 2: wrong usage, or not confirmed; 3: no answer; 4: not permitted.",
         "raftakka-journal reminders --seed 127.0.0.1:4051 orders/",
-        "raftakka-journal reminders cancel --seed 127.0.0.1:4051 orders/42 expiry") { _words, _limit }
+        "raftakka-journal reminders cancel --seed 127.0.0.1:4051 orders/42 expiry",
+        "raftakka-journal reminders cancel --seed 127.0.0.1:4051 orders/ --keep-messages")
+        { _words, _limit, _keepMessages, _yes }
         .WithJournal(console, run => (run.Line.GetValue(_words) ?? []) switch
         {
             [] => ListAsync(run, ""),
@@ -88,6 +98,9 @@ internal sealed class ReminderVerb(ToolConsole console)
 
     private async Task<int> ListAsync(VerbRun run, string recipient)
     {
+        if (run.Line.GetValue(_keepMessages) || run.Line.GetValue(_yes))
+            throw ToolException.Usage($"--keep-messages and --yes are not for lists. {CancelUsage}");
+
         var isEmpty = true;
         await foreach (var stored in Read(run, recipient, run.Line.GetValue(_limit) ?? long.MaxValue))
         {
@@ -113,18 +126,15 @@ internal sealed class ReminderVerb(ToolConsole console)
             throw ToolException.Usage("The recipient is empty: expected NAME, TYPE/ID or TYPE/.");
         if (run.Line.GetValue(_limit) is not null) throw ToolException.Usage("--limit is only for lists.");
 
-        var canceled = 0L;
-        var cancels = Select(run, recipient, key).Select(
-            one => new ReminderEdit(ReminderAction.Cancel, new StoredReminder(one.Recipient, one.Key)));
-        await foreach (var some in cancels.Chunk(CancelsMax))
-        {
-            var command = new ChangeReminders(ReminderEdit.Encode(some));
-            canceled += await run.Journal.ExecuteAsync(command, run.Stop) is RemindersChanged changed
-                ? changed.Found
-                : throw ToolException.Failed(
-                    "An import into the journal is unfinished. Run it to its end, and cancel again.");
-        }
+        var canceler = new ReminderCanceler(run, console);
+        if (key is null)
+            await canceler.CancelAllAsync(await SelectAllAsync(run, recipient, canceler));
+        else if (run.Line.GetValue(_keepMessages))
+            throw ToolException.Usage("--keep-messages is only for a cancel without a key.");
+        else
+            await canceler.CancelByKeyAsync(Select(run, recipient, key));
 
+        var (canceled, messages) = (canceler.Count, canceler.MessageCount);
         if (canceled == 0)
             throw ToolException.Failed(
                 $"'{MessageText.Line(recipient)}' has no reminder"
@@ -132,7 +142,20 @@ internal sealed class ReminderVerb(ToolConsole console)
 
         console.Out.WriteLine(run.IsJson
             ? JsonSerializer.Serialize(new { canceled }, JsonSerializerOptions.Web)
-            : $"Canceled {canceled} {(canceled == 1 ? "reminder" : "reminders")}.");
+            : $"Canceled {canceled} {(canceled == 1 ? "reminder" : "reminders")}"
+                + (messages == 0 ? "." : $", including {messages} message{(messages == 1 ? "" : "s")}."));
         return ExitCode.Done;
+    }
+
+    private async Task<IAsyncEnumerable<StoredReminder>> SelectAllAsync(
+        VerbRun run, string recipient, ReminderCanceler canceler)
+    {
+        var all = Read(run, recipient, long.MaxValue);
+        var timers = all.Where(one => !MessageKeys.IsMessage(one.Key));
+        if (run.Line.GetValue(_keepMessages)) return timers;
+        if (run.Line.GetValue(_yes) || !console.InIsTerminal || !console.OutIsTerminal) return all;
+
+        // If there was no message to ask about, one that is sent meanwhile must not be lost unasked.
+        return await canceler.ConfirmMessagesAsync(all) ? all : timers;
     }
 }

@@ -17,6 +17,9 @@ internal sealed class JournalTool(params string[] target)
 
     public bool IsTerminal { get; init; }
 
+    /// <summary>What the user types. Null if standard input is no terminal.</summary>
+    public string? Typed { get; init; }
+
     public CancellationToken Stop { get; init; }
 
     /// <summary>Whether a verb without a timeout of its own gets <see cref="Patience.Limit"/>.</summary>
@@ -29,8 +32,10 @@ internal sealed class JournalTool(params string[] target)
         if (IsPatient && !arguments.Contains("--timeout"))
             arguments = [.. arguments, "--timeout", $"{Patience.Limit.TotalSeconds}s"];
         using MemoryStream output = new(), error = new();
-        var console = new ToolConsole(Stream.Null, output, error)
+        using var input = new MemoryStream(Encoding.UTF8.GetBytes(Typed ?? ""));
+        var console = new ToolConsole(input, output, error)
         {
+            InIsTerminal = Typed is not null,
             OutIsTerminal = IsTerminal,
             OutIsBrokenPipe = () => IsPipeBroken(Text(output)),
         };
