@@ -59,6 +59,7 @@ public sealed class RaftJournal : AsyncWriteJournal
         string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
     {
         ActorHistory.Current?.Writer = _writer;
+        _connection.SharedPrefixes.OnRecovery(persistenceId, ActorHistory.Current?.Actor);
         var highest = await _replays.ReadHighestAsync(persistenceId, fromSequenceNr, cancellationToken)
             .ConfigureAwait(false);
         await _connection.Erases.AddAsync(persistenceId, ActorHistory.Current, _droppedWrites)

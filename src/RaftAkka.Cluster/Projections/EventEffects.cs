@@ -28,6 +28,7 @@ internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
     public void Emit(string id, object emitted)
     {
         var name = Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
+        plan.OnEmit?.Invoke(id);
         var time = plan.Clock.GetUtcNow();
         _objects ??= new CapturedObjects(plan.ChangeWarnings);
         var capture = _objects.Add(emitted, id, () => Encode(id, emitted, time));

@@ -156,6 +156,7 @@ public sealed class RaftProjections : ProjectionClient, IExtension
 
         var reminders =
             new Lazy<RaftReminders>(() => RemindersIn(plugin), LazyThreadSafetyMode.PublicationOnly);
+        var prefixes = JournalConnection.Of(_system, plugin).SharedPrefixes;
         var plan = new ProjectionPlan(
             name, options with { EventTypes = [.. options.EventTypes] }, handler, Of(plugin),
             Payloads.Of(
@@ -164,6 +165,7 @@ public sealed class RaftProjections : ProjectionClient, IExtension
             Logging.GetLogger(_system, typeof(RaftProjections)))
         {
             EncodeReminder = change => reminders.Value.Encode([change]),
+            OnEmit = id => prefixes.OnEmit(name, id),
         };
         var monitor = new ProjectionMonitor(_system, plan);
         if (!_started.TryAdd(name, monitor))

@@ -156,6 +156,7 @@ internal enum LogId
     ValueNearLimit = 878, // A command, an answer or a decision has passed half of its size limit.
     AggregateApplyVaries = 880, // The Apply of an aggregate reads a clock or a random number.
     AggregateStateReplaced = 881, // An aggregate has served from a snapshot that its replay contradicts.
+    PrefixShared = 890, // An actor or a projection uses an id under the prefix of an aggregate.
 
     TlsReloaded = 900, // New connections use new TLS files.
     TlsFilesUnusable = 901, // The TLS files are unusable, or others will probably refuse them.
