@@ -10,6 +10,7 @@ using RaftAkka.Cluster.Reminders;
 using RaftAkka.Dispatch;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Aggregates.Sharding;
 
@@ -36,6 +37,8 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         var instance = ServicesOf(system, heap);
         var types = instance.Types.Values.ToList();
         types.ForEach(instance.Values.RequireTypesOf);
+        foreach (var warning in types.Select(type => ChangedFields.FindIn(type.Class)).OfType<string>())
+            instance.Log.Warning(LogId.AggregateFieldsChanged, "{0}", warning);
 
         var calls = new CallTable(instance.Scheduler);
         var shards = types.ToDictionary(type => type.Name, type => type.Options.Shards);

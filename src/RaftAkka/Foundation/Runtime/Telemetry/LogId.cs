@@ -157,6 +157,7 @@ internal enum LogId
     AggregateApplyVaries = 880, // The Apply of an aggregate reads a clock or a random number.
     AggregateStateReplaced = 881, // An aggregate has served from a snapshot that its replay contradicts.
     PrefixShared = 890, // An actor or a projection uses an id under the prefix of an aggregate.
+    AggregateFieldsChanged = 891, // The class of an aggregate keeps data in its own fields.
 
     TlsReloaded = 900, // New connections use new TLS files.
     TlsFilesUnusable = 901, // The TLS files are unusable, or others will probably refuse them.
