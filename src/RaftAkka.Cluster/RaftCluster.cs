@@ -83,6 +83,7 @@ public sealed class RaftCluster : IExtension
         if (!journal.IsEmbedded) ColdStart.HoldRecoveries(system, journalPlan.Client.Settings.Timeout);
         EraseRelay.Start(system, JournalConnection.Of(system, RaftPersistence.JournalPluginId).Erases);
         RaftReminders.Get(system);
+        ShardCounts.Of(system).Start();
     }
 
     /// <summary>Whether this node hosts Raft servers. Otherwise it is a client.</summary>

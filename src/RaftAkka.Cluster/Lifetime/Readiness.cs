@@ -22,6 +22,7 @@ internal sealed class Readiness : IExtension
         (_system, _health) = (system, NodeRuntime.Of(system).Health);
         _health.Add(MembershipProblems);
         _health.Add(WaitingParts.Of(system).FindAllAsync);
+        _health.Add(() => ShardCounts.Of(system).Problems);
 
         // Akka.Remote can have certificates of its own.
         _health.Add(() => RaftHost.Of(system).Certificates.Problems);

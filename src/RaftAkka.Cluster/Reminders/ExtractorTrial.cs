@@ -13,9 +13,12 @@ internal sealed class ExtractorTrial(IMessageExtractor extractor, Reminder remin
 {
     private string Id { get; } = reminder.Recipient.EntityId!;
 
-    // Akka's own method hashes the id, whatever the message is.
-    private bool IsAkkasHash => new Func<string, object?, string>(extractor.ShardId).Method.DeclaringType
-        == typeof(HashCodeMessageExtractor);
+    private bool IsAkkasHash => HashesIds(extractor);
+
+    /// <summary>Whether it has Akka's own method, which hashes the id, whatever the message is.</summary>
+    public static bool HashesIds(IMessageExtractor extractor) =>
+        new Func<string, object?, string>(extractor.ShardId).Method.DeclaringType
+            == typeof(HashCodeMessageExtractor);
 
     /// <summary>Says how the extractor puts the entity into a second shard; null without a proof.</summary>
     /// <param name="shard">The shard of the envelope.</param>
