@@ -39,6 +39,8 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         types.ForEach(instance.Values.RequireTypesOf);
         foreach (var warning in types.Select(type => ChangedFields.FindIn(type.Class)).OfType<string>())
             instance.Log.Warning(LogId.AggregateFieldsChanged, "{0}", warning);
+        foreach (var warning in types.Select(VaryingApply.FindIn).OfType<string>())
+            instance.Log.Warning(LogId.AggregateApplyVaries, "{0}", warning);
 
         var calls = new CallTable(instance.Scheduler);
         var shards = types.ToDictionary(type => type.Name, type => type.Options.Shards);
