@@ -24,8 +24,9 @@ public abstract class Aggregate
     internal abstract Type StateType { get; }
 
     /// <summary>
-    /// Raise it when <c>Apply</c> or the initial state gives another result for old events. Older snapshots
-    /// are then ignored. A change of the state's members needs no new version. Default 1.
+    /// A new build replays the events by itself, but a history of over 1,000 events serves from the earlier
+    /// build's snapshot until then. Raise this to ignore such snapshots at once. Also raise it if only a
+    /// setting changes what <c>Apply</c> or an upcaster makes of old events. Default 1.
     /// </summary>
     protected virtual int StateVersion => 1;
 

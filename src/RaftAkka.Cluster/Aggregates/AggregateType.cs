@@ -34,7 +34,7 @@ internal sealed class AggregateType
 
         var sample = Sample();
         ImmutableState.Require(sample);
-        (State, InitialState) = (sample.StateType, sample.InitialState);
+        (State, SampleState) = (sample.StateType, sample.InitialState);
         Label = StateShape.LabelOf(State, sample.Version);
         IsAsyncByInput =
             sample.Handlers.All.ToFrozenDictionary(one => one.Key, one => one.Value.IsAsync);
@@ -48,7 +48,8 @@ internal sealed class AggregateType
 
     public Type State { get; }
 
-    public object InitialState { get; }
+    /// <summary>An initial state for checks. No id gets it, because ids must share no object.</summary>
+    public object SampleState { get; }
 
     public SnapshotLabel Label { get; }
 

@@ -30,12 +30,16 @@ internal sealed class InitialState(object value)
     /// <exception cref="InvalidOperationException">It is shared, and has changed.</exception>
     public void RequireUnchanged()
     {
-        if (_users > 1 && _original is not null
-            && ValueDiff.Between(_original, value, ShapeCatalog.Foreign.Of(_shape.Type)) is { } change)
+        if (_users > 1 && FindChange() is { } member)
             throw new InvalidOperationException(
-                $"Entities share their initial state, and {change.PathFrom(_shape.Type)} has changed in it. "
+                $"Entities share their initial state, and {member} has changed in it. "
                 + "Create the initial state in the entity's constructor.");
     }
+
+    /// <summary>The path of a member that has changed since the first use; null if none is known.</summary>
+    public string? FindChange() => _original is null
+        ? null
+        : ValueDiff.Between(_original, value, ShapeCatalog.Foreign.Of(_shape.Type))?.PathFrom(_shape.Type);
 
     // A static instance would be its own copy.
     private static InitialState Remember(object value)

@@ -23,6 +23,7 @@ internal sealed class VirtualInstance : IDisposable
     public const int LoadsMax = 8;
 
     private readonly EventAdapters _adapters;
+    private readonly ApplicationCode _code;
 
     /// <param name="includes">Chooses the typed values among the types of the tests.</param>
     /// <param name="mend">The event mender; null for none.</param>
@@ -36,6 +37,7 @@ internal sealed class VirtualInstance : IDisposable
         System = TimerlessSystem.Create("virtual", setup);
         (Payloads, Values) = (new Payloads(System, null), new InputValues(System));
         _adapters = EventAdapters.Create(System, Config.Empty);
+        _code = new ApplicationCode(Payloads, Config.Empty, entry: null);
     }
 
     public ExtendedActorSystem System { get; }
@@ -57,6 +59,7 @@ internal sealed class VirtualInstance : IDisposable
         {
             Loads = new LoadLimiter(scheduler, LoadsMax, isShortOfMemory ?? (() => false)),
             Types = new Dictionary<Type, AggregateType> { [type.Class] = type },
+            Code = _code,
             Now = clock.GetUtcNow,
             EncodeReminders = changes =>
                 ReminderEdit.Encode(changes.Select(one => EditOf(one, type, scheduler))),

@@ -76,12 +76,17 @@ internal readonly struct DecisionEncoder(
             : throw new ArgumentException(
                 $"The refusal has {bytes} bytes; the limit is {TypedBytes.BytesMax}. Shorten its reason.");
 
-    private Outcome OutcomeOf(List<Step> steps, object state) => steps switch
+    private Outcome OutcomeOf(List<Step> steps, object state)
     {
-        [RefuseStep refusal] => RefusalOf(refusal),
-        [.., AnswerStep answer] => AnswerOf(answer.From(state)),
-        _ => new Answered(TypedBytes.Null),
-    };
+        Outcome outcome = steps switch
+        {
+            [RefuseStep refusal] => RefusalOf(refusal),
+            [.., AnswerStep answer] => AnswerOf(answer.From(state)),
+            _ => new Answered(TypedBytes.Null),
+        };
+        services.Storing.InitialState.RequireUnchanged();
+        return outcome;
+    }
 
     private Answered AnswerOf(object? answer)
     {

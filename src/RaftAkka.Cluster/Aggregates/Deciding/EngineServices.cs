@@ -21,6 +21,8 @@ internal sealed record InstanceServices(
 
     public required IReadOnlyDictionary<Type, AggregateType> Types { get; init; }
 
+    public required ApplicationCode Code { get; init; }
+
     /// <summary>The time of handlers and reminders, which the test kit can set.</summary>
     public required Func<DateTimeOffset> Now { get; init; }
 
@@ -38,8 +40,10 @@ internal sealed class EngineServices
         Warnings = new Warnings(instance.Log, Scheduler);
         Metrics = new AggregateMetrics(instance.SystemName, type.Name);
         FailingMessages = new FailingMessages(Journal);
-        Loader = new StateLoader(type, Journal, instance.Events, Scheduler, Warnings);
-        Snapshots = new SnapshotWriter(type, Journal, instance.Events.Payloads, Scheduler, Warnings);
+        Storing = new(type, instance.Code.BuildOf(type), Journal, instance.Events, Scheduler, Warnings);
+        Snapshots = new SnapshotWriter(Storing);
+        Loader = new StateLoader(
+            Storing, new BackgroundReplays(Storing, Snapshots, instance.Loads, instance.IsStopping));
     }
 
     public AggregateType Type { get; }
@@ -55,6 +59,8 @@ internal sealed class EngineServices
     public MessageAttempts Attempts { get; } = new();
 
     public LoadBacklog Backlog { get; } = new();
+
+    public StoringServices Storing { get; }
 
     public StateLoader Loader { get; }
 

@@ -15,6 +15,9 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
     // A semaphore would continue on the thread pool, which the simulator does not control.
     private readonly Queue<TaskCompletionSource> _waiting = new();
     private volatile CommittedState? _current = cached;
+
+    // The next load may continue it, if the journal has only another build's snapshot.
+    private CommittedState? _outdated;
     private LoadLimiter.Ticket? _load;
     private bool _hasCaller;
     private bool _isChanging;
@@ -24,8 +27,8 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
     /// <summary>The persistence id in UTF-8.</summary>
     public byte[] Name { get; } = Encoding.UTF8.GetBytes(services.Type.PersistenceIdOf(id));
 
-    /// <summary>Null before a load, and after a write has found it outdated.</summary>
-    public CommittedState? Current => _current;
+    /// <summary>Null before a load, and after a write or a replay has found it outdated.</summary>
+    public CommittedState? Current => _current is { IsReplaced: false } current ? current : null;
 
     /// <summary>The monotonic time at which the open load has begun; null without one.</summary>
     public TimeSpan? LoadsSince { get; private set; }
@@ -44,7 +47,7 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
     public async ValueTask<CommittedState> ReadConfirmedAsync()
     {
         IdStatus? status = null;
-        for (var state = _current; ;)
+        for (var state = Current; ;)
         {
             if (state is not null)
             {
@@ -71,10 +74,11 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
         {
             if (FindOtherThan(outdated) is { } written) return (written, false);
 
-            _current = null;
+            Outdate();
             LoadsSince = services.Scheduler.Now;
             services.Metrics.OnLoad();
             var loaded = await LoadAsync().ConfigureAwait(false);
+            _outdated = null;
             return (_current = services.Snapshots.SaveIfDue(id, loaded), true);
         }
         finally
@@ -91,7 +95,7 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
         {
             var reply = await services.Journal.SendAsync(write, actor: null, default).ConfigureAwait(false);
             if (reply is Done) _current = services.Snapshots.SaveIfDue(id, after);
-            if (reply is WriterConflict or HistoryChanged) _current = null;
+            if (reply is WriterConflict or HistoryChanged) Outdate();
             return reply;
         }
         finally
@@ -113,7 +117,7 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
         if (isForMessages) services.Backlog.OnLoadBegun();
         try
         {
-            return await services.Loader.LoadAsync(id, ticket).ConfigureAwait(false);
+            return await services.Loader.LoadAsync(id, ticket, _outdated).ConfigureAwait(false);
         }
         finally
         {
@@ -121,8 +125,14 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
         }
     }
 
+    private void Outdate()
+    {
+        _outdated = _current ?? _outdated;
+        _current = null;
+    }
+
     private CommittedState? FindOtherThan(CommittedState? outdated) =>
-        _current is var current && !ReferenceEquals(current, outdated) ? current : null;
+        Current is var current && !ReferenceEquals(current, outdated) ? current : null;
 
     private Task BeginChangeAsync()
     {

@@ -1,3 +1,4 @@
+using System.Reflection;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
@@ -98,8 +99,9 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         var (reminders, shutdown) = (RaftReminders.Get(system), CoordinatedShutdown.Get(system));
         var (plugin, scheduler) = (reminders.Settings.Journal, WorkScheduler.OfThreadPool);
         var connection = JournalConnection.Of(system, plugin);
+        var section = system.Settings.Config.GetConfig(plugin);
         var events = new EventCodec(
-            Payloads.Of(system, plugin, system.Settings.Config.GetConfig(plugin), connection.ReadsBack),
+            Payloads.Of(system, plugin, section, connection.ReadsBack),
             Akka.Persistence.Persistence.Instance.Apply(system).AdaptersFor(plugin), scheduler.Clock);
         return new InstanceServices(
             system.Name, connection.Client, new InputValues(system), events, scheduler,
@@ -108,6 +110,7 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
             Loads = new LoadLimiter(scheduler, LoadLimiter.LoadsMaxFor(HeapWatch.Limit), heap.Check),
             Types = added.ToDictionary(
                 one => one.Class, one => new AggregateType(one.Class, one.Name, one.Options, services)),
+            Code = new ApplicationCode(events.Payloads, section, Assembly.GetEntryAssembly()),
             Now = () => reminders.Store.Now,
             EncodeReminders = reminders.Encode,
             IsStopping = () => shutdown.ShutdownReason is not null,

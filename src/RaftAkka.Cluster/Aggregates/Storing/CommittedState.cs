@@ -16,6 +16,12 @@ internal sealed record CommittedState(object Value, long Revision, long Highest,
 {
     public SnapshotMark Snapshot { get; init; }
 
+    /// <summary>Null unless the state rests on a snapshot that another build has computed.</summary>
+    public SnapshotCheck? Check { get; init; }
+
+    /// <summary>Whether a background replay has outdated it.</summary>
+    public bool IsReplaced => Check?.Result is Replaced;
+
     /// <summary>After an erase or a loss, the same numbers can stand for other events.</summary>
     public static bool IsSameHistory(Gaps gaps, long knownOffset) =>
         gaps.ErasedAt <= knownOffset && !gaps.HasLossSince(knownOffset);

@@ -26,6 +26,17 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
     private int _longLoads;
     private int _nextQueue;
 
+    /// <summary>Whether a load runs. None waits otherwise.</summary>
+    public bool HasLoads
+    {
+        get
+        {
+            lock (_gate) return _running.Count > 0;
+        }
+    }
+
+    public bool IsShortOfMemory => isShortOfMemory();
+
     private TimeSpan Now => scheduler.Now;
 
     private bool MayRunLongLoad => _longLoads < loadsMax / 4;

@@ -1,7 +1,6 @@
 using System.Text;
 using Akka.Persistence;
 using RaftAkka.Client;
-using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
@@ -11,8 +10,7 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Cluster.Aggregates.Storing;
 
 /// <summary>Saves snapshots in the background. They are a cache, so a failure only warns.</summary>
-internal sealed class SnapshotWriter(
-    AggregateType type, JournalClient journal, Payloads payloads, WorkScheduler scheduler, Warnings warnings)
+internal sealed class SnapshotWriter(StoringServices services)
 {
     private const int SavesMax = 8;
 
@@ -27,7 +25,10 @@ internal sealed class SnapshotWriter(
     /// <returns>The state, with a new mark if a save has begun.</returns>
     public CommittedState SaveIfDue(string id, CommittedState state)
     {
-        var mark = state.Snapshot;
+        // A snapshot of such a state would take the place of the one that its replay is compared with.
+        if (state.Check?.Result is Pending or Replaced) return state;
+
+        var (mark, scheduler) = (state.Snapshot, services.Scheduler);
         if (state.Highest - mark.SequenceNr < Interval || state.Highest < mark.ReplaceableFrom
             || scheduler.Now < mark.NextSave || Volatile.Read(ref _saves) >= SavesMax)
             return state;
@@ -37,12 +38,21 @@ internal sealed class SnapshotWriter(
         return state with { Snapshot = new(state.Highest, mark.ReplaceableFrom, scheduler.Now + PauseMin) };
     }
 
+    /// <summary>Saves the result of a background replay, which is too costly to drop.</summary>
+    public async Task SaveNowAsync(string id, CommittedState state)
+    {
+        await services.Scheduler.Switch();
+        Interlocked.Increment(ref _saves);
+        await SaveAsync(id, state).ConfigureAwait(false);
+    }
+
     private async Task SaveAsync(string id, CommittedState state)
     {
+        var (type, journal) = (services.Type, services.Journal);
         try
         {
             var metadata = new SnapshotMetadata(
-                type.PersistenceIdOf(id), state.Highest, scheduler.Clock.GetUtcNow().UtcDateTime);
+                type.PersistenceIdOf(id), state.Highest, services.Scheduler.Clock.GetUtcNow().UtcDateTime);
             await SnapshotCalls.SaveBytesAsync(journal, metadata, Encode(state), default, state.KnownOffset)
                 .ConfigureAwait(false);
             var older = new SnapshotRange(state.Snapshot.ReplaceableFrom, state.Highest - 1);
@@ -56,7 +66,7 @@ internal sealed class SnapshotWriter(
         }
         catch (Exception e)
         {
-            warnings.Add(
+            services.Warnings.Add(
                 LogId.AggregateSnapshotProblem,
                 $"The {type.Describe(id)} has saved no snapshot, so its loads replay more events: "
                 + Outcome.ReasonOf(e));
@@ -70,10 +80,11 @@ internal sealed class SnapshotWriter(
     // Typed values come back exactly, whichever serializer the application has bound to the state.
     private byte[] Encode(CommittedState state)
     {
-        var typed = payloads.TypedValues!;
+        // A state that this build could not replay is not its own, so later loads try the replay again.
+        var stamp = state.Check is null ? services.Stamp : services.Stamp with { Build = default };
+        var typed = services.Codec.Payloads.TypedValues!;
         using var head = new Packer();
-        head.Number(SnapshotCalls.Format).Number(type.Label.PackWith(DateTimeKind.Utc));
-        head.Number(typed.Identifier).Text(typed.Manifest(state.Value));
+        stamp.WriteTo(head, typed.Identifier).Text(typed.Manifest(state.Value));
         return [.. head.Written, .. typed.ToBinary(state.Value)];
     }
 }

@@ -1,194 +1,183 @@
-using System.Runtime.Serialization;
-using System.Text;
-using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Persistence.Calls;
-using RaftAkka.Persistence.Decisions;
-using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Aggregates.Storing;
 
-/// <summary>This release cannot compute an aggregate's state, so another load would fail, too.</summary>
-internal sealed class UnusableHistoryException(string message, Exception? cause) : Exception(message, cause);
-
-/// <summary>Computes states from snapshots and events, one page at a time.</summary>
-internal sealed class StateLoader(
-    AggregateType type, JournalClient journal, EventCodec codec, WorkScheduler scheduler, Warnings warnings)
+/// <summary>Computes states, and chooses where each begins: at a snapshot, or at the first event.</summary>
+internal sealed class StateLoader(StoringServices services, BackgroundReplays replays)
 {
+    private AggregateType Type => services.Type;
+
     /// <param name="id">The aggregate's id.</param>
-    /// <param name="ticket">Only an id with events waits for it. This call disposes it after the replay.</param>
+    /// <param name="ticket">Only an id with events waits for it. This call disposes it.</param>
+    /// <param name="earlier">The outdated state that this instance has; null if it has none.</param>
     /// <returns>A state that the journal has had during the call.</returns>
     /// <exception cref="UnusableHistoryException">An event is deleted, unreadable or not applied.</exception>
     /// <exception cref="Exception">The journal has failed, or has changed under the load.</exception>
-    public async Task<CommittedState> LoadAsync(string id, LoadLimiter.Ticket ticket)
+    public async Task<CommittedState> LoadAsync(
+        string id, LoadLimiter.Ticket ticket, CommittedState? earlier = null)
     {
-        var name = Encoding.UTF8.GetBytes(type.PersistenceIdOf(id));
-        var status = await journal.QueryAsync(new ReadOutcomes(name, []), default).ConfigureAwait(false);
-        var state = new CommittedState(
-            type.InitialState, status.Revision, status.Highest, status.Gaps.LastOffset);
-        if (status.Highest == 0) return state;
-
+        var history = await History.OpenAsync(services, id, OnPageAsync).ConfigureAwait(false);
+        CommittedState state;
         try
         {
+            if (history.Highest == 0) return await ReplayAllAsync(history, default).ConfigureAwait(false);
+
             using (ticket)
             {
-                var found = await FindSnapshotAsync(name, state.Highest, ticket).ConfigureAwait(false);
-                (state, var page) = await BeginAsync(id, name, state, found).ConfigureAwait(false);
-                state = await ReplayAsync(name, state, page, ticket).ConfigureAwait(false);
+                var found = await FindSnapshotAsync(history, ticket).ConfigureAwait(false);
+                state = await ComputeAsync(history, found, earlier).ConfigureAwait(false);
             }
         }
         catch (UnusableHistoryException e)
         {
-            await RequireSameHistoryAsync(name, state).ConfigureAwait(false);
-            warnings.Add(
-                LogId.AggregateNotLoaded, $"The {type.Describe(id)} cannot be loaded. {e.Message}",
+            await history.RequireUnchangedAsync(snapshotNr: 0).ConfigureAwait(false);
+            services.Warnings.Add(
+                LogId.AggregateNotLoaded, $"The {Type.Describe(id)} cannot be loaded. {e.Message}",
                 e.InnerException);
             throw;
         }
 
-        await RequireSameHistoryAsync(name, state).ConfigureAwait(false);
+        await history.RequireUnchangedAsync(state.Snapshot.SequenceNr).ConfigureAwait(false);
         return state;
+
+        Task OnPageAsync()
+        {
+            ticket.OnProgress();
+            return Task.CompletedTask;
+        }
     }
 
-    private static InvalidOperationException Changed() =>
-        new("The aggregate's history has changed while it was loaded.");
-
-    private static SnapshotLabel LabelOf(ReadOnlySpan<byte> snapshot) =>
-        new Unpacker(snapshot) is var fields && fields.Number() == SnapshotCalls.Format
-            ? SnapshotLabel.Unpack(fields.Number()).Label
-            : SnapshotLabel.None;
-
-    // A load takes several reads, which must not mix the events before an erase with those after it. And a
-    // snapshot beyond the last event only fits if no event has come since: an entity leaves such a one.
-    private async Task RequireSameHistoryAsync(byte[] name, CommittedState state)
+    private static async Task<CommittedState> ReplayAllAsync(
+        History history, SnapshotMark mark, Page? first = null)
     {
-        var now = await journal.QueryAsync(new ReadIdStatus(name, default), default).ConfigureAwait(false);
-        if (!CommittedState.IsSameHistory(now.Gaps, state.KnownOffset)
-            || (state.Snapshot.SequenceNr > state.Highest && now.Highest != state.Highest))
-            throw Changed();
+        var initial = await history.NewInitialStateAsync().ConfigureAwait(false);
+        var value = await history.ReplayAsync(initial, 0, history.Highest, first).ConfigureAwait(false);
+        return history.StateOf(value, mark);
     }
 
-    // Only the first answer shows whether a load is long. Thousands of long ones may wait, so such a load drops
-    // that answer before it waits again.
-    private async Task<FoundSnapshot> FindSnapshotAsync(byte[] name, long highest, LoadLimiter.Ticket ticket)
+    // Only the first answer shows whether a load is long. Thousands of long ones may wait, so such a load
+    // drops that answer before it waits again.
+    private async Task<FoundSnapshot> FindSnapshotAsync(History history, LoadLimiter.Ticket ticket)
     {
-        var query = new FindSnapshot(name, new(0, long.MaxValue), SnapshotExtras.LastOffsetAndEvents);
         await ticket.WaitAsync(isLong: false).ConfigureAwait(false);
         if (await TryFindAsync().ConfigureAwait(false) is { } first) return first;
 
         await ticket.WaitAsync(isLong: true).ConfigureAwait(false);
-        return await journal.QueryAsync(query, default).ConfigureAwait(false);
+        return await history.FindSnapshotAsync().ConfigureAwait(false);
 
         async Task<FoundSnapshot?> TryFindAsync()
         {
-            var found = await journal.QueryAsync(query, default).ConfigureAwait(false);
-            var isWhole = found.Events?.Reached >= highest
-                && (found.Header is null || LabelOf(found.LastBytes.Span) == type.Label);
+            var found = await history.FindSnapshotAsync().ConfigureAwait(false);
+            var isWhole = found.Events?.Reached >= history.Highest
+                && (found.Header is null || Serves(SnapshotStamp.Of(found.LastBytes.Span)));
             return isWhole || ticket.TryBecomeLong() ? found : null;
         }
+
+        bool Serves(SnapshotStamp stamp) =>
+            stamp == services.Stamp || (stamp.Label == Type.Label && !services.IsShort(history.Highest));
     }
 
-    // Chooses between the snapshot and the initial state, and returns the first page after that.
-    private async Task<(CommittedState State, Page Page)> BeginAsync(
-        string id, byte[] name, CommittedState initial, FoundSnapshot found)
+    private async Task<CommittedState> ComputeAsync(
+        History history, FoundSnapshot found, CommittedState? earlier)
     {
-        var page = found.Events ?? await ReadAsync(name, found.Header?.SequenceNr ?? 0).ConfigureAwait(false);
-        if (found.Header is not { SequenceNr: var number } header) return (initial, page);
+        var page = found.Events
+            ?? await history.ReadPageAsync(found.Header?.SequenceNr ?? 0).ConfigureAwait(false);
+        if (found.Header is not { SequenceNr: var number } header)
+            return await ReplayAllAsync(history, default, page).ConfigureAwait(false);
 
-        var bytes = await SnapshotCalls.ReadAsync(journal, name, header, found.LastBytes, default)
-            .ConfigureAwait(false) ?? throw Changed();
-        await scheduler.Switch();
-        var (label, isNeeded) = (LabelOf(bytes.Span), page.DeletedTo > 0);
-        var isReplaceable = label == type.Label || (label != SnapshotLabel.None && !isNeeded);
+        var snapshot = await history.ReadSnapshotAsync(header, found.LastBytes).ConfigureAwait(false);
+        var (label, isNeeded) = (snapshot.Stamp.Label, page.DeletedTo > 0);
+        if (label == Type.Label && !isNeeded && snapshot.Stamp.Build != services.Build)
+            return await ComputeAfterOtherBuildAsync(history, snapshot, page, earlier).ConfigureAwait(false);
+
+        var isReplaceable = label == Type.Label || (label != SnapshotLabel.None && !isNeeded);
         var mark = new SnapshotMark(0, isReplaceable ? number : number + 1, NextSave: default);
-        if ((label != type.Label && !isNeeded) || ReadState(id, number, bytes, isNeeded) is not { } value)
-            return (initial with { Snapshot = mark }, await ReadAsync(name, 0).ConfigureAwait(false));
+        if ((label != Type.Label && !isNeeded) || ReadState(history.Id, snapshot, isNeeded) is not { } value)
+            return await ReplayAllAsync(history, mark).ConfigureAwait(false);
 
-        if (label != type.Label)
-            warnings.Add(
+        if (label != Type.Label)
+            services.Warnings.Add(
                 LogId.AggregateSnapshotProblem,
-                $"The {type.Describe(id)} begins with snapshot {number}, because earlier events are deleted. "
-                + "That snapshot is not marked as one of this state and StateVersion, so a new member or a "
-                + "change of Apply only covers later events.");
-        return (initial with { Value = value, Snapshot = mark with { SequenceNr = number } }, page);
+                $"The {Type.Describe(history.Id)} begins with snapshot {number}, because earlier events are "
+                + "deleted. That snapshot is not marked as one of this state and StateVersion, so a new "
+                + "member or a change of Apply only covers later events.");
+        value = await history.ReplayAsync(value, number, history.Highest, page).ConfigureAwait(false);
+        return history.StateOf(value, mark with { SequenceNr = number });
     }
 
-    private object? ReadState(string id, long number, ReadOnlyMemory<byte> snapshot, bool isNeeded)
+    // The snapshot has this state's members and version, but other code has applied its events.
+    private async Task<CommittedState> ComputeAfterOtherBuildAsync(
+        History history, StoredSnapshot snapshot, Page page, CommittedState? earlier)
+    {
+        // Two builds that share an id replace each other's snapshots, so each continues its own state.
+        var number = snapshot.SequenceNr;
+        if (FindOwnState(history, earlier) is { } own)
+            return history.StateOf(
+                await history.ReplayAsync(own.Value, own.Highest, history.Highest).ConfigureAwait(false),
+                own.Snapshot with { ReplaceableFrom = number });
+
+        // A snapshot beyond the last event is usually a rival's new one, which is no reason for a replay. If
+        // an entity has left it, nothing can replace it before the next write, so the replay runs here.
+        var isAhead = number > history.Highest;
+        if (isAhead) await history.RequireUnchangedAsync(number).ConfigureAwait(false);
+
+        var mark = new SnapshotMark(0, ReplaceableFrom: number, NextSave: default);
+        UnusableHistoryException? failure = null;
+        if (isAhead || services.IsShort(history.Highest))
+        {
+            try
+            {
+                return await ReplayAllAsync(history, mark).ConfigureAwait(false);
+            }
+            catch (UnusableHistoryException e)
+            {
+                failure = e;
+            }
+
+            await services.Scheduler.Switch();
+        }
+
+        if (ReadState(history.Id, snapshot, isNeeded: false) is not { } value)
+            return failure is null
+                ? await ReplayAllAsync(history, mark).ConfigureAwait(false)
+                : throw failure;
+
+        value = await history.ReplayAsync(value, number, history.Highest, page).ConfigureAwait(false);
+        var check = failure is null
+            ? replays.Request(history, snapshot.Header)
+            : replays.Keep(history, snapshot.Header, failure);
+        return history.StateOf(value, mark with { SequenceNr = number }) with { Check = check };
+    }
+
+    private CommittedState? FindOwnState(History history, CommittedState? earlier)
+    {
+        CommittedState?[] known =
+        [
+            earlier?.Check is { } check ? (check.Result as Replaced)?.State : earlier,
+            replays.FindResult(history.Id),
+        ];
+        return Array.Find(known, state => state is not null && history.Continues(state));
+    }
+
+    private object? ReadState(string id, StoredSnapshot snapshot, bool isNeeded)
     {
         try
         {
-            var fields = new Unpacker(snapshot.Span);
-            if (fields.Number() != SnapshotCalls.Format)
-                throw new SerializationException("It has a later format: upgrade RaftAkka.Cluster.");
-            var label = SnapshotLabel.Unpack(fields.Number()).Label;
-            var value = new UnreadSnapshot(label, fields.RestOf(snapshot), codec.Payloads).Read();
-            return type.State.IsInstanceOfType(value)
-                ? value
-                : throw new SerializationException($"It has a {value?.GetType()}, and no {type.State}.");
+            return snapshot.ReadState(services);
         }
         catch (Exception e) when (!MemoryLack.HasCaused(e))
         {
-            var fact = $"cannot read snapshot {number}: {Outcome.ReasonOf(e)}";
+            var fact = $"cannot read snapshot {snapshot.SequenceNr}: {Outcome.ReasonOf(e)}";
             if (isNeeded)
                 throw new UnusableHistoryException(
-                    $"Its first events are deleted, and it {fact} Deploy a state that reads it.", e);
-            warnings.Add(
-                LogId.AggregateSnapshotProblem, $"The {type.Describe(id)} replays all events, as it {fact}");
+                    $"Its first events are deleted, and it {fact}", "Deploy a state that reads it.", e);
+            services.Warnings.Add(
+                LogId.AggregateSnapshotProblem, $"The {Type.Describe(id)} replays all events, as it {fact}");
             return null;
         }
     }
-
-    private async Task<CommittedState> ReplayAsync(
-        byte[] name, CommittedState state, Page page, LoadLimiter.Ticket ticket)
-    {
-        for (var after = state.Snapshot.SequenceNr; after < state.Highest;)
-        {
-            if (page.Head < state.Highest) throw Changed();
-            if (page.DeletedTo > after)
-                throw new UnusableHistoryException(
-                    $"Its events up to number {page.DeletedTo} are deleted, and this journal has no snapshot "
-                    + "that covers them. Restore them, or erase the id.",
-                    cause: null);
-
-            await scheduler.Switch();
-            state = state with { Value = await ApplyAsync(state, page).ConfigureAwait(false) };
-            ticket.OnProgress();
-            after = page.Reached;
-            if (after < state.Highest) page = await ReadAsync(name, after).ConfigureAwait(false);
-        }
-
-        return state;
-    }
-
-    private async ValueTask<object> ApplyAsync(CommittedState state, Page page)
-    {
-        var (value, decoder, number) = (state.Value, new EventDecoder(codec.Payloads), 0L);
-        try
-        {
-            await using var scoped = await type.CreateAsync().ConfigureAwait(false);
-            foreach (var (_, record) in page.ReadItems())
-            {
-                number = EventDecoder.SequenceNrOf(record.Span);
-                if (number > state.Highest) break;
-
-                value = codec.Apply(scoped.Aggregate, value, decoder.Read(record.Span));
-            }
-
-            return value;
-        }
-        catch (Exception e) when (!MemoryLack.HasCaused(e))
-        {
-            var what = number == 0 ? "Its constructor" : $"The replay of event {number}";
-            throw new UnusableHistoryException(
-                $"{what} has thrown {e.GetType().Name}: {Outcome.ReasonOf(e)} No event is skipped, so it "
-                + "serves again with a release that applies them all.",
-                e);
-        }
-    }
-
-    private Task<Page> ReadAsync(byte[] name, long after) =>
-        journal.QueryAsync(new ReadPage(Source.Id, name, after, long.MaxValue), default);
 }

@@ -23,13 +23,13 @@ internal sealed class InputValues(ExtendedActorSystem system)
     public void RequireTypesOf(AggregateType type)
     {
         var requests = type.IsAsyncByInput.Keys.Where(input => input.Kind != InputKind.Message);
-        foreach (var value in requests.Select(input => input.Input).Append(type.InitialState.GetType()))
+        foreach (var value in requests.Select(input => input.Input).Append(type.SampleState.GetType()))
             if (Serializer.Names.Of(value) is null)
                 throw new InvalidOperationException(
                     $"{type.Class.Name} uses the {value.Display()}, which is no typed value: "
                     + Serializer.Names.WhyUnnamed(value));
 
-        if (Serializer.DifferenceOf(type.InitialState, type.Sample().InitialState) is { } member)
+        if (Serializer.DifferenceOf(type.SampleState, type.Sample().InitialState) is { } member)
             throw new InvalidOperationException(
                 $"The initial state of {type.Class.Name} has another {member} each time, so a replay would "
                 + "give another state. Begin with a constant, and store a time or a new id in an event.");

@@ -36,9 +36,6 @@ public sealed class Customer : Aggregate<CustomerState>
         });
     }
 
-    // Raise it when Apply gives another result for old events. A new member of the state needs no change.
-    protected override int StateVersion => 1;
-
     protected override CustomerState Apply(CustomerState state, object stored) => stored switch
     {
         Bought bought => new CustomerState(state.PaidOrders + 1, state.Spent + bought.Amount),

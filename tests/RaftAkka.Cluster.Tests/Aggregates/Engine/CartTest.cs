@@ -47,7 +47,7 @@ public abstract class CartTest : IDisposable
 
     private protected EngineServices Services { get; private set; } = null!;
 
-    private protected AggregateShard Shard { get; private set; } = null!;
+    private protected AggregateShard Shard { get; set; } = null!;
 
     private protected AggregateCaller Caller { get; set; }
 

@@ -1,3 +1,4 @@
+using Akka.Serialization;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Persistence.Calls;
@@ -147,8 +148,10 @@ public sealed class SnapshotTests : CartTest
     private byte[] Plant(object state, SnapshotLabel label, int format = SnapshotCalls.Format)
     {
         using var fields = new Packer();
-        fields.Number(format).Number(label.PackWith(DateTimeKind.Utc));
-        var bytes = fields.Raw(Services.Instance.Events.Payloads.Write(fields, state)).ToArray();
+        var serializer = Instance.Payloads.SerializerFor(state);
+        (Services.Storing.Stamp with { Label = label }).WriteTo(fields, serializer.Identifier)
+            .Text(Serialization.ManifestFor(serializer, state) ?? "").Raw(serializer.ToBinary(state));
+        byte[] bytes = [(byte)format, .. fields.Written[1..]];
         Journal.Apply(new StoreSnapshot(Ann, SequenceNr: 3, Ticks: 1, bytes));
         Start<Cart>();
         return bytes;

@@ -1,0 +1,164 @@
+using System.Text;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Snapshots;
+
+namespace RaftAkka.Cluster.Aggregates.Storing;
+
+/// <summary>This release cannot compute an aggregate's state, so another load would fail, too.</summary>
+internal sealed class UnusableHistoryException(string fact, string cure, Exception? cause)
+    : Exception($"{fact} {cure}", cause)
+{
+    /// <summary>The message without its advice.</summary>
+    public string Fact => fact;
+}
+
+/// <summary>Reads and applies the events that one aggregate had at one moment, a page at a time.</summary>
+internal sealed class History
+{
+    private readonly StoringServices _services;
+    private readonly byte[] _name;
+    private readonly DecisionStatus _status;
+    private readonly Func<Task> _afterPage;
+
+    private History(
+        StoringServices services, string id, byte[] name, DecisionStatus status, Func<Task> afterPage) =>
+        (_services, Id, _name, _status, _afterPage) = (services, id, name, status, afterPage);
+
+    public string Id { get; }
+
+    /// <summary>The sequence number of the last event.</summary>
+    public long Highest => _status.Highest;
+
+    public Gaps Gaps => _status.Gaps;
+
+    private JournalClient Journal => _services.Journal;
+
+    /// <param name="services">Those of the aggregate's class.</param>
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="afterPage">A replay awaits it after each page of events.</param>
+    public static async Task<History> OpenAsync(StoringServices services, string id, Func<Task> afterPage)
+    {
+        var name = Encoding.UTF8.GetBytes(services.Type.PersistenceIdOf(id));
+        var status = await services.Journal.QueryAsync(new ReadOutcomes(name, []), default)
+            .ConfigureAwait(false);
+        return new History(services, id, name, status, afterPage);
+    }
+
+    /// <param name="value">The application's state after all events.</param>
+    /// <param name="mark">What it knows of its snapshots.</param>
+    public CommittedState StateOf(object value, SnapshotMark mark) =>
+        new(value, _status.Revision, Highest, Gaps.LastOffset) { Snapshot = mark };
+
+    /// <summary>Whether a state has the first of these events, or all of them.</summary>
+    public bool Continues(CommittedState earlier) =>
+        earlier.Highest <= Highest && CommittedState.IsSameHistory(Gaps, earlier.KnownOffset);
+
+    public Task<FoundSnapshot> FindSnapshotAsync() => Journal.QueryAsync(
+        new FindSnapshot(_name, new(0, long.MaxValue), SnapshotExtras.LastOffsetAndEvents), default);
+
+    /// <summary>Continues where the application's code may run.</summary>
+    public async Task<StoredSnapshot> ReadSnapshotAsync(SnapshotHeader header, ReadOnlyMemory<byte> lastBytes)
+    {
+        var bytes = await SnapshotCalls.ReadAsync(Journal, _name, header, lastBytes, default)
+            .ConfigureAwait(false) ?? throw Changed();
+        await _services.Scheduler.Switch();
+        return new StoredSnapshot(header, bytes);
+    }
+
+    public Task<Page> ReadPageAsync(long after) =>
+        Journal.QueryAsync(new ReadPage(Source.Id, _name, after, long.MaxValue), default);
+
+    /// <summary>Takes the initial state from a new object of the class, so that ids share nothing.</summary>
+    /// <exception cref="UnusableHistoryException">The constructor has thrown.</exception>
+    public async Task<object> NewInitialStateAsync()
+    {
+        await _services.Scheduler.Switch();
+        try
+        {
+            await using var scoped = await _services.Type.CreateAsync().ConfigureAwait(false);
+            return scoped.Aggregate.InitialState;
+        }
+        catch (Exception e) when (!MemoryLack.HasCaused(e))
+        {
+            throw Unusable(eventNumber: 0, e);
+        }
+    }
+
+    /// <param name="value">The state after the event with the number <paramref name="after"/>.</param>
+    /// <param name="after">The number of the last event that is applied already.</param>
+    /// <param name="to">The number of the last event to apply.</param>
+    /// <param name="page">The first page after that state, if it is read already.</param>
+    /// <exception cref="UnusableHistoryException">An event is deleted, unreadable or not applied.</exception>
+    public async Task<object> ReplayAsync(object value, long after, long to, Page? page = null)
+    {
+        for (; after < to; page = null)
+        {
+            page ??= await ReadPageAsync(after).ConfigureAwait(false);
+            if (page.Head < Highest) throw Changed();
+            if (page.DeletedTo > after)
+                throw new UnusableHistoryException(
+                    $"Its events up to number {page.DeletedTo} are deleted, and this journal has no snapshot "
+                    + "that covers them.",
+                    "Restore them, or erase the id.", cause: null);
+
+            await _services.Scheduler.Switch();
+            value = await ApplyAsync(value, page, to).ConfigureAwait(false);
+            after = page.Reached;
+            await _afterPage().ConfigureAwait(false);
+        }
+
+        return value;
+    }
+
+    /// <summary>
+    /// A load takes several reads, which must not mix the events before an erase with those after it. And a
+    /// snapshot beyond the last event only fits if no event has come since: an entity leaves such a one.
+    /// </summary>
+    /// <param name="snapshotNr">The number of the snapshot that was used; 0 for none.</param>
+    public async Task RequireUnchangedAsync(long snapshotNr)
+    {
+        var now = await Journal.QueryAsync(new ReadIdStatus(_name, default), default).ConfigureAwait(false);
+        if (!CommittedState.IsSameHistory(now.Gaps, Gaps.LastOffset)
+            || (snapshotNr > Highest && now.Highest != Highest))
+            throw Changed();
+    }
+
+    private static InvalidOperationException Changed() =>
+        new("The aggregate's history has changed while it was loaded.");
+
+    private static UnusableHistoryException Unusable(long eventNumber, Exception cause)
+    {
+        var what = eventNumber == 0 ? "Its constructor" : $"The replay of event {eventNumber}";
+        return new UnusableHistoryException(
+            $"{what} has thrown {cause.GetType().Name}: {Outcome.ReasonOf(cause)}",
+            "No event is skipped, so it serves again with a release that applies them all.", cause);
+    }
+
+    private async ValueTask<object> ApplyAsync(object value, Page page, long to)
+    {
+        var (decoder, number) = (new EventDecoder(_services.Codec.Payloads), 0L);
+        try
+        {
+            await using var scoped = await _services.Type.CreateAsync().ConfigureAwait(false);
+            foreach (var (_, record) in page.ReadItems())
+            {
+                var next = EventDecoder.SequenceNrOf(record.Span);
+                if (next > to) break;
+
+                number = next;
+                value = _services.Codec.Apply(scoped.Aggregate, value, decoder.Read(record.Span));
+            }
+
+            _services.InitialState.RequireUnchanged();
+            return value;
+        }
+        catch (Exception e) when (!MemoryLack.HasCaused(e))
+        {
+            throw Unusable(number, e);
+        }
+    }
+}

@@ -1,0 +1,22 @@
+using RaftAkka.Cluster.Aggregates.Diagnosis;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Persistence.Calls;
+
+namespace RaftAkka.Cluster.Aggregates.Storing;
+
+/// <summary>What the loads and the snapshots of one class of aggregates need at one instance.</summary>
+internal sealed record StoringServices(
+    AggregateType Type, BuildId Build, JournalClient Journal, EventCodec Codec, WorkScheduler Scheduler,
+    Warnings Warnings)
+{
+    /// <summary>What this build's own snapshots have.</summary>
+    public SnapshotStamp Stamp => new(Type.Label, Build);
+
+    public InitialStateCheck InitialState { get; } = new(Type, Codec.Payloads.TypedValues!);
+
+    /// <summary>The most events of a short history. Only tests change it.</summary>
+    public long ShortHistoryMax { get; set; } = 1_000;
+
+    /// <summary>Whether a caller may wait for the replay of a history with this last number.</summary>
+    public bool IsShort(long highest) => highest <= ShortHistoryMax;
+}
