@@ -104,6 +104,8 @@ public sealed class RaftViews : IExtension
 
         foreach (var warning in contexts.Warnings)
             log.Warning(LogId.ViewModelDoubtful, "The view {0}: {1}", name, warning);
+        if (VaryingHandler.FindIn(typeof(THandler)) is { } varying)
+            log.Warning(LogId.ViewHandlerVaries, "The view {0}: {1}", name, varying);
         if (hasBatchHandler && contexts.BatchObstacle is { } obstacle)
             log.Info("The view {0} handles one event at a time, because its model has {1}.", name, obstacle);
         view.Start(_system);

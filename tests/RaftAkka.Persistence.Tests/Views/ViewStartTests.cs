@@ -1,9 +1,12 @@
 using System.Data.Common;
 using Akka.Actor;
 using Akka.Event;
+using Akka.Persistence.Query;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using RaftAkka.Testing.Disks;
+using RaftAkka.Views;
+using RaftAkka.Views.Checking;
 using RaftAkka.Views.Following;
 using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 
@@ -28,6 +31,21 @@ public sealed class ViewStartTests : IDisposable
         var warning = Assert.IsType<Warning>(Expect(log, "The seed data of Sum.CreatedAt"));
         Assert.Contains("Give it a constant", $"{warning.Message}", StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task A_clock_behind_an_await_and_a_lambda_of_the_handler_gets_a_warning()
+    {
+        await using var copy = Copy();
+        using var log = LogOf(copy);
+
+        copy.Start<SumBook, Stamping>();
+
+        Assert.IsType<Warning>(Expect(log, "The view sums: Stamping uses DateTime.UtcNow."));
+    }
+
+    [Fact]
+    public void A_handler_that_only_calls_EF_Core_gets_no_warning_of_a_clock() =>
+        Assert.Null(VaryingHandler.FindIn(typeof(Bookkeeper)));
 
     [Fact]
     public async Task Each_build_says_why_it_begins()
@@ -117,6 +135,20 @@ public sealed class ViewStartTests : IDisposable
 
         protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) =>
             optionsBuilder.AddInterceptors(new Harmless(), Interceptor.Value!);
+    }
+
+    internal sealed class Stamping : IViewHandler<SumBook>
+    {
+        public async Task HandleAsync(
+            EventEnvelope envelope, SumBook rows, CancellationToken cancellationToken)
+        {
+            var grid = new Sum[1, 1];
+            await rows.Sums.ForEachAsync(sum => (grid[0, 0] = sum).Total = Stamp<int>(), cancellationToken);
+            await rows.SaveChangesAsync(cancellationToken);
+        }
+
+        private static long Stamp<T>(bool isNested = false) =>
+            isNested ? Stamp<List<T>>() : DateTime.UtcNow.Ticks;
     }
 
     private sealed class Harmless : DbConnectionInterceptor;

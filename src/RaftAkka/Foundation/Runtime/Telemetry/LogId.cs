@@ -214,4 +214,5 @@ internal enum LogId
     ViewNotCleaned = 1424, // A view cannot remove its old data, and retries.
     ViewKeepsEvents = 1425, // The journal keeps deleted events for another release of a view.
     ViewModelDoubtful = 1426, // A view's model works, but is probably a mistake.
+    ViewHandlerVaries = 1427, // The handler of a view reads a clock or a random number.
 }
