@@ -11,6 +11,10 @@ public sealed partial class KeyValueClient
     /// cref="Transaction.Else"/>. It is applied as a whole and once. One that only reads is a query, with the consistency of this
     /// client's reads.
     /// </summary>
+    /// <remarks>
+    /// What does not fit into the store's answer is read from the history afterwards. If that fails, the
+    /// call still succeeds, and the results that lack entries have <see cref="RangeResult.HasMore"/>.
+    /// </remarks>
     /// <param name="transaction">The transaction.</param>
     /// <param name="timeout">The time limit; null for the client's default.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
@@ -20,10 +24,7 @@ public sealed partial class KeyValueClient
         Transaction transaction, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         Check.Transaction(transaction);
-        var request = Request.Transact(transaction);
-        return TransactAsync(TransactionRules.OnlyReads(transaction)
-            ? _raft.QueryAsync(request, _reads, timeout, cancellationToken)
-            : _raft.ExecuteAsync(request, timeout, cancellationToken));
+        return new TransactionCall(_raft, _reads, transaction, timeout, cancellationToken).RunAsync();
     }
 
     /// <summary>Reads the keys of a range, in one answer of up to 512 KiB.</summary>
@@ -89,10 +90,4 @@ public sealed partial class KeyValueClient
     /// <summary>Reads the size that counts towards the store's limit, and that limit; null from an older server.</summary>
     internal async Task<(long Used, long? Limit)?> QuotaAsync(TimeSpan? timeout, CancellationToken cancellationToken) =>
         QuotaCodec.Read(await _raft.QueryAsync(Request.Quota(), _reads, timeout, cancellationToken).ConfigureAwait(false));
-
-    private static async Task<TransactionResult> TransactAsync(Task<ReadOnlyMemory<byte>> call)
-    {
-        var reply = await call.ConfigureAwait(false);
-        return ReplyReader.Transaction(Done(reply, "a transaction")) ?? throw NoAnswerTo("a transaction");
-    }
 }

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using RaftAkka.Etcd.Calls;
 using RaftAkka.Etcd.Proto;
+using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Etcd;
 using RaftAkka.Protocol;

@@ -25,9 +25,9 @@ public abstract record Operation
     /// <param name="keys">The key or keys. Absent keys are no error.</param>
     public static Operation Delete(KeyRange keys) => new DeleteOperation(keys);
 
-    /// <summary>Reads a key, or the keys of a range. The result is a <see cref="RangeResult"/>.</summary>
+    /// <summary>Reads a key, or all keys of a range. The result is a <see cref="RangeResult"/>.</summary>
     /// <param name="keys">The key or keys.</param>
-    public static Operation Get(KeyRange keys) => Range(new RangeQuery(keys));
+    public static Operation Get(KeyRange keys) => new RangeOperation(new(keys)) { WantsAll = true };
 
     /// <summary>Reads keys with the options of a range query. The result is a <see cref="RangeResult"/>.</summary>
     /// <param name="query">The query, without a revision.</param>
@@ -59,7 +59,19 @@ public abstract record Operation
         public bool WithPrevious { get; init; }
     }
 
-    internal sealed record RangeOperation(RangeQuery Query) : Operation;
+    internal sealed record RangeOperation(RangeQuery Query) : Operation
+    {
+        /// <summary>Whether the caller has given no limit. The store always gets one.</summary>
+        internal bool WantsAll { get; init; }
+
+        /// <summary>The query that the client answers, if necessary with further reads.</summary>
+        internal RangeQuery WholeQuery => WantsAll ? Query with { Limit = int.MaxValue } : Query;
+
+        // Applications compare operations in their fakes, and Get has always equaled a query for its keys.
+        public bool Equals(RangeOperation? other) => Query == other?.Query;
+
+        public override int GetHashCode() => Query.GetHashCode();
+    }
 
     internal sealed record NestedOperation(Transaction Transaction) : Operation;
 }

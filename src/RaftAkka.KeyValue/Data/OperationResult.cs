@@ -45,7 +45,7 @@ public sealed record RangeResult(
 {
     /// <summary>
     /// The only entry, or the first one; null if there is none. In a transaction it is also null if earlier results have filled the
-    /// answer. <see cref="HasMore"/> is then true, and the entry has to be read by itself.
+    /// answer, and the further read has failed. <see cref="HasMore"/> is then true.
     /// </summary>
     public KeyValueEntry? Entry => Entries.Count > 0 ? Entries[0] : null;
 

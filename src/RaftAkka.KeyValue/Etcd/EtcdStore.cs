@@ -64,7 +64,7 @@ internal sealed class EtcdStore(IRaftClient raft)
     public RangePages Pages(RangeQuery query, ReadConsistency reads, CancellationToken stop)
     {
         CheckKeys(query.Keys);
-        return new RangePages(Call(reads, stop), query);
+        return new RangePages(Call(reads, stop).ReadPageAsync, query);
     }
 
     public async Task<PutResult> PutAsync(Operation.PutOperation put, CancellationToken stop)
@@ -104,7 +104,7 @@ internal sealed class EtcdStore(IRaftClient raft)
             var hasChanges = WholeTransaction.HasChanges(result);
             try
             {
-                return await new WholeTransaction(Ranges(reads, stop), result.Revision - (hasChanges ? 1 : 0))
+                return await new WholeTransaction(Ranges(reads, stop), WholeTransaction.Before(result), rules)
                     .CompleteAsync(transaction, result).ConfigureAwait(false);
             }
             catch (Exception failure) when (hasChanges && failure is not OperationCanceledException)
@@ -262,7 +262,10 @@ internal sealed class EtcdStore(IRaftClient raft)
     private EtcdCall Call(ReadConsistency reads, CancellationToken stop) => new(raft, reads, stop);
 
     private WholeRanges Ranges(ReadConsistency reads, CancellationToken stop) =>
-        new(Call(reads, stop), AnswerBytesMax);
+        new(Call(reads, stop).ReadPageAsync, AnswerBytesMax, static bytesMax => new EtcdStoreException(
+            EtcdError.AnswerTooLarge,
+            $"The answer needs more than {bytesMax} bytes of memory, the limit of this endpoint. Read "
+            + "the range in parts, with a limit and sorted by keys, or give the server more memory."));
 
     private EtcdLeases Leases(CancellationToken stop) => new(Call(stop), LeasePrefix);
 }

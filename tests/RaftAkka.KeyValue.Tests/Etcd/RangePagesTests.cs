@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using RaftAkka.KeyValue.Etcd;
 
 namespace RaftAkka.KeyValue.Tests.Etcd;
 

@@ -1,7 +1,8 @@
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Storage;
+using RaftAkka.KeyValue.Wire;
 
-namespace RaftAkka.KeyValue.Etcd;
+namespace RaftAkka.KeyValue;
 
 /// <summary>
 /// Completes the results of a transaction that has run. Servers keep the results of commands, so those have
@@ -10,7 +11,8 @@ namespace RaftAkka.KeyValue.Etcd;
 /// </summary>
 /// <param name="ranges">Reads the entries.</param>
 /// <param name="before">The store's revision before the transaction.</param>
-internal sealed class WholeTransaction(WholeRanges ranges, long before)
+/// <param name="dialect">The rules of the request.</param>
+internal sealed class WholeTransaction(WholeRanges ranges, long before, Dialect dialect)
 {
     private readonly List<(Operation.PutOperation Put, KeyVersion Version)> _puts = [];
     private readonly List<KeyRange> _deletes = [];
@@ -23,6 +25,9 @@ internal sealed class WholeTransaction(WholeRanges ranges, long before)
         TransactionResult transaction => transaction.Results.Any(HasChanges),
         _ => result is PutResult or DeleteRangeResult { Deleted: > 0 },
     };
+
+    /// <summary>The store's revision before a transaction.</summary>
+    public static long Before(TransactionResult result) => result.Revision - (HasChanges(result) ? 1 : 0);
 
     public async ValueTask<TransactionResult> CompleteAsync(Transaction transaction, TransactionResult result)
     {
@@ -39,7 +44,7 @@ internal sealed class WholeTransaction(WholeRanges ranges, long before)
                 (Operation.DeleteOperation delete, DeleteRangeResult done) =>
                     await CompleteAsync(delete, done).ConfigureAwait(false),
                 (Operation.RangeOperation range, RangeResult found) =>
-                    await CompleteAsync(range.Query, found).ConfigureAwait(false),
+                    await CompleteAsync(range.WholeQuery, found).ConfigureAwait(false),
                 (Operation.NestedOperation nested, TransactionResult done) =>
                     await CompleteAsync(nested.Transaction, done).ConfigureAwait(false),
                 _ => throw KeyValueClient.NoAnswerTo("a transaction"),
@@ -72,11 +77,14 @@ internal sealed class WholeTransaction(WholeRanges ranges, long before)
         }
 
         if (done.Deleted > 0) _deletes.Add(delete.Keys);
-        return done with { Revision = Revision };
+        return dialect == Dialect.Native ? done : done with { Revision = Revision };
     }
 
     private async ValueTask<RangeResult> CompleteAsync(RangeQuery query, RangeResult first) =>
-        await ReadAsync(query, first).ConfigureAwait(false) with { Revision = Revision };
+        await ReadAsync(query, first).ConfigureAwait(false) with
+        {
+            Revision = dialect == Dialect.Native ? first.Revision : Revision,
+        };
 
     private async ValueTask<RangeResult> ReadAsync(RangeQuery query, RangeResult first)
     {

@@ -1,13 +1,13 @@
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Storage;
 
-namespace RaftAkka.KeyValue.Etcd;
+namespace RaftAkka.KeyValue;
 
 /// <summary>
 /// Reads what did not fit into the store's first answer, page by page and at the same revision. All ranges
 /// of one call share a limit for their memory.
 /// </summary>
-internal sealed class WholeRanges(EtcdCall call, long bytesMax)
+internal sealed class WholeRanges(ReadPage readPage, long bytesMax, Func<long, Exception> tooLarge)
 {
     // The objects of an entry here and in the endpoint's answer.
     private const int EntryOverheadBytes = 256;
@@ -19,8 +19,7 @@ internal sealed class WholeRanges(EtcdCall call, long bytesMax)
 
     /// <summary>Reads the answer to a query with a revision.</summary>
     public async Task<RangeResult> ReadAsync(RangeQuery query) =>
-        await CompleteAsync(query, await call.ReadPageAsync(query).ConfigureAwait(false))
-            .ConfigureAwait(false);
+        await CompleteAsync(query, await readPage(query).ConfigureAwait(false)).ConfigureAwait(false);
 
     /// <summary>Completes the first page of a query with a revision.</summary>
     public async Task<RangeResult> CompleteAsync(RangeQuery query, RangeResult first)
@@ -28,7 +27,7 @@ internal sealed class WholeRanges(EtcdCall call, long bytesMax)
         if (query.SortBy != RangeSort.Key && !IsWhole(query, first))
             return Arranged(query, first, (await ReadAsync(ByKey(query)).ConfigureAwait(false)).Entries);
 
-        var (entries, pages) = (new List<KeyValueEntry>(), new RangePages(call, query));
+        var (entries, pages) = (new List<KeyValueEntry>(), new RangePages(readPage, query));
         for (var page = pages.Pass(first); ; page = await pages.NextAsync().ConfigureAwait(false))
         {
             Count(page.Entries);
@@ -61,10 +60,6 @@ internal sealed class WholeRanges(EtcdCall call, long bytesMax)
     private void Count(IReadOnlyList<KeyValueEntry> entries)
     {
         _bytes += entries.Sum(entry => (long)EntryOverheadBytes + entry.Key.Length + entry.Value.Length);
-        if (_bytes > bytesMax)
-            throw new EtcdStoreException(
-                EtcdError.AnswerTooLarge,
-                $"The answer needs more than {bytesMax} bytes of memory, the limit of this endpoint. Read "
-                + "the range in parts, with a limit and sorted by keys, or give the server more memory.");
+        if (_bytes > bytesMax) throw tooLarge(bytesMax);
     }
 }
