@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.DependencyInjection;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosts;
 using RaftAkka.KeyValue;
@@ -36,6 +37,59 @@ public sealed class StopAndStartTests : HostedApplication
         await host.StopAsync();
         await system.WhenTerminated;
         await Assert.ThrowsAsync<InvalidOperationException>(() => server.StartAsync());
+    }
+
+    // Sharded entities are below /system, so they stop after the journal.
+    [Theory, InlineData("user"), InlineData("system")]
+    public async Task A_stuck_actor_holds_a_host_with_a_journal_only_for_its_ShutdownTimeout(string guardian)
+    {
+        using var folder = new TempFolder();
+        using var release = new ManualResetEventSlim();
+        using var host = Host(services => services
+            .Configure<HostOptions>(options => options.ShutdownTimeout = TimeSpan.FromMilliseconds(300))
+            .AddPatientAkka("app", akka => akka.WithRaftPersistence(folder.Path).AddHocon(
+                "akka.coordinated-shutdown.phases.actor-system-terminate.timeout = 1 ms",
+                HoconAddMode.Prepend)));
+        await host.StartAsync();
+        var system = host.Services.GetRequiredService<ActorSystem>();
+        var stuck = guardian is "user"
+            ? system.ActorOf(Props.Create<Stuck>())
+            : ((ExtendedActorSystem)system).SystemActorOf(Props.Create<Stuck>(), "stuck");
+        await stuck.Ask(release);
+
+        // Without that limit, the host would wait for all the time that a journal may take.
+        var failure = await Record.ExceptionAsync(
+            () => Task.Run(() => host.StopAsync()).WaitAsync(StopSteps.StopJournals.Limit * 0.8));
+        release.Set();
+        await system.WhenTerminated;
+
+        Assert.Null(failure);
+    }
+
+    [Fact]
+    public async Task A_journal_that_is_stopping_may_finish_after_the_ShutdownTimeout()
+    {
+        using var folder = new TempFolder();
+        using var host = Host(services => services
+            .Configure<HostOptions>(options => options.ShutdownTimeout = TimeSpan.FromMilliseconds(1))
+            .AddPatientAkka("app", akka => akka.WithRaftPersistence(folder.Path).AddHocon(
+                "akka.coordinated-shutdown.phases.actor-system-terminate.timeout = 1 ms",
+                HoconAddMode.Prepend)));
+        await host.StartAsync();
+        var system = host.Services.GetRequiredService<ActorSystem>();
+        var backup = new TaskCompletionSource<Task>();
+        NodeRuntime.Of(system).OnStop(StopSteps.StopJournals, () =>
+        {
+            // This limit must pass, like that of a target which does not answer.
+            backup.SetResult(Task.WhenAny(new TaskCompletionSource().Task.WaitAsync(TimeSpan.FromSeconds(1))));
+            return backup.Task.Unwrap();
+        });
+
+        _ = system.Terminate();
+        var lastBackup = await backup.Task;
+        await host.StopAsync();
+
+        Assert.True(lastBackup.IsCompleted);
     }
 
     [Theory]
@@ -152,5 +206,14 @@ public sealed class StopAndStartTests : HostedApplication
     {
         (journal.Group, journal.Server, journal.Members["n1"]) = ("journal", "n1", Address);
         journal.DataDirectory = PathOf("journal");
+    }
+
+    private sealed class Stuck : ReceiveActor
+    {
+        public Stuck() => Receive<ManualResetEventSlim>(release =>
+        {
+            Sender.Tell("stuck");
+            release.Wait();
+        });
     }
 }

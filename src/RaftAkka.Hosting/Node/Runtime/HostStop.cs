@@ -45,7 +45,7 @@ internal sealed class HostStop
     {
         (_system, _delay) = (system, delay);
         _host = services.GetService<IHostApplicationLifetime>();
-        _hostTimeout = ShutdownTimeoutOf(services);
+        _hostTimeout = ShutdownTimeoutOf(services.GetService);
         (_runtime, _shutdown) = (NodeRuntime.Of(system), CoordinatedShutdown.Get(system));
 
         // An application's setting may equal ours, so this compares the objects.
@@ -81,11 +81,12 @@ internal sealed class HostStop
     /// <summary>
     /// Lets the stop of the host, if there is one, wait longer for an actor system that is terminating. Akka
     /// gives up after 10 s by default, and the process would then exit in the middle of the last steps.
+    /// After the host's <c>ShutdownTimeout</c>, it only waits for steps that run, and for no stuck actor.
     /// </summary>
     /// <remarks>
     /// If two callers stop the host at once, only one of them runs its callbacks, and so only that one waits.
     /// </remarks>
-    public static void AwaitTermination(ActorSystem system, TimeSpan limit)
+    public static void AwaitTermination(ActorSystem system, TimeSpan limit, Func<Task> runningSteps)
     {
         var setup = system.Settings.Setup.Get<DependencyResolverSetup>();
         if (!setup.HasValue || !system.Settings.CoordinatedShutdownTerminateActorSystem) return;
@@ -95,9 +96,16 @@ internal sealed class HostStop
         if (host is not { ApplicationStopped.IsCancellationRequested: false }) return;
 
         var shutdown = CoordinatedShutdown.Get(system);
+        var hostTimeout = ShutdownTimeoutOf(setup.Value.DependencyResolver.GetService);
+        var (ended, overdue) = (system.WhenTerminated, new Lazy<Task>(() => Task.Delay(hostTimeout)));
+        host.ApplicationStopping.Register(() => _ = overdue.Value);
         host.ApplicationStopped.Register(() =>
         {
-            if (shutdown.ShutdownReason is not null) Task.WaitAny([system.WhenTerminated], limit);
+            if (shutdown.ShutdownReason is null) return;
+
+            var passed = Task.Delay(limit);
+            Task.WaitAny(ended, passed, overdue.Value);
+            Task.WaitAny(ended, passed, runningSteps());
         });
     }
 
@@ -118,10 +126,10 @@ internal sealed class HostStop
         HoconTree.Find(config.Root, HookKey)?.Values.FirstOrDefault();
 
     // HostOptions is in the host's own assembly, which Akka.Hosting and this package do not depend on.
-    private static TimeSpan ShutdownTimeoutOf(IServiceProvider services)
+    private static TimeSpan ShutdownTimeoutOf(Func<Type, object?> findService)
     {
         var type = Type.GetType("Microsoft.Extensions.Hosting.HostOptions, Microsoft.Extensions.Hosting");
-        var options = type is null ? null : services.GetService(typeof(IOptions<>).MakeGenericType(type));
+        var options = type is null ? null : findService(typeof(IOptions<>).MakeGenericType(type));
         return options is IOptions<object> { Value: var host }
             && type?.GetProperty("ShutdownTimeout")?.GetValue(host) is TimeSpan { Ticks: >= 0 } timeout
                 ? timeout

@@ -58,7 +58,7 @@ internal sealed class NodeRuntime : IExtension
     public void HoldHostForJournals()
     {
         if (!Interlocked.Exchange(ref _holdsHost, true))
-            HostStop.AwaitTermination(_system, StopSteps.StopJournals.Limit);
+            HostStop.AwaitTermination(_system, StopSteps.StopJournals.Limit, () => _stop.LastSteps);
     }
 
     /// <summary>Adds an action to a step of the stop.</summary>

@@ -15,6 +15,10 @@ internal sealed class NodeStop(ActorSystem system)
     private readonly Lock _changing = new();
     private readonly List<StopAction> _actions = [];
     private bool _haveUserActorsStopped;
+    private volatile Task _lastSteps = Task.CompletedTask;
+
+    /// <summary>Ends with the steps that run now, after the actors. It has ended if there are none.</summary>
+    public Task LastSteps => _lastSteps;
 
     /// <inheritdoc cref="NodeRuntime.OnStop(StopStep, Func{Task}, TimeSpan)"/>
     public void Add(StopStep step, Func<Task> action, TimeSpan configured)
@@ -76,8 +80,11 @@ internal sealed class NodeStop(ActorSystem system)
 
     private void RunInOrder(Func<StopStep, bool> isDue)
     {
+        var ended = new TaskCompletionSource();
+        _lastSteps = ended.Task;
         foreach (var step in StopSteps.InOrder.Where(isDue))
             Run(_actions.FindAll(action => action.Step == step && !action.Running.IsValueCreated));
+        ended.SetResult();
     }
 
     // Akka waits for no task at these two moments, so this blocks.
