@@ -57,6 +57,26 @@ public sealed class OperatingTests
     }
 
     [Fact]
+    public async Task An_update_warns_of_a_wrong_address_although_its_server_runs()
+    {
+        using var cluster = await Cluster.StartThreeAsync();
+        await using var client = new TestClient(cluster.ClientFile);
+        var status = await client.SettledAsync();
+        var follower = status.Servers.First(server => server.Server != status.Leader);
+
+        Assert.Contains("does not answer", await UpdateAsync($"127.0.0.1:{FreePorts.Find(1)[0]}"));
+        Assert.Equal("", await UpdateAsync(follower.Address));
+
+        async Task<string> UpdateAsync(string address)
+        {
+            var ended = await EmbeddedTool.RunAsync(
+                ["member", "update", $"{follower.Server}", address, "--config", cluster.ClientFile]);
+            Assert.True(ended.Status == 0, ended.Error);
+            return ended.Error;
+        }
+    }
+
+    [Fact]
     public async Task One_survivor_of_a_lost_majority_becomes_a_cluster_of_its_own()
     {
         using var cluster = await Cluster.StartThreeAsync();

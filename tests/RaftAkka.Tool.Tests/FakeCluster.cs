@@ -159,8 +159,16 @@ internal sealed class FakeCluster : IClusterCommands
 
     ClusterId IClusterCommands.Name => ClientTarget.DefaultCluster;
 
+    /// <summary>The id of the server that answers at each address.</summary>
+    public Dictionary<string, string> Listeners { get; } = [];
+
     public Task<ClusterStatus> ObserveAsync(StatusCall call, CancellationToken stop) =>
-        Task.FromResult(new ClusterStatus(Leader: null, default, HasQuorum: false, []));
+        Task.FromResult(new ClusterStatus(Leader: null, default, HasQuorum: false, [])
+        {
+            Outsiders = Listeners.TryGetValue(call.OnlyAt ?? "", out var id)
+                ? [new(new(id), default, new(default, null, []), default, default, default)]
+                : [],
+        });
 
     public Task<(long Index, bool WasThere)> SnapshotAsync(string server, CancellationToken stop)
     {

@@ -120,6 +120,21 @@ public sealed class MemberVerbTests
         ], _call.Cluster.ChangesAsked);
     }
 
+    [Theory]
+    [InlineData("n4", ""), InlineData("n4.gen2", "")]
+    [InlineData(null, "n4 does not answer this tool at elsewhere:1")]
+    [InlineData("n1", "n1 answers at elsewhere:1, and not n4")]
+    public void An_update_warns_unless_the_server_answers_at_its_new_address(string? listener, string warning)
+    {
+        _call.Cluster.Members.Enqueue(Three);
+        if (listener is not null) _call.Cluster.Listeners["elsewhere:1"] = listener;
+
+        var called = _call.With(["member", "update", "n4", "elsewhere:1", .. At]);
+
+        Assert.Equal((0, warning is ""), (called.Status, called.Error is ""));
+        Assert.Contains(warning, called.Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_refusal_is_a_definite_failure_and_no_answer_is_an_unknown_outcome()
     {

@@ -30,6 +30,8 @@ internal sealed class MemberChanges(IClusterCommands cluster, ToolConsole consol
                 + $"'{program} member list' shows the members. It is safe to repeat the command.");
         }
 
+        foreach (var move in changes.OfType<MemberChange.SetAddress>())
+            await WarnUnlessItAnswersAsync(move.Id, move.Address, stop);
         try
         {
             return await cluster.MembersAsync(stop);
@@ -64,6 +66,35 @@ internal sealed class MemberChanges(IClusterCommands cluster, ToolConsole consol
 
     private static bool IsCancellation(Exception exception, CancellationToken stop) =>
         stop.IsCancellationRequested && exception is RaftClientException or OperationCanceledException;
+
+    // A running server keeps replicating over its own connections, so a wrong address would only show once it
+    // leads. The address may also come before the move, so this only warns.
+    private async Task WarnUnlessItAnswersAsync(ServerId server, string address, CancellationToken stop)
+    {
+        ServerId? found = null;
+        try
+        {
+            var status = await cluster.ObserveAsync(
+                new StatusCall(RaftCommands.DefaultStatusTimeout) { OnlyAt = address, Until = _ => true },
+                stop);
+            found = status.Servers.Select(member => member.Status).Concat(status.Outsiders)
+                .FirstOrDefault(answer => answer is not null)?.Server;
+        }
+        catch (Exception e) when (e is RaftClientException or OperationCanceledException)
+        {
+            if (stop.IsCancellationRequested) return;
+        }
+
+        if (found is { } id && Generations.AreOfOneServer(id, server)) return;
+
+        var fact = found is null
+            ? $"{server} does not answer this tool at {address}."
+            : $"{found} answers at {address}, and not {server}.";
+        console.Warn([
+            $"{fact} The address was changed. If it is wrong, correct it now, because clients fail once "
+            + $"{server} leads. If {server} leads already, pass its real address with --seed.",
+        ]);
+    }
 
     private async Task<ClusterMembers> WaitForVoterAsync(
         ServerId server, ClusterMembers members, TimeSpan timeout, ShowProgress show, CancellationToken stop)
