@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using System.Xml.Linq;
 
 namespace RaftAkka.Repository.Tests;
@@ -13,6 +14,17 @@ public sealed class TemplateFilesTests
 
         Assert.NotEmpty(shared);
         Assert.All(shared, package => Assert.Equal(ours[package.Key], package.Value));
+    }
+
+    // A file of variables from Windows ends each value with a carriage return, which the library removes.
+    [Fact]
+    public void The_template_trims_each_setting_that_the_library_reads_too()
+    {
+        var program = File.ReadAllText($"{Repository.Templates}/content/app/Program.cs");
+        var reads = Regex.Matches(program, """Configuration\["RaftCluster:\w+"\]\S*""");
+
+        Assert.NotEmpty(reads);
+        Assert.All(reads, read => Assert.EndsWith("?.Trim()", read.Value, StringComparison.Ordinal));
     }
 
     private static Dictionary<string, string> VersionsIn(string folder) =>

@@ -14,7 +14,7 @@ var builder = WebApplication.CreateBuilder(args);
 // The section RaftCluster has the RaftClusterOptions, such as Servers and BackupTarget.
 // Without Servers, this instance is a cluster of its own, for development.
 // The election timeouts in appsettings.json outlast the garbage collections of an overloaded instance.
-var viewDirectory = Path.Combine(builder.Configuration["RaftCluster:DataDirectory"] ?? "", "views");
+var viewDirectory = Path.Combine(builder.Configuration["RaftCluster:DataDirectory"]?.Trim() ?? "", "views");
 var payWithin = builder.Configuration.GetValue<TimeSpan?>("PayWithin") ?? throw new InvalidOperationException(
     "The setting PayWithin is missing. Start in the folder with appsettings.json, or set --contentRoot.");
 
@@ -59,8 +59,8 @@ builder.Services.AddProblemDetails().ConfigureHttpJsonOptions(http =>
 });
 
 // Without names of their own, the instances would overwrite each other's metrics.
-var instance = builder.Configuration["RaftCluster:Address"] ?? Environment.MachineName;
-if (!string.IsNullOrEmpty(builder.Configuration["OTEL_EXPORTER_OTLP_ENDPOINT"]))
+var instance = builder.Configuration["RaftCluster:Address"]?.Trim() ?? Environment.MachineName;
+if (!string.IsNullOrWhiteSpace(builder.Configuration["OTEL_EXPORTER_OTLP_ENDPOINT"]))
     builder.Services.AddOpenTelemetry()
         .ConfigureResource(resource => resource.AddService("shop", serviceInstanceId: instance)
             .AddEnvironmentVariableDetector())   // OTEL_SERVICE_NAME and Aspire's names take precedence.
