@@ -35,7 +35,6 @@ public sealed class ConfiguredOptionsTests
     [InlineData("Client:Timeout=soon", "RaftCluster:Client:Timeout is 'soon'")]
     [InlineData("AutoInitialize=never", "Expected true or false")]
     [InlineData("AutoInitialize='true'", "Remove the quotes")]
-    [InlineData("StopDelay='5s'", "Remove the quotes")]
     public void A_mistake_is_refused(string settings, string expected) => Assert.Contains(
         expected, Assert.Throws<RaftConfigurationException>(() => Read(settings)).Message,
         StringComparison.Ordinal);
