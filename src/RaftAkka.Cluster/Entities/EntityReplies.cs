@@ -53,6 +53,7 @@ internal sealed class EntityReplies(
         var sender = SenderProxy.Unwrap(ofAkka);
         if (ReplyAddress.IsOfRemoteRequest(sender)) sender = RemoteCaller.For(sender, values);
         if (handling.Caller is null) return sender;
+        if (values.Settings.PreservesSenderIdentity && !_order.HasUnsentFor(sender)) return sender;
 
         var retrying = RetryingCaller.For(sender, handling.Request);
         if (retrying is SenderProxy) return _order.KeepOrderFor(retrying);

@@ -54,6 +54,7 @@ internal sealed class EntityValues : IExtension
             ? plugin
             : JournalDefaults.Journal;
         _system = system;
+        Settings = EntitySettings.Read(config);
         Warnings = new EntityWarnings(Logging.GetLogger(system, typeof(EntityRequests)));
         _changes = new ChangedValues(system, ShapeCatalog.Foreign.Of) { OnLeftOut = Warnings.OfLeftOut };
         _stateChanges = new ChangedValues(system, JsonStateMachineCodec.Default.ShapeOf);
@@ -67,6 +68,8 @@ internal sealed class EntityValues : IExtension
     }
 
     public IActorRefProvider Provider => _system.Provider;
+
+    public EntitySettings Settings { get; }
 
     public EntityWarnings Warnings { get; }
 
