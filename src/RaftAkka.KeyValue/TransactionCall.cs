@@ -32,7 +32,8 @@ internal sealed class TransactionCall(
 
         try
         {
-            var ranges = new WholeRanges(ReadPageAsync, ResultBytesMax, _ => new InsufficientMemoryException());
+            var ranges =
+                new WholeRanges(ReadPageAsync, ResultBytesMax, _ => new InsufficientMemoryException());
             var whole = await new WholeTransaction(ranges, WholeTransaction.Before(first), Dialect.Native)
                 .CompleteAsync(transaction, first).ConfigureAwait(false);
 

@@ -81,7 +81,8 @@ public sealed class StopAndStartTests : HostedApplication
         NodeRuntime.Of(system).OnStop(StopSteps.StopJournals, () =>
         {
             // This limit must pass, like that of a target which does not answer.
-            backup.SetResult(Task.WhenAny(new TaskCompletionSource().Task.WaitAsync(TimeSpan.FromSeconds(1))));
+            var upload = new TaskCompletionSource().Task.WaitAsync(TimeSpan.FromSeconds(1));
+            backup.SetResult(Task.WhenAny(upload));
             return backup.Task.Unwrap();
         });
 

@@ -2,7 +2,7 @@ using RaftAkka.Client;
 
 namespace RaftAkka.KeyValue.Tests;
 
-/// <summary>The client returns all that a transaction has read, also beyond one answer of the store.</summary>
+/// <summary>The client returns all that a transaction has read, also beyond one answer.</summary>
 public sealed class LargeTransactionTests
 {
     private static readonly string[] Jobs = ["jobs/1", "jobs/2", "jobs/3"];
@@ -25,7 +25,8 @@ public sealed class LargeTransactionTests
             [.. Jobs.SelectMany(key => new[] { Operation.Get(key), Operation.Delete(key) })]);
 
         Assert.Equal([Large, Large, Large], RangesOf(result).Select(read => read.Entry?.ValueText));
-        Assert.All(RangesOf(result), read => Assert.Equal((result.Revision, false), (read.Revision, read.HasMore)));
+        Assert.All(
+            RangesOf(result), read => Assert.Equal((result.Revision, false), (read.Revision, read.HasMore)));
         Assert.Equal(new DeleteRangeResult(1), result.Results[^1]);
     }
 
@@ -62,8 +63,7 @@ public sealed class LargeTransactionTests
 
         var result = await RunAsync(Operation.Get(All), Operation.Range(new(All)), Operation.Delete(All));
 
-        Assert.Equal(
-            [(10_050, false), (10_000, true)], RangesOf(result).Select(read => (read.Entries.Count, read.HasMore)));
+        Assert.Equal([(10_050, false), (10_000, true)], SizesOf(result));
     }
 
     [Fact]
@@ -91,12 +91,15 @@ public sealed class LargeTransactionTests
         var result = await RunAsync(
             Operation.Get("jobs/1"), Operation.Get(KeyRange.Key(key)), Operation.Delete("jobs/1"));
 
-        Assert.Equal([(1, false), (0, true)], RangesOf(result).Select(read => (read.Entries.Count, read.HasMore)));
+        Assert.Equal([(1, false), (0, true)], SizesOf(result));
         Assert.Equal(1, _link.Commands);
     }
 
     private static IEnumerable<RangeResult> RangesOf(TransactionResult result) =>
         result.Results.OfType<RangeResult>();
+
+    private static IEnumerable<(int Entries, bool HasMore)> SizesOf(TransactionResult result) =>
+        RangesOf(result).Select(read => (read.Entries.Count, read.HasMore));
 
     private static IEnumerable<string> KeysOf(TransactionResult result) =>
         RangesOf(result).SelectMany(read => read.Entries).Select(entry => entry.KeyText);

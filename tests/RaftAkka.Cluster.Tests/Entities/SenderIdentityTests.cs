@@ -47,7 +47,9 @@ public sealed class SenderIdentityTests
     {
         await using var node = new EntityNode();
 
-        Assert.Equal("stored", await Start(node, ActorRefs.Nobody).AskEntityAsync<string>(true, Patience.Limit));
+        var answer = await Start(node, ActorRefs.Nobody).AskEntityAsync<string>(true, Patience.Limit);
+
+        Assert.Equal("stored", answer);
     }
 
     [Theory]
@@ -72,8 +74,7 @@ public sealed class SenderIdentityTests
         public Ticker(IActorRef registry) : base("ticker", 0)
         {
             Command<string>(_ => registry.Tell(new Subscribed(Sender)));
-            Command<char>(_ => Answer(new HashSet<object>([Sender, Sender], ReferenceEqualityComparer.Instance)
-                .Count == 1));
+            Command<char>(_ => Answer(ReferenceEquals(Sender, Sender)));
             Command<bool>(_ => StoreAll(["last"], [], () =>
             {
                 Answer("stored");

@@ -7,7 +7,8 @@ public sealed class QuotedValueTests
 {
     public static TheoryData<string, string> Settings => new()
     {
-        { "backup.target", "backups" }, { "backup.target", "s3://bucket/shop" }, { "backup.restore", "latest" },
+        { "backup.target", "backups" }, { "backup.target", "s3://bucket/shop" },
+        { "backup.restore", "latest" },
         { "backup.restore", "raft/000001-0000000700000001-1@5" }, { "listen", "0.0.0.0:4051" },
         { "cluster-id", "shop" }, { "join", "off" }, { "heartbeat-interval", "50 ms" },
         { "snapshots.keep", "2" }, { "reads", "lease" },

@@ -16,7 +16,7 @@ namespace RaftAkka.Backups;
 /// </param>
 internal readonly record struct HistoryId(int Number, FoundingId Founding, Term Term)
 {
-    /// <summary>The reverse of <see cref="ToString"/>, with any leading zeros; null for another text.</summary>
+    /// <summary>The reverse of <see cref="ToString"/>, with any leading zeros; otherwise null.</summary>
     public static HistoryId? Parse(string text)
     {
         if (text.Split('-') is not [var number, var founding, var term]
