@@ -27,6 +27,10 @@ public sealed class HandlerContext
     /// A key of 32 hexadecimal digits to pass on to another service. It is the same in each run for one
     /// command or message, and differs between aggregates even if their callers use the same key.
     /// </summary>
+    /// <remarks>
+    /// After a restore, a decision that is made again sends its messages with new keys. For a payment, pass
+    /// on a key from your own data instead, such as the subscription's id and the number of its period.
+    /// </remarks>
     public string IdempotencyKey => field ??= _key();
 
     /// <summary>Is canceled at the handler's time limit, after which its result is ignored.</summary>

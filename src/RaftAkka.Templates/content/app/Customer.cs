@@ -6,7 +6,7 @@ namespace Shop;
 public sealed record GetCustomer : IQuery<CustomerState>;
 
 // An order stores this message with its payment. So no crash loses it, and the customer handles it once.
-public sealed record OrderPaid(int Amount);
+public sealed record OrderPaid(string OrderId, int Amount);
 
 public abstract record CustomerEvent;
 public sealed record Bought(int Amount) : CustomerEvent;
@@ -27,11 +27,12 @@ public sealed class Customer : Aggregate<CustomerState>
     {
         HandleQuery<GetCustomer, CustomerState>((customer, _) => customer);
 
-        // If this throws or is interrupted, the message comes again, with the same key.
+        // If this throws or is interrupted, the message comes again. The key names the order, so it also
+        // stays the same if a restore makes the order send its message again.
         HandleMessageAsync<OrderPaid>(async (_, paid, context) =>
         {
             await mailer.SendReceiptAsync(
-                context.Id, paid.Amount, context.IdempotencyKey, context.CancellationToken);
+                context.Id, paid.Amount, $"receipt-{paid.OrderId}", context.CancellationToken);
             return Store(new Bought(paid.Amount));
         });
     }

@@ -78,7 +78,7 @@ public sealed class Order : Aggregate<OrderState>
     }
 
     // A reminder can be late, such as after a restart. A payment that comes before it still counts.
-    private Decision<OrderState> OnPay(OrderState order, Pay pay)
+    private Decision<OrderState> OnPay(OrderState order, Pay pay, HandlerContext context)
     {
         if (order.Status == OrderStatus.Unknown) return Refuse("not-found", "There is no such order.");
         if (order.Status == OrderStatus.Expired) return Refuse("expired", "That order has expired.");
@@ -86,7 +86,7 @@ public sealed class Order : Aggregate<OrderState>
 
         var changes = Store(new Paid(order.Amount)).CancelReminder(Deadline);
         if (order.Details is { Customer: var customer })
-            changes = changes.Send<Customer>(customer, new OrderPaid(order.Amount));
+            changes = changes.Send<Customer>(customer, new OrderPaid(context.Id, order.Amount));
         return changes.ThenAnswer(after => after);
     }
 }

@@ -7,7 +7,7 @@ public sealed class OrderTests
 {
     private static readonly Place Gift = new(10, TimeSpan.FromMinutes(15), new("ann", ["apple"], "A gift"));
 
-    private readonly AggregateTest<OrderState> _order = new(() => new Order());
+    private readonly AggregateTest<OrderState> _order = new(() => new Order(), "apples");
 
     [Fact]
     public async Task A_payment_cancels_the_deadline_and_tells_the_customer()
@@ -17,7 +17,7 @@ public sealed class OrderTests
         await _order.ExecuteAsync(new Pay());
 
         Assert.Equal([new Paid(10)], _order.Events);
-        Assert.Equal([("ann", new OrderPaid(10))], _order.Messages);
+        Assert.Equal([("ann", new OrderPaid("apples", 10))], _order.Messages);
         Assert.Empty(_order.Reminders);
     }
 

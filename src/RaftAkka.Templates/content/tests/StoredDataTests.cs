@@ -17,7 +17,7 @@ public sealed class StoredDataTests : JournalTest
             .Add("paid", new Paid(30))
             .Add("expired", new Expired())
             .Add("order-state", new OrderState(OrderStatus.Paid, 30) { Details = details })
-            .Add("order-paid", new OrderPaid(30))
+            .Add("order-paid", new OrderPaid("apples", 30))
             .Add("bought", new Bought(30))
             .Add("customer-state", new CustomerState(PaidOrders: 2, Spent: 80))
             .Check(

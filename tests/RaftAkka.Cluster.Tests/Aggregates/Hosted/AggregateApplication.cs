@@ -33,7 +33,7 @@ internal sealed class AggregateApplication(IHost host) : IAsyncDisposable
     {
         var typed = new TypedValueOptions(typeof(Course).Assembly)
         {
-            Includes = type => type.Namespace == typeof(Course).Namespace,
+            Includes = type => type.Namespace == typeof(Course).Namespace || type.Namespace == "Wallets",
         };
         var host = new HostBuilder().ConfigureServices(services =>
         {
