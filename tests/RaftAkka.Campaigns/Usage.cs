@@ -44,6 +44,12 @@ internal static class CampaignVerbs
                                     its aggregates with heaps of 256 MiB, at three times their capacity, over
                                     10,000 ids or at one (default: 60 s)
           overload ids [COUNT]      commands and queries to so many different ids (default: a million each)
+          messages behind COUNT [slow|failing one|many]
+                                    the delays of other ids behind so many messages, to one recipient or to
+                                    as many (default: all four cases)
+          messages outage [COUNT]   charges whose provider is down for 8 s (default: 1,200)
+          messages large            messages and queries to 500 aggregates of 1 MB, with heaps of 384 MiB
+          messages upgrade          a rolling deploy and its rollback, while messages are pending
           year BUILD DIR SEED [STEP...]
                                     a year of the template's application; start it with tests/year/run.sh
         """;

@@ -58,8 +58,8 @@ public sealed partial class FolderTests
         ["RaftAkka.Processes"] = ". S3 Support",
         ["RaftAkka.Benchmarks"] = ". Counters Growth Heal Micro Scale Compare Peers State Watch",
         ["RaftAkka.Campaigns"] = """
-            . Year Year.Steps Year.Running Year.Checking Overload Links Counting Deploys Healing Sharding
-            Shopping Stress Long Load Servers Fleet Watch
+            . Year Year.Steps Year.Running Year.Checking Messages Overload Links Counting Deploys Healing
+            Sharding Shopping Stress Long Load Servers Fleet Watch
             """,
         ["RaftAkka.Fuzzing"] = ". Tests Targets",
     };

@@ -24,12 +24,13 @@ IBackend backend =
     : builder.Configuration["Postgres"] is { } sql ? new StockBackend(sql, servers ?? address, address)
     : new MemoryBackend(servers ?? address, address);
 var adds = builder.Configuration["Adds"]?.Split(',') ?? [];
-var additions = new Additions([.. adds.Except(["counters", "entities", "aggregates"])]);
+var additions = new Additions([.. adds.Except(["counters", "entities", "aggregates", "couriers"])]);
 var hasCounters = adds.Contains("counters");
 var hasEntities = adds.Contains("entities");
 #if AGGREGATES
 var hasAggregates = adds.Contains("aggregates");
 if (hasAggregates) builder.Services.AddAggregates();
+if (adds.Contains("couriers")) builder.Services.AddCouriers();
 if (builder.Configuration.GetValue("AsTemplate", defaultValue: false))
     backend = new TemplateBackend(builder.Configuration["Data"] ?? "data", servers ?? address, address);
 #endif
@@ -82,6 +83,7 @@ app.MapGet("/wallets/{id}/events", (string id, ActorSystem system) => backend.Qu
 if (hasCounters) app.MapCounters(backend);
 #if AGGREGATES
 if (hasAggregates) app.MapAggregates(backend);
+if (adds.Contains("couriers")) app.MapCouriers();
 #endif
 
 // The input closes when the campaign dies.

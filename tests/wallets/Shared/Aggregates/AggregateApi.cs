@@ -11,6 +11,11 @@ internal static class AggregateApi
     public static void AddAggregates(this IServiceCollection services) =>
         services.AddAggregate<CounterAggregate>(CounterAggregate.Name).AddAggregate<Tickets>("tickets");
 
+    public static void AddCouriers(this IServiceCollection services) => services
+        .AddSingleton<Provider>()
+        .AddAggregate<Courier>("courier")
+        .AddAggregate<Archive>("archive");
+
     public static void MapAggregates(this WebApplication app, IBackend backend)
     {
         var counter = app.MapGroup("/aggregates/{id}");
@@ -29,6 +34,29 @@ internal static class AggregateApi
             AnswerAsync(tickets.ExecuteAsync(id, new TakeTicket(), KeyOf(http)), http));
         app.MapGet("/tickets/{id}", (string id, IAggregateClient<Tickets> tickets, HttpContext http) =>
             AnswerAsync(tickets.QueryAsync(id, new CountTickets()), http));
+    }
+
+    public static void MapCouriers(this WebApplication app)
+    {
+        var courier = app.MapGroup("/couriers/{id}");
+        courier.MapPost("", (string id, Dispatch dispatch, IAggregateClient<Courier> all, HttpContext http) =>
+            AnswerAsync(all.ExecuteAsync(id, dispatch, KeyOf(http)), http));
+        courier.MapPost("/probe", (string id, string to, IAggregateClient<Courier> all, HttpContext http) =>
+            AnswerAsync(all.ExecuteAsync(id, new Probe(to)), http));
+        courier.MapPost(
+            "/archives", (string id, int count, IAggregateClient<Courier> all, HttpContext http) =>
+                AnswerAsync(all.ExecuteAsync(id, new WakeArchives(count)), http));
+        courier.MapGet("", (string id, IAggregateClient<Courier> all, HttpContext http) =>
+            AnswerAsync(all.QueryAsync(id, new GetCourier()), http));
+
+        app.MapPost("/archives/{id}", (string id, IAggregateClient<Archive> all, HttpContext http) =>
+            AnswerAsync(all.ExecuteAsync(id, new Fill()), http));
+        app.MapGet("/archives/{id}", (string id, IAggregateClient<Archive> all, HttpContext http) =>
+            AnswerAsync(all.QueryAsync(id, new GetLength()), http));
+
+        app.MapGet("/delays/{kind}", (string kind, Provider provider) => provider.SecondsOf(kind));
+        app.MapPost("/provider/answer", (Provider provider) => provider.Answer());
+        app.MapGet("/version", () => Results.Json(typeof(Aggregate).Assembly.GetName().Version?.ToString(3)));
     }
 
     private static string? KeyOf(HttpContext http) => http.Request.Headers["Idempotency-Key"];
