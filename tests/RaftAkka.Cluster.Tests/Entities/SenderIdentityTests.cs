@@ -74,7 +74,9 @@ public sealed class SenderIdentityTests
         public Ticker(IActorRef registry) : base("ticker", 0)
         {
             Command<string>(_ => registry.Tell(new Subscribed(Sender)));
-            Command<char>(_ => Answer(ReferenceEquals(Sender, Sender)));
+
+            // An entity that visibly compares references would get Akka's own without the setting.
+            Command<char>(_ => Answer(AreOne([Sender, Sender])));
             Command<bool>(_ => StoreAll(["last"], [], () =>
             {
                 Answer("stored");
@@ -88,5 +90,8 @@ public sealed class SenderIdentityTests
         }
 
         protected override int Apply(int state, object stored) => state;
+
+        private static bool AreOne(object[] all) =>
+            all.Distinct(ReferenceEqualityComparer.Instance).Count() == 1;
     }
 }
