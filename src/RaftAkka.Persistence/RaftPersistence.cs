@@ -86,7 +86,8 @@ public sealed class RaftPersistence : IExtension
     /// <remarks>
     /// For the id <c>order-42</c>, it also cancels the reminders of the entity <c>42</c> of <c>orders</c>, if
     /// that entity confirms the id. With another naming, use the overload that takes a recipient. For an
-    /// aggregate that this process has added, it cancels the pending messages and reminders, with any naming.
+    /// aggregate that this process has added, it first lets the messages from and to it arrive, and cancels its
+    /// reminders, with any naming.
     /// </remarks>
     /// <returns>Whether the id existed.</returns>
     /// <exception cref="RaftClientException">The erase is not finished. Call again.</exception>
@@ -140,14 +141,24 @@ public sealed class RaftPersistence : IExtension
         finally
         {
             // An interrupted erase may have dropped them too, and a second call would not find them.
-            if (reminders.Dropped.Warning is { } warning)
-                Logging.GetLogger(_system, typeof(RaftPersistence))
-                    .Warning(LogId.EraseDropsMessages, "{0}", warning);
+            LogDroppedMessages(reminders);
         }
 
         foreach (var kept in reminders.Kept) WarnOf(kept, persistenceId);
         await connection.Erases.RestartEverywhereAsync(persistenceId, token).ConfigureAwait(false);
         return first is { HasRemovedId: true };
+    }
+
+    // An erase that has waited for messages was meant to lose none.
+    private void LogDroppedMessages(ErasedReminders reminders)
+    {
+        if (reminders.Dropped.Warning is not { } text) return;
+
+        var log = Logging.GetLogger(_system, typeof(RaftPersistence));
+        if (reminders is { HasWaited: true, Dropped.AreAllListed: true })
+            log.Error(LogId.EraseDropsMessages, "{0}", text);
+        else
+            log.Warning(LogId.EraseDropsMessages, "{0}", text);
     }
 
     private void WarnOf(KeptReminders kept, string persistenceId) =>

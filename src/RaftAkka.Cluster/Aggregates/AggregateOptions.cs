@@ -33,4 +33,10 @@ public sealed class AggregateOptions
     /// How long the answer or refusal for a caller's key is kept, from 2 hours to 10 years. Default 1 day.
     /// </summary>
     public TimeSpan AnswerRetention { get; set; } = TimeSpan.FromDays(1);
+
+    /// <summary>
+    /// An erase waits for the messages from and to its aggregate. If some remain, true lets it fail and remove
+    /// nothing, and false lets it drop them and log an error. Default false.
+    /// </summary>
+    public bool FailEraseIfMessagesPending { get; set; }
 }

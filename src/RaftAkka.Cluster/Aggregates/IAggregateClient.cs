@@ -31,9 +31,13 @@ public interface IAggregateClient<TAggregate>
         string id, IQuery<TAnswer> query, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Removes an aggregate's events, snapshots, keys, answers and reminders, and the pending messages from
-    /// and to it. It then has its initial state.
+    /// Removes an aggregate's events, snapshots, keys, answers and reminders. It then has its initial state.
     /// </summary>
+    /// <remarks>
+    /// It first waits for the pending messages from and to the aggregate: up to <c>CallTimeout</c>, but only
+    /// about 7 s for a failing one, and not within that aggregate's own handler. It drops those that remain,
+    /// unless <see cref="AggregateOptions.FailEraseIfMessagesPending"/> is set.
+    /// </remarks>
     /// <exception cref="AggregateCallException">The erase is not finished. Call again.</exception>
     Task EraseAsync(string id, CancellationToken cancellationToken = default);
 }

@@ -10,8 +10,11 @@ namespace RaftAkka.Persistence.Calls;
 /// <summary>Finds the pending messages that the erase of an id drops, and words the warning.</summary>
 internal sealed class DroppedMessages(JournalClient client, byte[] id)
 {
-    private readonly MessageTally _tally = new();
+    // This line may be the only trace of a lost message.
+    private readonly MessageTally _tally = new() { NamedMax = 100 };
     private string? _whyUnlisted;
+
+    public bool AreAllListed => _whyUnlisted is null;
 
     /// <summary>Null if the erase drops no message.</summary>
     public string? Warning

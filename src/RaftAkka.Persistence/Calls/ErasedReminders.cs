@@ -20,6 +20,7 @@ internal sealed class ErasedReminders(JournalClient client, byte[] id)
 
     private readonly string _text = Encoding.UTF8.GetString(id);
     private readonly List<KeptReminders> _kept = [];
+    private (string Recipient, AwaitedMessages Messages)? _awaited;
 
     public NamedRecipient? Named { get; init; }
 
@@ -37,8 +38,16 @@ internal sealed class ErasedReminders(JournalClient client, byte[] id)
     /// <summary>The pending messages that the cancels and the erase itself drop.</summary>
     public DroppedMessages Dropped { get; } = new(client, id);
 
+    /// <summary>Whether the id is that of an aggregate whose messages the erase has waited for.</summary>
+    public bool HasWaited => _awaited is not null;
+
     public async Task CancelAsync(CancellationToken token)
     {
+        // The wait may fail the erase, which must then have removed nothing.
+        foreach (var naming in Aggregates)
+            if (naming is { AwaitMessages: { } wait } && naming.OwnerOf(_text) is { } owner)
+                _awaited = (owner.ToString(), await wait(owner.EntityId, token).ConfigureAwait(false));
+
         if (Named is (var journal, var name))
             CanceledOfNamed = await CancelAllAsync(journal, name, token).ConfigureAwait(false);
 
@@ -64,10 +73,13 @@ internal sealed class ErasedReminders(JournalClient client, byte[] id)
     private async Task<long> CancelAllAsync(JournalClient journal, string recipient, CancellationToken token)
     {
         var count = 0L;
-        var pending = ListAsync(journal, recipient, token);
+        var awaited = _awaited?.Recipient == recipient ? _awaited.Value.Messages : null;
+        var pending = ListAsync(journal, recipient, token)
+            .Where(one => awaited is not { HaveArrived: true } || !MessageKeys.IsMessage(one.Key));
         await foreach (var some in pending.Chunk(CancelsMax).ConfigureAwait(false))
         {
-            foreach (var one in some) Dropped.AddCanceled(one);
+            foreach (var one in some.Where(one => one.Key != awaited?.InOwnHandler?.Key))
+                Dropped.AddCanceled(one);
             var cancels =
                 some.Select(one => new ReminderEdit(ReminderAction.Cancel, new(one.Recipient, one.Key)));
             var command = new ChangeReminders(ReminderEdit.Encode(cancels));

@@ -6,9 +6,9 @@ namespace RaftAkka.Persistence.Calls;
 /// <summary>Counts messages, and names the first ones by recipient and key. It keeps no content.</summary>
 internal sealed class MessageTally
 {
-    private const int NamedMax = 10;
-
     private readonly List<string> _named = [];
+
+    public int NamedMax { get; init; } = 10;
 
     public long Count { get; private set; }
 

@@ -11,9 +11,12 @@ namespace RaftAkka.Cluster.Aggregates.Deciding;
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and handlers may outlast it.")]
 internal sealed class HandlerRun(string id, Work work, EngineServices services)
 {
+    private static readonly AsyncLocal<HandlerRun?> Current = new();
+
     private readonly TimeSpan _start = services.Scheduler.Now;
     private readonly CancellationTokenSource _limit = new();
     private volatile Spans? _span;
+    private volatile bool _hasEnded;
 
     public Work Work => work;
 
@@ -23,12 +26,24 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
 
     public string Subject => $"The handler of {work.Name} at the {services.Type.Describe(id)}";
 
+    /// <summary>The name under which its aggregate gets messages.</summary>
+    public string Recipient => services.Type.RecipientOf(id).ToString();
+
+    public TimeSpan TimeToHalfOfLimit => (services.Type.Options.HandlerTimeout / 2) - Duration;
+
+    private InstanceServices Instance => services.Instance;
+
+    /// <summary>The running handler of a command or message that has called this; null if there is none.</summary>
+    public static HandlerRun? FindCurrent(InstanceServices instance) =>
+        Current.Value is { _hasEnded: false } run && ReferenceEquals(run.Instance, instance) ? run : null;
+
     /// <summary>Never throws. Nothing is stored yet, and the state that it got is unchanged.</summary>
     public async ValueTask<Proposal> RunAsync(CommittedState state)
     {
         RecordWait();
         using var span = _span = Traces.IsListening ? StartSpan() : null;
         object? input = null;
+        if (work.Kind != InputKind.Query) Current.Value = this;
         try
         {
             input = work.ReadInput();
@@ -43,6 +58,10 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
         {
             span?.Fail(e);
             return new Proposal(FailureOf(e, isRead: input is not null), state);
+        }
+        finally
+        {
+            _hasEnded = true;
         }
     }
 

@@ -1,5 +1,6 @@
 using RaftAkka.Client;
 using RaftAkka.Cluster.Aggregates.Calling;
+using RaftAkka.Cluster.Aggregates.Delivering;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence;
@@ -40,6 +41,10 @@ internal sealed class AggregateClient<TAggregate>(AggregateHost host, TimeSpan t
             await region.Caller.CountAsync(subject, () => RaftPersistence.Get(region.System)
                     .EraseAsync(type.PersistenceIdOf(id), type.RecipientOf(id), plugin, cancellationToken))
                 .ConfigureAwait(false);
+        }
+        catch (CommandNotAppliedException e) when (e.InnerException is MessagesPendingException)
+        {
+            throw new AggregateCallException(AggregateFailure.Unavailable, e.Message);
         }
         catch (Exception e) when (e is ArgumentException or RaftClientException)
         {

@@ -53,8 +53,13 @@ internal sealed class AggregateRegion : IShardRoute
         var (reminders, options) = (RaftReminders.Get(system), services.Type.Options);
         reminders.Recipients.Add(
             new AggregateDelivery(services, route: this, reminders.Store, reminders.Settings), _region);
-        JournalConnection.Of(system, reminders.Settings.Journal).Aggregates
-            .Add(new(options.IdPrefix, options.Region));
+        JournalConnection.Of(system, reminders.Settings.Journal).Aggregates.Add(
+            new(options.IdPrefix, options.Region)
+            {
+                AwaitMessages = (id, token) =>
+                    new EraseWait(id, services, reminders.Store, reminders.Recipients.FindDelivery)
+                        .RunAsync(token),
+            });
         services.Metrics.ObserveLive(() => Shards.Sum(shard => shard.Count));
     }
 

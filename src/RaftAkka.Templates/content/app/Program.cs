@@ -35,8 +35,16 @@ builder.Services.AddAkka("shop", akka => akka
     }));
 
 // Events are stored under the name, and reminders and messages under the region. So never change either.
-builder.Services.AddAggregate<Order>(Order.Name, options => options.Region = "orders");
-builder.Services.AddAggregate<Customer>(Customer.Name, options => options.Region = "customers");
+builder.Services.AddAggregate<Order>(Order.Name, options =>
+{
+    options.Region = "orders";
+    options.FailEraseIfMessagesPending = true;   // Otherwise an erase drops a message that keeps failing.
+});
+builder.Services.AddAggregate<Customer>(Customer.Name, options =>
+{
+    options.Region = "customers";
+    options.FailEraseIfMessagesPending = true;
+});
 builder.Services.AddSingleton<IMailer, Mailer>();
 
 builder.Services.AddView<OrderList, OrderListHandler>("orders", viewDirectory, view =>
