@@ -48,11 +48,13 @@ internal sealed class VirtualInstance : IDisposable
 
     public EngineServices ServicesOf(
         AggregateType type, IRaftClient journal, TimeProvider clock, Random random,
-        Func<bool>? isStopping = null, Func<bool>? isShortOfMemory = null)
+        Func<bool>? isStopping = null, Func<bool>? isShortOfMemory = null,
+        Func<ReminderChange, DueTime>? dueOf = null)
     {
         var scheduler = new WorkScheduler(
             clock, action => clock.CreateTimer(_ => action(), null, default, Timeout.InfiniteTimeSpan),
             random);
+        dueOf ??= change => new DueTime((clock.GetUtcNow() + change.Delay).UtcTicks, Delay: 0);
         var instance = new InstanceServices(
             System.Name, new JournalClient(journal), Values, new EventCodec(Payloads, _adapters, clock),
             scheduler, NoLogger.Instance)
@@ -62,25 +64,44 @@ internal sealed class VirtualInstance : IDisposable
             Code = _code,
             Now = clock.GetUtcNow,
             EncodeReminders = changes =>
-                ReminderEdit.Encode(changes.Select(one => EditOf(one, type, scheduler))),
+                ReminderEdit.Encode(changes.Select(one => EditOf(one, type, random, dueOf))),
             IsStopping = isStopping ?? (() => false),
         };
         return new EngineServices(type, instance) { Snapshots = { Interval = 3 } };
     }
 
+    /// <summary>The reminders of an instance whose waits run on its clock, and whose time no test kit sets.</summary>
+    public ReminderStore StoreOf(IRaftClient journal, TimeProvider clock, ReminderSettings settings) =>
+        new(new JournalClient(journal), Payloads, settings, NoLogger.Instance)
+        {
+            Clock = clock,
+            DelayAsync = async (delay, token) =>
+            {
+                // A canceled Task.Delay would continue on the thread pool.
+                var elapsed = new TaskCompletionSource();
+                using var timer =
+                    clock.CreateTimer(_ => elapsed.TrySetResult(), null, delay, Timeout.InfiniteTimeSpan);
+                using var canceling = token.Register(() => elapsed.TrySetCanceled(token));
+                await elapsed.Task.ConfigureAwait(false);
+            },
+        };
+
     public void Dispose() => System.Dispose();
 
-    private ReminderEdit EditOf(ReminderChange change, AggregateType type, WorkScheduler scheduler)
+    private ReminderEdit EditOf(
+        ReminderChange change, AggregateType type, Random random, Func<ReminderChange, DueTime> dueOf)
     {
         if (change.Message is null) return new ReminderEdit(change.Action, change.Target);
 
         using var message = new Packer();
         var action = change.Recipient.Name == type.Name ? ReminderAction.ScheduleKnown : change.Action;
-        return new ReminderEdit(action, change.Target with
+        var due = dueOf(change);
+        var reminder = change.Target with
         {
-            Token = scheduler.Random.NextInt64(),
-            Due = (scheduler.Clock.GetUtcNow() + change.Delay).UtcTicks,
+            Token = random.NextInt64(),
+            Due = due.Ticks,
             Message = message.Raw(Payloads.Write(message, change.Message)).ToArray(),
-        });
+        };
+        return new ReminderEdit(action, reminder, due.Delay);
     }
 }

@@ -1,0 +1,125 @@
+using System.Text;
+using Akka.Event;
+using Microsoft.Extensions.DependencyInjection;
+using RaftAkka.Client;
+using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Cluster.Aggregates.Calling;
+using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Cluster.Aggregates.Delivering;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Calls;
+
+namespace RaftAkka.Cluster.Tests.Aggregates.Banking;
+
+/// <summary>A bug that the bank's judge must find. Each puts back what release 0.7.0 did.</summary>
+public enum DeliveryBug
+{
+    None,
+    UsesReminderBrake,
+    ErasesAtOnce,
+    UsesSendersClock,
+}
+
+/// <summary>Takes the place of sharding.</summary>
+internal interface IBankNetwork
+{
+    /// <summary>Runs an action later or never, with the shard that has an id.</summary>
+    void ToHome(string id, Action<AggregateShard> arrive);
+}
+
+/// <summary>One life of an instance: the real engine, delivery and erase, in virtual time.</summary>
+internal sealed class BankInstance : IShardRoute, IDisposable
+{
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
+
+    private readonly CancellationTokenSource _stop = new();
+    private readonly IBankNetwork _network;
+    private readonly ReminderStore _store;
+    private readonly ClaimLoop _delivery;
+    private readonly CallTable _calls;
+    private readonly AggregateCaller _caller;
+    private readonly ITimer _ticks;
+    private readonly DeliveryBug _bug;
+
+    public BankInstance(BankSetup setup, IRaftClient journal, TimeProvider clock, Random random)
+    {
+        (_network, _bug) = (setup.Network, setup.Bug);
+        var provider = new ServiceCollection().AddSingleton(setup.Services).BuildServiceProvider();
+        _store = setup.Instance.StoreOf(journal, clock, setup.Reminders);
+        Services = setup.Instance.ServicesOf(
+            new(typeof(Account), "account", setup.Options, provider), journal, clock, random, dueOf: DueOf);
+        Shard = new AggregateShard(Services);
+        _calls = new CallTable(Services.Scheduler);
+        _caller = new AggregateCaller(Services, _calls, request =>
+            _network.ToHome(request.Id, shard => shard.Receive(request, _calls.OnReply)));
+        _delivery = _bug == DeliveryBug.UsesReminderBrake
+            ? new ReminderDelivery(
+                "account/", due => Notify(new(due.Recipient.EntityId!, due.Key, due.Stored.Token, due.Stored.Due)),
+                _store, setup.Reminders with { UnacknowledgedMax = 10, StallCreditBytes = 0 }, NoLogger.Instance)
+            : new AggregateDelivery(Services, route: this, _store, setup.Reminders);
+        _ticks = clock.CreateTimer(_ => OnTick(), null, Tick, Tick);
+        Running = _delivery.RunAsync(_stop.Token);
+    }
+
+    public EngineServices Services { get; }
+
+    public AggregateShard Shard { get; }
+
+    public Task Running { get; }
+
+    public bool IsOpen => true;
+
+    public void Notify(DueNotice notice) => _network.ToHome(notice.Id, shard => shard.Receive(notice));
+
+    public async Task<bool> AwaitsRetryAsync(DueNotice message)
+    {
+        var answer = false;
+        _network.ToHome(message.Id, shard => answer = shard.AwaitsRetry(message));
+        await _store.DelayAsync(Tick, default);
+        return answer;
+    }
+
+    public Task ExecuteAsync(string id, ICommand command) =>
+        _caller.CallAsync<NoAnswer>(InputKind.Command, id, command, key: null, default);
+
+    /// <summary>Erases as <c>RaftPersistence</c> does.</summary>
+    /// <returns>The text that names the dropped messages; null if it drops none.</returns>
+    public async Task<string?> EraseAsync(string id)
+    {
+        var name = Encoding.UTF8.GetBytes($"account-{id}");
+        var naming = new AggregateNaming("account-", "account")
+        {
+            AwaitMessages = _bug == DeliveryBug.ErasesAtOnce
+                ? null
+                : (erased, token) => new EraseWait(erased, Services, _store, _ => _delivery).RunAsync(token),
+        };
+        var reminders = new ErasedReminders(Services.Journal, name) { Aggregates = [naming] };
+        await Services.Journal.EraseAsync(name, default, reminders);
+        return reminders.Dropped.Warning;
+    }
+
+    public void Dispose()
+    {
+        _ticks.Dispose();
+        _stop.Cancel();
+        _stop.Dispose();
+        Shard.Stop();
+        _calls.Close();
+    }
+
+    private DueTime DueOf(ReminderChange change) => _bug == DeliveryBug.UsesSendersClock && change.Due is null
+        ? new((_store.Now + change.Delay).UtcTicks, Math.Max(change.Delay.Ticks, 1))
+        : DueTime.Of(change, _store);
+
+    private void OnTick()
+    {
+        Services.Instance.Loads.Tick();
+        Shard.Tick(isShortOfMemory: false);
+    }
+}
+
+/// <summary>What all instances of one bank share.</summary>
+internal sealed record BankSetup(
+    VirtualInstance Instance, IBankNetwork Network, IBankServices Services, AggregateOptions Options,
+    ReminderSettings Reminders, DeliveryBug Bug = DeliveryBug.None);
