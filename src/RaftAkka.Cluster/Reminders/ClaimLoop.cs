@@ -45,6 +45,8 @@ internal abstract class ClaimLoop(
 
     protected ILoggingAdapter Log => log;
 
+    private long MonotonicTicks => store.Clock.GetElapsedTime(0).Ticks;
+
     /// <summary>Delivers until the token is canceled. It never fails.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
@@ -107,24 +109,29 @@ internal abstract class ClaimLoop(
         // A poll stays open across claims, because the server would keep a canceled one.
         Task<long>? poll = null;
         var isPollOutdated = false;
+
+        // If this node's clock is ahead, that time has come here before it has at the leader. The loop then
+        // polls until this monotonic time, because a new message may be due earlier.
+        var dueAtLeader = 0L;
         while (true)
         {
             token.ThrowIfCancellationRequested();
             var now = store.Now.UtcTicks;
-            if (first <= now)
+            var wait = first > now ? first - now : dueAtLeader - MonotonicTicks;
+            if (wait <= 0)
             {
-                first = await SendDueAsync(first, token).ConfigureAwait(false);
+                (first, dueAtLeader) = await SendDueAsync(first, token).ConfigureAwait(false);
                 isPollOutdated = poll is not null;
                 continue;
             }
 
             poll ??= store.PollAsync(QueueBytes, first, token);
-            await ((Task)poll).WaitAsync(Whole(Math.Min(first - now, PauseMax)), store.Clock, token)
+            await ((Task)poll).WaitAsync(Whole(Math.Min(wait, PauseMax)), store.Clock, token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!poll.IsCompleted) continue;
 
             var polled = await poll.ConfigureAwait(false);
-            if (!isPollOutdated) first = polled;
+            if (!isPollOutdated && polled != first) (first, dueAtLeader) = (polled, 0);
             poll = null;
             isPollOutdated = false;
 
@@ -134,30 +141,24 @@ internal abstract class ClaimLoop(
     }
 
     /// <summary>Sends one batch unless claims are paused, and waits to keep the rate.</summary>
-    /// <returns>The queue's first time afterwards.</returns>
-    private async Task<long> SendDueAsync(long first, CancellationToken token)
+    /// <returns>The queue's first time afterwards, and the monotonic time before which a claim is useless.</returns>
+    private async Task<(long First, long DueAtLeader)> SendDueAsync(long first, CancellationToken token)
     {
-        var start = store.Clock.GetTimestamp();
-        var pause = PauseMin;
+        var (start, pause, dueAtLeader) = (MonotonicTicks, PauseMin, 0L);
         if (!await MustWaitAsync(token).ConfigureAwait(false))
         {
-            var now = store.Now.UtcTicks;
             var (claim, sent) = await ClaimAsync(token).ConfigureAwait(false);
             first = claim.First;
             _isFailing = false;
-
-            // If the leader's clock is behind, it says how long to wait.
-            pause = claim.Positions.Count > 0 || store.HasTestClock
-                ? sent * TimeSpan.TicksPerSecond / settings.MaxRate
-                : Math.Min(Math.Min(first, now) - claim.LeaderTime, PauseMax);
+            if (!store.HasTestClock) dueAtLeader = start + Math.Min(first - claim.LeaderTime, PauseMax);
 
             // A claim of large messages is full with a few, and a backlog of those must still reach the rate.
-            var hasBacklog = claim.Positions.Count > 0 && first <= Math.Min(now, claim.LeaderTime);
-            if (!hasBacklog) pause = Math.Max(pause, PauseMin);
+            var hasBacklog = sent > 0 && first <= Math.Min(store.Now.UtcTicks, claim.LeaderTime);
+            pause = Math.Max(sent * TimeSpan.TicksPerSecond / settings.MaxRate, hasBacklog ? 0 : PauseMin);
         }
 
-        await PauseAsync(pause - store.Clock.GetElapsedTime(start).Ticks, token).ConfigureAwait(false);
-        return first;
+        await PauseAsync(start + pause - MonotonicTicks, token).ConfigureAwait(false);
+        return (first, dueAtLeader);
     }
 
     private async Task<bool> MustWaitAsync(CancellationToken token)
