@@ -77,10 +77,34 @@ public sealed class DeclarationTests
         Assert.Equal(("worn", 0), (refusal.Code, test.Events.Count));
     }
 
+    [Fact]
+    public async Task A_unit_test_counts_the_attempts_of_a_message_until_it_is_handled()
+    {
+        var test = new AggregateTest<int>(() => new ThirdTimeLucky());
+
+        foreach (var _ in (string[])["first message", "an equal one"])
+        {
+            await Assert.ThrowsAsync<IOException>(() => test.DeliverAsync("charge"));
+            await Assert.ThrowsAsync<IOException>(() => test.DeliverAsync("charge"));
+            await test.DeliverAsync("charge");
+
+            Assert.Equal([3], test.Events);
+        }
+    }
+
     private static AggregateType TypeWith(Type member) => TypeOf(typeof(Holding<>).MakeGenericType(member));
 
     private static AggregateType TypeOf(Type aggregate) =>
         new(aggregate, "a", new AggregateOptions("a"), new ServiceCollection().BuildServiceProvider());
+
+    internal sealed class ThirdTimeLucky : Aggregate<int>
+    {
+        public ThirdTimeLucky()
+            : base(0) => HandleMessage<string>(
+                (_, _, context) => context.Attempt < 3 ? throw new IOException("Down.") : Store(context.Attempt));
+
+        protected override int Apply(int state, object stored) => state;
+    }
 
     internal sealed record Holder<T>(T? Value);
 

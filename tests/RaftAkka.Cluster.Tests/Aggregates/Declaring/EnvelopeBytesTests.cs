@@ -19,6 +19,8 @@ public sealed class EnvelopeBytesTests
             "Q 0137 0101 0161 016B02 01FF 0000 01 016E01DD"),
         (new RequestEnvelope("7", Late), "Q 0137 0101 0161 016B02 01FF 0000 00"),
         (new NoticeEnvelope("7", new("a", "k", Token: 1, Due: 2)), "N 0137 0161 016B 0102"),
+        (new RetryQuestion("7", new("a", "k", Token: 3, Due: 2)), "N 0137 0161 016B 0002 0103"),
+        (new RetryAnswer(AwaitsRetry: true), "A 01"),
         (new AggregateReply(1, 2, new Answered(Value)), "R 0102 05 00 016E01DD"),
         (new AggregateReply(1, 2, new Refused("k", "n")), "R 0102 05 01 016B 016E"),
         (new AggregateReply(1, 2, new AnswerExpired()), "R 0102 01 02"),

@@ -1,0 +1,152 @@
+using Akka.Configuration;
+using RaftAkka.Client;
+using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.Tests.Machine;
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Protocol;
+using RaftAkka.TestKit.Engine;
+
+namespace RaftAkka.Cluster.Tests.Aggregates.Banking;
+
+/// <summary>
+/// Accounts with the default settings, in virtual time. The first instance has all of them, and each call of
+/// the journal takes a millisecond.
+/// </summary>
+public abstract class BankTest : IBankNetwork, IBankServices, IRaftClient, IDisposable
+{
+    private static readonly VirtualInstance Shared = new(type => type.Namespace == typeof(Account).Namespace);
+
+    private readonly EventLoop _loop = new(seed: 1);
+    private readonly SimulatedClock _clock;
+    private readonly List<BankInstance> _instances = [];
+
+    protected BankTest() => _clock = new SimulatedClock(_loop);
+
+    private protected DirectJournal Journal { get; } = new();
+
+    private protected AggregateOptions Options { get; } = new("account");
+
+    private protected TimeSpan LeaderSkew { get; set; }
+
+    /// <summary>Whether the journal lacks the queries that 0.7.0 lacks.</summary>
+    private protected bool IsOfLastRelease { get; set; }
+
+    private protected BankInstance Home => _instances is [] ? Start() : _instances[0];
+
+    private protected TimeSpan Now => _loop.Now;
+
+    /// <summary>Each run of the fraud check.</summary>
+    private protected List<(HandlerContext Context, TimeSpan Time)> Checks { get; } = [];
+
+    private protected Func<HandlerContext, Task> Check { get; set; } = _ => Task.CompletedTask;
+
+    private protected List<DateTimeOffset> Nights { get; } = [];
+
+    void IBankNetwork.ToHome(string id, Action<AggregateShard> arrive) => Later(() => arrive(Home.Shard));
+
+    Task IBankServices.CheckAsync(HandlerContext context)
+    {
+        Checks.Add((context, Now));
+        return Check(context);
+    }
+
+    void IBankServices.OnInterest(DateTimeOffset night, DateTimeOffset nextNight) => Nights.Add(night);
+
+    async Task<ReadOnlyMemory<byte>> IRaftClient.ExecuteAsync(
+        ReadOnlyMemory<byte> command, TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        await DelayAsync(seconds: 0.001).ConfigureAwait(false);
+        Journal.Now = _clock.GetUtcNow() + LeaderSkew;
+        return await Journal.ExecuteAsync(command, timeout, cancellationToken).ConfigureAwait(false);
+    }
+
+    async Task<ReadOnlyMemory<byte>> IRaftClient.QueryAsync(
+        ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout,
+        CancellationToken cancellationToken)
+    {
+        await DelayAsync(seconds: 0.001).ConfigureAwait(false);
+        if (IsOfLastRelease && RequestDecoder.Decode(query) is ListMessages)
+            throw new QueryFailedException("the request has the unknown kind 101.0") { IsFinal = true };
+
+        return await Journal.QueryAsync(query, consistency, timeout, cancellationToken).ConfigureAwait(false);
+    }
+
+    async Task<ReadOnlyMemory<byte>> IRaftClient.LongPollAsync(
+        ReadOnlyMemory<byte> query, ReadConsistency consistency, CancellationToken cancellationToken)
+    {
+        var woken = new TaskCompletionSource();
+        using var poll = Journal.Machine.BeginPoll(query, () => Later(() => woken.TrySetResult()))!;
+        if (!poll.TryAnswer(out _)) await woken.Task.ConfigureAwait(false);
+        return poll.Answer();
+    }
+
+    public void Dispose()
+    {
+        Journal.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    private protected static Task Fail() => throw new IOException("The fraud check is down.");
+
+    private protected BankInstance Start(double skewSeconds = 0)
+    {
+        var setup = new BankSetup(Shared, this, this, Options, ReminderSettings.Read(Config.Empty));
+        var clock = new SkewedClock(_clock) { Skew = TimeSpan.FromSeconds(skewSeconds) };
+        Later(() => _instances.Add(new BankInstance(setup, this, clock, new Random(_instances.Count))));
+        Pass(seconds: 0.01);
+        return _instances[^1];
+    }
+
+    private protected Task DelayAsync(double seconds) =>
+        _clock.DelayAsync(TimeSpan.FromSeconds(seconds), default);
+
+    // Under the test runner's context, continuations would leave this thread.
+    private protected void Pass(double seconds)
+    {
+        var runner = SynchronizationContext.Current;
+        SynchronizationContext.SetSynchronizationContext(null);
+        _loop.RunUntil(_loop.Now + TimeSpan.FromSeconds(seconds));
+        SynchronizationContext.SetSynchronizationContext(runner);
+    }
+
+    /// <summary>Passes time until a call has ended.</summary>
+    private protected T End<T>(Func<Task<T>> call)
+    {
+        Task<T>? running = null;
+        Later(() => running = call());
+        for (var limit = Now + TimeSpan.FromMinutes(1); running?.IsCompleted != true; Pass(seconds: 0.001))
+            Assert.True(Now < limit, "The call does not end.");
+        return running.GetAwaiter().GetResult();
+    }
+
+    private protected void Execute(string id, ICommand command)
+    {
+        var home = Home;
+        End(async () =>
+        {
+            await home.ExecuteAsync(id, command);
+            return true;
+        });
+    }
+
+    /// <summary>Sends so many credits to each recipient, in transfers that fit a decision.</summary>
+    private protected void Pay(string from, IEnumerable<string> to, int credits = 1, bool isChecked = false)
+    {
+        foreach (var some in to.SelectMany(id => Enumerable.Repeat(id, credits)).Chunk(1000))
+        {
+            Execute(from, new Deposit(some.Length));
+            Execute(from, new Transfer(some, IsChecked: isChecked));
+        }
+    }
+
+    private protected List<StoredReminder> Pending(string recipient = "") => End(() =>
+        DirectJournal.ListAsync(Journal.Client.ListRemindersAsync(
+            DirectJournal.Name($"account/{recipient}"), long.MaxValue, default)));
+
+    private void Later(Action action) =>
+        _clock.CreateTimer(_ => action(), null, TimeSpan.Zero, Timeout.InfiniteTimeSpan);
+}

@@ -1,0 +1,143 @@
+using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Persistence.Reminders;
+
+namespace RaftAkka.Cluster.Tests.Aggregates.Banking;
+
+public sealed class DeliveryTests : BankTest
+{
+    [Theory]
+    [InlineData(true), InlineData(false)]
+    public void Another_id_waits_only_for_the_claims_of_a_backlog(bool fails)
+    {
+        Check = _ => fails ? Fail() : DelayAsync(seconds: 0.1);
+        Pay("newsletter", ["slow"], credits: 7_000, isChecked: true);
+
+        // The second credit comes when the whole backlog is claimed again.
+        foreach (var pause in (double[])[0, 3])
+        {
+            Pass(pause);
+            Pay("ann", ["bob"]);
+            Pass(seconds: 2);
+
+            Assert.Empty(Pending("bob"));
+        }
+    }
+
+    [Fact]
+    public void After_an_outage_each_message_comes_at_its_own_next_attempt()
+    {
+        Check = _ => Now.TotalSeconds < 8 ? Fail() : Task.CompletedTask;
+        Pay("shop", Enumerable.Range(0, 2_100).Select(number => $"{number}"), isChecked: true);
+
+        Pass(seconds: 16);
+
+        Assert.Empty(Pending());
+        Assert.All(Checks.GroupBy(check => check.Context.Id), runs =>
+        {
+            Assert.Equal([1, 2, 3], runs.Select(run => run.Context.Attempt));
+            Assert.Equal([0, 5, 15], runs.Select(run => Math.Floor(run.Time.TotalSeconds)));
+        });
+    }
+
+    [Fact]
+    public void The_attempt_counts_runs_and_not_the_claims_of_a_message_that_waits()
+    {
+        Check = _ => DelayAsync(seconds: 8);
+        Pay("ann", ["bob"], credits: 3, isChecked: true);
+
+        Pass(seconds: 17);
+
+        Assert.Equal(3, Assert.Single(Pending()).Attempts);
+        Assert.Equal([1, 1, 1], Checks.Select(check => check.Context.Attempt));
+    }
+
+    [Fact]
+    public void The_attempt_counts_a_run_that_hangs()
+    {
+        Check = context => context.Attempt == 1 ? DelayAsync(seconds: 100) : Task.CompletedTask;
+        Pay("ann", ["bob"], isChecked: true);
+
+        Pass(seconds: 16);
+
+        Assert.Empty(Pending());
+        Assert.Equal([1, 2], Checks.Select(check => check.Context.Attempt));
+    }
+
+    [Fact]
+    public void Only_attempts_that_are_not_among_the_last_250_000_are_forgotten()
+    {
+        var attempts = new MessageAttempts();
+        attempts.OnRun(token: -1, due: 0);
+        attempts.OnRun(token: -2, due: 0);
+
+        for (var token = 0; token < 2 * MessageAttempts.RememberedMin; token++)
+        {
+            attempts.OnRun(token, due: 0);
+            if (token % MessageAttempts.RememberedMin == MessageAttempts.RememberedMin - 2)
+                attempts.OnRun(token: -2, due: 0);
+        }
+
+        Assert.Equal((1, 4), (attempts.OnRun(token: -1, due: 0), attempts.OnRun(token: -2, due: 0)));
+    }
+
+    [Fact]
+    public void Claims_pause_while_too_many_woken_aggregates_wait_for_their_loads()
+    {
+        for (var load = 0; load < LoadBacklog.PausesClaimsAt; load++) Home.Services.Backlog.OnLoadBegun();
+        Pay("ann", ["bob"]);
+        Pass(seconds: 1);
+        Assert.Equal(0, Assert.Single(Pending()).Attempts);
+
+        Home.Services.Backlog.OnLoadEnded();
+        Pass(seconds: 0.1);
+
+        Assert.Empty(Pending());
+    }
+
+    [Theory]
+    [InlineData(86_400, 0), InlineData(-86_400, 0), InlineData(-0.1, 0)]
+    [InlineData(0, 86_400), InlineData(0, -86_400)]
+    public void No_clock_makes_a_message_or_its_retry_late(double senderSkew, double leaderSkew)
+    {
+        LeaderSkew = TimeSpan.FromSeconds(leaderSkew);
+        Start(senderSkew);
+        Check = context => context.Attempt == 1 ? Fail() : Task.CompletedTask;
+
+        Pay("ann", ["bob"], isChecked: true);
+        Pass(seconds: 0.05);
+        Assert.Single(Checks);
+        Pass(seconds: 5.1);
+
+        Assert.Empty(Pending());
+    }
+
+    [Fact]
+    public void An_instance_that_is_ahead_claims_a_message_while_it_waits_for_the_leader_to_reach_a_reminder()
+    {
+        Start(skewSeconds: 86_400);
+        Execute("cy", new StartInterest());
+        var reminder = Assert.Single(Pending());
+        Journal.Apply(new ChangeReminders(ReminderEdit.Encode(
+            [new(ReminderAction.Schedule, reminder with { Due = reminder.Due - TimeSpan.TicksPerHour })])));
+        Pass(seconds: 2.1);
+
+        Pay("ann", ["bob"]);
+        Pass(seconds: 0.05);
+
+        Assert.Equal("interest", Assert.Single(Pending()).Key);
+    }
+
+    [Theory]
+    [InlineData(-0.1), InlineData(-1)]
+    public void A_nightly_job_runs_once_a_night_at_an_instance_whose_clock_is_behind(double skew)
+    {
+        Start(skew);
+        Start(skewSeconds: 0);
+        Execute("ann", new StartInterest());
+
+        Pass(10 * Account.Day.TotalSeconds);
+
+        Assert.InRange(Nights.Count, 9, 12);
+        Assert.Equal(Nights.Distinct(), Nights);
+    }
+}

@@ -1,0 +1,179 @@
+using RaftAkka.Client;
+using RaftAkka.Cluster.Aggregates.Delivering;
+
+namespace RaftAkka.Cluster.Tests.Aggregates.Banking;
+
+public sealed class EraseWaitTests : BankTest
+{
+    [Theory]
+    [InlineData("ann"), InlineData("bob")]
+    public void An_erase_lets_slow_messages_from_and_to_its_id_arrive(string erased)
+    {
+        Check = _ => DelayAsync(seconds: 9);
+        Pay("ann", ["bob"], credits: 3, isChecked: true);
+
+        var (dropped, seconds) = Erase(erased);
+
+        Assert.Null(dropped);
+        Assert.InRange(seconds, 27, 28);
+        Assert.Equal(3, Checks.Count);
+    }
+
+    [Fact]
+    public void An_erase_waits_for_the_refund_that_its_message_causes()
+    {
+        Pay("ann", [Account.Picky]);
+
+        Assert.Null(Erase("ann").Dropped);
+
+        Assert.Empty(Pending());
+    }
+
+    [Fact]
+    public void An_erase_waits_at_most_the_timeout_of_a_call_and_names_what_it_drops()
+    {
+        Check = _ => DelayAsync(seconds: 9);
+        Pay("ann", ["bob"], credits: 4, isChecked: true);
+
+        var (dropped, seconds) = Erase("ann");
+
+        Assert.InRange(seconds, 30, 30.1);
+        Assert.Matches(@"drops 1 pending message: '\$from/account-ann/r0+2\.0003' to 'account/bob'\.$", dropped);
+    }
+
+    [Theory]
+    [InlineData("ann"), InlineData("bob")]
+    public void An_erase_waits_only_seconds_for_a_failing_message(string erased)
+    {
+        Check = _ => Fail();
+        Pay("ann", ["bob"], credits: 2, isChecked: true);
+
+        var (dropped, seconds) = Erase(erased);
+
+        Assert.InRange(seconds, 7, 9);
+        Assert.Contains("drops 2 pending messages", dropped, StringComparison.Ordinal);
+        Assert.Empty(Pending());
+    }
+
+    [Fact]
+    public void A_failing_message_does_not_end_the_wait_for_a_slow_one()
+    {
+        Check = context => context.Id == "bob" ? Fail() : DelayAsync(seconds: 6);
+        Pay("ann", ["bob", "cy", "cy"], isChecked: true);
+
+        var (dropped, seconds) = Erase("ann");
+
+        Assert.InRange(seconds, 12, 14);
+        Assert.Matches("drops 1 pending message: .* to 'account/bob'", dropped);
+    }
+
+    [Fact]
+    public void An_erase_retries_a_message_whose_next_attempt_is_minutes_away()
+    {
+        Check = _ => Fail();
+        Pay("ann", ["bob"], credits: 2, isChecked: true);
+        Pass(seconds: 160);
+        Check = _ => Task.CompletedTask;
+
+        var (dropped, seconds) = Erase("ann");
+
+        Assert.Null(dropped);
+        Assert.InRange(seconds, 1, 2);
+    }
+
+    [Fact]
+    public void An_erase_does_not_wait_for_a_reminder_and_cancels_it()
+    {
+        Execute("ann", new StartInterest());
+
+        Assert.InRange(Erase("ann").Seconds, 0, 0.05);
+
+        Assert.Empty(Pending());
+    }
+
+    [Fact]
+    public void With_the_option_an_erase_fails_removes_nothing_and_says_how_to_force_it()
+    {
+        Options.FailEraseIfMessagesPending = true;
+        Check = _ => Fail();
+        Execute("ann", new StartInterest());
+        Pay("ann", ["bob"], isChecked: true);
+        Pay("cy", ["ann"], isChecked: true);
+
+        var refusal = Assert.Throws<CommandNotAppliedException>(() => Erase("ann"));
+
+        Assert.IsType<MessagesPendingException>(refusal.InnerException);
+        Assert.Matches("removed nothing.* 2 pending messages.*'raftakka-journal erase'.* \"account/ann\"", refusal.Message);
+        Assert.Equal(3, Pending().Count);
+    }
+
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public void A_handler_erases_its_own_id_at_once_and_its_own_message_is_no_loss(bool hasOption)
+    {
+        Options.FailEraseIfMessagesPending = hasOption;
+        var dropped = "not erased";
+        Check = async context => dropped = await Home.EraseAsync(context.Id);
+        Pay("ann", ["bob"], isChecked: true);
+
+        Pass(seconds: 0.1);
+
+        Assert.Null(dropped);
+        Assert.Empty(Pending());
+        Assert.Single(Checks);
+    }
+
+    [Fact]
+    public void A_handler_that_erases_another_id_does_not_wait_for_the_messages_that_it_blocks()
+    {
+        string? dropped = null;
+        Execute("cy", new Deposit(1));
+        Check = async _ =>
+        {
+            await Home.ExecuteAsync("cy", new Transfer(["bob"]));
+            dropped = await Home.EraseAsync("cy");
+        };
+        Pay("ann", ["bob"], isChecked: true);
+
+        Pass(seconds: 2);
+
+        Assert.Matches("drops 1 pending message: .* to 'account/bob'", dropped);
+    }
+
+    [Fact]
+    public void A_handler_that_erases_another_id_keeps_half_of_its_time()
+    {
+        TimeSpan? end = null;
+        Check = async context =>
+        {
+            if (context.Id == "slow") await DelayAsync(seconds: 9);
+            else if (await Home.EraseAsync("slow") is not null) end = Now;
+        };
+        Pay("ann", ["bob", "slow"], isChecked: true);
+
+        Pass(seconds: 6);
+
+        Assert.InRange(end.GetValueOrDefault().TotalSeconds, 5, 5.2);
+    }
+
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public void With_a_server_of_the_last_release_an_erase_does_not_wait_and_warns(bool hasOption)
+    {
+        Options.FailEraseIfMessagesPending = hasOption;
+        IsOfLastRelease = true;
+        Check = _ => DelayAsync(seconds: 9);
+        Pay("ann", ["bob"], isChecked: true);
+
+        var (dropped, seconds) = Erase("ann");
+
+        Assert.InRange(seconds, 0, 0.05);
+        Assert.Contains("cannot be listed", dropped, StringComparison.Ordinal);
+    }
+
+    private (string? Dropped, double Seconds) Erase(string id)
+    {
+        var (home, start) = (Home, Now);
+        return (End(() => home.EraseAsync(id)), (Now - start).TotalSeconds);
+    }
+}

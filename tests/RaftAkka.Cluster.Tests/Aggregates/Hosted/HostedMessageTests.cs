@@ -1,0 +1,252 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Cluster.Sharding;
+using Akka.Event;
+using Akka.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RaftAkka.Client;
+using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Cluster.Aggregates.Sharding;
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Mending;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Testing;
+using RaftAkka.Testing.Disks;
+using RaftAkka.Tool.Up;
+using RaftAkka.Typed;
+
+namespace RaftAkka.Cluster.Tests.Aggregates.Hosted;
+
+/// <summary>Messages with real sharding: the test kit, upcasters and the erase.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
+public sealed class HostedMessageTests : IDisposable
+{
+    private const int Always = int.MaxValue;
+
+    private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(200);
+
+    private readonly TempFolder _folder = new();
+    private readonly string _server = $"127.0.0.1:{FreePorts.Find(1)[0]}";
+    private readonly Depot _depot = new();
+
+    [Fact]
+    public async Task The_kit_passes_back_offs_within_its_time_for_aggregates_and_entities()
+    {
+        await using var application = await StartAsync();
+        var (couriers, start) = (application.ClientOf<Courier>(), application.Kit.Now);
+        await couriers.ExecuteAsync("ann", To("bob", new("tea", Failures: 3), new("jam", Failures: 1)));
+        await couriers.ExecuteAsync("ann", new Dispatch(Locker.Region, "7", [new("oil", 2), new("egg")]));
+        await couriers.ExecuteAsync("bob", new DeliverIn(TimeSpan.FromSeconds(20)));
+
+        await application.Kit.RunRemindersAsync(TimeSpan.FromMinutes(2), Patience.Limit);
+
+        Assert.Equal(["later 1", "tea 4", "jam 2"], await couriers.QueryAsync("bob", new GetDelivered()));
+        Assert.Equal((3, 1), (_depot.RunsOf("oil"), _depot.RunsOf("egg")));
+        Assert.Equal(start.AddMinutes(2), application.Kit.Now);
+    }
+
+    [Theory]
+    [InlineData(0, 1), InlineData(20, 3), InlineData(86_400, 11)]
+    public async Task The_kit_throws_after_ten_back_offs_or_at_the_end_of_its_time(int seconds, int runs)
+    {
+        await using var application = await StartAsync();
+        await application.ClientOf<Courier>().ExecuteAsync("ann", To("bob", new Packet("tea", Always)));
+        await application.Kit.AdvanceAsync(TimeSpan.Zero);
+        await AwaitHealthAsync(application, "No van");
+
+        var timeout = await Assert.ThrowsAsync<TimeoutException>(
+            () => application.Kit.RunRemindersAsync(TimeSpan.FromSeconds(seconds), TimeSpan.FromSeconds(2)));
+
+        Assert.Matches("^Nobody has acknowledged .* Its handler has failed", timeout.Message);
+        Assert.Equal(runs, _depot.RunsOf("tea"));
+    }
+
+    [Fact]
+    public async Task A_negative_delay_means_now_and_an_infinite_one_is_refused()
+    {
+        await using var application = await StartAsync();
+        var couriers = application.ClientOf<Courier>();
+
+        await couriers.ExecuteAsync("ann", new DeliverIn(TimeSpan.MinValue));
+        await application.Kit.RunRemindersAsync();
+
+        Assert.Equal(["later 1"], await couriers.QueryAsync("ann", new GetDelivered()));
+        var refusal = await Assert.ThrowsAsync<AggregateCallException>(
+            () => couriers.ExecuteAsync("ann", new DeliverIn(Timeout.InfiniteTimeSpan)));
+        Assert.Contains("expected 0 to 100 years", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("deadline"), InlineData("$from/courier-ann/r1.0")]
+    public async Task An_upcaster_converts_what_an_earlier_release_has_left_pending(string key)
+    {
+        await using var application = await StartAsync(
+            mend: old => new Packet($"{old.PersistenceId} {old.SequenceNr} {old.AsJson()["Text"]}"));
+
+        await ScheduleOldParcelAsync(application, key);
+        await application.Kit.RunRemindersAsync();
+
+        Assert.Equal(
+            ["courier-bob 0 tea 1"], await application.ClientOf<Courier>().QueryAsync("bob", new GetDelivered()));
+    }
+
+    [Theory]
+    [InlineData("null", "has returned null"), InlineData("other", "no handler for the Delivered")]
+    [InlineData("throws", "OldParcel"), InlineData("absent", "OldParcel")]
+    public async Task An_upcaster_drops_no_message_and_health_names_it(string result, string text)
+    {
+        await using var application = await StartAsync(mend: result == "absent" ? null : old => result switch
+        {
+            "null" => null,
+            "other" => new Delivered("tea"),
+            _ => throw old.Error,
+        });
+
+        await ScheduleOldParcelAsync(application, "deadline");
+
+        Assert.Equal(HealthStatus.Degraded, (await AwaitHealthAsync(application, text)).Status);
+        var reminders = RaftReminders.Get(application.System);
+        Assert.NotNull(await reminders.FindAsync(Recipient.Entity(Courier.Name, "bob"), "deadline"));
+    }
+
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public async Task An_erase_returns_when_the_messages_of_its_id_have_arrived(bool isByPersistenceId)
+    {
+        await using var application = await StartAsync();
+        var (couriers, opening) = (application.ClientOf<Courier>(), new TaskCompletionSource());
+        _depot.Opened = opening.Task;
+        await couriers.ExecuteAsync("ann", To("bob", new("tea"), new("jam")));
+
+        var erase = isByPersistenceId
+            ? RaftPersistence.Get(application.System).EraseAsync("courier-ann")
+            : couriers.EraseAsync("ann");
+        Assert.Equal(["sent"], await couriers.QueryAsync("ann", new GetDelivered()));
+        opening.SetResult();
+        await erase;
+
+        Assert.Equal(["tea 1", "jam 1"], await couriers.QueryAsync("bob", new GetDelivered()));
+        Assert.Empty(await couriers.QueryAsync("ann", new GetDelivered()));
+    }
+
+    [Fact]
+    public async Task An_erase_logs_an_error_with_the_recipient_and_key_of_what_it_drops()
+    {
+        AggregateOptions options = null!;
+        await using var application = await StartAsync(own => options = own);
+        var (couriers, errors) = (application.ClientOf<Courier>(), new ConcurrentQueue<string>());
+        application.System.EventStream.Subscribe(
+            application.System.ActorOf(Props.Create<ErrorListener>(errors)), typeof(Error));
+        await couriers.ExecuteAsync("ann", To("bob", new Packet("secret", Always)));
+        options.CallTimeout = Soon;
+
+        await couriers.EraseAsync("ann");
+
+        await Within.Eventually("the error is logged", () => !errors.IsEmpty);
+        Assert.Equal(
+            "The erase of 'courier-ann' drops 1 pending message: "
+            + "'$from/courier-ann/r0000000000000001.0000' to 'courier/bob'.",
+            Assert.Single(errors));
+    }
+
+    [Fact]
+    public async Task With_the_option_both_calls_fail_and_remove_nothing()
+    {
+        AggregateOptions options = null!;
+        await using var application = await StartAsync(own => (options = own).FailEraseIfMessagesPending = true);
+        var couriers = application.ClientOf<Courier>();
+        await couriers.ExecuteAsync("ann", To("bob", new Packet("tea", Always)));
+        options.CallTimeout = Soon;
+
+        var ofClient = await Assert.ThrowsAsync<AggregateCallException>(() => couriers.EraseAsync("ann"));
+        var ofId = await Assert.ThrowsAsync<CommandNotAppliedException>(
+            () => RaftPersistence.Get(application.System).EraseAsync("courier-ann"));
+
+        Assert.Equal((AggregateFailure.Unavailable, ofId.Message), (ofClient.Failure, ofClient.Message));
+        Assert.Equal([new Delivered("sent")], await application.EventsAsync("courier-ann"));
+    }
+
+    [Fact]
+    public async Task A_handler_erases_its_own_aggregate_without_waiting_for_its_message()
+    {
+        await using var application = await StartAsync(options => options.FailEraseIfMessagesPending = true);
+        var couriers = application.ClientOf<Courier>();
+
+        await couriers.ExecuteAsync("ann", To("ann", new Packet("tea") { Erases = true }));
+        await application.Kit.RunRemindersAsync();
+
+        await Within.Eventually(
+            "it is erased", () => couriers.QueryAsync("ann", new GetDelivered()), shelf => shelf.IsEmpty);
+        Assert.Equal(1, _depot.RunsOf("tea"));
+    }
+
+    [Fact]
+    public async Task Another_instance_learns_that_a_message_has_failed()
+    {
+        await using var first = await StartAsync(options => options.Shards = 1);
+        await first.ClientOf<Courier>().ExecuteAsync("ann", To("bob", new Packet("tea", Always)));
+        await AwaitHealthAsync(first, "No van");
+        await using var second = await StartAsync(options => options.Shards = 1, isServer: false);
+        var region = (await second.Services.GetRequiredService<AggregateHost>().Regions)[typeof(Courier)];
+        var failed = (await RaftReminders.Get(second.System).ListAsync(Recipient.Entity(Courier.Name, "bob"))
+            .SingleAsync()).Stored;
+
+        await Within.Eventually(
+            "the first answers", () => region.AwaitsRetryAsync(new("bob", failed.Key, failed.Token, failed.Due)),
+            awaitsRetry => awaitsRetry);
+
+        Assert.False(await region.AwaitsRetryAsync(new("bob", failed.Key, failed.Token + 1, failed.Due)));
+    }
+
+    public void Dispose() => _folder.Dispose();
+
+    private static Dispatch To(string id, params Packet[] packets) => new(Courier.Name, id, packets);
+
+    private static Task<HealthReportEntry> AwaitHealthAsync(AggregateApplication application, string text) =>
+        Within.Eventually(
+            $"health names '{text}'", application.HealthAsync,
+            report => report.Description?.Contains(text, StringComparison.Ordinal) == true);
+
+    private static async Task ScheduleOldParcelAsync(AggregateApplication application, string key)
+    {
+        using var message = new Packer();
+        message.Number(TypedValueSerializer.Id).Text("OldParcel").Raw("""{"Text":"tea"}"""u8);
+        var reminder = new StoredReminder("courier/bob", key) { Token = 1, Message = message.ToArray() };
+        await RaftReminders.Get(application.System).Store
+            .ChangeAsync(ReminderEdit.Encode([new(ReminderAction.ScheduleKnown, reminder)]), default);
+    }
+
+    private Task<AggregateApplication> StartAsync(
+        Action<AggregateOptions>? change = null, Func<UnreadableEvent, object?>? mend = null,
+        bool isServer = true) => AggregateApplication.StartAsync(
+        cluster =>
+        {
+            cluster.Servers.Add(_server);
+            if (isServer) (cluster.DataDirectory, cluster.Address) = (_folder["data"], _server);
+        },
+        services => services.AddSingleton(_depot).AddAggregate<Courier>(Courier.Name, options =>
+        {
+            options.CallTimeout = options.HandlerTimeout = Patience.Limit;
+            change?.Invoke(options);
+        }),
+        akka =>
+        {
+            akka.AddHocon("akka.loglevel = ERROR", HoconAddMode.Prepend).WithShardRegion<Locker>(
+                Locker.Region, id => Props.Create(() => new Locker(id, _depot)),
+                HashCodeMessageExtractor.Create(1, _ => null), new ShardOptions());
+            if (mend is not null) akka.WithEventMender(mend);
+        });
+
+    private sealed class ErrorListener(ConcurrentQueue<string> errors) : UntypedActor
+    {
+        protected override void OnReceive(object message)
+        {
+            if (message is Error { LogClass: var source } error && source == typeof(RaftPersistence))
+                errors.Enqueue($"{error.Message}");
+        }
+    }
+}
