@@ -86,8 +86,8 @@ public sealed class RaftPersistence : IExtension
     /// <remarks>
     /// For the id <c>order-42</c>, it also cancels the reminders of the entity <c>42</c> of <c>orders</c>, if
     /// that entity confirms the id. With another naming, use the overload that takes a recipient. For an
-    /// aggregate that this process has added, it first lets the messages from and to it arrive, and cancels its
-    /// reminders, with any naming.
+    /// aggregate that this process has added, it first lets the messages from and to it arrive, and cancels
+    /// its reminders, with any naming.
     /// </remarks>
     /// <returns>Whether the id existed.</returns>
     /// <exception cref="RaftClientException">The erase is not finished. Call again.</exception>

@@ -180,8 +180,9 @@ public sealed class JournalTestKit : IExtension
         PendingReminder reminder, DateTimeOffset end, TimeSpan timeout, CancellationToken token)
     {
         var start = TimeProvider.System.GetTimestamp();
-        var failed = $"Its handler has failed, and its next attempt is {(reminder.Time - Now).TotalSeconds} s "
-            + $"ahead. One call passes up to {BackoffsMax} back-offs, within the time that you give it. ";
+        var failed = $"Its handler has failed, and its next attempt is "
+            + $"{(reminder.Time - Now).TotalSeconds} s ahead. One call passes up to {BackoffsMax} back-offs, "
+            + "within the time that you give it. ";
         using var look = new PeriodicTimer(LookInterval);
         await DeliverAsync(token).ConfigureAwait(false);
         while (await FindFirstAsync(end, token).ConfigureAwait(false) == reminder)

@@ -35,8 +35,8 @@ public sealed class AggregateOptions
     public TimeSpan AnswerRetention { get; set; } = TimeSpan.FromDays(1);
 
     /// <summary>
-    /// An erase waits for the messages from and to its aggregate. If some remain, true lets it fail and remove
-    /// nothing, and false lets it drop them and log an error. Default false.
+    /// An erase waits for the messages from and to its aggregate. If some remain, true lets it fail and
+    /// remove nothing, and false lets it drop them and log an error. Default false.
     /// </summary>
     public bool FailEraseIfMessagesPending { get; set; }
 }

@@ -66,8 +66,8 @@ public sealed class AggregateTest<TState>
         (TAnswer)((AnswerStep)(await RunAsync(InputKind.Query, query).ConfigureAwait(false))[0]).From(State)!;
 
     /// <summary>
-    /// Runs the handler of a message, and applies its decision. If the handler throws, the next delivery of an
-    /// equal message has the next <see cref="HandlerContext.Attempt"/>.
+    /// Runs the handler of a message, and applies its decision. If the handler throws, the next delivery of
+    /// an equal message has the next <see cref="HandlerContext.Attempt"/>.
     /// </summary>
     public Task DeliverAsync(object message) => DecideAsync(InputKind.Message, message);
 

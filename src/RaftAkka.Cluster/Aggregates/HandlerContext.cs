@@ -12,8 +12,8 @@ public sealed class HandlerContext
     public string Id { get; }
 
     /// <summary>
-    /// This instance's time in UTC when the handler began. For a reminder, it is at least the due time, even if
-    /// this instance's clock is behind. The test kit can move it.
+    /// This instance's time in UTC when the handler began. For a reminder, it is at least the due time, even
+    /// if this instance's clock is behind. The test kit can move it.
     /// </summary>
     public DateTimeOffset Now { get; }
 

@@ -77,7 +77,9 @@ internal abstract class ClaimLoop(
         while ((await ClaimAsync(token).ConfigureAwait(false)).Claim.First <= store.Now.UtcTicks) continue;
     }
 
-    /// <summary>Whether the recipient says that its handler has failed, and waits for the next attempt.</summary>
+    /// <summary>
+    /// Whether the recipient says that its handler has failed, and waits for the next attempt.
+    /// </summary>
     public virtual Task<bool> AwaitsRetryAsync(StoredReminder reminder) => Task.FromResult(false);
 
     /// <summary>Runs at the start, and after each failure.</summary>
@@ -141,7 +143,9 @@ internal abstract class ClaimLoop(
     }
 
     /// <summary>Sends one batch unless claims are paused, and waits to keep the rate.</summary>
-    /// <returns>The queue's first time afterwards, and the monotonic time before which a claim is useless.</returns>
+    /// <returns>
+    /// The queue's first time afterwards, and the monotonic time before which a claim is useless.
+    /// </returns>
     private async Task<(long First, long DueAtLeader)> SendDueAsync(long first, CancellationToken token)
     {
         var (start, pause, dueAtLeader) = (MonotonicTicks, PauseMin, 0L);

@@ -24,7 +24,8 @@ internal readonly record struct DueTime(long Ticks, long Delay)
         if (store.HasTestClock) return new((now + change.Delay).UtcTicks, Delay: 0);
 
         // A delay ends by the clocks of both this node and the leader, because either may be behind.
-        if (change.Delay > TimeSpan.Zero || (change.HandlerTime is null && !MessageKeys.IsMessage(change.Key)))
+        var isOrdinaryReminder = change.HandlerTime is null && !MessageKeys.IsMessage(change.Key);
+        if (change.Delay > TimeSpan.Zero || isOrdinaryReminder)
             return new((now + change.Delay).UtcTicks, Math.Max(change.Delay.Ticks, 1));
 
         // A claim uses the earlier of those clocks, so a message that must come at once uses it, too.

@@ -1,7 +1,9 @@
 namespace RaftAkka.Cluster.Reminders;
 
 /// <summary>Knows the time of the journal's leader from this node's claims. Thread-safe.</summary>
-/// <param name="clock">Only its monotonic time is used, so a jump of this node's clock changes nothing.</param>
+/// <param name="clock">
+/// Only its monotonic time is used, so a jump of this node's clock changes nothing.
+/// </param>
 internal sealed class JournalClock(TimeProvider clock)
 {
     private long _ticksAtZero = long.MinValue;
@@ -10,7 +12,9 @@ internal sealed class JournalClock(TimeProvider clock)
     public void OnLeaderTime(long ticks) =>
         Volatile.Write(ref _ticksAtZero, ticks - clock.GetElapsedTime(0).Ticks);
 
-    /// <summary>Whether the leader's clock is known to have passed a time. False before the first claim.</summary>
+    /// <summary>
+    /// Whether the leader's clock is known to have passed a time. False before the first claim.
+    /// </summary>
     public bool HasPassed(DateTimeOffset time) =>
         Volatile.Read(ref _ticksAtZero) + clock.GetElapsedTime(0).Ticks > time.UtcTicks;
 }

@@ -93,7 +93,9 @@ internal sealed class ReminderStore(
         journal.QueryAsync(new ReadClaimed(queue, positions), token);
 
     /// <summary>Reads claimed reminders with their positions.</summary>
-    /// <remarks>An answer leaves out those that have ended since their claim, and does not say which.</remarks>
+    /// <remarks>
+    /// An answer leaves out those that have ended since their claim, and does not say which.
+    /// </remarks>
     public async Task<List<ClaimedReminder>> MatchAsync(
         byte[] queue, QueuePosition[] positions, CancellationToken token)
     {

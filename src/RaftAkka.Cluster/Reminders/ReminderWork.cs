@@ -41,7 +41,9 @@ internal sealed class ReminderWork(ReminderStore store, LocalRecipients recipien
         return first;
     }
 
-    /// <summary>Call it when an entity's handler has thrown, with the reminder as the entity has read it.</summary>
+    /// <summary>
+    /// Call it when an entity's handler has thrown, with the reminder as the entity has read it.
+    /// </summary>
     public void OnEntityFailed(Reminder reminder)
     {
         if (store.HasTestClock) _failedAtEntities[reminder.Id] = reminder.Attempts;

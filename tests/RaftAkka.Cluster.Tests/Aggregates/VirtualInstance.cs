@@ -70,7 +70,9 @@ internal sealed class VirtualInstance : IDisposable
         return new EngineServices(type, instance) { Snapshots = { Interval = 3 } };
     }
 
-    /// <summary>The reminders of an instance whose waits run on its clock, and whose time no test kit sets.</summary>
+    /// <summary>
+    /// The reminders of an instance whose waits run on its clock, and whose time no test kit sets.
+    /// </summary>
     public ReminderStore StoreOf(IRaftClient journal, TimeProvider clock, ReminderSettings settings) =>
         new(new JournalClient(journal), Payloads, settings, NoLogger.Instance)
         {

@@ -54,7 +54,9 @@ internal sealed class AggregateShard(EngineServices services)
                 Wake(notice.Id).Commands.Add(notice);
     }
 
-    /// <summary>Whether the message of a notice has failed, and will not run before its next notice.</summary>
+    /// <summary>
+    /// Whether the message of a notice has failed, and will not run before its next notice.
+    /// </summary>
     public bool AwaitsRetry(DueNotice message)
     {
         lock (_gate)

@@ -74,12 +74,14 @@ internal sealed class EngineServices
     public void WarnOfFailedRead(string id, Exception failure)
     {
         // The loader has named an unusable history, and the loop has named the handler of an abandoned round.
-        if (failure is UnusableHistoryException or OperationCanceledException || Instance.IsStopping()) return;
+        if (failure is UnusableHistoryException or OperationCanceledException || Instance.IsStopping())
+            return;
 
         Warnings.Add(
             LogId.AggregateReadFailed,
             $"A read of the {Type.Describe(id)} has failed with {failure.GetType().Name}: "
-            + $"{Outcome.ReasonOf(failure)} Its messages stay pending, and its callers retry or get the error.");
+            + $"{Outcome.ReasonOf(failure)} Its messages stay pending, and its callers retry or get the "
+            + "error.");
     }
 
     /// <summary>Judges the failure of a load, a read, or a write that is surely not applied.</summary>

@@ -33,7 +33,9 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
 
     private InstanceServices Instance => services.Instance;
 
-    /// <summary>The running handler of a command or message that has called this; null if there is none.</summary>
+    /// <summary>
+    /// The running handler of a command or message that has called this; null if there is none.
+    /// </summary>
     public static HandlerRun? FindCurrent(InstanceServices instance) =>
         Current.Value is { _hasEnded: false } run && ReferenceEquals(run.Instance, instance) ? run : null;
 
@@ -93,8 +95,8 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
         return new Failed(AggregateFailure.Faulted, reason);
     }
 
-    // Another instance may have claimed the reminder. If Now were before its due time, a handler that schedules
-    // the next occurrence of a job would schedule the same one again.
+    // Another instance may have claimed the reminder. If Now were before its due time, a handler that
+    // schedules the next occurrence of a job would schedule the same one again.
     private HandlerContext MakeContext()
     {
         var now = services.Instance.Now();

@@ -20,7 +20,9 @@ namespace RaftAkka.Cluster.Aggregates.Delivering;
 internal sealed class EraseWait(
     string id, EngineServices services, ReminderStore store, Func<string, ClaimLoop?> deliveryOf)
 {
-    /// <summary>A failing message gets so long, which covers its first retry with the default back-off.</summary>
+    /// <summary>
+    /// A failing message gets so long, which covers its first retry with the default back-off.
+    /// </summary>
     public static readonly TimeSpan FailingTimeout = TimeSpan.FromSeconds(7);
 
     // Most messages arrive within milliseconds. Only after this time are all of them listed and examined.
@@ -37,20 +39,24 @@ internal sealed class EraseWait(
     // Null unless a handler has called the erase.
     private readonly HandlerRun? _caller = HandlerRun.FindCurrent(services.Instance);
 
-    // When each message was first seen as the oldest from its sender to its recipient. Null before the first look.
+    // When each message was first seen as the oldest from its sender to its recipient. Null before the first
+    // look.
     private Dictionary<(long Token, long Due), TimeSpan>? _oldestSince;
 
     private TimeSpan Elapsed => services.Scheduler.Now - _start;
 
     private bool IsInOwnHandler => _caller?.Recipient == _recipient;
 
-    /// <exception cref="CommandNotAppliedException">Some remain, and the options forbid to drop them.</exception>
+    /// <exception cref="CommandNotAppliedException">
+    /// Some remain, and the options forbid to drop them.
+    /// </exception>
     public async Task<AwaitedMessages> RunAsync(CancellationToken token)
     {
         var own = IsInOwnHandler ? (_caller!.Work as PendingMessage)?.Stored : null;
         try
         {
-            if (!IsInOwnHandler && await WaitAsync(token).ConfigureAwait(false)) return new(HaveArrived: true);
+            if (!IsInOwnHandler && await WaitAsync(token).ConfigureAwait(false))
+                return new(HaveArrived: true);
             if (services.Type.Options.FailEraseIfMessagesPending)
                 await RequireNoneButAsync(own, token).ConfigureAwait(false);
         }
@@ -95,14 +101,16 @@ internal sealed class EraseWait(
 
     private async Task<bool> AreAllStuckAsync(CancellationToken token)
     {
-        var (oldest, since) = (new List<StoredReminder>(), new Dictionary<(long Token, long Due), TimeSpan>());
+        var oldest = new List<StoredReminder>();
+        var since = new Dictionary<(long Token, long Due), TimeSpan>();
         await foreach (var (first, last) in ListSendersAsync(token).ConfigureAwait(false))
         {
             oldest.Add(first);
             since[IdOf(first)] = _oldestSince?.GetValueOrDefault(IdOf(first), Elapsed) ?? TimeSpan.Zero;
 
             // Its next attempt may be minutes away, although the cause of its failure has passed.
-            if (_oldestSince is not null || deliveryOf(first.Queue) is not AggregateDelivery delivery) continue;
+            if (_oldestSince is not null || deliveryOf(first.Queue) is not AggregateDelivery delivery)
+                continue;
 
             delivery.Notify(first);
             delivery.Notify(last);
@@ -156,10 +164,10 @@ internal sealed class EraseWait(
 
         var text = $"The erase of the {services.Type.Describe(id)} has removed nothing, because "
             + $"{nameof(AggregateOptions.FailEraseIfMessagesPending)} is set, and it would drop {pending}. "
-            + "Erase it again later. If a message fails, the health check raft-aggregates names the cause. To "
-            + "force the erase, and lose the effect of these messages for good, run 'raftakka-journal erase' "
-            + $"with the id \"{MessageText.Line(services.Type.PersistenceIdOf(id))}\" and --recipient "
-            + $"\"{MessageText.Line(_recipient)}\", each quoted for your shell.";
+            + "Erase it again later. If a message fails, the health check raft-aggregates names the cause. "
+            + "To force the erase, and lose the effect of these messages for good, run "
+            + $"'raftakka-journal erase' with the id \"{MessageText.Line(Encoding.UTF8.GetString(_name))}\" "
+            + $"and --recipient \"{MessageText.Line(_recipient)}\", each quoted for your shell.";
         throw new CommandNotAppliedException(text, new MessagesPendingException(text));
     }
 }

@@ -11,7 +11,9 @@ internal interface IShardRoute
     /// <summary>Sends a notice at most once. It returns at once, and never throws.</summary>
     void Notify(DueNotice notice);
 
-    /// <summary>Asks the aggregate of a notice whether that message has failed, and is not running again.</summary>
+    /// <summary>
+    /// Asks the aggregate of a notice whether that message has failed, and is not running again.
+    /// </summary>
     /// <returns>False also if no answer comes within a second.</returns>
     Task<bool> AwaitsRetryAsync(DueNotice message);
 }

@@ -84,7 +84,8 @@ internal sealed class AggregateRegion : IShardRoute
         try
         {
             var question = new RetryQuestion(ShardOf(message.Id), message);
-            return (await _region.Ask<RetryAnswer>(question, AnswerTimeout).ConfigureAwait(false)).AwaitsRetry;
+            var answer = await _region.Ask<RetryAnswer>(question, AnswerTimeout).ConfigureAwait(false);
+            return answer.AwaitsRetry;
         }
         catch (AskTimeoutException)
         {

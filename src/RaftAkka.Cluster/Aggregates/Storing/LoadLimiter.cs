@@ -136,7 +136,9 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
             }
         }
 
-        /// <summary>Call it when a command or a query needs the load, which then passes the messages.</summary>
+        /// <summary>
+        /// Call it when a command or a query needs the load, which then passes the messages.
+        /// </summary>
         public void OnCaller()
         {
             lock (_limiter._gate)

@@ -19,7 +19,9 @@ internal interface IReminderWork : INodePart
     /// <summary>Stores the acknowledgements so far, and sends all reminders that are due.</summary>
     Task DeliverAsync(CancellationToken token);
 
-    /// <summary>Finds the reminder that runs next, among those for this node that are due by a time.</summary>
+    /// <summary>
+    /// Finds the reminder that runs next, among those for this node that are due by a time.
+    /// </summary>
     Task<PendingReminder?> FindFirstAsync(DateTimeOffset end, CancellationToken token);
 }
 
@@ -29,7 +31,9 @@ internal interface IReminderWork : INodePart
 /// <param name="Name">Its key and its recipient, for an error.</param>
 internal sealed record PendingReminder(Guid Id, DateTimeOffset Time, string Name)
 {
-    /// <summary>Whether an aggregate or an entity says that its handler has failed in the last attempt.</summary>
+    /// <summary>
+    /// Whether an aggregate or an entity says that its handler has failed in the last attempt.
+    /// </summary>
     public bool HasFailed { get; init; }
 }
 

@@ -9,7 +9,9 @@ internal sealed record Transfer(IReadOnlyList<string> To, int Credits = 1, bool 
 
 internal sealed record StartInterest : ICommand;
 
-/// <param name="From">Gets a refund if the recipient is empty and has the id <see cref="Account.Picky"/>.</param>
+/// <param name="From">
+/// Gets a refund if the recipient is empty and has the id <see cref="Account.Picky"/>.
+/// </param>
 internal record Credit(string From);
 
 /// <summary>Its handler awaits the fraud check.</summary>
@@ -56,7 +58,8 @@ internal sealed class Account : Aggregate<Funds>
         });
     }
 
-    protected override Funds Apply(Funds state, object stored) => new(state.Balance + ((Booked)stored).Amount);
+    protected override Funds Apply(Funds state, object stored) =>
+        new(state.Balance + ((Booked)stored).Amount);
 
     private static DateTimeOffset NightAfter(DateTimeOffset time) =>
         time.AddTicks(Day.Ticks - (time.UtcTicks % Day.Ticks));

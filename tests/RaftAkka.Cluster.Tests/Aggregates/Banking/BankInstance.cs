@@ -55,8 +55,10 @@ internal sealed class BankInstance : IShardRoute, IDisposable
             _network.ToHome(request.Id, shard => shard.Receive(request, _calls.OnReply)));
         _delivery = _bug == DeliveryBug.UsesReminderBrake
             ? new ReminderDelivery(
-                "account/", due => Notify(new(due.Recipient.EntityId!, due.Key, due.Stored.Token, due.Stored.Due)),
-                _store, setup.Reminders with { UnacknowledgedMax = 10, StallCreditBytes = 0 }, NoLogger.Instance)
+                "account/",
+                due => Notify(new(due.Recipient.EntityId!, due.Key, due.Stored.Token, due.Stored.Due)),
+                _store, setup.Reminders with { UnacknowledgedMax = 10, StallCreditBytes = 0 },
+                NoLogger.Instance)
             : new AggregateDelivery(Services, route: this, _store, setup.Reminders);
         _ticks = clock.CreateTimer(_ => OnTick(), null, Tick, Tick);
         Running = _delivery.RunAsync(_stop.Token);

@@ -6,7 +6,9 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Banking;
 
-/// <summary>The journal's machine. The judge hears of each command when the first server applies it.</summary>
+/// <summary>
+/// The journal's machine. The judge hears of each command when the first server applies it.
+/// </summary>
 internal sealed class BankJournal(Func<BankJudge> judge) : IDiskStateMachine, ILongPolling
 {
     private readonly JournalMachine _machine = new();

@@ -44,7 +44,9 @@ internal sealed class BankJudge(
     /// <summary>The longest that a message has waited beyond the claims and handlers before it.</summary>
     public TimeSpan MostLate { get; private set; }
 
-    /// <summary>An erase whose outcome is unknown may be applied at any later time, so it never ends.</summary>
+    /// <summary>
+    /// An erase whose outcome is unknown may be applied at any later time, so it never ends.
+    /// </summary>
     public void OnEraseBegun(string id) => _erases.TryAdd(id, new Erase(now()));
 
     /// <param name="id">The erased id.</param>
@@ -55,12 +57,14 @@ internal sealed class BankJudge(
 
         _erases.Remove(id, out var erase);
         foreach (var key in erase!.Dropped)
-            require(MoneyAddsUp, warning?.Contains(key, StringComparison.Ordinal) == true, $"{key} is unnamed");
+            require(
+                MoneyAddsUp, warning?.Contains(key, StringComparison.Ordinal) == true, $"{key} is unnamed");
     }
 
     public void OnEraseRefused(string id)
     {
-        require(MoneyAddsUp, _erases[id] is { IsUnknown: true } or { Dropped: [] }, $"{id} has lost messages");
+        var isWhole = _erases[id] is { IsUnknown: true } or { Dropped: [] };
+        require(MoneyAddsUp, isWhole, $"{id} has lost messages");
         OnEraseEnded(id, warning: null);
         Seen.Add("refused erase");
     }
@@ -111,7 +115,8 @@ internal sealed class BankJudge(
         }
     }
 
-    private static string IdOf(ReadOnlyMemory<byte> name) => Encoding.UTF8.GetString(name.Span)["account-".Length..];
+    private static string IdOf(ReadOnlyMemory<byte> name) =>
+        Encoding.UTF8.GetString(name.Span)["account-".Length..];
 
     private IEnumerable<Pending> OldestOfEachSender() =>
         _pending.Values.DistinctBy(message => (message.To, message.From));
@@ -157,7 +162,7 @@ internal sealed class BankJudge(
         var manifest = default(RepeatedText);
         var credit = (Credit)payloads.Read(new Unpacker(message.Message), ref manifest);
         var recipient = message.Recipient["account/".Length..];
-        return new Pending(credit.From, recipient, message.Key, credit is CheckedCredit, SentAt: now());
+        return new Pending(credit.From, recipient, message.Key, credit is CheckedCredit, sentAt: now());
     }
 
     // An erase may drop a message that is newer than itself, and one that it has waited for in vain.
@@ -177,19 +182,21 @@ internal sealed class BankJudge(
         bool HasWaited(Erase erase) => now() - erase.Start >= Bank.CallTimeout;
     }
 
-    private sealed class Pending(string From, string To, string Key, bool IsChecked, TimeSpan SentAt)
+    private sealed class Pending(string from, string to, string key, bool isChecked, TimeSpan sentAt)
     {
-        public string From { get; } = From;
+        public string From => from;
 
-        public string To { get; } = To;
+        public string To => to;
 
-        public string Key { get; } = Key;
+        public string Key => key;
 
-        public bool IsChecked { get; } = IsChecked;
+        public bool IsChecked => isChecked;
 
-        public TimeSpan SentAt { get; } = SentAt;
+        public TimeSpan SentAt => sentAt;
 
-        /// <summary>When it became its sender's oldest, or when its last back-off ends at the latest.</summary>
+        /// <summary>
+        /// When it became its sender's oldest, or when its last back-off ends at the latest.
+        /// </summary>
         public TimeSpan ReadyAt { get; set; }
 
         /// <summary>The most time that the claims and handlers before it have needed since.</summary>

@@ -4,7 +4,9 @@ using Xunit.Abstractions;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Banking;
 
-/// <summary>The real engine, delivery and erase move money, under wrong clocks and a failing service.</summary>
+/// <summary>
+/// The real engine, delivery and erase move money, under wrong clocks and a failing service.
+/// </summary>
 public sealed class BankSimulationTests(ITestOutputHelper output) : IDisposable
 {
     private readonly VirtualInstance _instance = new(type => type.Namespace == typeof(Account).Namespace);
@@ -22,7 +24,8 @@ public sealed class BankSimulationTests(ITestOutputHelper output) : IDisposable
             long.Parse(first, CultureInfo.InvariantCulture), Sweep.Of(whole: 1000, part: 6), isStormy);
 
         output.WriteLine($"{report}; at most {_mostLate} late; {string.Join(", ", _seen.Order())}");
-        Assert.Superset(new HashSet<string> { "credit", "refund", "erase", "interest", "failed check" }, _seen);
+        string[] wanted = ["credit", "refund", "erase", "interest", "failed check"];
+        Assert.Empty(wanted.Except(_seen));
     }
 
     [Theory]
@@ -39,7 +42,8 @@ public sealed class BankSimulationTests(ITestOutputHelper output) : IDisposable
 
     public void Dispose() => _instance.Dispose();
 
-    private SimulationReport Run(long firstSeed, int seeds, bool isStormy, DeliveryBug bug = DeliveryBug.None) =>
+    private SimulationReport Run(
+        long firstSeed, int seeds, bool isStormy, DeliveryBug bug = DeliveryBug.None) =>
         Simulator.Run(
             () => new BankJournal(() => _bank!.Judge),
             cluster =>

@@ -38,7 +38,8 @@ public sealed class EraseWaitTests : BankTest
         var (dropped, seconds) = Erase("ann");
 
         Assert.InRange(seconds, 30, 30.1);
-        Assert.Matches(@"drops 1 pending message: '\$from/account-ann/r0+2\.0003' to 'account/bob'\.$", dropped);
+        Assert.Matches(
+            @"drops 1 pending message: '\$from/account-ann/r0+2\.0003' to 'account/bob'\.$", dropped);
     }
 
     [Theory]
@@ -103,7 +104,9 @@ public sealed class EraseWaitTests : BankTest
         var refusal = Assert.Throws<CommandNotAppliedException>(() => Erase("ann"));
 
         Assert.IsType<MessagesPendingException>(refusal.InnerException);
-        Assert.Matches("removed nothing.* 2 pending messages.*'raftakka-journal erase'.* \"account/ann\"", refusal.Message);
+        Assert.Matches(
+            "removed nothing.* 2 pending messages.*'raftakka-journal erase'.* \"account/ann\"",
+            refusal.Message);
         Assert.Equal(3, Pending().Count);
     }
 

@@ -100,8 +100,8 @@ public sealed class DeclarationTests
     internal sealed class ThirdTimeLucky : Aggregate<int>
     {
         public ThirdTimeLucky()
-            : base(0) => HandleMessage<string>(
-                (_, _, context) => context.Attempt < 3 ? throw new IOException("Down.") : Store(context.Attempt));
+            : base(0) => HandleMessage<string>((_, _, context) =>
+                context.Attempt < 3 ? throw new IOException("Down.") : Store(context.Attempt));
 
         protected override int Apply(int state, object stored) => state;
     }

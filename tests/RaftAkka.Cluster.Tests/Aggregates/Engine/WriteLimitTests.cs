@@ -59,7 +59,7 @@ public sealed class WriteLimitTests : CartTest
         Assert.Equal(1 + Most, Encode(Most).After.Highest);
         Assert.Matches("has 65537 events", Assert.Throws<ArgumentException>(() => Encode(Most + 1)).Message);
 
-        Proposal Encode(int events) => new DecisionEncoder("ann", new Cart(), Clock.GetUtcNow(), Services).Encode(
+        Proposal Encode(int events) => new DecisionEncoder("ann", new Cart(), default, Services).Encode(
             Command, [new StoreStep([.. Enumerable.Repeat(new Beep(Reading.Works), events)])], Before,
             trace: default);
     }

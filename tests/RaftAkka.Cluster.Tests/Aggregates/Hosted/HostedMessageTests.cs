@@ -90,8 +90,8 @@ public sealed class HostedMessageTests : IDisposable
         await ScheduleOldParcelAsync(application, key);
         await application.Kit.RunRemindersAsync();
 
-        Assert.Equal(
-            ["courier-bob 0 tea 1"], await application.ClientOf<Courier>().QueryAsync("bob", new GetDelivered()));
+        var delivered = await application.ClientOf<Courier>().QueryAsync("bob", new GetDelivered());
+        Assert.Equal(["courier-bob 0 tea 1"], delivered);
     }
 
     [Theory]
@@ -157,7 +157,8 @@ public sealed class HostedMessageTests : IDisposable
     public async Task With_the_option_both_calls_fail_and_remove_nothing()
     {
         AggregateOptions options = null!;
-        await using var application = await StartAsync(own => (options = own).FailEraseIfMessagesPending = true);
+        await using var application =
+            await StartAsync(own => (options = own).FailEraseIfMessagesPending = true);
         var couriers = application.ClientOf<Courier>();
         await couriers.ExecuteAsync("ann", To("bob", new Packet("tea", Always)));
         options.CallTimeout = Soon;
@@ -196,7 +197,8 @@ public sealed class HostedMessageTests : IDisposable
             .SingleAsync()).Stored;
 
         await Within.Eventually(
-            "the first answers", () => region.AwaitsRetryAsync(new("bob", failed.Key, failed.Token, failed.Due)),
+            "the first answers",
+            () => region.AwaitsRetryAsync(new("bob", failed.Key, failed.Token, failed.Due)),
             awaitsRetry => awaitsRetry);
 
         Assert.False(await region.AwaitsRetryAsync(new("bob", failed.Key, failed.Token + 1, failed.Due)));
