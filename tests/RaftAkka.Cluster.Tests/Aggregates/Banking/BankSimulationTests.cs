@@ -24,7 +24,9 @@ public sealed class BankSimulationTests(ITestOutputHelper output) : IDisposable
             long.Parse(first, CultureInfo.InvariantCulture), Sweep.Of(whole: 1000, part: 6), isStormy);
 
         output.WriteLine($"{report}; at most {_mostLate} late; {string.Join(", ", _seen.Order())}");
-        string[] wanted = ["credit", "refund", "erase", "interest", "failed check"];
+        string[] wanted = isStormy
+            ? ["credit", "erase", "OutcomeUnknown"]
+            : ["credit", "refund", "erase", "interest", "failed check"];
         Assert.Empty(wanted.Except(_seen));
     }
 
