@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Security.Cryptography;
 
@@ -8,6 +9,7 @@ namespace RaftAkka.Typed.Shapes;
 internal static class VaryingValues
 {
     // A Random that is made from a seed repeats its numbers, so only the ways to any other one count.
+    [SuppressMessage("ApiDesign", "RS0030", Justification = "It only names the clocks, and reads none.")]
     public static bool IsSource(MemberInfo used) => used switch
     {
         FieldInfo { IsStatic: true } field => field.FieldType == typeof(Random),
