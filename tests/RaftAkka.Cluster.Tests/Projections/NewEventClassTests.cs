@@ -14,7 +14,7 @@ namespace RaftAkka.Cluster.Tests.Projections;
 
 /// <summary>The old release has the only worker, while a new release stores events of a new class.</summary>
 [Needs(Need.RealTime | Need.Sockets)]
-public sealed class NewEventClassTests : IAsyncLifetime
+public sealed class NewEventClassTests : IAsyncLifetime, IDisposable
 {
     private const string Name = "fees";
 
@@ -137,8 +137,9 @@ public sealed class NewEventClassTests : IAsyncLifetime
     public async Task DisposeAsync()
     {
         foreach (var application in Enumerable.Reverse(_running)) await application.DisposeAsync();
-        _folder.Dispose();
     }
+
+    public void Dispose() => _folder.Dispose();
 
     private static Address AddressOf(ProjectingApplication instance) =>
         Akka.Cluster.Cluster.Get(instance.System).SelfAddress;
