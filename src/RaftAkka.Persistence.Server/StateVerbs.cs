@@ -26,6 +26,13 @@ internal sealed class StateVerbs(ToolConsole console)
             + "servers host two groups, you must also pass --group.",
     };
 
+    public static JsonObject SnapshotJson(ServerId server, long index, bool wasThere) => new()
+    {
+        ["server"] = server.Value,
+        ["snapshotIndex"] = index,
+        ["taken"] = !wasThere,
+    };
+
     public Verb Snapshot() => WithGroups(
         new Verb(
             "snapshot",
@@ -84,12 +91,7 @@ internal sealed class StateVerbs(ToolConsole console)
             {
                 var (index, wasThere) = await group.Commands.SnapshotAsync(server.Value, run.Stop);
                 var text = $"{server} {(wasThere ? "already has" : "wrote")} a snapshot up to index {index}";
-                var json = new JsonObject
-                {
-                    ["server"] = server.Value,
-                    ["snapshotIndex"] = index,
-                    ["taken"] = !wasThere,
-                };
+                var json = SnapshotJson(server, index, wasThere);
                 return new GroupOutcome(() => console.Out.WriteLine(text), json);
             });
         return ExitCode.Done;

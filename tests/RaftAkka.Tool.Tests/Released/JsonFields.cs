@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Akka.Event;
 using HdrHistogram;
 using RaftAkka.KeyValue.Data;
@@ -154,16 +155,27 @@ internal static class JsonFields
     {
         using var empty = new TempFolder();
         var failure = new OutcomeUnknownException("No leader answered.");
+        var replica = new ComparedReplica(N1, ReplicaState.Equal, "", "");
         return
         [
             .. OfMemberVerb("journal-member", failure: null, "member", "list"),
             .. OfMemberVerb("journal-member-remove", failure: null, "member", "remove", "n2"),
             .. OfMemberVerb("journal-member-failed", failure, "member", "update", "n2", "n2:2"),
             .. OfMemberVerb("journal-transfer", failure: null, "transfer", "n1"),
+            .. OfGroup("journal-snapshot", StateVerbs.SnapshotJson(N1, 1, wasThere: false)),
+            .. OfGroup("journal-verify", ComparisonTable.ToJson(new(Last.Index, [replica]))),
             .. Printed("journal-inspect", console =>
                 DirectoryVerbs.Inspect(console).Parse([empty.Path, "--json"]).Invoke()),
         ];
     }
+
+    private static IEnumerable<string> OfGroup(string name, JsonObject json) => Printed(name, console =>
+    {
+        var group = new ServerGroup(new("raft"), new FakeCluster());
+        var outcomes = new GroupOutcomes([group], isJson: true, console);
+        outcomes.Add(group, new GroupOutcome(() => { }, json));
+        outcomes.Write();
+    });
 
     private static IEnumerable<string> OfMemberVerb(string document, Exception? failure, params string[] verb)
     {
@@ -218,7 +230,12 @@ internal static class JsonFields
             FailuresTolerated = 1,
             Local = new(1, 1, 1, 1, 1, [new("host", 1)]),
         };
-        return [.. Event("picture", picture), .. Event("history", new EarlierObservations([load], [change]))];
+        return
+        [
+            .. Event("picture", picture),
+            .. Event("picture", picture with { Groups = [new("journal", "n1", HasQuorum: true)] }),
+            .. Event("history", new EarlierObservations([load], [change])),
+        ];
     }
 
     private static IEnumerable<string> Event<T>(string type, T data) => Fields(
