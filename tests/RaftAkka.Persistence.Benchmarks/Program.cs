@@ -16,6 +16,7 @@ const string Usage = """
       aggregate-keys [KEYS]     its aggregates' writes with so many stored keys (default: 10000000)
       aggregate-messages [ROUNDS]
                                 messages a second between its aggregates (default: 5)
+      aggregate-deploy          its first minute after a deploy, with 10,000 aggregates of 1,000 events
       entities [ROUNDS] [DIR]   the CPU time of the wallets' entities: commands with and without ids, reads
                                 with and without confirmation, and beside the builds in DIR (default: 7)
       serializer [ROUNDS]       the CPU time of typed values, beside Akka's JSON (default: 7 rounds)
@@ -51,6 +52,9 @@ switch (args)
         return 0;
     case ["aggregate-messages", ..] when args.Length <= 2 && Number(1, 5) is > 0 and var rounds:
         await MessageRun.RunAsync(rounds);
+        return 0;
+    case ["aggregate-deploy"]:
+        await DeployRun.RunAsync();
         return 0;
     case ["start", ..] when args.Length <= 2 && Number(1, 5) is > 0 and var rounds:
         await ApplicationRun.RunStartsAsync(rounds);

@@ -53,6 +53,9 @@ internal sealed class CounterService : IDisposable
                 $"{address} is ready", () => IsReadyAsync(address), isReady => isReady, StartTimeout);
     }
 
+    /// <summary>Stops all instances gracefully. Another start finds their data.</summary>
+    public Task StopAsync() => Task.WhenAll(_instances.Processes.Select(one => one.StopAsync(StartTimeout)));
+
     public async Task<string[]> ListTuningsAsync() =>
         (await _http.GetFromJsonAsync<string[]>($"http://{Addresses[0]}/tunings"))!;
 
