@@ -3,7 +3,6 @@ using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
-using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Telemetry;
 

@@ -17,7 +17,7 @@ namespace RaftAkka.Cluster.Tests.Aggregates.Releases;
 /// rolled back half-way. The release that stays must have got each event that it lists exactly once.
 /// </summary>
 [Needs(Need.RealTime | Need.Sockets)]
-public sealed class GeneratedFilterTests : IAsyncLifetime
+public sealed class GeneratedFilterTests : IAsyncLifetime, IDisposable
 {
     private const string Name = "wallets";
     private const int Deploys = 6;
@@ -75,8 +75,9 @@ public sealed class GeneratedFilterTests : IAsyncLifetime
     public async Task DisposeAsync()
     {
         foreach (var application in Enumerable.Reverse(_started)) await application.DisposeAsync();
-        _folder.Dispose();
     }
+
+    public void Dispose() => _folder.Dispose();
 
     private static Release NewRelease(Random random)
     {
