@@ -82,7 +82,7 @@ public sealed class RaftCluster : IExtension
         if (IsServer) runtime.OnStop(StopSteps.AwaitStoppingNodes, formation.Departure.WaitForOthersAsync);
         if (!journal.IsEmbedded) ColdStart.HoldRecoveries(system, journalPlan.Client.Settings.Timeout);
         EraseRelay.Start(system, JournalConnection.Of(system, RaftPersistence.JournalPluginId).Erases);
-        RaftReminders.Get(system);
+        IdOwnerRelay.Start(system, JournalConnection.Of(system, RaftReminders.Get(system).Settings.Journal));
         ShardCounts.Of(system).Start();
     }
 

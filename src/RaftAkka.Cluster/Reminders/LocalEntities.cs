@@ -75,10 +75,12 @@ internal sealed class LocalEntities(
         if (_testRegions.TryGetValue(entity.Name, out var region))
             return (await region.Ask<ActorIdentity>(envelope, token).ConfigureAwait(false)).Subject;
 
-        return reminders.Recipients.FindRoute(entity.Name) is { IsProxy: false } route
-            && await reminders.FindFirstAsync(entity, "", token).ConfigureAwait(false) is { } reminder
-            ? await route.IdentifyAsync(reminder, token).ConfigureAwait(false)
-            : null;
+        if (reminders.Recipients.FindRoute(entity.Name) is not { IsProxy: false } route) return null;
+
+        // A reminder without a message only passes an extractor that takes the shard from the id alone.
+        var reminder = await reminders.FindFirstAsync(entity, "", token).ConfigureAwait(false)
+            ?? new Reminder(new(entity.ToString(), Key: ""), reminders.Store);
+        return await route.IdentifyAsync(reminder, token).ConfigureAwait(false);
     }
 
     private async Task<string?> AwaitIdAsync(IActorRef actor, CancellationToken token)

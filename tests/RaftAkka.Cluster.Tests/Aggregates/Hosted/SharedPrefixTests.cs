@@ -5,8 +5,10 @@ using Akka.Cluster.Sharding;
 using Akka.Event;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Entities;
 using RaftAkka.Cluster.Projections;
+using RaftAkka.Persistence;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Up;
@@ -52,7 +54,65 @@ public sealed class SharedPrefixTests : IDisposable
                 .Select(line => line.Split(',')[0]));
     }
 
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public async Task An_erase_through_any_instance_spares_an_entitys_events(bool hasStopped)
+    {
+        await using var first = await StartAsync(Unrelated);
+        await BookAsync(first, "7 a/b");
+        if (hasStopped) await StopAsync(first, "7 a/b");
+        await using var second = await StartAsync(region: null, isServer: false);
+        await second.ClientOf<Course>().QueryAsync("ready", new GetGuests());
+
+        await AssertRefusedAsync(second, "7 a/b", Unrelated);
+        await AssertRefusedAsync(first, "7 a/b", Unrelated);
+
+        Assert.True(await RaftPersistence.Get(second.System).EraseAsync("lesson-7 a/b"));
+    }
+
+    [Fact]
+    public async Task A_region_with_the_usual_name_is_asked_before_any_of_its_entities_has_run()
+    {
+        await using (var earlier = await StartAsync(Lesson.Region)) await BookAsync(earlier, "7");
+        await using var application = await StartAsync(Lesson.Region);
+        await application.ClientOf<Course>().QueryAsync("ready", new GetGuests());
+
+        await AssertRefusedAsync(application, "7", Lesson.Region);
+    }
+
+    [Fact]
+    public async Task An_id_that_the_aggregate_has_written_or_nobody_has_is_erased()
+    {
+        await using var application = await StartAsync(Lesson.Region);
+        var courses = application.ClientOf<Course>();
+        await BookAsync(application, "7");
+        await courses.ExecuteAsync("on-8", new Book("bea"));
+
+        await courses.EraseAsync("on-8");
+        await courses.EraseAsync("on-9");
+
+        Assert.Empty(await application.EventsAsync("lesson-8"));
+        Assert.Single(await application.EventsAsync("lesson-7"));
+    }
+
     public void Dispose() => _folder.Dispose();
+
+    private static async Task AssertRefusedAsync(AggregateApplication caller, string lesson, string region)
+    {
+        var refusal = await Assert.ThrowsAsync<AggregateCallException>(
+            () => caller.ClientOf<Course>().EraseAsync($"on-{lesson}"));
+
+        Assert.Equal(AggregateFailure.Invalid, refusal.Failure);
+        Assert.Contains($"belongs to the entity \"{region}/{lesson}\"", refusal.Message);
+        Assert.Single(await caller.EventsAsync($"lesson-{lesson}"));
+    }
+
+    private static async Task StopAsync(AggregateApplication application, string lesson)
+    {
+        var found = await ActorRegistry.For(application.System).Get<Lesson>()
+            .Ask<ActorIdentity>(new ShardingEnvelope(lesson, new Identify(null)), Patience.Limit);
+        await found.Subject.GracefulStop(Patience.Limit);
+    }
 
     private static Task<Seats> BookAsync(AggregateApplication application, string lesson) =>
         ActorRegistry.For(application.System).Get<Lesson>()
