@@ -103,7 +103,10 @@ internal sealed class History
                 throw new UnusableHistoryException(
                     $"Its events up to number {page.DeletedTo} are deleted, and this journal has no snapshot "
                     + "that covers them.",
-                    "Restore them, or erase the id.", cause: null);
+                    "An import also takes the numbers of rejected writes before an id's first event for "
+                    + "deleted ones. If that is the case, let its actor save a snapshot in the source, and "
+                    + "copy it again. Otherwise restore the events, or erase the id.",
+                    cause: null);
 
             await _services.Scheduler.Switch();
             value = await ApplyAsync(value, page, to).ConfigureAwait(false);

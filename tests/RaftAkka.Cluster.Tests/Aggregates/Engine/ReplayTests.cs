@@ -59,6 +59,7 @@ public sealed class ReplayTests : CartTest
         Start<Cart>();
 
         Fails(Send(new Add("e")), Faulted, "up to number 4 are deleted");
+        Fails(Ask(new GetItems()), Faulted, "save a snapshot in the source, and copy it again");
     }
 
     [Fact]
