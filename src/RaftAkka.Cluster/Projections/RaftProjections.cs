@@ -165,6 +165,7 @@ public sealed class RaftProjections : ProjectionClient, IExtension
             Logging.GetLogger(_system, typeof(RaftProjections)))
         {
             EncodeReminder = change => reminders.Value.Encode([change]),
+            Clock = new EventClock(_system),
             OnEmit = id => prefixes.OnEmit(name, id),
         };
         var monitor = new ProjectionMonitor(_system, plan);
