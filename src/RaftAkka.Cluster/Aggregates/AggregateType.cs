@@ -11,7 +11,19 @@ namespace RaftAkka.Cluster.Aggregates;
 /// <summary>An object of the user's class, with the scope of its services if it has any.</summary>
 internal readonly record struct ScopedAggregate(Aggregate Aggregate, AsyncServiceScope? Scope)
 {
-    public ValueTask DisposeAsync() => Scope?.DisposeAsync() ?? default;
+    // A scope only disposes what it has created itself.
+    public async ValueTask DisposeAsync()
+    {
+        try
+        {
+            if (Aggregate is IAsyncDisposable later) await later.DisposeAsync().ConfigureAwait(false);
+            else (Aggregate as IDisposable)?.Dispose();
+        }
+        finally
+        {
+            if (Scope is { } scope) await scope.DisposeAsync().ConfigureAwait(false);
+        }
+    }
 }
 
 /// <summary>One class of aggregates, as the application has added it. Thread-safe.</summary>
