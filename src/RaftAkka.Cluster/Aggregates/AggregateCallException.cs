@@ -44,4 +44,16 @@ public sealed class AggregateCallException : Exception
 
     /// <summary>The code that the handler has given to <c>Refuse</c>; null for other failures.</summary>
     public string? Code { get; }
+
+    /// <summary>
+    /// Whether the same call, with the same key, may succeed later: after an overload or an outage, or when
+    /// all instances run the same release. If it is true, the caller has made no mistake, even with
+    /// <see cref="AggregateFailure.Invalid"/>.
+    /// </summary>
+    public bool IsTransient
+    {
+        get => field || Failure
+            is AggregateFailure.OutcomeUnknown or AggregateFailure.Overloaded or AggregateFailure.Unavailable;
+        init;
+    }
 }

@@ -1,3 +1,5 @@
+using RaftAkka.Typed.Shapes;
+
 namespace RaftAkka.Cluster.Aggregates;
 
 /// <summary>What an aggregate is asked. The numbers are part of the messages between instances.</summary>
@@ -30,22 +32,22 @@ internal sealed class Handlers(Type aggregate)
     public IReadOnlyDictionary<(InputKind Kind, Type Input), Handler> All => _all;
 
     public static string DescribeMissing(Type aggregate, InputKind kind, Type input) =>
-        $"{aggregate.Name} has no handler for the {input.Name}. Add one in its constructor, with "
+        $"{aggregate.Display()} has no handler for the {input.Display()}. Add one in its constructor, with "
         + (kind == InputKind.Command ? "Handle." : $"Handle{kind}.");
 
     public void Add(InputKind kind, Type input, Handler handler)
     {
         if (_made is not null)
             throw new InvalidOperationException(
-                $"{aggregate.Name} adds a handler while it runs. Add all handlers in the constructor, and "
-                + "let them look at the state.");
+                $"{aggregate.Display()} adds a handler while it runs. Add all handlers in the constructor, "
+                + "and let them look at the state.");
         if (input.IsAbstract || input == typeof(object))
             throw new InvalidOperationException(
-                $"{aggregate.Name} has a handler for the base type {input.Name}, but a handler only gets its "
-                + "exact type. Add one for each subtype.");
+                $"{aggregate.Display()} has a handler for the base type {input.Display()}, but a handler "
+                + "only gets its exact type. Add one for each subtype.");
         if (!_all.TryAdd((kind, input), handler))
             throw new InvalidOperationException(
-                $"{aggregate.Name} has two handlers for the {input.Name}. Join them into one.");
+                $"{aggregate.Display()} has two handlers for the {input.Display()}. Join them into one.");
     }
 
     /// <summary>Call it before the class's code runs outside a handler.</summary>
@@ -57,7 +59,7 @@ internal sealed class Handlers(Type aggregate)
     {
         if (_isClosed)
             throw new InvalidOperationException(
-                $"{aggregate.Name} has called {step.Method} outside its handler, such as in Apply or "
+                $"{aggregate.Display()} has called {step.Method} outside its handler, such as in Apply or "
                 + $"ThenAnswer, where that has no effect. {ChainCure}");
 
         step.Previous = previous;
@@ -87,8 +89,8 @@ internal sealed class Handlers(Type aggregate)
 
         if (made.Find(step => !step.IsReturned) is { } dropped)
             throw new InvalidOperationException(
-                $"The handler of {input.GetType().Name} has called {dropped.Method}, but has not returned "
-                + $"its result. {(last is RefuseStep ? RefusalCure : ChainCure)}");
+                $"The handler of {input.GetType().Display()} has called {dropped.Method}, but has not "
+                + $"returned its result. {(last is RefuseStep ? RefusalCure : ChainCure)}");
         steps.Reverse();
         return steps;
     }

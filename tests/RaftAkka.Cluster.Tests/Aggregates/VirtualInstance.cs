@@ -49,7 +49,7 @@ internal sealed class VirtualInstance : IDisposable
     public EngineServices ServicesOf(
         AggregateType type, IRaftClient journal, TimeProvider clock, Random random,
         Func<bool>? isStopping = null, Func<bool>? isShortOfMemory = null,
-        Func<ReminderChange, DueTime>? dueOf = null)
+        Func<ReminderChange, DueTime>? dueOf = null, ILoggingAdapter? log = null)
     {
         var scheduler = new WorkScheduler(
             clock, action => clock.CreateTimer(_ => action(), null, default, Timeout.InfiniteTimeSpan),
@@ -57,7 +57,7 @@ internal sealed class VirtualInstance : IDisposable
         dueOf ??= change => new DueTime((clock.GetUtcNow() + change.Delay).UtcTicks, Delay: 0);
         var instance = new InstanceServices(
             System.Name, new JournalClient(journal), Values, new EventCodec(Payloads, _adapters, clock),
-            scheduler, NoLogger.Instance)
+            scheduler, log ?? NoLogger.Instance)
         {
             Loads = new LoadLimiter(scheduler, LoadsMax, isShortOfMemory ?? (() => false)),
             Types = new Dictionary<Type, AggregateType> { [type.Class] = type },

@@ -8,6 +8,7 @@ using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Telemetry;
+using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Aggregates.Calling;
 
@@ -94,6 +95,8 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
                 if (outcome is not null && !ReferenceEquals(outcome, TooManyCalls))
                     _full.OnOutcome(id, input.GetType(), outcome);
                 if (outcome is KeyExpired expired) calls.OnKeyExpired(expired);
+                if (outcome is Failed { Failure: AggregateFailure.Invalid } unread)
+                    outcome = JudgeUnread(unread, body);
 
                 // A command that surely is not stored can begin again with a later expiry.
                 if (outcome is not KeyExpired || call.MayCount)
@@ -129,7 +132,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
     }
 
     private Activity? StartSpan(object input) => Traces.IsListening
-        ? Traces.Start($"{Type.Name} {input.GetType().Name}", ActivityKind.Client)
+        ? Traces.Start($"{Type.Name} {input.GetType().Display()}", ActivityKind.Client)
             ?.SetTag("raft.aggregate", Type.Name)
         : null;
 
@@ -144,6 +147,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
             Type.RequireHandler(kind, input.GetType());
             var body = TypedBytes.Of(input, Values.Serializer);
             Values.RequireNoIgnoredValue(input);
+            services.Warnings.CheckSize("The", body.Name, body.Bytes.Length, TypedBytes.BytesMax);
             return (body, key is null ? [] : Fingerprint.Of(input, Values.Serializer));
         }
         catch (Exception e) when (e is not OutOfMemoryException)
@@ -169,6 +173,25 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
             calls.Remove(request.CallId);
             calls.Budget.Return(body.Bytes.Length);
         }
+    }
+
+    // Only the caller can tell whether its own release reads what the aggregate's instance cannot.
+    private Failed JudgeUnread(Failed unread, TypedBytes body)
+    {
+        try
+        {
+            Values.Serializer.FromBinary(body.Bytes, body.Name);
+        }
+        catch (SerializationException)
+        {
+            return unread;
+        }
+
+        return unread with
+        {
+            Reason = $"{unread.Reason} This instance can read it, so retry when both run the same release.",
+            IsOfOtherRelease = true,
+        };
     }
 
     private Failed Refuse()

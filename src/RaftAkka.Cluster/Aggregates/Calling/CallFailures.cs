@@ -1,5 +1,6 @@
 using RaftAkka.Client;
 using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Aggregates.Calling;
 
@@ -7,20 +8,26 @@ namespace RaftAkka.Cluster.Aggregates.Calling;
 internal readonly struct CallFailures(
     AggregateType type, InputKind kind, string id, object input, bool hasKey)
 {
-    private string Subject => $"The {input.GetType().Name} for the {type.Describe(id)}";
+    private string Subject => $"The {input.GetType().Display()} for the {type.Describe(id)}";
 
     /// <param name="failure">That of the last attempt.</param>
     /// <param name="reason">Whole sentences.</param>
     /// <param name="mayCount">Whether another attempt may be stored.</param>
-    public AggregateCallException Of(AggregateFailure failure, string reason, bool mayCount = false)
+    /// <param name="isTransient">Whether it may pass, although its kind of failure usually lasts.</param>
+    public AggregateCallException Of(
+        AggregateFailure failure, string reason, bool mayCount = false, bool isTransient = false)
     {
-        if (kind == InputKind.Query) return new(failure, $"{Subject} has failed. {reason}");
+        if (kind == InputKind.Query)
+            return new(failure, $"{Subject} has failed. {reason}") { IsTransient = isTransient };
         if (failure == AggregateFailure.DoneWithoutAnswer)
             return new(failure, $"{Subject} is done, without an answer. {reason} Query the state.");
 
         // While another command has the key, no attempt of this one can be stored.
         if (!mayCount || failure == AggregateFailure.KeyReused)
-            return new(failure, $"{Subject} has failed. {reason} This call has stored nothing.");
+            return new(failure, $"{Subject} has failed. {reason} This call has stored nothing.")
+            {
+                IsTransient = isTransient,
+            };
 
         var cure = hasKey ? "Retry with the same key." : "Only an idempotency key makes a retry safe.";
         return new(
@@ -32,7 +39,7 @@ internal readonly struct CallFailures(
     {
         Refused(var code, var reason) => new(code, reason),
         AnswerExpired => Of(AggregateFailure.DoneWithoutAnswer, "Its answer has expired."),
-        Failed(var failure, var reason) => Of(failure, reason, call.MayCount),
+        Failed failed => Of(failed.Failure, failed.Reason, call.MayCount, failed.IsOfOtherRelease),
         KeyExpired => Of(
             AggregateFailure.Unavailable,
             "By the journal's time, its generated key has expired. Check the instances' clocks.",
@@ -49,7 +56,9 @@ internal readonly struct CallFailures(
     public CallCanceledException OfCancellation(bool mayCount, CancellationToken token) =>
         new(Of(AggregateFailure.Unavailable, "It was canceled.", mayCount).Message, mayCount, token);
 
+    // The release that has written the answer can read it, so a query may succeed after the deploy.
     public AggregateCallException OfUnreadableAnswer(Exception cause) => Of(
         kind == InputKind.Query ? AggregateFailure.Faulted : AggregateFailure.DoneWithoutAnswer,
-        $"This instance cannot read its answer: {Outcome.ReasonOf(cause)}");
+        $"This instance cannot read its answer: {Outcome.ReasonOf(cause)}",
+        isTransient: kind == InputKind.Query);
 }

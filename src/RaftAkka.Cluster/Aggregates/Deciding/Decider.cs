@@ -60,6 +60,10 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
 
     private static bool HasOutcome(Work work) => work.Outcome is not null;
 
+    // A disk stays full for long, and each quick retry would run the handler again. A message has a back-off.
+    private static Failed OfFullDisk(Exception refusal) =>
+        new(AggregateFailure.Unavailable, Outcome.ReasonOf(refusal));
+
     // Slow handlers must not hold back the answers of those before them. But in an overload, this thread gets
     // little of a core, and short rounds would only add writes. So a round may take half as long as its first
     // command has waited, if that leaves time for the write. Messages must leave turns to the commands.
@@ -141,11 +145,13 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
             spans?.Fail(e);
 
             // A full disk refuses the write before its keys are checked, but a retry has its outcome.
-            if (e is CommandNotAppliedException { Kind: FailureKind.DiskReserved })
+            var isDiskFull = e is CommandNotAppliedException { Kind: FailureKind.DiskReserved };
+            if (isDiskFull)
                 await KeyLookup.RunAsync(services.Journal, cache.Name, [.. batch.Works]).ConfigureAwait(
                     false);
             var isNotApplied = e is CommandNotAppliedException or NotPermittedException;
             if (e is NotPermittedException) FailOrSplit(batch, services.OutcomeOf(e));
+            else if (isDiskFull && batch.Works.First() is WaitingRequest) batch.Fail(OfFullDisk(e));
             else batch.Fail(isNotApplied ? services.OutcomeOf(e) : new InDoubt(Outcome.ReasonOf(e)));
         }
     }

@@ -59,7 +59,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
         catch (Exception e)
         {
             span?.Fail(e);
-            return new Proposal(FailureOf(e, isRead: input is not null), state);
+            return new Proposal(FailureOf(e, input), state);
         }
         finally
         {
@@ -85,7 +85,9 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
     {
         var reason = FormattableString.Invariant(
             $"{Subject} has not ended within {services.Type.Options.HandlerTimeout.TotalSeconds} s, ")
-            + "so its result is ignored. Pass its CancellationToken to its calls, or raise HandlerTimeout.";
+            + "so its result is ignored, but the calls that it has made may still take effect. If it awaits "
+            + "a command to its own aggregate, also through another one, both wait for each other: send a "
+            + "message instead. Otherwise pass its CancellationToken to its calls, or raise HandlerTimeout.";
         services.Scheduler.Post(() =>
         {
             _span?.Abandon(reason);   // Listeners must not run under the shard's lock.
@@ -110,16 +112,23 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
 
     private string MakeKey() => work.KeyFor(services.Type.PersistenceIdOf(id));
 
-    private Outcome FailureOf(Exception cause, bool isRead)
+    private Outcome FailureOf(Exception cause, object? input)
     {
         // An instance that stops disposes the services of its handlers.
         var reason = Outcome.ReasonOf(cause);
         if (services.Instance.IsStopping()) return new Postponed(reason);
 
-        var (failure, fact) = isRead
+        var (failure, fact) = input is not null
             ? (AggregateFailure.Faulted, $"Its handling has thrown {cause.GetType().Name}")
             : (AggregateFailure.Invalid, "The instance with the aggregate cannot read it");
-        return new Failed(failure, $"{fact}: {reason}") { Cause = cause };
+
+        // A caller only sends what its own release has a handler for.
+        return new Failed(failure, $"{fact}: {reason}")
+        {
+            Cause = cause,
+            IsOfOtherRelease =
+                input is not null && !services.Type.IsAsyncByInput.ContainsKey((work.Kind, input.GetType())),
+        };
     }
 
     private Spans? StartSpan() => Spans.Start(

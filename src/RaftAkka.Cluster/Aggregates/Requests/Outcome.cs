@@ -33,7 +33,10 @@ internal abstract record Outcome
             Kind.Answered => new Answered(TypedBytes.Read(ref fields)),
             Kind.Refused => new Refused(fields.Text(), fields.Text()),
             Kind.AnswerExpired => new AnswerExpired(),
-            Kind.Failed => new Failed((AggregateFailure)fields.Number(), fields.Text()),
+            Kind.Failed => new Failed((AggregateFailure)fields.Number(), fields.Text())
+            {
+                IsOfOtherRelease = fields.HasMore && fields.Number() == 1,
+            },
             Kind.Postponed => new Postponed(fields.Text()),
             Kind.InDoubt => new InDoubt(fields.Text()),
             Kind.KeyExpired => new KeyExpired(fields.Number()),
@@ -49,6 +52,8 @@ internal abstract record Outcome
             Answered(var answer) => answer.WriteTo(Begin(Kind.Answered)),
             Refused(var code, var reason) => Begin(Kind.Refused).Text(code).Text(reason),
             AnswerExpired => Begin(Kind.AnswerExpired),
+            Failed(var failure, var reason) { IsOfOtherRelease: true } =>
+                Begin(Kind.Failed).Number((long)failure).Text(reason).Number(1),
             Failed(var failure, var reason) => Begin(Kind.Failed).Number((long)failure).Text(reason),
             Postponed(var reason) => Begin(Kind.Postponed).Text(reason),
             InDoubt(var reason) => Begin(Kind.InDoubt).Text(reason),
@@ -73,6 +78,9 @@ internal sealed record Failed(AggregateFailure Failure, string Reason) : Outcome
 {
     /// <summary>For the log of the aggregate's instance.</summary>
     public Exception? Cause { get; init; }
+
+    /// <summary>Whether the caller's release would have handled it. Release 0.7.0 skips this field.</summary>
+    public bool IsOfOtherRelease { get; init; }
 }
 
 /// <summary>This attempt has stored nothing, and another may succeed.</summary>

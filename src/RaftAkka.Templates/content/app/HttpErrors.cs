@@ -31,6 +31,7 @@ public static class HttpErrors
     private static int? StatusOf(Exception failure) => failure switch
     {
         BadHttpRequestException bad => bad.StatusCode,
+        AggregateCallException { IsTransient: true } => 503,   // Also if a rollout has not finished.
         AggregateCallException { Failure: AggregateFailure.Invalid } => 400,
         AggregateCallException { Code: "not-found" } => 404,
         AggregateCallException { Failure: AggregateFailure.Refused } => 409,

@@ -25,6 +25,8 @@ public sealed class EnvelopeBytesTests
         (new AggregateReply(1, 2, new Refused("k", "n")), "R 0102 05 01 016B 016E"),
         (new AggregateReply(1, 2, new AnswerExpired()), "R 0102 01 02"),
         (new AggregateReply(1, 2, new Failed(AggregateFailure.Overloaded, "n")), "R 0102 04 03 06 016E"),
+        (new AggregateReply(1, 2, new Failed(AggregateFailure.Faulted, "n") { IsOfOtherRelease = true }),
+            "R 0102 05 03 05 016E 01"),
         (new AggregateReply(1, 2, new Postponed("n")), "R 0102 03 04 016E"),
         (new AggregateReply(1, 2, new InDoubt("n")), "R 0102 03 05 016E"),
         (new AggregateReply(1, 2, new KeyExpired(3)), "R 0102 02 06 03"),

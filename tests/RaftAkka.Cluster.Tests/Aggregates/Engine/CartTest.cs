@@ -4,6 +4,7 @@ using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Calling;
 using RaftAkka.Cluster.Aggregates.Deciding;
 using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Tests.Formation;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Tests.Machine;
 using RaftAkka.TestKit.Engine;
@@ -40,6 +41,8 @@ public abstract class CartTest : IDisposable
     private protected JournalLink Link { get; }
 
     private protected Provider Provider { get; } = new();
+
+    private protected RecordedLog Log { get; } = new();
 
     private protected AggregateOptions Options { get; } = new("cart");
 
@@ -86,10 +89,12 @@ public abstract class CartTest : IDisposable
         (Shard, Services) = own;
     }
 
-    private protected AggregateCaller NewCaller()
+    private protected AggregateCaller NewCaller() => NewCaller<PayingCart>();
+
+    private protected AggregateCaller NewCaller<TCart>()
     {
         var calls = new CallTable(Services.Scheduler);
-        return new AggregateCaller(ServicesOf<PayingCart>(), calls, request =>
+        return new AggregateCaller(ServicesOf<TCart>(), calls, request =>
         {
             if (OnTheWay(request) is not { } sent) return;
 
@@ -191,6 +196,6 @@ public abstract class CartTest : IDisposable
         var services = new ServiceCollection().AddSingleton(Provider).BuildServiceProvider();
         return Instance.ServicesOf(
             new(typeof(TCart), "cart", Options, services), Link, Clock, _random, () => IsStopping,
-            () => IsShortOfMemory);
+            () => IsShortOfMemory, log: Log);
     }
 }
