@@ -2,6 +2,7 @@ using System.Collections;
 using System.Diagnostics.Contracts;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Typed;
+using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Aggregates;
 
@@ -57,7 +58,7 @@ public abstract class Aggregate<TState> : Aggregate
     {
         Handlers.Close();
         return Apply((TState)state, stored) ?? throw new InvalidOperationException(
-            $"Apply has returned null for a {stored.GetType().Name}. Return the next state.");
+            $"Apply has returned null for a {stored.GetType().Display()}. Return the next state.");
     }
 
     /// <summary>Returns the state after an event. It must depend on nothing but its arguments.</summary>

@@ -28,8 +28,8 @@ internal static class ChangedFields
             .Select(MemberFinder.NameOf).Order(StringComparer.Ordinal).ToList();
         return changed is []
             ? null
-            : $"{aggregate.Name} changes data in its own fields: {string.Join(", ", changed)}. Each run of a "
-                + "handler gets a new object, so the next run lacks that data. Keep it in the state.";
+            : $"{aggregate.Display()} changes data in its own fields: {string.Join(", ", changed)}. Each run "
+                + "of a handler gets a new object, so the next run lacks that data. Keep it in the state.";
     }
 
     private static bool Sets(MethodInfo method, FieldInfo field) => MethodBodies.Writes(method, field)

@@ -33,7 +33,7 @@ internal sealed class ImmutableState(Assembly[] own)
         var check = new ImmutableState([state.Assembly, aggregate.GetType().Assembly]);
         if (check.FindFault(state, state.Display(), depth: 0) is { } fault)
             throw new InvalidOperationException(
-                $"The state of {aggregate.GetType().Name} must be immutable, but {fault}.");
+                $"The state of {aggregate.GetType().Display()} must be immutable, but {fault}.");
     }
 
     private static bool IsMutableOfDotNet(Type type) => type switch

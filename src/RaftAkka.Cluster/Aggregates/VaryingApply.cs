@@ -16,7 +16,7 @@ internal static class VaryingApply
             "Apply", BindingFlags.Instance | BindingFlags.NonPublic, [type.State, typeof(object)]);
         MemberInfo? last = null;
         return MethodBodies.Reaches(apply, used => VaryingValues.IsSource(last = used))
-            ? $"The Apply of {type.Class.Name} uses {VaryingValues.NameOf(last!)}, so a replay may give "
+            ? $"The Apply of {type.Class.Display()} uses {VaryingValues.NameOf(last!)}, so a replay may give "
                 + "another state than the callers have seen. Take the value in the handler, and store it in "
                 + "the event."
             : null;

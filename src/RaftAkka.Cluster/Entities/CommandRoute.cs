@@ -5,6 +5,7 @@ using RaftAkka.Cluster.AkkaInternals;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Entities;
 using RaftAkka.Settings;
+using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Entities;
 
@@ -87,6 +88,6 @@ internal sealed class CommandRoute
 
     private EntityException Unsent(string fact, string remedy) => new(
         EntityFailure.Rejected,
-        $"The command was not sent. The region's extractor {fact} for this {_command.GetType().Name}. "
+        $"The command was not sent. The region's extractor {fact} for this {_command.GetType().Display()}. "
         + remedy);
 }

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using RaftAkka.Cluster.AkkaInternals;
 using RaftAkka.Persistence.Entities;
+using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Entities;
 
@@ -80,7 +81,7 @@ internal sealed class EntityRequest(EntityValues values, IActorRef region, objec
             // The entity has passed on the timeout of a request of its own.
             throw new EntityException(
                 EntityFailure.OutcomeUnknown,
-                $"The entity has answered a {command.GetType().Name} with a timeout: "
+                $"The entity has answered a {command.GetType().Display()} with a timeout: "
                 + $"{FailureAnswers.Reason(e)} The command may still take effect.");
         }
     }
@@ -98,12 +99,12 @@ internal sealed class EntityRequest(EntityValues values, IActorRef region, objec
 
     private EntityException UnknownFailure() => new(
         EntityFailure.Faulted,
-        $"The entity has answered a {command.GetType().Name} with a Status.Failure that arrived without an "
-        + "exception. The command may have stored events.");
+        $"The entity has answered a {command.GetType().Display()} with a Status.Failure that arrived without "
+        + "an exception. The command may have stored events.");
 
     public EntityException Silence(TimeSpan timeout) => new(
         EntityFailure.OutcomeUnknown,
-        $"The entity has not answered a {command.GetType().Name} within {timeout.TotalSeconds} s. "
+        $"The entity has not answered a {command.GetType().Display()} within {timeout.TotalSeconds} s. "
         + "The command may still take effect."
         + (Change is null ? "" : $" It does not reach another node as it was sent: {Change}"));
 

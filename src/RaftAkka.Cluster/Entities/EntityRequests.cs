@@ -1,5 +1,6 @@
 using Akka.Actor;
 using RaftAkka.AkkaInternals;
+using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Entities;
 
@@ -60,6 +61,6 @@ public static class EntityRequests
 
     private static EntityException WrongAnswer<TAnswer>(object command, object answer, string? cure) => new(
         EntityFailure.Faulted,
-        $"The entity has answered a {command.GetType().Name} with a {answer.GetType().Name}, and the caller "
-        + $"expects a {typeof(TAnswer).Name}.", cure);
+        $"The entity has answered a {command.GetType().Display()} with a {answer.GetType().Display()}, and "
+        + $"the caller expects a {typeof(TAnswer).Display()}.", cure);
 }

@@ -182,7 +182,8 @@ internal sealed class EntityValues : IExtension
 
         return (_system.Serialization.FindSerializerFor(value), bytes);
 
-        EntityException Failure(string fact) => new(kind, $"{outcome} Its {value.GetType().Name} {fact}");
+        EntityException Failure(string fact) =>
+            new(kind, $"{outcome} Its {value.GetType().Display()} {fact}");
     }
 
     private sealed class Registration : ExtensionIdProvider<EntityValues>

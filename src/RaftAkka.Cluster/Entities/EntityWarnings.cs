@@ -13,6 +13,8 @@ internal sealed class EntityWarnings(ILoggingAdapter log)
 
     private readonly ConcurrentDictionary<(Type Subject, string Template), bool> _logged = new();
 
+    public DoubtfulEvents DoubtfulEvents { get; } = new(log);
+
     public void OfChangedMessage(Type message, string change) => Once(
         LogId.ChangedInTransit, message, change,
         "A {0} would arrive changed on another node, so its requests fail between nodes. {1} "

@@ -4,6 +4,7 @@ using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Settings;
+using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Entities;
 
@@ -18,7 +19,7 @@ internal sealed class FailureAnswers(string persistenceId)
 
     public EntityException OfUnhandled(object command) => new(
         EntityFailure.Rejected,
-        $"{Entity} has no handler for a {command.GetType().Name} in its state.", Nothing);
+        $"{Entity} has no handler for a {command.GetType().Display()} in its state.", Nothing);
 
     public EntityException OfPipedFailure(Exception cause) => new(
         EntityFailure.Faulted,

@@ -5,6 +5,7 @@ using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
+using RaftAkka.Typed.Shapes;
 using RaftAkka.UserCode;
 
 namespace RaftAkka.Cluster.Entities;
@@ -25,12 +26,12 @@ internal sealed class Inbox(ActorSystem system, ILoggingAdapter log)
     public void WarnOfMissingHandler(Reminder reminder) => log.Warning(
         LogId.ReminderUnhandled,
         "The entity has no handler for the {0} in {1}, which stays pending. Add one with Reminded.",
-        reminder.Message.GetType().Name, ReminderText.Of(reminder.Stored));
+        reminder.Message.GetType().Display(), ReminderText.Of(reminder.Stored));
 
     // Akka logs the exception with its stack, but without the reminder.
     public void WarnOfFailure(Reminder reminder, Exception cause) => log.Warning(
         LogId.ReminderHandlerFailed, "The entity's handler has thrown {0} for the {1} in {2}: {3}",
-        cause.GetType().Name, reminder.Message.GetType().Name, ReminderText.Of(reminder.Stored),
+        cause.GetType().Name, reminder.Message.GetType().Display(), ReminderText.Of(reminder.Stored),
         MessageText.Line(UserFailure.Printable(cause).Message));
 
     /// <returns>

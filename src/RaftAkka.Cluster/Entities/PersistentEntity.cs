@@ -349,6 +349,7 @@ public abstract class PersistentEntity<TState> : PersistentEntityBase
 
         if (!_dispatcher.IsInHandler(Log)) return;
 
+        foreach (var one in events) _values.Warnings.DoubtfulEvents.Check(GetType(), one);
         _writer.Begin(Current, events, reminders, onStored);
         _dispatcher.CheckWriteBesideErase();
     }

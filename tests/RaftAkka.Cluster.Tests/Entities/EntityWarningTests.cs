@@ -28,6 +28,16 @@ public sealed class EntityWarningTests(TwoNodes nodes)
     }
 
     [Fact]
+    public async Task A_tuple_that_is_stored_as_one_event()
+    {
+        var entity = nodes.Start<Pairing>();
+
+        Assert.Equal((1, 2), (await entity.AskAsync("a"), await entity.AskAsync("b")));
+
+        Assert.Single(nodes.Home.LinesWith("Pairing stores a ValueTuple<String, String> as one event"));
+    }
+
+    [Fact]
     public async Task A_handler_of_recovered_events_without_one_for_snapshots()
     {
         await nodes.Start<Freezing>().AskAsync(0);
@@ -181,5 +191,13 @@ public sealed class EntityWarningTests(TwoNodes nodes)
                 return service;
             }
         }
+    }
+
+    private sealed class Pairing : PersistentEntity<int>
+    {
+        public Pairing(string id) : base(id, 0) =>
+            Command<string>(text => Store((text, text), count => count));
+
+        protected override int Apply(int state, object stored) => state + 1;
     }
 }

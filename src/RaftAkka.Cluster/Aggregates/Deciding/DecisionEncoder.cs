@@ -8,6 +8,7 @@ using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
+using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
@@ -33,7 +34,8 @@ internal readonly struct DecisionEncoder(
 
     public Proposal Encode(Work work, List<Step> steps, CommittedState before, ActivityContext trace)
     {
-        if (work.Kind == InputKind.Query) return new Proposal(OutcomeOf(steps, before.Value), before);
+        if (work.Kind == InputKind.Query)
+            return new Proposal(OutcomeOf(work, steps, before.Value), before);
 
         var (events, changes) = (new List<object>(1), new List<ReminderChange>());
         foreach (var step in steps)
@@ -43,20 +45,29 @@ internal readonly struct DecisionEncoder(
             if (step is ReminderStep reminder) changes.Add(ReminderOf(reminder));
         }
 
-        foreach (var one in events) services.Instance.Values.RequireNoIgnoredValue(one);
+        foreach (var one in events)
+        {
+            services.Instance.Values.RequireNoIgnoredValue(one);
+            services.Instance.DoubtfulEvents.Check(services.Type.Class, one);
+        }
+
         var (encoded, state) =
             services.Instance.Events.EncodeAndApply(aggregate, _persistenceId, before, events);
-        var outcome = OutcomeOf(steps, state);
+        var outcome = OutcomeOf(work, steps, state);
         var isTraced = changes.Count > 0 && trace.TraceFlags.HasFlag(ActivityTraceFlags.Recorded);
         var decision = new StoredDecision(
-            work.CauseWith(outcome), encoded, EncodeChanges(changes), isTraced ? Spans.Encode(trace) : []);
+            work.CauseWith(outcome), encoded, EncodeChanges(work, changes),
+            isTraced ? Spans.Encode(trace) : []);
         var after = before with
         {
             Value = state,
             Revision = before.Revision + 1,
             Highest = before.Highest + events.Count,
         };
-        return new Proposal(outcome, after) { Bytes = BytesOf(decision, events.Count), Changes = changes };
+        var bytes = BytesOf(decision, events.Count);
+        services.Warnings.CheckSize(
+            "The decision for a", work.Name, bytes.Length, JournalLimits.WriteBytesMax);
+        return new Proposal(outcome, after) { Bytes = bytes, Changes = changes };
     }
 
     private static byte[] BytesOf(StoredDecision decision, int events)
@@ -76,25 +87,27 @@ internal readonly struct DecisionEncoder(
             : throw new ArgumentException(
                 $"The refusal has {bytes} bytes; the limit is {TypedBytes.BytesMax}. Shorten its reason.");
 
-    private Outcome OutcomeOf(List<Step> steps, object state)
+    private Outcome OutcomeOf(Work work, List<Step> steps, object state)
     {
         Outcome outcome = steps switch
         {
             [RefuseStep refusal] => RefusalOf(refusal),
-            [.., AnswerStep answer] => AnswerOf(answer.From(state)),
+            [.., AnswerStep answer] => AnswerOf(work, answer.From(state)),
             _ => new Answered(TypedBytes.Null),
         };
         services.Storing.InitialState.RequireUnchanged();
         return outcome;
     }
 
-    private Answered AnswerOf(object? answer)
+    private Answered AnswerOf(Work work, object? answer)
     {
         if (answer is not null) services.Instance.Values.RequireNoIgnoredValue(answer);
-        return new Answered(TypedBytes.Of(answer, services.Instance.Values.Serializer));
+        var typed = TypedBytes.Of(answer, services.Instance.Values.Serializer);
+        services.Warnings.CheckSize("The answer to a", work.Name, typed.Bytes.Length, TypedBytes.BytesMax);
+        return new Answered(typed);
     }
 
-    private byte[] EncodeChanges(List<ReminderChange> changes)
+    private byte[] EncodeChanges(Work work, List<ReminderChange> changes)
     {
         foreach (var change in changes)
         {
@@ -102,7 +115,13 @@ internal readonly struct DecisionEncoder(
             if (change.Message is { } message) services.Instance.Values.RequireNoIgnoredValue(message);
         }
 
-        return changes is [] ? [] : services.Instance.EncodeReminders(changes);
+        var edits = changes is [] ? [] : services.Instance.EncodeReminders(changes);
+        if (edits.Length > JournalLimits.ReminderBytesMax / 2)
+            services.Warnings.CheckSize(
+                "A message or reminder of the decision for a", work.Name,
+                ReminderEdit.ReadAll(edits).Max(edit => edit.Reminder.Message.Length),
+                JournalLimits.ReminderBytesMax);
+        return edits;
     }
 
     private ReminderChange MessageOf(SendStep send, long revision, int index) => ReminderChange.Schedule(
@@ -121,8 +140,8 @@ internal readonly struct DecisionEncoder(
     {
         var target = services.Instance.Types.GetValueOrDefault(send.Aggregate)
             ?? throw new InvalidOperationException(
-                $"It sends a message to {send.Aggregate.Name}, which this instance lacks. Call "
-                + $"AddAggregate<{send.Aggregate.Name}>.");
+                $"It sends a message to {send.Aggregate.Display()}, which this instance lacks. Call "
+                + $"AddAggregate<{send.Aggregate.Display()}>.");
         AggregateType.RequireId(send.Id);
         target.RequireHandler(InputKind.Message, send.Message.GetType());
         return target.RecipientOf(send.Id);

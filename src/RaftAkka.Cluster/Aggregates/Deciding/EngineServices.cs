@@ -4,6 +4,7 @@ using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Cluster.Aggregates.Values;
+using RaftAkka.Cluster.Entities;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Telemetry;
@@ -16,6 +17,8 @@ internal sealed record InstanceServices(
     ILoggingAdapter Log)
 {
     public RequestBudget Waiting { get; } = new(RequestBudget.WaitingMax);
+
+    public DoubtfulEvents DoubtfulEvents { get; } = new(Log);
 
     public LoadLimiter Loads { get; init; } = new(Scheduler, loadsMax: 32, isShortOfMemory: () => false);
 

@@ -7,6 +7,7 @@ using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Telemetry;
+using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
@@ -105,7 +106,7 @@ internal sealed class PendingMessage : Work
         try
         {
             var type = _input.Value.GetType();
-            (Name, IsAsync) = (type.Name, services.Type.IsAsync(Kind, type));
+            (Name, IsAsync) = (type.Display(), services.Type.IsAsync(Kind, type));
         }
         catch (Exception)
         {

@@ -5,6 +5,7 @@ using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence;
 using RaftAkka.Typed;
+using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Aggregates.Sharding;
 
@@ -79,6 +80,7 @@ internal sealed class AggregateClient<TAggregate>(AggregateHost host, TimeSpan t
     {
         try
         {
+            _ = host.EarlyCalls.WatchAsync(host.Regions, typeof(TAggregate).Display());
             var regions = await host.Regions.WaitAsync(timeout, token).ConfigureAwait(false);
             return _region = regions[typeof(TAggregate)];
         }
@@ -86,9 +88,8 @@ internal sealed class AggregateClient<TAggregate>(AggregateHost host, TimeSpan t
         {
             throw new AggregateCallException(
                 AggregateFailure.Unavailable,
-                $"The aggregates of {typeof(TAggregate).Name} have not started, so this call has stored "
-                + "nothing. They start with the host, if AddAkka calls WithRaftCluster. Within AddAkka, "
-                + "call them from an AddStartup after that, and not from WithActors.");
+                $"The aggregates of {typeof(TAggregate).Display()} have not started, so this call has stored "
+                + $"nothing. {EarlyCallWarning.Advice}");
         }
     }
 }

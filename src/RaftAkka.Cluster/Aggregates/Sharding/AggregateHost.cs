@@ -2,6 +2,8 @@ using System.Reflection;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using RaftAkka.Cluster.Aggregates.Calling;
 using RaftAkka.Cluster.Aggregates.Deciding;
 using RaftAkka.Cluster.Aggregates.Requests;
@@ -29,6 +31,8 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
     /// <summary>The region of each class, once the actor system has started.</summary>
     public Task<Dictionary<Type, AggregateRegion>> Regions => _regions.Task;
 
+    public EarlyCallWarning EarlyCalls { get; } = new(services.GetService<ILoggerFactory>());
+
     public void Start(ExtendedActorSystem system)
     {
         if (Regions.IsCompleted) return;
@@ -42,6 +46,8 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
             instance.Log.Warning(LogId.AggregateFieldsChanged, "{0}", warning);
         foreach (var warning in types.Select(VaryingApply.FindIn).OfType<string>())
             instance.Log.Warning(LogId.AggregateApplyVaries, "{0}", warning);
+        foreach (var warning in types.SelectMany(instance.Values.FindLookAlikes))
+            instance.Log.Warning(LogId.CommandsLookAlike, "{0}", warning);
 
         var calls = new CallTable(instance.Scheduler);
         var shards = types.ToDictionary(type => type.Name, type => type.Options.Shards);
@@ -102,7 +108,7 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         var section = system.Settings.Config.GetConfig(plugin);
         var events = new EventCodec(
             Payloads.Of(system, plugin, section, connection.ReadsBack),
-            Akka.Persistence.Persistence.Instance.Apply(system).AdaptersFor(plugin), scheduler.Clock);
+            Akka.Persistence.Persistence.Instance.Apply(system).AdaptersFor(plugin), new EventClock(system));
         return new InstanceServices(
             system.Name, connection.Client, new InputValues(system), events, scheduler,
             Logging.GetLogger(system, typeof(Aggregate)))

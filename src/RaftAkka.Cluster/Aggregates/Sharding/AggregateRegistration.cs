@@ -1,5 +1,6 @@
 using System.Text;
 using RaftAkka.Settings;
+using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Aggregates.Sharding;
 
@@ -11,7 +12,7 @@ internal sealed record AggregateRegistration(Type Class, string Name, AggregateO
 
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public void Check(IEnumerable<AggregateRegistration> earlier) => SettingRules.Require(
-        $"The options of the aggregate {Class.Name}",
+        $"The options of the aggregate {Class.Display()}",
         FindMistakes().ToList() is [_, ..] own ? own : [.. earlier.SelectMany(FindClashes)]);
 
     private static bool Fits(string? text) =>
@@ -45,10 +46,11 @@ internal sealed record AggregateRegistration(Type Class, string Name, AggregateO
         if (other.Class == Class)
             yield return $"The class is already added, as '{other.Name}'. Add it once.";
         else if (other.Name == Name || other.Options.Region == Options.Region)
-            yield return $"{other.Class.Name} has the same name or Region. Choose another.";
+            yield return $"{other.Class.Display()} has the same name or Region. Choose another.";
         else if (mine.StartsWith(theirs, StringComparison.Ordinal)
             || theirs.StartsWith(mine, StringComparison.Ordinal))
-            yield return $"Its ids begin with '{mine}', and those of {other.Class.Name} with '{theirs}', so "
-                + "two aggregates could share their events. Give the newer class another name or IdPrefix.";
+            yield return $"Its ids begin with '{mine}', and those of {other.Class.Display()} with "
+                + $"'{theirs}', so two aggregates could share their events. Give the newer class another "
+                + "name or IdPrefix.";
     }
 }

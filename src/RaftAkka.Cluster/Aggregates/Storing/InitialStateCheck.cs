@@ -39,7 +39,7 @@ internal sealed class InitialStateCheck(AggregateType type, TypedValueSerializer
         if (_sample is not null && _hash is not null && HashOf(type, serializer) != _hash
             && _sample.FindChange() is { } member)
             throw new InvalidOperationException(
-                $"The ids of {type.Class.Name} share their initial state, and {member} has changed in it. "
-                + "Create the initial state in the constructor, and let Apply return a new state.");
+                $"The ids of {type.Class.Display()} share their initial state, and {member} has changed in "
+                + "it. Create the initial state in the constructor, and let Apply return a new state.");
     }
 }

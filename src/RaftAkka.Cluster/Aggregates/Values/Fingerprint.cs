@@ -34,6 +34,19 @@ internal sealed class Fingerprint(TypedValueSerializer serializer)
         return SHA256.HashData(fields.Written)[..Bytes];
     }
 
+    /// <summary>What a value adds to the fingerprint of a command that has it in such a member.</summary>
+    public static byte[] OfPart(object? value, Shape declared, TypedValueSerializer serializer)
+    {
+        using var fields = new Packer();
+        new Fingerprint(serializer).Write(fields, value, declared, depth: 0);
+        return fields.ToArray();
+    }
+
+    public static bool Covers(Slot member) => !member.IsCache && !IsExempt.GetOrAdd(member, HasAttribute);
+
+    /// <summary>Whether the order of the items in such a collection is left out.</summary>
+    public static bool IsSetOrDictionary(Type collection) => collection.ArgumentsAs(Unordered) is not null;
+
     private void WriteWithName(Packer fields, object value, int depth) =>
         Write(fields.Text(serializer.Manifest(value)), value, serializer.ShapeOf(value), depth);
 
@@ -86,7 +99,7 @@ internal sealed class Fingerprint(TypedValueSerializer serializer)
     {
         foreach (var member in shape.Members.OrderBy(member => member.StoredName, StringComparer.Ordinal))
         {
-            if (member.IsCache || IsExempt.GetOrAdd(member, HasAttribute)) continue;
+            if (!Covers(member)) continue;
 
             var part = member.GetFilled(value);
             var isDefault = shape.Construction.IsDefault(member, part)
@@ -109,7 +122,7 @@ internal sealed class Fingerprint(TypedValueSerializer serializer)
         }
 
         // The order of a set differs between processes. An interface may hold one, or a list.
-        if (value.GetType().ArgumentsAs(Unordered) is not null
+        if (IsSetOrDictionary(value.GetType())
             || shape is { IsCollectionInterface: false, Container.IsOrdered: false })
             items.Sort((left, right) => left.AsSpan().SequenceCompareTo(right));
         fields.Number(items.Count);

@@ -26,14 +26,19 @@ internal sealed class InputValues(ExtendedActorSystem system)
         foreach (var value in requests.Select(input => input.Input).Append(type.SampleState.GetType()))
             if (Serializer.Names.Of(value) is null)
                 throw new InvalidOperationException(
-                    $"{type.Class.Name} uses the {value.Display()}, which is no typed value: "
+                    $"{type.Class.Display()} uses the {value.Display()}, which is no typed value: "
                     + Serializer.Names.WhyUnnamed(value));
 
         if (Serializer.DifferenceOf(type.SampleState, type.Sample().InitialState) is { } member)
             throw new InvalidOperationException(
-                $"The initial state of {type.Class.Name} has another {member} each time, so a replay would "
-                + "give another state. Begin with a constant, and store a time or a new id in an event.");
+                $"The initial state of {type.Class.Display()} has another {member} each time, so a replay "
+                + "would give another state. Begin with a constant, and store a time or a new id in an "
+                + "event.");
     }
+
+    /// <summary>The warnings of commands that an idempotency key cannot tell apart.</summary>
+    public IEnumerable<string> FindLookAlikes(AggregateType type) =>
+        LookAlikeCommands.FindIn(type, Serializer);
 
     /// <exception cref="SerializationException">An ignored member is set.</exception>
     public void RequireNoIgnoredValue(object input)

@@ -1,6 +1,7 @@
 using System.Runtime.Serialization;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Typed;
+using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Aggregates.Values;
 
@@ -33,6 +34,6 @@ internal sealed record TypedBytes(string Name, byte[] Bytes)
             TAnswer answer => answer,
             null when default(TAnswer) is null => default!,
             _ => throw new SerializationException(
-                $"It is {(Name is "" ? "null" : $"a {Name}")}, and no {typeof(TAnswer).Name}."),
+                $"It is {(Name is "" ? "null" : $"a {Name}")}, and no {typeof(TAnswer).Display()}."),
         };
 }

@@ -150,7 +150,7 @@ internal enum LogId
     AggregatesMismatched = 866, // An instance has another number of shards, or still has the entity's region.
     AggregateReadFailed = 867, // A load of an aggregate, or a read of its keys or messages, has failed.
     EraseDropsMessages = 868, // An erase drops pending messages, or cannot tell whether it does.
-    AggregateCallBeforeStart = 875, // A call to an aggregate waits for a host that has not begun to start.
+    AggregateCallBeforeStart = 875, // A call waits for the start of the aggregates, as before app.Run.
     CommandsLookAlike = 876, // An idempotency key cannot tell some commands of one type apart.
     DoubtfulEvent = 877, // A handler stores a value that is hardly meant as an event, such as a tuple.
     ValueNearLimit = 878, // A command, an answer or a decision has passed half of its size limit.

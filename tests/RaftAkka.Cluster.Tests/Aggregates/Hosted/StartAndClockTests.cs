@@ -1,0 +1,158 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Akka.Event;
+using Akka.Hosting;
+using Akka.Persistence.Query;
+using Akka.Streams;
+using Akka.Streams.Dsl;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Cluster.Entities;
+using RaftAkka.Cluster.Projections;
+using RaftAkka.Cluster.Tests.Entities;
+using RaftAkka.Testing.Disks;
+using RaftAkka.Typed;
+using LogLevel = Microsoft.Extensions.Logging.LogLevel;
+
+namespace RaftAkka.Cluster.Tests.Aggregates.Hosted;
+
+/// <summary>What an application is told around its start, and the time of its events in a test.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
+public sealed class StartAndClockTests : IDisposable
+{
+    private readonly TempFolder _folder = new();
+
+    [Fact]
+    public async Task A_call_before_the_start_of_the_host_says_early_what_it_waits_for()
+    {
+        using var log = new FirstWarning();
+        using var stop = new CancellationTokenSource();
+        await using var services = new ServiceCollection().AddLogging(logging => logging.AddProvider(log))
+            .AddAggregate<Desk>("desk", options => options.CallTimeout = Patience.Limit)
+            .BuildServiceProvider();
+
+        var seeding = services.GetRequiredService<IAggregateClient<Desk>>()
+            .ExecuteAsync("a", new Trade(Side.Buy), cancellationToken: stop.Token);
+
+        Assert.Same(log.Line, await Task.WhenAny(log.Line, seeding));
+        Assert.Contains("await app.StartAsync()", await log.Line, StringComparison.Ordinal);
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => seeding);
+    }
+
+    [Fact]
+    public async Task The_start_names_the_commands_that_a_key_cannot_tell_apart()
+    {
+        Recorder? log = null;
+
+        await using var application = await StartAsync(akka => akka
+            .AddHocon("akka { loglevel = WARNING, loggers = [] }", HoconAddMode.Prepend)
+            .WithActors((system, _) => system.EventStream.Subscribe(log = new(system), typeof(Warning))));
+
+        Assert.Collection(
+            log!.Messages.Select(line => $"{((Warning)line).Message}")
+                .Where(line => line.Contains("KeyReused", StringComparison.Ordinal))
+                .Order(StringComparer.Ordinal),
+            line => Assert.Matches("Basket .* Side.Buy .* Side.Sell", line),
+            line => Assert.Matches("Rank .* order of an? OrderedDictionary<String, Int32>", line),
+            line => Assert.Matches("Trade .* Side.Buy .* Side.Sell", line));
+    }
+
+    [Fact]
+    public async Task Events_have_the_time_of_the_test_once_that_is_ahead()
+    {
+        await using var application = await StartAsync();
+        var (system, start) = (application.System, TimeProvider.System.GetUtcNow());
+        await application.ClientOf<Desk>().ExecuteAsync("today", new Trade(Side.Buy));
+
+        await application.Kit.AdvanceAsync(TimeSpan.FromDays(3));
+        await application.ClientOf<Desk>().ExecuteAsync("later", new Trade(Side.Buy));
+        await system.ActorOf(Props.Create(() => new Lesson("later")))
+            .AskEntityAsync<Seats>(new Book("ann"), Patience.Limit);
+        RaftProjections.Get(system).Start("copies", (envelope, context) =>
+        {
+            if (envelope.PersistenceId == "desk-later") context.Emit("copy", envelope.Event);
+            return Task.CompletedTask;
+        });
+
+        var times = await application.Queries.AllEvents(Offset.NoOffset()).Take(4)
+            .Select(stored => stored.Timestamp).RunWith(Sink.Seq<long>(), system.Materializer());
+        Assert.InRange(times[0], start.UtcTicks, start.AddDays(1).UtcTicks);
+        Assert.All(times.Skip(1), time => Assert.Equal(application.Kit.Now.UtcTicks, time));
+    }
+
+    public void Dispose() => _folder.Dispose();
+
+    private Task<AggregateApplication> StartAsync(Action<AkkaConfigurationBuilder>? configure = null) =>
+        AggregateApplication.StartAsync(
+            cluster => cluster.DataDirectory = _folder.Path,
+            services => services.AddAggregate<Desk>("desk", options => options.CallTimeout = Patience.Limit),
+            configure);
+
+    internal sealed class Side
+    {
+        public static readonly Side Buy = new();
+        public static readonly Side Sell = new();
+
+        private Side()
+        {
+        }
+    }
+
+    internal sealed class Unit
+    {
+        public static readonly Unit Metre = new("m");
+        public static readonly Unit Second = new("s");
+
+        private Unit(string symbol) => Symbol = symbol;
+
+        public string Symbol { get; }
+    }
+
+    internal sealed record Trade(Side Side) : ICommand;
+
+    internal sealed record Basket(IReadOnlyList<Trade> Trades) : ICommand;
+
+    internal sealed record Rank(OrderedDictionary<string, int> Bids) : ICommand;
+
+    internal sealed record Sound(
+        Unit Unit, SortedDictionary<string, int> Sorted, ImmutableSortedSet<int> Set,
+        Dictionary<int, int> Any, [property: MayDifferOnRetry] Side Hint) : ICommand;
+
+    private sealed class Desk : Aggregate<Seats>
+    {
+        public Desk() : base(new Seats([]))
+        {
+            Handle<Trade>((_, _) => Store(new Arrival("ann")));
+            Handle<Basket>((_, _) => NoChanges);
+            Handle<Rank>((_, _) => NoChanges);
+            Handle<Sound>((_, _) => NoChanges);
+        }
+
+        protected override Seats Apply(Seats state, object stored) => state;
+    }
+
+    private sealed class FirstWarning : ILoggerProvider, ILogger
+    {
+        private readonly TaskCompletionSource<string> _line =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public Task<string> Line => _line.Task;
+
+        public ILogger CreateLogger(string categoryName) => this;
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => logLevel == LogLevel.Warning;
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception,
+            Func<TState, Exception?, string> formatter) => _line.TrySetResult(formatter(state, exception));
+
+        public void Dispose()
+        {
+        }
+    }
+}
