@@ -5,7 +5,8 @@ namespace RaftAkka.Cluster.Aggregates.Storing;
 /// <summary>
 /// Limits the loads that run at one instance, because one command can wake thousands of large states. Loads
 /// wait in four queues that are served in rotation: short and long ones, each with and without a caller. So
-/// a backlog of messages or of long histories does not hold up the other kinds. Thread-safe.
+/// a backlog of messages or of long histories does not hold up the other kinds, unless memory is short.
+/// Thread-safe.
 /// </summary>
 /// <param name="scheduler">Continues the loads that have waited.</param>
 /// <param name="loadsMax">The most that run at once. A quarter of them may be long.</param>
@@ -20,10 +21,13 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
 
     private const long HeapBytesPerLoad = 12 << 20;
 
+    // A snapshot's bytes, their copy and the state together take several times its size.
+    private const long SnapshotBytesPerWeight = 8 << 20;
+
     private readonly Lock _gate = new();
     private readonly LinkedList<Ticket>[] _queues = [[], [], [], []];
     private readonly LinkedList<Ticket> _running = [];
-    private int _longLoads;
+    private int _weightOfRunning;
     private int _nextQueue;
 
     /// <summary>Whether a load runs. None waits otherwise.</summary>
@@ -39,10 +43,12 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
 
     private TimeSpan Now => scheduler.Now;
 
-    private bool MayRunLongLoad => _longLoads < loadsMax / 4;
-
     /// <summary>The limit for a heap of at most so many bytes.</summary>
     public static int LoadsMaxFor(long heapBytes) => (int)Math.Clamp(heapBytes / HeapBytesPerLoad, 8, 256);
+
+    /// <summary>The number of long loads that one with a snapshot of so many bytes counts as.</summary>
+    public static int WeightOfLongLoad(long snapshotBytes) =>
+        1 + (int)(snapshotBytes / SnapshotBytesPerWeight);
 
     /// <summary>Call it several times a second.</summary>
     public void Tick()
@@ -55,12 +61,15 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
         }
     }
 
-    private void Enqueue(Ticket load) =>
-        _queues[(load.IsLong ? 2 : 0) + (load.HasCaller ? 1 : 0)].AddLast(load.Node);
+    private LinkedList<Ticket> QueueOf(Ticket load) =>
+        _queues[(load.Weight > 0 ? 2 : 0) + (load.HasCaller ? 1 : 0)];
+
+    private bool HasRoomFor(int weight) =>
+        weight == 0 || _weightOfRunning == 0 || _weightOfRunning + weight <= loadsMax / 4;
 
     private void Remove(Ticket load)
     {
-        if (load.Node.List == _running && load.IsLong) _longLoads--;
+        if (load.Node.List == _running) _weightOfRunning -= load.Weight;
         load.Node.List?.Remove(load.Node);
     }
 
@@ -74,8 +83,8 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
             _nextQueue = next + 1;
             Remove(load);
             _running.AddLast(load.Node);
-            if (load.IsLong) _longLoads++;
-            load.OnProgress();
+            _weightOfRunning += load.Weight;
+            load.LastProgress = Now;
             if (load.Start is { } start) scheduler.Post(start.SetResult);
         }
     }
@@ -85,7 +94,7 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
         for (var step = 0; step < _queues.Length; step++)
         {
             var at = (_nextQueue + step) % _queues.Length;
-            if (_queues[at].First?.Value is { } first && (!first.IsLong || MayRunLongLoad)) return at;
+            if (_queues[at].First?.Value is { } first && HasRoomFor(first.Weight)) return at;
         }
 
         return null;
@@ -100,38 +109,40 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
 
         public LinkedListNode<Ticket> Node { get; }
 
-        public bool IsLong { get; private set; }
+        /// <summary>0 for a short load, which needs only one answer of the journal.</summary>
+        public int Weight { get; private set; }
 
         public bool HasCaller { get; private set; }
 
-        public TimeSpan LastProgress { get; private set; }
+        public TimeSpan LastProgress { get; set; }
 
         /// <summary>Null unless the load has to wait.</summary>
         public TaskCompletionSource? Start { get; private set; }
 
         /// <summary>Ends when the load may run. A load that runs stops counting meanwhile.</summary>
-        /// <param name="isLong">Whether it needs more than one answer of the journal.</param>
-        public Task WaitAsync(bool isLong)
+        /// <param name="weight">0 until the load is known to be long.</param>
+        public Task WaitAsync(int weight)
         {
             lock (_limiter._gate)
             {
                 _limiter.Remove(this);
-                (IsLong, Start) = (isLong, null);
-                _limiter.Enqueue(this);
-                _limiter.StartWaitingLoads();
-                return Node.List == _limiter._running ? Task.CompletedTask : (Start = new()).Task;
+                Weight = weight;
+                _limiter.QueueOf(this).AddLast(Node);
+                return AwaitStart();
             }
         }
 
         /// <summary>Lets a short load that runs continue as a long one, unless that has to wait.</summary>
-        public bool TryBecomeLong()
+        public bool TryBecomeLong(int weight)
         {
             lock (_limiter._gate)
             {
-                if (Node.List != _limiter._running || !_limiter.MayRunLongLoad) return false;
+                // Otherwise a stream of light loads would keep a heavy one waiting.
+                if (_limiter._queues[2].Count + _limiter._queues[3].Count > 0) return false;
+                if (Node.List != _limiter._running || !_limiter.HasRoomFor(weight)) return false;
 
-                IsLong = true;
-                _limiter._longLoads++;
+                Weight = weight;
+                _limiter._weightOfRunning += weight;
                 return true;
             }
         }
@@ -149,14 +160,27 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
                 if (Node.List is null || Node.List == _limiter._running) return;
 
                 _limiter.Remove(this);
-                _limiter.Enqueue(this);
+                _limiter.QueueOf(this).AddLast(Node);
             }
         }
 
-        /// <summary>Call it after each page of events.</summary>
-        public void OnProgress()
+        /// <summary>
+        /// Await it after each page of events. States that began while memory was plentiful can fill the heap
+        /// as they grow. So while it is short, only the oldest load continues.
+        /// </summary>
+        public Task ContinueAsync()
         {
-            lock (_limiter._gate) LastProgress = _limiter.Now;
+            lock (_limiter._gate)
+            {
+                LastProgress = _limiter.Now;
+                if (Weight == 0 || Node.List != _limiter._running || Node.Previous is null
+                    || !_limiter.IsShortOfMemory)
+                    return Task.CompletedTask;
+
+                _limiter.Remove(this);
+                _limiter.QueueOf(this).AddFirst(Node);
+                return AwaitStart();
+            }
         }
 
         public void Dispose()
@@ -166,6 +190,13 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
                 _limiter.Remove(this);
                 _limiter.StartWaitingLoads();
             }
+        }
+
+        private Task AwaitStart()
+        {
+            Start = null;
+            _limiter.StartWaitingLoads();
+            return Node.List == _limiter._running ? Task.CompletedTask : (Start = new()).Task;
         }
     }
 }

@@ -20,7 +20,7 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
     public async Task<CommittedState> LoadAsync(
         string id, LoadLimiter.Ticket ticket, CommittedState? earlier = null)
     {
-        var history = await History.OpenAsync(services, id, OnPageAsync).ConfigureAwait(false);
+        var history = await History.OpenAsync(services, id, ticket.ContinueAsync).ConfigureAwait(false);
         CommittedState state;
         try
         {
@@ -43,12 +43,6 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
 
         await history.RequireUnchangedAsync(state.Snapshot.SequenceNr).ConfigureAwait(false);
         return state;
-
-        Task OnPageAsync()
-        {
-            ticket.OnProgress();
-            return Task.CompletedTask;
-        }
     }
 
     private static async Task<CommittedState> ReplayAllAsync(
@@ -63,10 +57,11 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
     // drops that answer before it waits again.
     private async Task<FoundSnapshot> FindSnapshotAsync(History history, LoadLimiter.Ticket ticket)
     {
-        await ticket.WaitAsync(isLong: false).ConfigureAwait(false);
+        var weight = 0;
+        await ticket.WaitAsync(weight).ConfigureAwait(false);
         if (await TryFindAsync().ConfigureAwait(false) is { } first) return first;
 
-        await ticket.WaitAsync(isLong: true).ConfigureAwait(false);
+        await ticket.WaitAsync(weight).ConfigureAwait(false);
         return await history.FindSnapshotAsync().ConfigureAwait(false);
 
         async Task<FoundSnapshot?> TryFindAsync()
@@ -74,7 +69,8 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
             var found = await history.FindSnapshotAsync().ConfigureAwait(false);
             var isWhole = found.Events?.Reached >= history.Highest
                 && (found.Header is null || Serves(SnapshotStamp.Of(found.LastBytes.Span)));
-            return isWhole || ticket.TryBecomeLong() ? found : null;
+            weight = LoadLimiter.WeightOfLongLoad((found.Header?.Chunks ?? 0) * JournalLimits.ChunkBytesMax);
+            return isWhole || ticket.TryBecomeLong(weight) ? found : null;
         }
 
         bool Serves(SnapshotStamp stamp) =>

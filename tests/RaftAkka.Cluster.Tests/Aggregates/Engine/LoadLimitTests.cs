@@ -72,6 +72,40 @@ public sealed class LoadLimitTests : CartTest
     }
 
     [Fact]
+    public void When_memory_becomes_short_only_the_oldest_long_load_continues()
+    {
+        StoreAndForget(["ann", "bob"], new Spill(Events: 2, ItemLength: Page.BytesMax));
+        Hold<FindSnapshot>();
+        var queries = Array.ConvertAll(["ann", "bob"], id => Ask(new GetItems(), id));
+        Pass(seconds: 0);
+
+        IsShortOfMemory = true;
+        Hold<ReadPage>();
+        var firstPages = _held[..];
+        _held.Clear();
+        firstPages.ForEach(load => Do(load.Release.SetResult));
+
+        Assert.Equal(1, ReleaseAll());
+        Assert.All(queries, query => Assert.True(query.IsCompleted));
+    }
+
+    [Fact]
+    public void A_large_snapshot_counts_as_several_loads_but_never_waits_for_good()
+    {
+        var limiter = new LoadLimiter(Services.Scheduler, loadsMax: 32, isShortOfMemory: () => false);
+        int[] mebibytes = [20, 20, 1024, 1];
+        var tickets = Array.ConvertAll(mebibytes, _ => new LoadLimiter.Ticket(limiter));
+
+        var starts = tickets
+            .Zip(mebibytes, (ticket, size) => ticket.WaitAsync(LoadLimiter.WeightOfLongLoad(size << 20)))
+            .ToList();
+        Assert.Equal([true, true, false, false], starts.Select(start => start.IsCompleted));
+        Do(() => Array.ForEach(tickets[..2], ticket => ticket.Dispose()));
+
+        Assert.Equal([true, true, true, false], starts.Select(start => start.IsCompleted));
+    }
+
+    [Fact]
     public void A_caller_takes_its_ids_load_past_those_of_messages()
     {
         StoreAndForget(Ids);
