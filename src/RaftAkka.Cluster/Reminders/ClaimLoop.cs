@@ -23,7 +23,7 @@ internal abstract class ClaimLoop(
     // Reminders that are due in quick succession share a claim.
     private const long PauseMin = 10 * TimeSpan.TicksPerMillisecond;
 
-    // So many fit one answer of the journal, even with the longest names.
+    // This many fit one answer of the journal, even with the longest names.
     private const int ClaimMax = 500;
 
     // A jump of the wall clock is noticed after this time.

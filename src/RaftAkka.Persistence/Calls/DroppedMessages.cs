@@ -14,6 +14,9 @@ internal sealed class DroppedMessages(JournalClient client, byte[] id)
     private readonly MessageTally _tally = new() { NamedMax = 100 };
     private string? _whyUnlisted;
 
+    /// <summary>A pending message that has reached its handler, and so does not count.</summary>
+    public StoredReminder? Excepted { get; set; }
+
     public bool AreAllListed => _whyUnlisted is null;
 
     /// <summary>Null if the erase drops no message.</summary>
@@ -35,7 +38,7 @@ internal sealed class DroppedMessages(JournalClient client, byte[] id)
     }
 
     /// <summary>Counts a reminder that the erase cancels, if it is a message.</summary>
-    public void AddCanceled(StoredReminder reminder) => _tally.Add(reminder);
+    public void AddCanceled(StoredReminder reminder) => Add(reminder);
 
     /// <summary>Call it after the cancels, or a message from the id to itself counts twice.</summary>
     public async Task AddSentAsync(CancellationToken token)
@@ -43,12 +46,17 @@ internal sealed class DroppedMessages(JournalClient client, byte[] id)
         try
         {
             var sent = client.ListMessagesAsync(id, recipient: null, long.MaxValue, token);
-            await foreach (var message in sent.ConfigureAwait(false)) _tally.Add(message);
+            await foreach (var message in sent.ConfigureAwait(false)) Add(message);
         }
         catch (MessagesUnlistedException e)
         {
             if (await IsAggregateAsync(token).ConfigureAwait(false)) _whyUnlisted = e.Message;
         }
+    }
+
+    private void Add(StoredReminder message)
+    {
+        if ((message.Token, message.Due) != (Excepted?.Token, Excepted?.Due)) _tally.Add(message);
     }
 
     private async Task<bool> IsAggregateAsync(CancellationToken token)

@@ -20,7 +20,10 @@ internal sealed class ErasedReminders(JournalClient client, byte[] id)
 
     private readonly string _text = Encoding.UTF8.GetString(id);
     private readonly List<KeptReminders> _kept = [];
-    private (string Recipient, AwaitedMessages Messages)? _awaited;
+    private IEraseWait? _wait;
+
+    // The recipient whose messages have all arrived. A further one is newer than the erase, and stays.
+    private string? _drained;
 
     public NamedRecipient? Named { get; init; }
 
@@ -39,14 +42,20 @@ internal sealed class ErasedReminders(JournalClient client, byte[] id)
     public DroppedMessages Dropped { get; } = new(client, id);
 
     /// <summary>Whether the id is that of an aggregate whose messages the erase has waited for.</summary>
-    public bool HasWaited => _awaited is not null;
+    public bool HasWaited => _wait is not null;
 
     public async Task CancelAsync(CancellationToken token)
     {
         // The wait may fail the erase, which must then have removed nothing.
         foreach (var naming in Aggregates)
-            if (naming is { AwaitMessages: { } wait } && naming.OwnerOf(_text) is { } owner)
-                _awaited = (owner.ToString(), await wait(owner.EntityId, token).ConfigureAwait(false));
+        {
+            if (naming.OwnerOf(_text) is not { } owner || naming.NewEraseWait is null) continue;
+
+            _wait = naming.NewEraseWait(owner.EntityId);
+            Dropped.Excepted = _wait.InHandler;
+            if (await _wait.RunAsync(hasCanceled: false, token).ConfigureAwait(false))
+                _drained = owner.ToString();
+        }
 
         if (Named is (var journal, var name))
             CanceledOfNamed = await CancelAllAsync(journal, name, token).ConfigureAwait(false);
@@ -67,19 +76,19 @@ internal sealed class ErasedReminders(JournalClient client, byte[] id)
         await CancelConfirmedAsync(EntityRecipient.AggregateCandidatesFor(_text), ask: null, token)
             .ConfigureAwait(false);
 
-        await Dropped.AddSentAsync(token).ConfigureAwait(false);
+        // During the cancels, a reminder or a new message may have made the aggregate send further messages.
+        if (_drained is null || !await _wait!.RunAsync(hasCanceled: true, token).ConfigureAwait(false))
+            await Dropped.AddSentAsync(token).ConfigureAwait(false);
     }
 
     private async Task<long> CancelAllAsync(JournalClient journal, string recipient, CancellationToken token)
     {
         var count = 0L;
-        var awaited = _awaited?.Recipient == recipient ? _awaited.Value.Messages : null;
         var pending = ListAsync(journal, recipient, token)
-            .Where(one => awaited is not { HaveArrived: true } || !MessageKeys.IsMessage(one.Key));
+            .Where(one => recipient != _drained || !MessageKeys.IsMessage(one.Key));
         await foreach (var some in pending.Chunk(CancelsMax).ConfigureAwait(false))
         {
-            foreach (var one in some.Where(one => one.Key != awaited?.InOwnHandler?.Key))
-                Dropped.AddCanceled(one);
+            foreach (var one in some) Dropped.AddCanceled(one);
             var cancels =
                 some.Select(one => new ReminderEdit(ReminderAction.Cancel, new(one.Recipient, one.Key)));
             var command = new ChangeReminders(ReminderEdit.Encode(cancels));

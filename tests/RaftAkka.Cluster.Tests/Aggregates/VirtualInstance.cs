@@ -79,7 +79,7 @@ internal sealed class VirtualInstance : IDisposable
             Clock = clock,
             DelayAsync = async (delay, token) =>
             {
-                // A canceled Task.Delay would continue on the thread pool.
+                // The framework's delay would continue on the thread pool when it is canceled.
                 var elapsed = new TaskCompletionSource();
                 using var timer =
                     clock.CreateTimer(_ => elapsed.TrySetResult(), null, delay, Timeout.InfiniteTimeSpan);

@@ -17,6 +17,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
     private readonly CancellationTokenSource _limit = new();
     private volatile Spans? _span;
     private volatile bool _hasEnded;
+    private volatile bool _hasErasedSender;
 
     public Work Work => work;
 
@@ -29,7 +30,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
     /// <summary>The name under which its aggregate gets messages.</summary>
     public string Recipient => services.Type.RecipientOf(id).ToString();
 
-    public TimeSpan TimeToHalfOfLimit => (services.Type.Options.HandlerTimeout / 2) - Duration;
+    public bool HasUsedHalfItsTime => 2 * Duration >= services.Type.Options.HandlerTimeout;
 
     private InstanceServices Instance => services.Instance;
 
@@ -53,6 +54,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
             var context = MakeContext();
             var steps = await scoped.Aggregate.Handlers.RunAsync(work.Kind, state.Value, input, context)
                 .ConfigureAwait(false);
+            if (_hasErasedSender && steps is not []) WarnOfLostDecision();
             return new DecisionEncoder(id, scoped.Aggregate, context.Now, services)
                 .Encode(work, steps, state, span?.Context ?? default);
         }
@@ -66,6 +68,11 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
             _hasEnded = true;
         }
     }
+
+    /// <summary>
+    /// Call it if the handler erases the sender of its message, which removes that message.
+    /// </summary>
+    public void OnSenderErased() => _hasErasedSender = true;
 
     /// <summary>Cancels the token. Its callbacks are the application's, so they run elsewhere.</summary>
     public void Cancel() => services.Scheduler.Post(() =>
@@ -109,6 +116,12 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
             Attempt = services.Attempts.OnRun(message.Stored.Token, message.Stored.Due),
         };
     }
+
+    private void WarnOfLostDecision() => services.Warnings.Add(
+        LogId.EraseDropsMessages,
+        $"{Subject} has called the erase of its message's sender. A successful erase removes that message, "
+        + "and the handler's decision is then not stored. Let the handler send a message to its own "
+        + "aggregate, and erase in the handler of that message.");
 
     private string MakeKey() => work.KeyFor(services.Type.PersistenceIdOf(id));
 

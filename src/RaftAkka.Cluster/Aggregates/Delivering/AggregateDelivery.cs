@@ -24,7 +24,7 @@ internal sealed class AggregateDelivery(
     public override Task<bool> AwaitsRetryAsync(StoredReminder reminder) =>
         route.AwaitsRetryAsync(NoticeOf(reminder));
 
-    // The due time of this instance's first message already depends on the journal's clock.
+    // A claim of nothing only fetches the leader's time, on which the due time of a new message depends.
     protected override Task BeginAsync(CancellationToken token) =>
         Store.ClaimAsync(QueueBytes, countMax: 0, token);
 

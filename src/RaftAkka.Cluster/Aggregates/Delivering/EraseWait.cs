@@ -19,9 +19,10 @@ namespace RaftAkka.Cluster.Aggregates.Delivering;
 /// <param name="deliveryOf">Finds this instance's delivery for a queue, or returns null.</param>
 internal sealed class EraseWait(
     string id, EngineServices services, ReminderStore store, Func<string, ClaimLoop?> deliveryOf)
+    : IEraseWait
 {
     /// <summary>
-    /// A failing message gets so long, which covers its first retry with the default back-off.
+    /// A failing message is awaited for this long, which covers its first retry with the default back-off.
     /// </summary>
     public static readonly TimeSpan FailingTimeout = TimeSpan.FromSeconds(7);
 
@@ -31,6 +32,9 @@ internal sealed class EraseWait(
     private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(200);
 
     private const int QuestionsAtOnce = 64;
+
+    // The time is over when the remaining messages are counted, so that must not take long.
+    private const int CountedMax = 1_000;
 
     private readonly byte[] _name = Encoding.UTF8.GetBytes(services.Type.PersistenceIdOf(id));
     private readonly string _recipient = services.Type.RecipientOf(id).ToString();
@@ -43,56 +47,58 @@ internal sealed class EraseWait(
     // look.
     private Dictionary<(long Token, long Due), TimeSpan>? _oldestSince;
 
+    public StoredReminder? InHandler => (_caller?.Work as PendingMessage)?.Stored;
+
     private TimeSpan Elapsed => services.Scheduler.Now - _start;
 
-    private bool IsInOwnHandler => _caller?.Recipient == _recipient;
+    // A handler that calls the erase needs time for the rest of its work.
+    private bool IsOver =>
+        Elapsed >= services.Type.Options.CallTimeout || _caller?.HasUsedHalfItsTime == true;
 
-    /// <exception cref="CommandNotAppliedException">
-    /// Some remain, and the options forbid to drop them.
-    /// </exception>
-    public async Task<AwaitedMessages> RunAsync(CancellationToken token)
+    public async Task<bool> RunAsync(bool hasCanceled, CancellationToken token)
     {
-        var own = IsInOwnHandler ? (_caller!.Work as PendingMessage)?.Stored : null;
+        var haveArrived = false;
         try
         {
-            if (!IsInOwnHandler && await WaitAsync(token).ConfigureAwait(false))
-                return new(HaveArrived: true);
-            if (services.Type.Options.FailEraseIfMessagesPending)
-                await RequireNoneButAsync(own, token).ConfigureAwait(false);
+            haveArrived = _caller?.Recipient != _recipient && await WaitAsync(token).ConfigureAwait(false);
+            if (!haveArrived && services.Type.Options.FailEraseIfMessagesPending)
+                await RequireNoneAsync(hasCanceled, token).ConfigureAwait(false);
         }
         catch (MessagesUnlistedException)
         {
             // The erase meets the same refusal, and warns of it.
         }
 
-        return new(HaveArrived: false) { InOwnHandler = own };
+        if (InHandler?.Writer == services.Type.PersistenceIdOf(id) && _caller!.Recipient != _recipient)
+            _caller.OnSenderErased();
+        return haveArrived;
     }
 
     private static (long Token, long Due) IdOf(StoredReminder message) => (message.Token, message.Due);
 
-    private IAsyncEnumerable<StoredReminder> ListAsync(long count, CancellationToken token) =>
-        services.Journal.ListMessagesAsync(_name, _recipient, count, token);
+    private static bool IsSameSender(StoredReminder one, StoredReminder other) =>
+        one.Recipient == other.Recipient && MessageKeys.PrefixOf(one.Key) == MessageKeys.PrefixOf(other.Key);
+
+    private IAsyncEnumerable<StoredReminder> ListAsync(int count, CancellationToken token) =>
+        services.Journal.ListMessagesAsync(_name, _recipient, count + 1L, token)
+            .Where(message => InHandler is null || IdOf(message) != IdOf(InHandler)).Take(count);
 
     // Returns whether all have arrived.
     private async Task<bool> WaitAsync(CancellationToken token)
     {
-        // A handler that calls the erase needs time for the rest of its work.
-        var limit = services.Type.Options.CallTimeout;
-        if (_caller?.TimeToHalfOfLimit is { } ofHandler && ofHandler < limit) limit = ofHandler;
-
-        var (pause, nextExamination) = (FirstPause, ExamineInterval);
+        var (pause, nextExamination) = (FirstPause, Elapsed + ExamineInterval);
         while (await ListAsync(count: 1, token).AnyAsync(token).ConfigureAwait(false))
         {
-            if (Elapsed >= nextExamination && Elapsed < limit)
+            if (IsOver) return false;
+            if (Elapsed >= nextExamination)
             {
                 if (await AreAllStuckAsync(token).ConfigureAwait(false)) return false;
                 nextExamination = Elapsed + ExamineInterval;
             }
 
-            var left = limit - Elapsed;
-            if (left <= TimeSpan.Zero) return false;
-
-            await store.DelayAsync(pause < left ? pause : left, token).ConfigureAwait(false);
+            var left = services.Type.Options.CallTimeout - Elapsed;
+            if (left > TimeSpan.Zero)
+                await store.DelayAsync(pause < left ? pause : left, token).ConfigureAwait(false);
             pause = 2 * pause < PauseMax ? 2 * pause : PauseMax;
         }
 
@@ -105,6 +111,8 @@ internal sealed class EraseWait(
         var since = new Dictionary<(long Token, long Due), TimeSpan>();
         await foreach (var (first, last) in ListSendersAsync(token).ConfigureAwait(false))
         {
+            if (IsOver) return false;
+
             oldest.Add(first);
             since[IdOf(first)] = _oldestSince?.GetValueOrDefault(IdOf(first), Elapsed) ?? TimeSpan.Zero;
 
@@ -124,12 +132,16 @@ internal sealed class EraseWait(
             return false;
 
         foreach (var some in awaited.Chunk(QuestionsAtOnce))
-            if ((await Task.WhenAll(some.Select(IsFailingAsync)).ConfigureAwait(false)).Contains(false))
-                return false;
+        {
+            var areFailing = await Task.WhenAll(some.Select(IsFailingAsync)).ConfigureAwait(false);
+            if (IsOver || areFailing.Contains(false)) return false;
+        }
+
         return true;
     }
 
-    // Only an aggregate can be asked. Any other recipient has to acknowledge a message within its back-off.
+    // Only an aggregate of a class that this instance has can be asked. Any other recipient has to
+    // acknowledge a message within its first back-off.
     private Task<bool> IsFailingAsync(StoredReminder message) =>
         deliveryOf(message.Queue) is AggregateDelivery delivery
             ? delivery.AwaitsRetryAsync(message)
@@ -140,10 +152,9 @@ internal sealed class EraseWait(
         [EnumeratorCancellation] CancellationToken token)
     {
         (StoredReminder First, StoredReminder Last)? open = null;
-        await foreach (var message in ListAsync(long.MaxValue, token).ConfigureAwait(false))
+        await foreach (var message in ListAsync(int.MaxValue, token).ConfigureAwait(false))
         {
-            if (open is var (first, last) && (first.Recipient != message.Recipient
-                || MessageKeys.PrefixOf(first.Key) != MessageKeys.PrefixOf(message.Key)))
+            if (open is var (first, last) && (IsOver || !IsSameSender(first, message)))
             {
                 yield return (first, last);
                 open = null;
@@ -155,19 +166,25 @@ internal sealed class EraseWait(
         if (open is { } rest) yield return rest;
     }
 
-    private async Task RequireNoneButAsync(StoredReminder? own, CancellationToken token)
+    private async Task RequireNoneAsync(bool hasCanceled, CancellationToken token)
     {
-        var pending = new MessageTally();
-        await foreach (var message in ListAsync(long.MaxValue, token).ConfigureAwait(false))
-            if (own is null || IdOf(message) != IdOf(own)) pending.Add(message);
-        if (pending.Count == 0) return;
+        var remaining = await ListAsync(CountedMax, token).ToListAsync(token).ConfigureAwait(false);
+        if (remaining is []) return;
 
-        var text = $"The erase of the {services.Type.Describe(id)} has removed nothing, because "
-            + $"{nameof(AggregateOptions.FailEraseIfMessagesPending)} is set, and it would drop {pending}. "
-            + "Erase it again later. If a message fails, the health check raft-aggregates names the cause. "
-            + "To force the erase, and lose the effect of these messages for good, run "
-            + $"'raftakka-journal erase' with the id \"{MessageText.Line(Encoding.UTF8.GetString(_name))}\" "
-            + $"and --recipient \"{MessageText.Line(_recipient)}\", each quoted for your shell.";
+        var tally = new MessageTally();
+        remaining.ForEach(tally.Add);
+        var cure = InHandler is { } handled && remaining.Exists(message => IsSameSender(message, handled))
+            ? "A later message of the same sender waits for the handler that has called this erase, so no "
+                + "retry can succeed. Let that handler schedule a reminder, and erase in the handler of that "
+                + "reminder."
+            : "Erase it again later. If a message fails, the health check raft-aggregates names the cause.";
+        var text = $"The erase of the {services.Type.Describe(id)} has removed nothing"
+            + (hasCanceled ? " but its reminders" : "")
+            + $", because {nameof(AggregateOptions.FailEraseIfMessagesPending)} is set, and it would drop "
+            + $"{(remaining.Count == CountedMax ? "at least " : "")}{tally}. {cure} To force the erase, and "
+            + "lose the effect of these messages for good, run 'raftakka-journal erase' with the id "
+            + $"\"{MessageText.Line(Encoding.UTF8.GetString(_name))}\" and --recipient "
+            + $"\"{MessageText.Line(_recipient)}\", each quoted for your shell.";
         throw new CommandNotAppliedException(text, new MessagesPendingException(text));
     }
 }

@@ -56,9 +56,8 @@ internal sealed class AggregateRegion : IShardRoute
         JournalConnection.Of(system, reminders.Settings.Journal).Aggregates.Add(
             new(options.IdPrefix, options.Region)
             {
-                AwaitMessages = (id, token) =>
-                    new EraseWait(id, services, reminders.Store, reminders.Recipients.FindDelivery)
-                        .RunAsync(token),
+                NewEraseWait = id =>
+                    new EraseWait(id, services, reminders.Store, reminders.Recipients.FindDelivery),
             });
         services.Metrics.ObserveLive(() => Shards.Sum(shard => shard.Count));
     }

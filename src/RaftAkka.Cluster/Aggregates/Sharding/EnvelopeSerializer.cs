@@ -43,7 +43,8 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
             NoticeEnvelope(var shard, var notice) =>
                 fields.Text(shard).Text(notice.Id).Text(notice.Key).Number(notice.Token).Number(notice.Due),
 
-            // An instance of 0.7.0 reads a notice that fits no message, and so runs no failed one early.
+            // An instance of 0.7.0 reads a notice that fits no message, and so runs no failed one early. If
+            // it merges that with the message's own notice, the message waits for one more back-off.
             RetryQuestion(var shard, var message) => fields.Text(shard).Text(message.Id).Text(message.Key)
                 .Number(0).Number(message.Due).Number(RetryQuestionMark).Number(message.Token),
             RetryAnswer answer => fields.Number(answer.AwaitsRetry ? 1 : 0),

@@ -92,9 +92,9 @@ internal sealed class BankInstance : IShardRoute, IDisposable
         var name = Encoding.UTF8.GetBytes($"account-{id}");
         var naming = new AggregateNaming("account-", "account")
         {
-            AwaitMessages = _bug == DeliveryBug.ErasesAtOnce
+            NewEraseWait = _bug == DeliveryBug.ErasesAtOnce
                 ? null
-                : (erased, token) => new EraseWait(erased, Services, _store, _ => _delivery).RunAsync(token),
+                : erased => new EraseWait(erased, Services, _store, _ => _delivery),
         };
         var reminders = new ErasedReminders(Services.Journal, name) { Aggregates = [naming] };
         await Services.Journal.EraseAsync(name, default, reminders);

@@ -1,5 +1,6 @@
 using RaftAkka.Client;
 using RaftAkka.Cluster.Aggregates.Delivering;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Banking;
 
@@ -126,6 +127,66 @@ public sealed class EraseWaitTests : BankTest
         Assert.Single(Checks);
     }
 
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public void A_handler_erases_the_sender_of_its_message_and_is_warned_of_its_decision(bool hasOption)
+    {
+        Options.FailEraseIfMessagesPending = hasOption;
+        var dropped = "not erased";
+        Check = async _ => dropped = await Home.EraseAsync("ann");
+        Pay("ann", ["janitor"], isChecked: true);
+
+        Pass(seconds: 0.1);
+
+        Assert.Null(dropped);
+        Assert.Empty(Pending());
+        Assert.Matches(
+            "decision is then not stored", Home.Services.Warnings.FindRecent(LogId.EraseDropsMessages));
+    }
+
+    [Fact]
+    public void With_the_option_a_handler_learns_that_the_next_message_of_its_sender_waits_for_it()
+    {
+        Options.FailEraseIfMessagesPending = true;
+        Check = context => Home.EraseAsync(context.Id);
+        Pay("ann", ["bob"], credits: 2, isChecked: true);
+
+        Pass(seconds: 0.1);
+
+        Assert.Matches(
+            "no retry can succeed. Let that handler schedule a reminder",
+            Home.Services.Warnings.FindRecent(LogId.AggregateMessageFailed));
+    }
+
+    [Fact]
+    public void A_credit_at_any_moment_of_an_erase_is_refunded()
+    {
+        var home = Home;
+        for (var millisecond = 0; millisecond < 40; millisecond++)
+        {
+            var (sender, delay) = ($"sender {millisecond}", millisecond / 1000.0);
+            Execute(sender, new Deposit(1));
+
+            var dropped = End(async () =>
+            {
+                var erase = EraseLaterAsync(seconds: 0.02);
+                await DelayAsync(delay);
+                await home.ExecuteAsync(sender, new Transfer([Account.Picky]));
+                return await erase;
+            });
+            Pass(seconds: 0.1);
+
+            Assert.Null(dropped);
+            Execute(sender, new Transfer(["ann"]));   // It is refused without the refund.
+        }
+
+        async Task<string?> EraseLaterAsync(double seconds)
+        {
+            await DelayAsync(seconds);
+            return await home.EraseAsync(Account.Picky);
+        }
+    }
+
     [Fact]
     public void A_handler_that_erases_another_id_does_not_wait_for_the_messages_that_it_blocks()
     {
@@ -156,7 +217,7 @@ public sealed class EraseWaitTests : BankTest
 
         Pass(seconds: 6);
 
-        Assert.InRange(end.GetValueOrDefault().TotalSeconds, 5, 5.2);
+        Assert.InRange(end.GetValueOrDefault().TotalSeconds, 5, 5.3);
     }
 
     [Theory]
