@@ -1,6 +1,5 @@
 using System.IO.Compression;
 using System.Text.RegularExpressions;
-using Microsoft.AspNetCore.Http;
 
 namespace RaftAkka.Repository.Tests;
 

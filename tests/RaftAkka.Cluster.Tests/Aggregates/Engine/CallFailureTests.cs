@@ -3,7 +3,6 @@ using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Persistence.Decisions;
-using RaftAkka.Typed;
 using static RaftAkka.Cluster.Aggregates.AggregateFailure;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Engine;

@@ -1,5 +1,4 @@
 using RaftAkka.Cluster.Aggregates;
-using RaftAkka.Typed;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Engine;
 

@@ -12,7 +12,6 @@ using RaftAkka.Cluster.Entities;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Cluster.Tests.Entities;
 using RaftAkka.Testing.Disks;
-using RaftAkka.Typed;
 using LogLevel = Microsoft.Extensions.Logging.LogLevel;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Hosted;
