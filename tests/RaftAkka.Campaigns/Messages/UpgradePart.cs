@@ -3,7 +3,7 @@ using RaftAkka.Campaigns.Deploys;
 namespace RaftAkka.Campaigns.Messages;
 
 /// <summary>
-/// Deploys the service's second release over its first, and rolls back, while couriers send numbered parcels.
+/// Deploys the service's fourth release over its third, and rolls back, while couriers send numbered parcels.
 /// Every other courier's parcels fail for their first seconds, so each stop meets pending messages.
 /// </summary>
 internal sealed class UpgradePart(MessageCluster cluster)
@@ -20,7 +20,7 @@ internal sealed class UpgradePart(MessageCluster cluster)
 
     public async Task<string[]> RunAsync()
     {
-        await cluster.StartAsync(release: 1, MessageCluster.All);
+        await cluster.StartAsync(release: 3, MessageCluster.All);
         var deploys = DeployAsync();
         await Task.WhenAll(Enumerable.Range(0, Couriers).Select(one => SendAsync(one, deploys)));
         await deploys;
@@ -44,7 +44,7 @@ internal sealed class UpgradePart(MessageCluster cluster)
     private async Task DeployAsync()
     {
         await Task.Delay(Outage);
-        foreach (var release in (int[])[2, 1])
+        foreach (var release in (int[])[4, 3])
             foreach (var copy in MessageCluster.All)
             {
                 var pending = _sent.Sum() - (await ReadAsync()).Sum(state => state.Taken);
