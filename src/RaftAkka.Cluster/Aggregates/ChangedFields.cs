@@ -23,6 +23,7 @@ internal static class ChangedFields
         // The compiler puts lambdas and async methods into nested classes. An accessor counts as its field.
         var methods = Types.Walk([.. classes], one => one.GetNestedTypes(Own))
             .SelectMany(one => one.GetMethods(Own)).Where(method => !method.IsSpecialName).ToList();
+        methods.RemoveAll(IsDisposal);
         var changed = classes.SelectMany(one => one.GetFields(Own))
             .Where(field => methods.Exists(method => Sets(method, field) || AddsTo(method, field)))
             .Select(MemberFinder.NameOf).Order(StringComparer.Ordinal).ToList();
@@ -31,6 +32,12 @@ internal static class ChangedFields
             : $"{aggregate.Display()} changes data in its own fields: {string.Join(", ", changed)}. Each run "
                 + "of a handler gets a new object, so the next run lacks that data. Keep it in the state.";
     }
+
+    // A field that notes the disposal is meant to last for only one run. The compiler names the nested class
+    // of an async method after that method.
+    private static bool IsDisposal(MethodInfo method) =>
+        method.Name.Contains(nameof(IDisposable.Dispose), StringComparison.Ordinal)
+        || method.DeclaringType!.Name.Contains("DisposeAsync>", StringComparison.Ordinal);
 
     private static bool Sets(MethodInfo method, FieldInfo field) => MethodBodies.Writes(method, field)
         || AccessorsUsedBy(method).Any(setter => MethodBodies.Writes(setter, field));

@@ -44,10 +44,11 @@ public sealed class ChangedFieldsTests
         private string Last { get; set; } = "";
     }
 
-    internal sealed class Tidy : Aggregate<string>
+    internal sealed class Tidy : Aggregate<string>, IDisposable
     {
         private readonly Dictionary<string, int> _prices = new() { ["tea"] = 1 };
         private readonly ImmutableList<string> _usual = ["tea"];
+        private bool _isDisposed;
 
         public Tidy(TimeProvider clock)
             : base("")
@@ -55,6 +56,8 @@ public sealed class ChangedFieldsTests
             Clock = clock;
             Handle<Tick>((state, _) => Store($"{_prices[state]}{_usual.Add(state).Count}{Clock}"));
         }
+
+        public void Dispose() => _isDisposed = !_isDisposed;
 
         private TimeProvider Clock { get; set; }
 
