@@ -46,9 +46,9 @@ public sealed class AggregateCallException : Exception
     public string? Code { get; }
 
     /// <summary>
-    /// Whether the same call, with the same key, may succeed later: after an overload or an outage, or when
-    /// all instances run the same release. If it is true, the caller has made no mistake, even with
-    /// <see cref="AggregateFailure.Invalid"/>.
+    /// Whether the same call, with the same key, may succeed later: after an overload or an outage, or if
+    /// only the other release of a rollout cannot read the call, or has no handler for it. If it is true, the
+    /// caller has made no mistake, even with <see cref="AggregateFailure.Invalid"/>.
     /// </summary>
     public bool IsTransient
     {
