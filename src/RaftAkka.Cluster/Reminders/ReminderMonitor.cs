@@ -80,7 +80,7 @@ internal sealed class ReminderMonitor(
                 + "recipient, and that the recipient acknowledges it. If its handler or its delivery fails, "
                 + "one node's log has the cause.";
         if (MessageKeys.IsMessage(oldest.Key))
-            cure = $"If the clock of its sender is behind, that counts as lateness, too. {cure}";
+            cure = $"A wrong clock, here or at its sender, counts as lateness, too. {cure}";
         return $"The oldest overdue reminder is {(long)LatenessOf(oldest).TotalSeconds} s late: "
             + $"{ReminderText.Of(oldest)}. {cure} Or run 'raftakka-journal reminders cancel RECIPIENT KEY', "
             + "with the key in single quotes, which loses its effect for good.";
