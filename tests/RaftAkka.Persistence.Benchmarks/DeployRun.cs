@@ -13,8 +13,8 @@ namespace RaftAkka.Persistence.Benchmarks;
 /// </summary>
 internal sealed class DeployRun(CounterService service)
 {
-    // The longest history that a load replays. One more event sends the replay to the background.
-    private const int Events = 1_000;
+    // The first is the longest history that a load replays. The second is replayed in the background.
+    private const int ShortHistory = 500, LongHistory = 1_000;
     private const int Steps = 6;
 
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(10);
@@ -29,11 +29,13 @@ internal sealed class DeployRun(CounterService service)
         await RivalRun.WithServiceAsync(first, async service =>
         {
             var run = new DeployRun(service);
-            await run.FillAsync();
-            await run.MeasureAsync($"the same build, {Events:N0} events", first);
-            await run.MeasureAsync($"a new build, {Events:N0} events", Rebuild(first, builds["second"]));
             await run._callers.FillAsync();
-            await run.MeasureAsync($"a new build, {Events + 1:N0} events", Rebuild(first, builds["third"]));
+            await run.FillAsync(from: 1, to: ShortHistory);
+            var second = Rebuild(first, builds["second"]);
+            await run.MeasureAsync($"a new build, {ShortHistory:N0} events", second);
+            await run.FillAsync(from: ShortHistory, to: LongHistory);
+            await run.MeasureAsync($"the same build, {LongHistory:N0} events", second);
+            await run.MeasureAsync($"a new build, {LongHistory:N0} events", Rebuild(first, builds["third"]));
         });
     }
 
@@ -58,14 +60,13 @@ internal sealed class DeployRun(CounterService service)
         return rebuilt;
     }
 
-    private async Task FillAsync()
+    private async Task FillAsync(int from, int to)
     {
-        await _callers.FillAsync();
         await using var journal = new ServiceJournal(service.Servers);
-        await HistoryFill.AddEventsAsync(journal.Client, Events - 1);
-        _callers.OnAddedToEach(Events - 1);
+        await HistoryFill.AddEventsAsync(journal.Client, known: from, count: to - from);
+        _callers.OnAddedToEach(to - from);
         await _callers.SendAsync(Reads with { Counters = 1, Connections = 1 }, TimeSpan.Zero);
-        await HistoryFill.CopyFirstSnapshotAsync(journal.Client);
+        await HistoryFill.CopyFirstSnapshotAsync(journal.Client, to);
 
         // The fill's compactions outlast it, and are no cost of a deploy.
         await BusyCores.WaitForIdleAsync();

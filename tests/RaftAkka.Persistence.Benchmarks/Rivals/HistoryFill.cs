@@ -15,19 +15,20 @@ internal static class HistoryFill
 {
     private const int SampleStep = 20;
 
-    /// <summary>Repeats the only event of each counter.</summary>
-    public static async Task AddEventsAsync(JournalClient journal, int count)
+    /// <summary>Repeats the first event of each counter, behind those that it has.</summary>
+    public static async Task AddEventsAsync(JournalClient journal, int known, int count)
     {
         var (_, first) = (await journal.ReadAsync(Source.Id, IdOf(0), 0, 1, default)).ReadItems().First();
-        var events = Copy(EventFields.OfRecord(first.Span, out _), count);
-        await WriteToEachAsync(journal, inFlight: 8, id => new WriteEvents(id, Known: 1, events));
+        var events = Copy(EventFields.OfRecord(first.Span, out _), known, count);
+        await WriteToEachAsync(journal, inFlight: 8, id => new WriteEvents(id, known, events));
     }
 
     /// <summary>Call it after the first counter has loaded its history.</summary>
-    public static async Task CopyFirstSnapshotAsync(JournalClient journal)
+    public static async Task CopyFirstSnapshotAsync(JournalClient journal, int events)
     {
         var (header, bytes) = await Within.Eventually(
-            "counter 0 has a snapshot", () => FindAsync(journal, 0), found => found.Header is not null);
+            "counter 0 has a snapshot", () => FindAsync(journal, 0),
+            found => found.Header?.SequenceNr == events);
         var (number, ticks, _, _) = header!.Value;
         await WriteToEachAsync(journal, inFlight: 64, id => new StoreSnapshot(id, number, ticks, bytes));
     }
@@ -55,10 +56,10 @@ internal static class HistoryFill
                 throw new InvalidOperationException($"The journal has answered the fill with {reply}.");
         });
 
-    private static byte[] Copy(EventFields added, int count)
+    private static byte[] Copy(EventFields added, int known, int count)
     {
         using var events = new Packer();
-        for (var number = 2; number <= count + 1; number++)
+        for (var number = known + 1; number <= known + count; number++)
             EventFields.Write(events, number, added.Tags, added.Content);
         return events.ToArray();
     }

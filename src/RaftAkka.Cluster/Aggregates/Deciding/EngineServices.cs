@@ -1,3 +1,4 @@
+using Akka.Configuration;
 using Akka.Event;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Aggregates.Diagnosis;
@@ -24,7 +25,8 @@ internal sealed record InstanceServices(
 
     public required IReadOnlyDictionary<Type, AggregateType> Types { get; init; }
 
-    public required ApplicationCode Code { get; init; }
+    /// <summary>By default, only the assemblies of the typed values and of the upcaster count.</summary>
+    public ApplicationCode Code { get => field ??= new(Events.Payloads, Config.Empty, entry: null); init; }
 
     /// <summary>The time of handlers and reminders, which the test kit can set.</summary>
     public required Func<DateTimeOffset> Now { get; init; }

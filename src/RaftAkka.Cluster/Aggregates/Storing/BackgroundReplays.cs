@@ -160,7 +160,7 @@ internal sealed class BackgroundReplays(
             if (member is not null) WarnOfDifference(check.Id, number, member);
             return history.StateOf(value, new SnapshotMark(history.Highest, number, NextSave: default));
         }
-        catch (UnusableHistoryException e) when (!isStopping())
+        catch (UnusableHistoryException e) when (!e.IsOfConstructor && !isStopping())
         {
             await history.RequireUnchangedAsync(snapshotNr: 0).ConfigureAwait(false);
             WarnOfFailure(check.Id, number, e);

@@ -14,11 +14,20 @@ internal sealed class UnusableHistoryException(string fact, string cure, Excepti
 {
     /// <summary>The message without its advice.</summary>
     public string Fact => fact;
+
+    /// <summary>
+    /// Whether the class's constructor or disposal has failed, such as for a service that is down. That says
+    /// nothing about the events, so it is no reason to keep another build's snapshot.
+    /// </summary>
+    public bool IsOfConstructor { get; init; }
 }
 
 /// <summary>Reads and applies the events that one aggregate had at one moment, a page at a time.</summary>
 internal sealed class History
 {
+    // These stand where a failure has no event's number.
+    private const long InConstructor = 0, InDisposal = -1;
+
     private readonly StoringServices _services;
     private readonly byte[] _name;
     private readonly DecisionStatus _status;
@@ -80,11 +89,12 @@ internal sealed class History
         try
         {
             await using var scoped = await _services.Type.CreateAsync().ConfigureAwait(false);
+            _services.InitialState.Compare(scoped.Aggregate.InitialState);
             return scoped.Aggregate.InitialState;
         }
         catch (Exception e) when (!MemoryLack.HasCaused(e))
         {
-            throw Unusable(eventNumber: 0, e);
+            throw Unusable(InConstructor, e);
         }
     }
 
@@ -93,11 +103,19 @@ internal sealed class History
     /// <param name="to">The number of the last event to apply.</param>
     /// <param name="page">The first page after that state, if it is read already.</param>
     /// <exception cref="UnusableHistoryException">An event is deleted, unreadable or not applied.</exception>
-    public async Task<object> ReplayAsync(object value, long after, long to, Page? page = null)
+    public async Task<object> ReplayAsync(object value, long after, long to, Page? page = null) =>
+        (await TryReplayAsync(value, after, to, page, long.MaxValue).ConfigureAwait(false))!;
+
+    /// <summary>
+    /// As <see cref="ReplayAsync"/>, but returns null if the events have more than so many bytes.
+    /// </summary>
+    public async Task<object?> TryReplayAsync(object value, long after, long to, Page? page, long bytesMax)
     {
-        for (; after < to; page = null)
+        for (var bytes = 0L; after < to; page = null)
         {
             page ??= await ReadPageAsync(after).ConfigureAwait(false);
+            bytes += page.Items.Length;
+            if (bytes > bytesMax) return null;
             if (page.Head < Highest) throw Changed();
             if (page.DeletedTo > after)
                 throw new UnusableHistoryException(
@@ -135,15 +153,23 @@ internal sealed class History
 
     private static UnusableHistoryException Unusable(long eventNumber, Exception cause)
     {
-        var what = eventNumber == 0 ? "Its constructor" : $"The replay of event {eventNumber}";
+        var what = eventNumber switch
+        {
+            InConstructor => "Its constructor",
+            InDisposal => "Its disposal",
+            _ => $"The replay of event {eventNumber}",
+        };
         return new UnusableHistoryException(
             $"{what} has thrown {cause.GetType().Name}: {Outcome.ReasonOf(cause)}",
-            "No event is skipped, so it serves again with a release that applies them all.", cause);
+            "No event is skipped, so it serves again with a release that applies them all.", cause)
+        {
+            IsOfConstructor = eventNumber is InConstructor or InDisposal,
+        };
     }
 
     private async ValueTask<object> ApplyAsync(object value, Page page, long to)
     {
-        var (decoder, number) = (new EventDecoder(_services.Codec.Payloads), 0L);
+        var (decoder, number) = (new EventDecoder(_services.Codec.Payloads), InConstructor);
         try
         {
             await using var scoped = await _services.Type.CreateAsync().ConfigureAwait(false);
@@ -157,6 +183,7 @@ internal sealed class History
             }
 
             _services.InitialState.RequireUnchanged();
+            number = InDisposal;
             return value;
         }
         catch (Exception e) when (!MemoryLack.HasCaused(e))

@@ -1,5 +1,7 @@
+using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Cluster.Entities;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Telemetry;
 using RaftAkka.Typed;
 using RaftAkka.Typed.Shapes;
 
@@ -10,25 +12,39 @@ namespace RaftAkka.Cluster.Aggregates.Storing;
 /// No id gets the sample that this watches, so nothing else can change it. Thread-safe.
 /// </summary>
 /// <remarks>A copy for each id would break an aggregate that compares its state with a static one.</remarks>
-internal sealed class InitialStateCheck(AggregateType type, TypedValueSerializer serializer)
+internal sealed class InitialStateCheck(
+    AggregateType type, TypedValueSerializer serializer, Warnings warnings)
 {
     private readonly ulong? _hash = HashOf(type, serializer);
 
     private readonly InitialState? _sample =
         Immutability.IsImmutable(type.SampleState.GetType()) ? null : InitialState.Use(type.SampleState);
 
+    private volatile bool _hasVaried;
+
+    /// <summary>
+    /// Whether a load has begun with another initial state than the one in the build's id, such as after a
+    /// setting was reloaded. The snapshots of this process then belong to no build.
+    /// </summary>
+    public bool HasVaried => _hasVaried;
+
     /// <summary>Hashes what a snapshot of the initial state would store.</summary>
     /// <returns>Null if that fails: a converter may refuse a value that is still empty.</returns>
-    public static ulong? HashOf(AggregateType type, TypedValueSerializer serializer)
+    public static ulong? HashOf(AggregateType type, TypedValueSerializer serializer) =>
+        HashOf(type.SampleState, serializer);
+
+    /// <summary>Call it with each new initial state that a load uses.</summary>
+    public void Compare(object initial)
     {
-        try
-        {
-            return ValueHash.Of(type.SampleState, serializer.ShapeOf(type.SampleState));
-        }
-        catch (Exception e) when (!MemoryLack.HasCaused(e))
-        {
-            return null;
-        }
+        if (_hasVaried || ReferenceEquals(initial, type.SampleState) || HashOf(initial, serializer) == _hash)
+            return;
+
+        _hasVaried = true;
+        warnings.Add(
+            LogId.AggregateSnapshotProblem,
+            $"The initial state of {type.Class.Display()} differs from the one at this instance's start. "
+            + "Aggregates in memory and earlier snapshots still rest on that one. Restart the instance, so "
+            + "that all use the same. Keep a value that may change in an event.");
     }
 
     /// <summary>Call it after the application's code has had a state.</summary>
@@ -41,5 +57,17 @@ internal sealed class InitialStateCheck(AggregateType type, TypedValueSerializer
             throw new InvalidOperationException(
                 $"The ids of {type.Class.Display()} share their initial state, and {member} has changed in "
                 + "it. Create the initial state in the constructor, and let Apply return a new state.");
+    }
+
+    private static ulong? HashOf(object state, TypedValueSerializer serializer)
+    {
+        try
+        {
+            return ValueHash.Of(state, serializer.ShapeOf(state));
+        }
+        catch (Exception e) when (!MemoryLack.HasCaused(e))
+        {
+            return null;
+        }
     }
 }

@@ -81,7 +81,8 @@ internal sealed class SnapshotWriter(StoringServices services)
     private byte[] Encode(CommittedState state)
     {
         // A state that this build could not replay is not its own, so later loads try the replay again.
-        var stamp = state.Check is null ? services.Stamp : services.Stamp with { Build = default };
+        var isOwn = state.Check is null && !services.InitialState.HasVaried;
+        var stamp = isOwn ? services.Stamp : services.Stamp with { Build = default };
         var typed = services.Codec.Payloads.TypedValues!;
         using var head = new Packer();
         stamp.WriteTo(head, typed.Identifier).Text(typed.Manifest(state.Value));

@@ -127,9 +127,13 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
         {
             try
             {
-                return await ReplayAllAsync(history, mark).ConfigureAwait(false);
+                var bytesMax = isAhead ? long.MaxValue : StoringServices.ShortHistoryBytesMax;
+                var initial = await history.NewInitialStateAsync().ConfigureAwait(false);
+                var replayed = await history.TryReplayAsync(initial, 0, history.Highest, page: null, bytesMax)
+                    .ConfigureAwait(false);
+                if (replayed is not null) return history.StateOf(replayed, mark);
             }
-            catch (UnusableHistoryException e)
+            catch (UnusableHistoryException e) when (!e.IsOfConstructor)
             {
                 failure = e;
             }

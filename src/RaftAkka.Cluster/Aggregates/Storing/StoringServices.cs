@@ -9,13 +9,16 @@ internal sealed record StoringServices(
     AggregateType Type, BuildId Build, JournalClient Journal, EventCodec Codec, WorkScheduler Scheduler,
     Warnings Warnings)
 {
+    /// <summary>A load also gives up a short history's replay when its events exceed this size.</summary>
+    public const int ShortHistoryBytesMax = 4 << 20;
+
     /// <summary>What this build's own snapshots have.</summary>
     public SnapshotStamp Stamp => new(Type.Label, Build);
 
-    public InitialStateCheck InitialState { get; } = new(Type, Codec.Payloads.TypedValues!);
+    public InitialStateCheck InitialState { get; } = new(Type, Codec.Payloads.TypedValues!, Warnings);
 
     /// <summary>The most events of a short history. Only tests change it.</summary>
-    public long ShortHistoryMax { get; set; } = 1_000;
+    public long ShortHistoryMax { get; set; } = 500;
 
     /// <summary>Whether a caller may wait for the replay of a history with this last number.</summary>
     public bool IsShort(long highest) => highest <= ShortHistoryMax;

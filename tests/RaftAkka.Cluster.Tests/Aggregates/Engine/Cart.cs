@@ -22,6 +22,8 @@ internal sealed record Err(Mistake Mistake) : ICommand<string>;
 
 internal sealed record GetItems : IQuery<ImmutableList<string>>;
 
+internal sealed record GetFirstLetter : IQuery<string>;
+
 /// <summary>Its handler throws unless the cart has so many items.</summary>
 internal sealed record AddAt(int Count, string Item) : ICommand<int>;
 
@@ -79,6 +81,9 @@ internal sealed class Provider
     /// <summary>Stands for a call that blocks its thread.</summary>
     public Action Block { get; set; } = () => { };
 
+    /// <summary>Stands for a setting that is reloaded.</summary>
+    public ImmutableList<string> Gifts { get; set; } = [];
+
     public Task CallAsync(string item, HandlerContext context)
     {
         Calls.Add((item, context, new TaskCompletionSource()));
@@ -89,8 +94,14 @@ internal sealed class Provider
 internal class Cart : Aggregate<Contents>
 {
     public Cart()
-        : base(new Contents([]))
+        : this([])
     {
+    }
+
+    protected Cart(ImmutableList<string> initial)
+        : base(new Contents(initial))
+    {
+        HandleQuery<GetFirstLetter, string>((cart, _) => cart.Items[0][..1]);
         Handle<Add, int>((cart, add) => cart.Items.Contains(add.Item)
             ? Refuse("twice", $"The cart has {add.Item}.")
             : Put(add.Item).ThenAnswer(after => after.Items.Count));
@@ -220,3 +231,10 @@ internal sealed class LoudCartOfVersion2 : LoudCart
 {
     protected override int StateVersion => 2;
 }
+
+internal sealed class BlockingLoudCart : LoudCart
+{
+    public BlockingLoudCart(Provider provider) => provider.Block();
+}
+
+internal sealed class GiftCart(Provider provider) : Cart(provider.Gifts);

@@ -251,6 +251,51 @@ public sealed class OtherBuildTests : CartTest
         Assert.Equal((5, Services.Storing.Stamp), Newest());
     }
 
+    [Fact]
+    public void A_short_history_of_many_megabytes_is_replayed_in_the_background()
+    {
+        for (var write = 0; write < 3; write++) End(Send(new Spill(Events: 1, ItemLength: 1_500_000)));
+        Deploy<LoudCart>();
+        IsShortOfMemory = true;
+
+        Assert.Equal("x", End(Ask(new GetFirstLetter())));
+        Pass(seconds: 11);
+
+        Assert.Equal("X", End(Ask(new GetFirstLetter())));
+    }
+
+    [Theory]
+    [InlineData(5), InlineData(2)]
+    public void A_constructor_that_fails_once_does_not_keep_the_other_builds_state(int shortMax)
+    {
+        AddEach("a", "b", "c");
+        Deploy<BlockingLoudCart>(shortMax);
+        Provider.Block = () =>
+        {
+            Provider.Block = () => { };
+            throw new IOException("The database is not up.");
+        };
+        Do(() => _ = Ask(new GetItems()));
+
+        Pass(seconds: 6);
+        ItemsOf();
+
+        Assert.Equal(["A", "B", "C"], ItemsOf());
+        Assert.Null(Problem);
+    }
+
+    [Fact]
+    public void After_a_reloaded_setting_has_changed_the_initial_state_snapshots_belong_to_no_build()
+    {
+        Deploy<GiftCart>();
+        Provider.Gifts = ["mug"];
+
+        AddEach("a", "b", "c");
+
+        Assert.Equal(default, Newest().Stamp.Build);
+        Assert.Matches("initial state of .*GiftCart differs", Problem);
+    }
+
     private void Deploy<TCart>(int shortMax = 4)
     {
         Start<TCart>();
