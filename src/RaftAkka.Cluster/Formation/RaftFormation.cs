@@ -3,6 +3,7 @@ using Akka.Cluster.SBR;
 using Akka.Configuration;
 using Akka.Event;
 using RaftAkka.Cluster.HandOver;
+using RaftAkka.Cluster.Projections;
 using RaftAkka.Coordination;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Runtime;
@@ -54,6 +55,7 @@ public sealed class RaftFormation : IExtension
         Departure = new Departure(_cluster.SelfAddress, leases.Store, leases.HeartbeatTimeout);
         Departure.AddToShutdown(_cluster, () => IsMember);
         DroppedRequests.ReturnToRegions(system);
+        OwnInterests.Of(system);
 
         // An inspected node stays out of the roster. Its start may call entities, which need a cluster.
         if (!Inspection.IsRunning) _ = RunAsync(new RosterChanges(leases.Store.Client, prefix));

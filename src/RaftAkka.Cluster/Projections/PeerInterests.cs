@@ -12,8 +12,9 @@ namespace RaftAkka.Cluster.Projections;
 /// Thread-safe.
 /// </summary>
 /// <remarks>
-/// An instance joins the cluster before it writes, so its events come after its membership. Instances of one
-/// release never wait for each other, so each wait ends with the rollout or with its rollback.
+/// An instance joins the cluster before it writes, so its events come after its membership. A worker waits
+/// for a member that has listed the class, until that member leaves or is downed. If this process lacks the
+/// class, it also waits for a reachable member that is silent, or that has the class and is still starting.
 /// </remarks>
 internal sealed class PeerInterests(ActorSystem system, string projection, EventTypeFilter types)
 {
@@ -38,10 +39,10 @@ internal sealed class PeerInterests(ActorSystem system, string projection, Event
 
         var peers = live.ConvertAll(one => _peers.GetOrAdd(one.UniqueAddress, new Peer(one.Address)));
         var reachable = peers.Where(peer => !state.Unreachable.Any(member => member.Address == peer.Address));
-        await Task.WhenAll(reachable.Select(peer => AskAsync(peer, unlisted, stop))).ConfigureAwait(false);
+        var doubts = await Task.WhenAll(reachable.Select(peer => AskAsync(peer, unlisted, stop)))
+            .ConfigureAwait(false);
 
-        var waits = unlisted.ToDictionary(
-            one => one, one => peers.Select(peer => FindWait(peer, one)).OfType<string>().FirstOrDefault());
+        var waits = unlisted.ToDictionary(one => one, one => FindWait(one, peers, doubts));
         for (var at = 0; at < events.Length; at++)
             events[at] = events[at] with { Wait = waits.GetValueOrDefault(classes[at]) };
     }
@@ -50,55 +51,60 @@ internal sealed class PeerInterests(ActorSystem system, string projection, Event
         stored.Name is "" ? "its class" : $"its class {ProjectionText.Line(stored.Name, bytesMax: 300)}";
 
     // An instance without the projection is asked again for each page, because it may be about to start it.
-    private async Task AskAsync(Peer peer, List<StoredType> unlisted, CancellationToken stop)
+    // Returns why the instance cannot yet be ruled out, by class.
+    private async Task<Dictionary<StoredType, string>> AskAsync(
+        Peer peer, List<StoredType> unlisted, CancellationToken stop)
     {
+        var doubts = new Dictionary<StoredType, string>();
+        var open = unlisted.Where(one => !peer.Wants.ContainsKey(one)).ToList();
         try
         {
-            var path = InterestActor.PathOf(peer.Address, projection);
-            var actor = peer.Actor ?? (await system.ActorSelection(path)
+            // An instance of 0.7.0 has no such actor.
+            var actor = peer.Actor ?? (await system.ActorSelection(InterestActor.PathOf(peer.Address))
                 .Ask<ActorIdentity>(new Identify(null), Timeout, stop).ConfigureAwait(false)).Subject;
-            if (actor is null)
-            {
-                peer.HasLacked = true;
-                return;
-            }
+            if (actor is null) return doubts;
 
             peer.Actor = actor;
-            foreach (var stored in unlisted.Where(one => !peer.Wants.ContainsKey(one)))
+            foreach (var stored in open)
             {
-                var (theirs, listed) =
-                    await InterestActor.AskAsync(actor, stored, Timeout, stop).ConfigureAwait(false);
-
-                // If both must read the event to tell, they can only differ by their lists.
-                peer.Wants[stored] = theirs > types.InterestIn(stored)
-                    || (theirs == TypeInterest.Possible && listed.Except(types.ListedNames).Any());
+                var answer = await InterestActor.AskAsync(actor, projection, stored, Timeout, stop)
+                    .ConfigureAwait(false);
+                if (answer is InterestAnswer.Running running) peer.Wants[stored] = Wants(running, stored);
+                if (answer is InterestAnswer.Starting)
+                    doubts[stored] = $"the instance at {peer.Address} is still starting, and may handle "
+                        + $"{NameOf(stored)}. It asks again until that instance has started.";
             }
         }
         catch (AskTimeoutException)
         {
-            // Its earlier answers stay.
+            foreach (var stored in open.Where(one => !peer.Wants.ContainsKey(one)))
+                doubts[stored] = $"the instance at {peer.Address} has not said whether it handles "
+                    + $"{NameOf(stored)}. It continues when that instance answers, or is unreachable.";
         }
+
+        return doubts;
     }
 
-    private static string? FindWait(Peer peer, StoredType stored)
-    {
-        if (peer is { HasLacked: true, Actor: null }) return null;
-        if (!peer.Wants.TryGetValue(stored, out var wants))
-            return $"the instance at {peer.Address} has not said whether it handles {NameOf(stored)}. It "
-                + "continues when that instance answers, or is removed from the cluster.";
+    // If both must read the event to tell, they can only differ by their lists.
+    private bool Wants(InterestAnswer.Running theirs, StoredType stored) =>
+        theirs.Interest > types.InterestIn(stored)
+        || (theirs.Interest == TypeInterest.Possible && theirs.Listed.Except(types.ListedNames).Any());
 
-        return wants
-            ? $"the instance at {peer.Address} may handle {NameOf(stored)}, and this one does not. It "
-                + "continues when all instances have the same event types, as after a rollout."
+    private string? FindWait(StoredType stored, List<Peer> peers, Dictionary<StoredType, string>[] doubts)
+    {
+        if (peers.Find(peer => peer.Wants.GetValueOrDefault(stored)) is { } wanting)
+            return $"the instance at {wanting.Address} may handle {NameOf(stored)}, and this one does not. "
+                + "It continues when all instances have the same event types, as after a rollout.";
+
+        // Unlisted classes are common in a cluster of one release, where a restart must not delay a worker.
+        return types.Lacks(stored)
+            ? doubts.Select(ofPeer => ofPeer.GetValueOrDefault(stored)).OfType<string>().FirstOrDefault()
             : null;
     }
 
     private sealed record Peer(Address Address)
     {
         public IActorRef? Actor { get; set; }
-
-        /// <summary>Whether it has ever lacked the actor, as an instance of 0.7.0 does.</summary>
-        public bool HasLacked { get; set; }
 
         /// <summary>Whether it may handle events of a class that this instance passes over.</summary>
         public ConcurrentDictionary<StoredType, bool> Wants { get; } = new();

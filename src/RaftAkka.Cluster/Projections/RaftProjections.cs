@@ -83,6 +83,7 @@ public sealed class RaftProjections : ProjectionClient, IExtension
 
         // The caller may be a step of the host's start, whose end the workers would wait for.
         ApplicationRegions.StopWaiting(_system);
+        OwnInterests.Of(_system).MarkAwaited(name);
         try
         {
             status = await RunnableStatusAsync(name, limit.Token).ConfigureAwait(false);
@@ -174,7 +175,7 @@ public sealed class RaftProjections : ProjectionClient, IExtension
 
         if (_system.Settings.HasCluster)
         {
-            InterestActor.Start(_system, name, plan.Types);
+            OwnInterests.Of(_system).Add(name, plan.Types);
             plan.Peers = new PeerInterests(_system, name, plan.Types);
         }
 

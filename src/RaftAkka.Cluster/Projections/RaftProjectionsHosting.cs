@@ -45,6 +45,7 @@ public static class RaftProjectionsHosting
         var options = new ProjectionOptions();
         configure?.Invoke(options);
         ApplicationRegions.StartFirst(builder);
+        builder.WithExtension<OwnInterests.Provider>();   // An earlier step of the start may store events.
         return builder.WithStart((system, _) => start(system, options)).WithHealthCheck(
             $"raft-projection-{name}",
             (system, _, stop) =>

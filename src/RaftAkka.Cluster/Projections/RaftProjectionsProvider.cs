@@ -35,6 +35,7 @@ public sealed class RaftProjectionsProvider : ExtensionIdProvider<RaftProjection
         if (mistakes.Count > 0) throw new RaftConfigurationException(Section, mistakes);
 
         RaftPersistence.Get(system);
+        OwnInterests.Of(system);
         var projections = new RaftProjections(
             system, RaftPersistence.JournalPluginId, new(StringComparer.Ordinal));
         NodeRuntime.Of(system).Register<IProjectionWork>(new Work(projections));

@@ -1,9 +1,12 @@
 using Akka.Actor;
 using Akka.Cluster;
+using Akka.DependencyInjection;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
 using RaftAkka.Cluster.Projections;
+using RaftAkka.Persistence;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Up;
@@ -28,6 +31,11 @@ public sealed class NewEventClassTests : IAsyncLifetime, IDisposable
 
         """;
 
+    private const string NoLeavingOrDowning = """
+        akka.coordinated-shutdown.run-by-actor-system-terminate = off
+        akka.cluster.downing-provider-class = ""
+        """;
+
     private static readonly string WithAdapter = $$"""
         akka.persistence.journal.raft {
           event-adapters.same = "{{typeof(SameEvent).AssemblyQualifiedName}}"
@@ -36,6 +44,7 @@ public sealed class NewEventClassTests : IAsyncLifetime, IDisposable
         """;
 
     private readonly TempFolder _folder = new();
+    private readonly IHost _host = Host.CreateEmptyApplicationBuilder(settings: null).Build();
     private readonly List<ProjectingApplication> _running = [];
     private readonly string _members =
         $"members = [{{ id = n1, address = \"127.0.0.1:{FreePorts.Find(1)[0]}\" }}]";
@@ -98,9 +107,9 @@ public sealed class NewEventClassTests : IAsyncLifetime, IDisposable
         Assert.Equal(2, await old.Projections.GetTotalAsync(Name, nameof(Deposit)));
     }
 
-    // Until it starts the projection, an instance answers as one of 0.7.0 does.
+    // Without a host, nothing tells whether an instance is still starting.
     [Fact]
-    public async Task An_instance_without_the_projection_holds_nothing_up_and_is_asked_again()
+    public async Task An_instance_without_a_host_counts_from_its_start_of_the_projection()
     {
         var old = await JoinAsync(hasFees: false);
         await StartFirstAsync(old, typeof(Deposit));
@@ -115,17 +124,117 @@ public sealed class NewEventClassTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Silence_is_not_taken_for_an_answer()
+    public async Task An_event_that_a_host_stores_before_it_starts_the_projection_is_handled()
     {
         var old = await JoinAsync(hasFees: false);
         await StartFirstAsync(old, typeof(Deposit));
-        var next = await JoinAsync(hasFees: true);
-        ((ExtendedActorSystem)next.System).SystemActorOf(
-            Props.Empty, InterestActor.PathOf(AddressOf(next), Name).Name);
+        var next = await JoinAsync(hasFees: true, host: _host);
+
+        await next.WriteAsync("ann", Name, new Fee());
+        Assert.Contains($"the instance at {AddressOf(next)} is still starting", await AwaitWaitAsync(old));
+
+        Start(next, typeof(Deposit), typeof(Fee));
+        await _host.StartAsync();
+        await LeaveAsync(old);
+
+        await next.Projections.WaitForEndAsync(Name, Patience.Limit);
+        Assert.Equal(1, await next.Projections.GetTotalAsync(Name, nameof(Fee)));
+    }
+
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public async Task A_host_without_the_projection_ends_the_wait_when_it_has_started_or_waits_too(bool waits)
+    {
+        var old = await JoinAsync(hasFees: false);
+        await StartFirstAsync(old, typeof(Deposit));
+        var next = await JoinAsync(hasFees: true, host: _host);
+        await next.WriteAsync("ann", Name, new Fee(), new Deposit());
+        await AwaitWaitAsync(old);
+
+        await (waits ? next.Projections.WaitForEndAsync(Name, Patience.Limit) : _host.StartAsync());
+
+        await old.Projections.WaitForEndAsync(Name, Patience.Limit);
+        Assert.Equal(2, await old.Projections.GetTotalAsync(Name, nameof(Deposit)));
+    }
+
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public async Task Nobody_waits_for_a_starting_host_of_the_same_release(bool hasFees)
+    {
+        var first = await JoinAsync(hasFees);
+        await StartFirstAsync(first, typeof(Deposit));
+        await JoinAsync(hasFees, host: _host);
+        var writer = await JoinAsync(hasFees: true);
+
+        await writer.WriteAsync("ann", Name, new Fee(), new Deposit());
+
+        await first.Projections.WaitForEndAsync(Name, Patience.Limit);
+        Assert.Equal(2, await first.Projections.GetTotalAsync(Name, nameof(Deposit)));
+    }
+
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public async Task Nobody_waits_for_a_crashed_instance_that_has_not_listed_the_class(bool hasFees)
+    {
+        var first = await JoinAsync(hasFees, NoLeavingOrDowning);
+        await StartFirstAsync(first, typeof(Deposit));
+        var writer = await JoinAsync(hasFees: true, NoLeavingOrDowning);
+        var crashed = await JoinAsync(hasFees, NoLeavingOrDowning);
+        await crashed.System.Terminate();
+
+        await writer.WriteAsync("ann", Name, new Fee(), new Deposit());
+
+        await first.Projections.WaitForEndAsync(Name, Patience.Limit);
+        Assert.Equal(2, await first.Projections.GetTotalAsync(Name, nameof(Deposit)));
+    }
+
+    [Fact]
+    public async Task The_worker_waits_for_a_crashed_instance_that_has_listed_the_class()
+    {
+        var old = await JoinAsync(hasFees: false, NoLeavingOrDowning);
+        await StartFirstAsync(old, typeof(Deposit));
+        var next = await JoinAsync(hasFees: true, NoLeavingOrDowning);
+        Start(next, typeof(Deposit), typeof(Fee));
+        await next.WriteAsync("ann", Name, new Fee());
+        await AwaitWaitAsync(old);
+
+        await next.System.Terminate();
+        var cluster = Akka.Cluster.Cluster.Get(old.System);
+        await Within.Eventually("it is unreachable", () => cluster.State.Unreachable.Count == 1);
+
+        await Assert.ThrowsAsync<TimeoutException>(
+            () => old.Projections.WaitForEndAsync(Name, TimeSpan.FromSeconds(1)));
+        Assert.Contains("may handle", await AwaitWaitAsync(old));
+    }
+
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public async Task A_silent_instance_holds_up_only_a_class_that_the_worker_lacks(bool hasFees)
+    {
+        var old = await JoinAsync(hasFees);
+        await StartFirstAsync(old, typeof(Deposit));
+        var next = await JoinAsync(hasFees: true, "akka.extensions = []");
+        RaftPersistence.Get(next.System);
+        ((ExtendedActorSystem)next.System).SystemActorOf(Props.Empty, InterestActor.Name);
 
         await next.WriteAsync("ann", Name, new Fee());
 
-        Assert.Contains($"the instance at {AddressOf(next)} has not said whether", await AwaitWaitAsync(old));
+        if (hasFees) Assert.Empty((await old.Projections.WaitForEndAsync(Name, Patience.Limit)).Failures);
+        else Assert.Contains($"the instance at {AddressOf(next)} has not said", await AwaitWaitAsync(old));
+    }
+
+    // An instance of 0.7.0 has no actor that answers.
+    [Fact]
+    public async Task Nobody_waits_for_an_instance_that_cannot_be_asked()
+    {
+        var old = await JoinAsync(hasFees: false);
+        await StartFirstAsync(old, typeof(Deposit));
+        var next = await JoinAsync(hasFees: true, "akka.extensions = []");
+        RaftPersistence.Get(next.System);
+
+        await next.WriteAsync("ann", Name, new Fee());
+
+        Assert.Empty((await old.Projections.WaitForEndAsync(Name, Patience.Limit)).Failures);
     }
 
     public Task InitializeAsync()
@@ -139,7 +248,11 @@ public sealed class NewEventClassTests : IAsyncLifetime, IDisposable
         foreach (var application in Enumerable.Reverse(_running)) await application.DisposeAsync();
     }
 
-    public void Dispose() => _folder.Dispose();
+    public void Dispose()
+    {
+        _host.Dispose();
+        _folder.Dispose();
+    }
 
     private static Address AddressOf(ProjectingApplication instance) =>
         Akka.Cluster.Cluster.Get(instance.System).SelfAddress;
@@ -175,7 +288,7 @@ public sealed class NewEventClassTests : IAsyncLifetime, IDisposable
     private static Task<Akka.Done> LeaveAsync(ProjectingApplication instance) =>
         CoordinatedShutdown.Get(instance.System).Run(CoordinatedShutdown.ClrExitReason.Instance);
 
-    private async Task<ProjectingApplication> JoinAsync(bool hasFees, string more = "")
+    private async Task<ProjectingApplication> JoinAsync(bool hasFees, string more = "", IHost? host = null)
     {
         var typed = new TypedValueOptions(typeof(Fee).Assembly)
         {
@@ -183,7 +296,9 @@ public sealed class NewEventClassTests : IAsyncLifetime, IDisposable
                 || (hasFees && type == typeof(Fee)),
         };
         var config = BootstrapSetup.Create().WithConfig(ConfigOf(_members, InCluster + more));
-        var instance = new ProjectingApplication(ActorSystem.Create("shop", typed.ToSetup().And(config)));
+        var setup = typed.ToSetup().And(config);
+        if (host is not null) setup = setup.And(DependencyResolverSetup.Create(host.Services));
+        var instance = new ProjectingApplication(ActorSystem.Create("shop", setup));
         _running.Add(instance);
         var cluster = Akka.Cluster.Cluster.Get(instance.System);
         cluster.Join(AddressOf(_running[1]));

@@ -110,7 +110,7 @@ internal sealed class HostStop
     }
 
     // A journal needs no host, and a container may throw because it lacks the service or is disposed.
-    private static IHostApplicationLifetime? FindHost(IDependencyResolver container)
+    public static IHostApplicationLifetime? FindHost(IDependencyResolver container)
     {
         try
         {
