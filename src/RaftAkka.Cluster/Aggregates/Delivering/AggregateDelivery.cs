@@ -21,6 +21,13 @@ internal sealed class AggregateDelivery(
     /// <summary>Lets a pending message run now, whatever its back-off.</summary>
     public void Notify(StoredReminder message) => route.Notify(NoticeOf(message));
 
+    /// <summary>
+    /// Lets a sender's messages up to this one run now, unless they wait behind a failed one.
+    /// </summary>
+    /// <remarks>Only a notice with its own token ends the back-off of a failed message.</remarks>
+    public void NotifyUnlessFailed(StoredReminder message) =>
+        route.Notify(NoticeOf(message) with { Token = 0 });
+
     public override Task<bool> AwaitsRetryAsync(StoredReminder reminder) =>
         route.AwaitsRetryAsync(NoticeOf(reminder));
 

@@ -115,13 +115,7 @@ internal sealed class EraseWait(
 
             oldest.Add(first);
             since[IdOf(first)] = _oldestSince?.GetValueOrDefault(IdOf(first), Elapsed) ?? TimeSpan.Zero;
-
-            // Its next attempt may be minutes away, although the cause of its failure has passed.
-            if (_oldestSince is not null || deliveryOf(first.Queue) is not AggregateDelivery delivery)
-                continue;
-
-            delivery.Notify(first);
-            delivery.Notify(last);
+            if (_oldestSince is null) Hurry(first, last);
         }
 
         _oldestSince = since;
@@ -138,6 +132,16 @@ internal sealed class EraseWait(
         }
 
         return true;
+    }
+
+    // The next claim of a sender's messages may be minutes away. A failed message also gets a last try before
+    // it is dropped. But an erase that fails instead is repeated, and must not use up a saga's attempts.
+    private void Hurry(StoredReminder first, StoredReminder last)
+    {
+        if (deliveryOf(first.Queue) is not AggregateDelivery delivery) return;
+
+        delivery.NotifyUnlessFailed(last);
+        if (!services.Type.Options.FailEraseIfMessagesPending) delivery.Notify(first);
     }
 
     // Only an aggregate of a class that this instance has can be asked. Any other recipient has to

@@ -84,6 +84,18 @@ public sealed class EraseWaitTests : BankTest
     }
 
     [Fact]
+    public void With_the_option_repeated_erases_use_up_no_attempts()
+    {
+        Options.FailEraseIfMessagesPending = true;
+        Check = _ => Fail();
+        Pay("ann", ["bob"], isChecked: true);
+
+        for (var erase = 0; erase < 3; erase++) Assert.Throws<CommandNotAppliedException>(() => Erase("ann"));
+
+        Assert.Equal([0, 5, 15], Checks.Select(run => Math.Floor(run.Time.TotalSeconds)));
+    }
+
+    [Fact]
     public void An_erase_does_not_wait_for_a_reminder_and_cancels_it()
     {
         Execute("ann", new StartInterest());
