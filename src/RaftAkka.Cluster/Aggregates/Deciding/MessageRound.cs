@@ -118,8 +118,11 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
     private void OnFailed(PendingMessage message, Failed failed, SenderQueue queue)
     {
         queue.Remove(message.Sender);
+        var reason = failed.Failure == AggregateFailure.Invalid
+            ? $"{failed.Reason} An upcaster can convert it: see WithEventMender."
+            : failed.Reason;
         var text = $"The {services.Type.Describe(cache.Id)} cannot handle the {message.Name} with the key "
-            + $"\"{MessageText.Line(message.Stored.Key)}\". {failed.Reason} It comes again after a pause, "
+            + $"\"{MessageText.Line(message.Stored.Key)}\". {reason} It comes again after a pause, "
             + "and only its sender's later messages wait. Mend the cause. 'raftakka-journal reminders' lists "
             + "all that are pending. To drop this one, and lose its effect for good, use 'raftakka-journal "
             + $"reminders cancel': give it the recipient \"{MessageText.Line(message.Stored.Recipient)}\" "
