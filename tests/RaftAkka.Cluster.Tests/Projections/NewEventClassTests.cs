@@ -180,7 +180,7 @@ public sealed class NewEventClassTests : IAsyncLifetime, IDisposable
         await StartFirstAsync(first, typeof(Deposit));
         var writer = await JoinAsync(hasFees: true, NoLeavingOrDowning);
         var crashed = await JoinAsync(hasFees, NoLeavingOrDowning);
-        await crashed.System.Terminate();
+        await CrashAsync(crashed, first);
 
         await writer.WriteAsync("ann", Name, new Fee(), new Deposit());
 
@@ -198,9 +198,7 @@ public sealed class NewEventClassTests : IAsyncLifetime, IDisposable
         await next.WriteAsync("ann", Name, new Fee());
         await AwaitWaitAsync(old);
 
-        await next.System.Terminate();
-        var cluster = Akka.Cluster.Cluster.Get(old.System);
-        await Within.Eventually("it is unreachable", () => cluster.State.Unreachable.Count == 1);
+        await CrashAsync(next, old);
 
         await Assert.ThrowsAsync<TimeoutException>(
             () => old.Projections.WaitForEndAsync(Name, TimeSpan.FromSeconds(1)));
@@ -287,6 +285,13 @@ public sealed class NewEventClassTests : IAsyncLifetime, IDisposable
 
     private static Task<Akka.Done> LeaveAsync(ProjectingApplication instance) =>
         CoordinatedShutdown.Get(instance.System).Run(CoordinatedShutdown.ClrExitReason.Instance);
+
+    private static async Task CrashAsync(ProjectingApplication instance, ProjectingApplication observer)
+    {
+        await instance.System.Terminate();
+        var cluster = Akka.Cluster.Cluster.Get(observer.System);
+        await Within.Eventually("it is unreachable", () => cluster.State.Unreachable.Count == 1);
+    }
 
     private async Task<ProjectingApplication> JoinAsync(bool hasFees, string more = "", IHost? host = null)
     {
