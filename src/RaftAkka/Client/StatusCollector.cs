@@ -21,7 +21,7 @@ internal sealed class StatusCall(TimeSpan timeout) : AdminCall<ClusterStatus>(ti
     /// <summary>Whether to ask every seed, even if the known members name a leader.</summary>
     public bool AsksAllSeeds { get; init; }
 
-    /// <summary>The only address to ask, so that an answer shows who is there; null for all.</summary>
+    /// <summary>The only address to ask, to learn which server listens there; null for all.</summary>
     public string? OnlyAt { get; init; }
 
     /// <summary>After a refusal, the cluster that all refusing servers have named; otherwise null.</summary>
