@@ -59,12 +59,18 @@ internal sealed class PeerInterests(ActorSystem system, string projection, Event
         var open = unlisted.Where(one => !peer.Wants.ContainsKey(one)).ToList();
         try
         {
-            // An instance of 0.7.0 has no such actor.
-            var actor = peer.Actor ?? (await system.ActorSelection(InterestActor.PathOf(peer.Address))
-                .Ask<ActorIdentity>(new Identify(null), Timeout, stop).ConfigureAwait(false)).Subject;
-            if (actor is null) return doubts;
+            if (peer.Actor is not { } actor)
+            {
+                // An instance of 0.7.0 has no such actor. While a link is down, dead letters deny every
+                // actor, so the guardian's answer shows that the denial has come from the instance.
+                var path = InterestActor.PathOf(peer.Address);
+                var found = await Task.WhenAll(FindAsync(path, stop), FindAsync(path.Parent, stop))
+                    .ConfigureAwait(false);
+                if (found[0] is not { } answering) return found[1] is null ? DoubtSilence() : doubts;
 
-            peer.Actor = actor;
+                peer.Actor = actor = answering;
+            }
+
             foreach (var stored in open)
             {
                 var answer = await InterestActor.AskAsync(actor, projection, stored, Timeout, stop)
@@ -77,13 +83,23 @@ internal sealed class PeerInterests(ActorSystem system, string projection, Event
         }
         catch (AskTimeoutException)
         {
-            foreach (var stored in open.Where(one => !peer.Wants.ContainsKey(one)))
-                doubts[stored] = $"the instance at {peer.Address} has not said whether it handles "
-                    + $"{NameOf(stored)}. It continues when that instance answers, or is unreachable.";
+            return DoubtSilence();
         }
 
         return doubts;
+
+        Dictionary<StoredType, string> DoubtSilence()
+        {
+            foreach (var stored in open.Where(one => !peer.Wants.ContainsKey(one)))
+                doubts[stored] = $"the instance at {peer.Address} has not said whether it handles "
+                    + $"{NameOf(stored)}. It continues when that instance answers, or is unreachable.";
+            return doubts;
+        }
     }
+
+    private async Task<IActorRef?> FindAsync(ActorPath path, CancellationToken stop) =>
+        (await system.ActorSelection(path).Ask<ActorIdentity>(new Identify(null), Timeout, stop)
+            .ConfigureAwait(false)).Subject;
 
     // If both must read the event to tell, they can only differ by their lists.
     private bool Wants(InterestAnswer.Running theirs, StoredType stored) =>

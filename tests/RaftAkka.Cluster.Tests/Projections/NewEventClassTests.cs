@@ -221,6 +221,28 @@ public sealed class NewEventClassTests : IAsyncLifetime, IDisposable
         else Assert.Contains($"the instance at {AddressOf(next)} has not said", await AwaitWaitAsync(old));
     }
 
+    // While a link is down, the sender's dead letters say that no actor of the other instance exists.
+    [Fact]
+    public async Task An_instance_behind_a_broken_link_counts_as_silent_until_it_is_unreachable()
+    {
+        const string patient = NoLeavingOrDowning
+            + "\nakka.cluster.failure-detector.acceptable-heartbeat-pause = 1h";
+        var old = await JoinAsync(hasFees: false, patient);
+        await StartFirstAsync(old, typeof(Deposit));
+        var writer = await JoinAsync(hasFees: true, patient);
+        var cut = await JoinAsync(hasFees: true, patient);
+        var address = AddressOf(cut);
+        var cluster = Akka.Cluster.Cluster.Get(old.System);
+        await Within.Eventually("all are members", () => cluster.State.Members.Count == 3);
+        await cut.System.Terminate();
+
+        await writer.WriteAsync("ann", Name, new Fee());
+
+        Assert.Contains($"the instance at {address} has not said", await AwaitWaitAsync(old));
+        cluster.Down(address);
+        Assert.Empty((await old.Projections.WaitForEndAsync(Name, Patience.Limit)).Failures);
+    }
+
     // An instance of 0.7.0 has no actor that answers.
     [Fact]
     public async Task Nobody_waits_for_an_instance_that_cannot_be_asked()
