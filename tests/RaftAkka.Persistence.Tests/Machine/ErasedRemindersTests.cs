@@ -145,10 +145,11 @@ public sealed class ErasedRemindersTests : IDisposable
     }
 
     [Fact]
-    public async Task The_warning_counts_each_dropped_message_once_and_names_the_first_ten()
+    public async Task The_warning_counts_each_dropped_message_once_and_names_the_first_hundred()
     {
         Send("bob", ("w/ann", "$from/bob/1"), ("w/cy", "$from/bob/2"));
-        Send("ann", [.. "0123456789".Select(n => ("w/bob", $"$from/ann/{n}")), ("w/ann", "$from/ann/a")]);
+        var toBob = Enumerable.Range(0, 100).Select(n => ("w/bob", $"$from/ann/{n:00}"));
+        Send("ann", [.. toBob, ("w/ann", "$from/ann/a")]);
         _journal.Apply(Change(Due("w/ann", "fee", DateTimeOffset.UnixEpoch)));
         var reminders = new ErasedReminders(_journal.Client, Name("ann"))
         {
@@ -158,9 +159,9 @@ public sealed class ErasedRemindersTests : IDisposable
         await _journal.Client.EraseAsync(Name("ann"), default, reminders);
 
         Assert.StartsWith(
-            "The erase of 'ann' drops 12 pending messages: '$from/ann/a' to 'w/ann', '$from/bob/1' to "
-            + "'w/ann', '$from/ann/0' to 'w/bob', ", reminders.Dropped.Warning);
-        Assert.EndsWith("'$from/ann/7' to 'w/bob' and 2 more.", reminders.Dropped.Warning);
+            "The erase of 'ann' drops 102 pending messages: '$from/ann/a' to 'w/ann', '$from/bob/1' to "
+            + "'w/ann', '$from/ann/00' to 'w/bob', ", reminders.Dropped.Warning);
+        Assert.EndsWith("'$from/ann/97' to 'w/bob' and 2 more.", reminders.Dropped.Warning);
         Assert.Equal(["w/cy"], await RecipientsAsync());
     }
 
