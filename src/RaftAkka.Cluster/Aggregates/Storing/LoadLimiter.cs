@@ -29,6 +29,7 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
     private readonly LinkedList<Ticket> _running = [];
     private int _weightOfRunning;
     private int _nextQueue;
+    private int _nextLongQueue = 2;
 
     /// <summary>Whether a load runs. None waits otherwise.</summary>
     public bool HasLoads
@@ -42,6 +43,9 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
     public bool IsShortOfMemory => isShortOfMemory();
 
     private TimeSpan Now => scheduler.Now;
+
+    // The two queues of long loads alternate strictly, so that light loads cannot keep a heavy one waiting.
+    private int LongQueueInTurn => _queues[_nextLongQueue].Count > 0 ? _nextLongQueue : _nextLongQueue ^ 1;
 
     /// <summary>The limit for a heap of at most so many bytes.</summary>
     public static int LoadsMaxFor(long heapBytes) => (int)Math.Clamp(heapBytes / HeapBytesPerLoad, 8, 256);
@@ -64,8 +68,7 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
     private LinkedList<Ticket> QueueOf(Ticket load) =>
         _queues[(load.Weight > 0 ? 2 : 0) + (load.HasCaller ? 1 : 0)];
 
-    private bool HasRoomFor(int weight) =>
-        weight == 0 || _weightOfRunning == 0 || _weightOfRunning + weight <= loadsMax / 4;
+    private bool HasRoomFor(int weight) => _weightOfRunning == 0 || _weightOfRunning + weight <= loadsMax / 4;
 
     private void Remove(Ticket load)
     {
@@ -81,6 +84,7 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
 
             var load = _queues[next].First!.Value;
             _nextQueue = next + 1;
+            if (load.Weight > 0) _nextLongQueue = next ^ 1;
             Remove(load);
             _running.AddLast(load.Node);
             _weightOfRunning += load.Weight;
@@ -94,7 +98,8 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
         for (var step = 0; step < _queues.Length; step++)
         {
             var at = (_nextQueue + step) % _queues.Length;
-            if (_queues[at].First?.Value is { } first && HasRoomFor(first.Weight)) return at;
+            if (_queues[at].First?.Value is not { } first) continue;
+            if (first.Weight == 0 || (at == LongQueueInTurn && HasRoomFor(first.Weight))) return at;
         }
 
         return null;

@@ -106,6 +106,21 @@ public sealed class LoadLimitTests : CartTest
     }
 
     [Fact]
+    public void A_stream_of_light_loads_for_messages_does_not_keep_a_heavy_one_waiting()
+    {
+        var limiter = new LoadLimiter(Services.Scheduler, loadsMax: 8, isShortOfMemory: () => false);
+        var light = Enumerable.Range(0, 10).Select(_ => new LoadLimiter.Ticket(limiter)).ToList();
+        light.ForEach(ticket => ticket.WaitAsync(weight: 1));
+        using var heavy = new LoadLimiter.Ticket(limiter);
+        heavy.OnCaller();
+        var start = heavy.WaitAsync(weight: 2);
+
+        Do(() => light[..3].ForEach(ticket => ticket.Dispose()));
+
+        Assert.True(start.IsCompleted);
+    }
+
+    [Fact]
     public void A_caller_takes_its_ids_load_past_those_of_messages()
     {
         StoreAndForget(Ids);
