@@ -48,7 +48,7 @@ internal sealed class History
 
     /// <param name="services">Those of the aggregate's class.</param>
     /// <param name="id">The aggregate's id.</param>
-    /// <param name="afterPage">A replay awaits it after each page of events.</param>
+    /// <param name="afterPage">A replay awaits it after each page of events but the last.</param>
     public static async Task<History> OpenAsync(StoringServices services, string id, Func<Task> afterPage)
     {
         var name = Encoding.UTF8.GetBytes(services.Type.PersistenceIdOf(id));
@@ -129,7 +129,7 @@ internal sealed class History
             await _services.Scheduler.Switch();
             value = await ApplyAsync(value, page, to).ConfigureAwait(false);
             after = page.Reached;
-            await _afterPage().ConfigureAwait(false);
+            if (after < Highest) await _afterPage().ConfigureAwait(false);
         }
 
         return value;
