@@ -59,17 +59,15 @@ internal sealed class PeerInterests(ActorSystem system, string projection, Event
         var open = unlisted.Where(one => !peer.Wants.ContainsKey(one)).ToList();
         try
         {
-            if (peer.Actor is not { } actor)
-            {
-                // An instance of 0.7.0 has no such actor. While a link is down, dead letters deny every
-                // actor, so the guardian's answer shows that the denial has come from the instance.
-                var path = InterestActor.PathOf(peer.Address);
-                var found = await Task.WhenAll(FindAsync(path, stop), FindAsync(path.Parent, stop))
-                    .ConfigureAwait(false);
-                if (found[0] is not { } answering) return found[1] is null ? DoubtSilence() : doubts;
+            // An instance of 0.7.0 has no such actor. While a link is down, dead letters deny every actor, so
+            // a denial only counts if it is repeated after the guardian has answered.
+            var path = InterestActor.PathOf(peer.Address);
+            peer.Actor ??= await FindAsync(path, stop).ConfigureAwait(false);
+            if (peer.Actor is null && await FindAsync(path.Parent, stop).ConfigureAwait(false) is null)
+                return DoubtSilence();
 
-                peer.Actor = actor = answering;
-            }
+            peer.Actor ??= await FindAsync(path, stop).ConfigureAwait(false);
+            if (peer.Actor is not { } actor) return doubts;
 
             foreach (var stored in open)
             {
