@@ -22,8 +22,10 @@ internal sealed class ErasedReminders(JournalClient client, byte[] id)
     private readonly List<KeptReminders> _kept = [];
     private IEraseWait? _wait;
 
-    // The recipient whose messages have all arrived. A further one is newer than the erase, and stays.
+    // The recipient whose messages have all arrived. A further one is newer than the erase, and stays. The
+    // reminders that it has scheduled are left to the servers, because the second wait may fail the erase.
     private string? _drained;
+    private bool _hasCanceled;
 
     public NamedRecipient? Named { get; init; }
 
@@ -53,7 +55,7 @@ internal sealed class ErasedReminders(JournalClient client, byte[] id)
 
             _wait = naming.NewEraseWait(owner.EntityId);
             Dropped.Excepted = _wait.InHandler;
-            if (await _wait.RunAsync(hasCanceled: false, token).ConfigureAwait(false))
+            if (await _wait.RunAsync(_hasCanceled, token).ConfigureAwait(false))
                 _drained = owner.ToString();
         }
 
@@ -77,7 +79,7 @@ internal sealed class ErasedReminders(JournalClient client, byte[] id)
             .ConfigureAwait(false);
 
         // During the cancels, a reminder or a new message may have made the aggregate send further messages.
-        if (_drained is null || !await _wait!.RunAsync(hasCanceled: true, token).ConfigureAwait(false))
+        if (_drained is null || !await _wait!.RunAsync(_hasCanceled, token).ConfigureAwait(false))
             await Dropped.AddSentAsync(token).ConfigureAwait(false);
     }
 
@@ -85,9 +87,10 @@ internal sealed class ErasedReminders(JournalClient client, byte[] id)
     {
         var count = 0L;
         var pending = ListAsync(journal, recipient, token)
-            .Where(one => recipient != _drained || !MessageKeys.IsMessage(one.Key));
+            .Where(one => recipient != _drained || !(MessageKeys.IsMessage(one.Key) || one.Writer == _text));
         await foreach (var some in pending.Chunk(CancelsMax).ConfigureAwait(false))
         {
+            _hasCanceled = true;
             foreach (var one in some) Dropped.AddCanceled(one);
             var cancels =
                 some.Select(one => new ReminderEdit(ReminderAction.Cancel, new(one.Recipient, one.Key)));

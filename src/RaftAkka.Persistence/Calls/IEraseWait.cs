@@ -9,7 +9,7 @@ internal interface IEraseWait
     StoredReminder? InHandler { get; }
 
     /// <summary>All calls share one time limit.</summary>
-    /// <param name="hasCanceled">Whether the erase has canceled the aggregate's reminders.</param>
+    /// <param name="hasCanceled">Whether the erase has canceled reminders that others have scheduled.</param>
     /// <param name="token">Ends the wait.</param>
     /// <returns>Whether all have arrived.</returns>
     /// <exception cref="RaftAkka.Client.CommandNotAppliedException">

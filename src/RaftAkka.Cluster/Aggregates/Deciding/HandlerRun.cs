@@ -61,6 +61,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
         catch (Exception e)
         {
             span?.Fail(e);
+            if (_hasErasedSender) WarnOfLostDecision();
             return new Proposal(FailureOf(e, input), state);
         }
         finally
@@ -100,6 +101,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
             _span?.Abandon(reason);   // Listeners must not run under the shard's lock.
             Cancel();
         });
+        if (_hasErasedSender) WarnOfLostDecision();
         services.Warnings.Add(LogId.AggregateHandlerHangs, reason + Spans.Mention(work.Trace));
         return new Failed(AggregateFailure.Faulted, reason);
     }
@@ -120,8 +122,8 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
     private void WarnOfLostDecision() => services.Warnings.Add(
         LogId.EraseDropsMessages,
         $"{Subject} has called the erase of its message's sender. A successful erase removes that message, "
-        + "and the handler's decision is then not stored. Let the handler send a message to its own "
-        + "aggregate, and erase in the handler of that message.");
+        + "so the handler's decision is then not stored, and a failed run is not repeated. Let the handler "
+        + "send a message to its own aggregate, and erase in the handler of that message.");
 
     private string MakeKey() => work.KeyFor(services.Type.PersistenceIdOf(id));
 

@@ -61,7 +61,16 @@ internal sealed class SenderQueue
 
     private static DueSender Join(DueSender earlier, DueSender later) => earlier with
     {
-        First = string.CompareOrdinal(later.First.Key, earlier.First.Key) <= 0 ? later.First : earlier.First,
+        First = FirstOf(earlier.First, later.First),
         LastKey = string.CompareOrdinal(later.LastKey, earlier.LastKey) > 0 ? later.LastKey : earlier.LastKey,
     };
+
+    // A notice without a token does not end a back-off, so it must not replace one that does.
+    private static DueNotice FirstOf(DueNotice earlier, DueNotice later) =>
+        string.CompareOrdinal(later.Key, earlier.Key) switch
+        {
+            < 0 => later,
+            0 when later.Token != 0 => later,
+            _ => earlier,
+        };
 }

@@ -183,7 +183,7 @@ internal sealed class EraseWait(
                 + "reminder."
             : "Erase it again later. If a message fails, the health check raft-aggregates names the cause.";
         var text = $"The erase of the {services.Type.Describe(id)} has removed nothing"
-            + (hasCanceled ? " but its reminders" : "")
+            + (hasCanceled ? " but the reminders that others had scheduled for it" : "")
             + $", because {nameof(AggregateOptions.FailEraseIfMessagesPending)} is set, and it would drop "
             + $"{(remaining.Count == CountedMax ? "at least " : "")}{tally}. {cure} To force the erase, and "
             + "lose the effect of these messages for good, run 'raftakka-journal erase' with the id "

@@ -96,6 +96,64 @@ public sealed class EraseWaitTests : BankTest
     }
 
     [Fact]
+    public void With_the_option_an_erase_does_not_cancel_a_retry_that_waits_for_a_busy_recipient()
+    {
+        Options.FailEraseIfMessagesPending = true;
+        Check = _ => Checks.Count == 1 ? Fail() : DelayAsync(seconds: Checks.Count == 2 ? 8 : 0.01);
+        Pay("ann", ["bob"], isChecked: true);
+        Pay("cy", ["bob"], isChecked: true);
+        Pass(seconds: 5.5);
+
+        Assert.InRange(Erase("ann").Seconds, 2, 3);
+    }
+
+    [Fact]
+    public void With_the_option_a_credit_at_any_moment_of_a_failed_erase_costs_no_reminder()
+    {
+        Options.FailEraseIfMessagesPending = true;
+        Check = _ => Fail();
+        var (home, refusals) = (Home, 0);
+        for (var millisecond = 0; millisecond < 20; millisecond++)
+        {
+            var (id, delay) = ($"id {millisecond:00}", millisecond / 1000.0);
+            Execute("ann", new Deposit(1));
+            Execute(id, new StartInterest());
+
+            var refusal = End(async () =>
+            {
+                var erase = Record.ExceptionAsync(async () =>
+                {
+                    await DelayAsync(seconds: 0.005);
+                    await home.EraseAsync(id);
+                });
+                await DelayAsync(delay);
+                await home.ExecuteAsync("ann", new Transfer([id], IsChecked: true));
+                return await erase;
+            });
+
+            Assert.Equal(refusal is not null, Pending(id).Exists(one => one.Key == "interest"));
+            if (refusal is not null) refusals++;
+        }
+
+        Assert.InRange(refusals, 1, 19);
+    }
+
+    [Fact]
+    public void A_handler_that_fails_after_it_has_erased_its_sender_is_warned_of_its_message()
+    {
+        Check = async _ =>
+        {
+            await Home.EraseAsync("ann");
+            await Fail();
+        };
+        Pay("ann", ["janitor"], isChecked: true);
+
+        Pass(seconds: 0.1);
+
+        Assert.Matches("is not repeated", Home.Services.Warnings.FindRecent(LogId.EraseDropsMessages));
+    }
+
+    [Fact]
     public void An_erase_does_not_wait_for_a_reminder_and_cancels_it()
     {
         Execute("ann", new StartInterest());
