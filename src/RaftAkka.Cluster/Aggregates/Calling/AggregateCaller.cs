@@ -34,6 +34,9 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
 
     private readonly FullAggregates _full = new(services.Scheduler);
 
+    /// <summary>Whether this instance may run the handlers of the class now.</summary>
+    public Func<bool> MayHost { get; init; } = () => false;
+
     private AggregateType Type => services.Type;
 
     private InputValues Values => services.Instance.Values;

@@ -41,11 +41,13 @@ internal sealed class AggregateRegion : IShardRoute
         (System, Services, _replies, _replyHere) = (system, services, replies, calls.OnReply);
         var sharding = ClusterSharding.Get(system);
         Peers = new PeerCheck(system, services);
-        Caller = new AggregateCaller(services, calls, Send);
 
         var config = Settings.WithFallback(system.Settings.Config.GetConfig("akka.cluster.sharding"));
         var settings = ClusterShardingSettings.Create(
             config, system.Settings.Config.GetConfig(config.GetString("coordinator-singleton")));
+        var hasRole = string.IsNullOrEmpty(settings.Role)
+            || Akka.Cluster.Cluster.Get(system).SelfRoles.Contains(settings.Role);
+        Caller = new AggregateCaller(services, calls, Send) { MayHost = () => hasRole && IsOpen };
         _region = sharding.Start(
             ClusterPart.AggregatePrefix + services.Type.Name,
             Props.Create<ShardActor>(this).WithDeploy(Deploy.Local), settings, new ActorPerShard(),
