@@ -23,5 +23,10 @@ internal sealed class InstanceActor(CallTable calls, Dictionary<string, int> sha
             Unhandled(message);
     }
 
+    // Akka's default calls PostStop, but the calls must outlast a restart, such as one for lack of memory.
+    protected override void PreRestart(Exception reason, object message)
+    {
+    }
+
     protected override void PostStop() => calls.Close();
 }
