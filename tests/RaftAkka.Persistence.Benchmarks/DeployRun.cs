@@ -3,7 +3,6 @@ using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 using RaftAkka.Persistence.Benchmarks.Rivals;
 using RaftAkka.Testing.Disks;
-using static RaftAkka.Persistence.Benchmarks.Rivals.CounterCallers;
 
 namespace RaftAkka.Persistence.Benchmarks;
 
@@ -18,7 +17,6 @@ internal sealed class DeployRun(CounterService service)
     private const int Steps = 6;
 
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(10);
-    private static readonly CounterLoad Reads = new("reads", Writes: false, Counters, ConnectionsMax);
 
     private readonly CounterCallers _callers = new(service.Addresses);
 
@@ -65,7 +63,7 @@ internal sealed class DeployRun(CounterService service)
         await using var journal = new ServiceJournal(service.Servers);
         await HistoryFill.AddEventsAsync(journal.Client, known: from, count: to - from);
         _callers.OnAddedToEach(to - from);
-        await _callers.SendAsync(Reads with { Counters = 1, Connections = 1 }, TimeSpan.Zero);
+        await _callers.SendAsync(CounterLoad.Reads with { Ids = 1, Connections = 1 }, TimeSpan.Zero);
         await HistoryFill.CopyFirstSnapshotAsync(journal.Client, to);
 
         // The fill's compactions outlast it, and are no cost of a deploy.
@@ -83,7 +81,7 @@ internal sealed class DeployRun(CounterService service)
         for (var step = 1; step <= Steps; step++)
         {
             var clock = Stopwatch.StartNew();
-            var latencies = await _callers.SendAsync(Reads, Step);
+            var latencies = await _callers.SendAsync(CounterLoad.Reads, Step);
             Console.WriteLine(
                 $"  to {step * Step.TotalSeconds} s: {latencies.Count / clock.Elapsed.TotalSeconds:N0} reads "
                 + $"a second; median {PairedFigures.Percentile(latencies, 50):N0} ms, p99 "

@@ -1,4 +1,5 @@
 using RaftAkka.Persistence.Benchmarks;
+using RaftAkka.Persistence.Benchmarks.Rivals;
 using RaftAkka.Persistence.Benchmarks.Size;
 
 const string Usage = """
@@ -10,9 +11,11 @@ const string Usage = """
                                 the builds in DIR (default: 3)
       start [ROUNDS]            that service's start with an embedded node, and without storage (default: 5)
                                 both need the variable WALLETS to run a precompiled build
-      application-sql [ROUNDS] [NAME[=DIR] NAME[=DIR]...]
+      application-sql [ROUNDS] [--loads LOAD,...] [--turn SECONDS] [--warm-ups MAX] [NAME[=DIR] NAME[=DIR]...]
                                 the service in tests/rivals: the first contender beside each other; DIR has
-                                another build of it (default: 3 aggregates npgsql)
+                                another build of it (default: 9 --turn 3 --warm-ups 30 aggregates npgsql);
+                                the loads are writes, reads, mixed, one-id, single-writes, single-reads and
+                                cold-reads (default: all)
       aggregate-keys [KEYS]     its aggregates' writes with so many stored keys (default: 10000000)
       aggregate-messages [ROUNDS]
                                 messages a second between its aggregates (default: 5)
@@ -44,8 +47,8 @@ switch (args)
     case ["application", ..] when args.Length <= 3 && Number(1, 3) is > 0 and var rounds:
         await ApplicationRun.RunAsync(rounds, args.ElementAtOrDefault(2));
         return 0;
-    case ["application-sql", ..] when args.Length != 3 && Number(1, 9) is > 0 and var rounds:
-        await RivalRun.RunAsync(rounds, args.Length > 3 ? args[2..] : ["aggregates", "npgsql"]);
+    case ["application-sql", .. var options] when RivalPlan.Parse(options) is { } plan:
+        await RivalRun.RunAsync(plan);
         return 0;
     case ["aggregate-keys", ..] when args.Length <= 2 && Number(1, 10_000_000) is >= 10_000 and var keys:
         await RivalRun.RunWithKeysAsync(keys);

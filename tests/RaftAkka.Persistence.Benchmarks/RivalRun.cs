@@ -6,26 +6,19 @@ using static RaftAkka.Persistence.Benchmarks.Rivals.CounterCallers;
 namespace RaftAkka.Persistence.Benchmarks;
 
 /// <summary>One HTTP service on RaftAkka, beside plain SQL on replicated PostgreSQL.</summary>
-internal sealed class RivalRun(CounterService service, Action<string, double> add)
+internal sealed class RivalRun(CounterService service, RivalPlan plan, Action<string, double> add)
 {
     // Enough to include the engine's flushes and compactions.
     private const int TurnsWithKeys = 9;
-    private const int WarmUpsMax = 30;
     private const double WarmCompilerPercent = 5;
 
-    private static readonly TimeSpan Turn = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan WarmUpTurn = TimeSpan.FromSeconds(1);
 
     // After the fill and the replays, the servers' caches have other data than writes need.
     private static readonly TimeSpan CacheWarmUp = TimeSpan.FromSeconds(45);
 
-    private static readonly CounterLoad[] Loads =
-    [
-        new("writes", Writes: true, Counters, ConnectionsMax),
-        new("reads", Writes: false, Counters, ConnectionsMax),
-        new("writes to one id", Writes: true, Counters: 1, ConnectionsMax),
-        new("writes, one connection", Writes: true, Counters, Connections: 1),
-        new("reads, one connection", Writes: false, Counters, Connections: 1),
-    ];
+    // An idle aggregate stays in memory for up to two minutes.
+    private static readonly TimeSpan CoolDown = TimeSpan.FromSeconds(130);
 
     private readonly CounterCallers _callers = new(service.Addresses);
 
@@ -33,19 +26,21 @@ internal sealed class RivalRun(CounterService service, Action<string, double> ad
     /// Compares the first contender with each other. A machine's speed drifts within minutes, so all stay
     /// started and take short turns, whose order each round reverses.
     /// </summary>
-    public static async Task RunAsync(int rounds, string[] contenders)
+    public static async Task RunAsync(RivalPlan plan)
     {
+        var contenders = plan.Contenders;
         var tables = contenders.Skip(1).Select(other => new PairedFigures(contenders[0], other)).ToList();
         await StartOthersAsync([]);
         tables.ForEach(table => table.PrintWithPairs());
 
         Task StartOthersAsync(List<RivalRun> runs) => runs.Count == contenders.Length
-            ? TakeTurnsAsync(runs, rounds)
+            ? TakeTurnsAsync(runs, plan)
             : WithServiceAsync(new Contender(contenders[runs.Count]), async service =>
             {
                 var own = runs.Count == 0 ? tables : [tables[runs.Count - 1]];
                 var run = new RivalRun(
-                    service, (row, value) => own.ForEach(table => table.Add(row, runs.Count == 0, value)));
+                    service, plan,
+                    (row, value) => own.ForEach(table => table.Add(row, runs.Count == 0, value)));
                 await run._callers.FillAsync();
                 await run.WarmUpAsync((await service.ListTuningsAsync()).Length);
                 await StartOthersAsync([.. runs, run]);
@@ -58,7 +53,7 @@ internal sealed class RivalRun(CounterService service, Action<string, double> ad
         var (table, isFilled) = (new PairedFigures($"{keys:N0} more keys", "before"), false);
         await WithServiceAsync(new Contender("aggregates"), async service =>
         {
-            var run = new RivalRun(service, (row, value) => table.Add(row, isLeft: isFilled, value));
+            var run = new RivalRun(service, new(), (row, value) => table.Add(row, isLeft: isFilled, value));
             await run._callers.FillAsync();
             await run.MeasureWritesAsync();
             await KeyFill.RunAsync(service.Servers, keys / Counters);
@@ -90,47 +85,69 @@ internal sealed class RivalRun(CounterService service, Action<string, double> ad
         }
     }
 
-    private static async Task TakeTurnsAsync(List<RivalRun> runs, int rounds)
+    private static async Task TakeTurnsAsync(List<RivalRun> runs, RivalPlan plan)
     {
-        foreach (var load in Loads)
+        foreach (var load in plan.Loads)
         {
             foreach (var run in runs) await run.PrepareAsync(load);
-            for (var round = 0; round < rounds; round++, runs.Reverse())
+            for (var round = 0; round < plan.Rounds; round++, runs.Reverse())
                 foreach (var run in runs) await run.MeasureTurnAsync(load);
         }
 
+        if (plan.HasColdReads) await TakeColdTurnsAsync(runs, plan.Rounds);
         foreach (var run in runs) await run._callers.ReadAllAsync();
         Console.Error.WriteLine("Each counter has exactly its acknowledged additions.");
+    }
+
+    private static async Task TakeColdTurnsAsync(List<RivalRun> runs, int rounds)
+    {
+        const int WarmUps = 3;
+        foreach (var run in runs)
+        {
+            await run._callers.FillColdAsync(WarmUps + rounds);
+            await run.ChooseTuningAsync(CounterLoad.Reads);
+        }
+
+        await Task.Delay(CoolDown);
+        for (var round = -WarmUps; round < rounds; round++, runs.Reverse())
+            foreach (var run in runs)
+                if (round < 0) await run._callers.ReadColdAsync();
+                else await run.MeasureAsync(RivalPlan.ColdReads, run._callers.ReadColdAsync);
     }
 
     private async Task PrepareAsync(CounterLoad load)
     {
         // While the others had their turns, idle entities and aggregates may have left the memory.
-        if (load.Counters > 1) await _callers.ReadAllAsync();
+        if (load.Ids > 1) await _callers.ReadAllAsync();
+        await ChooseTuningAsync(load);
+        await _callers.SendAsync(load, plan.Turn / 3);
+    }
+
+    private async Task ChooseTuningAsync(CounterLoad load)
+    {
         if (await service.ListTuningsAsync() is { Length: > 0 } tunings)
             Console.Error.WriteLine($"{load.Name}: {tunings[await TuneAsync(load, tunings.Length)]}");
-        await _callers.SendAsync(load, Turn / 3);
     }
 
     private async Task MeasureWritesAsync()
     {
         await WarmUpAsync(tunings: 0);
-        await _callers.SendAsync(Loads[0], CacheWarmUp);
-        for (var turn = 0; turn < TurnsWithKeys; turn++) await MeasureTurnAsync(Loads[0]);
+        await _callers.SendAsync(CounterLoad.Writes, CacheWarmUp);
+        for (var turn = 0; turn < TurnsWithKeys; turn++) await MeasureTurnAsync(CounterLoad.Writes);
         await _callers.ReadAllAsync();
     }
 
     // .NET compiles busy methods twice more, in the background. Each tuning can have methods of its own.
     private async Task WarmUpAsync(int tunings)
     {
-        for (var pass = 1; pass <= WarmUpsMax; pass++)
+        for (var pass = 1; pass <= plan.WarmUpsMax; pass++)
         {
             if (tunings > 0) await service.TuneAsync(pass % tunings);
             var cpu = new CpuShare(service.Processes);
-            foreach (var load in Loads)
+            foreach (var load in plan.Loads)
             {
                 Console.Error.Write($"{load.Name}: ");
-                Console.Error.Write($"{(await _callers.SendAsync(load, Turn / 3)).Max():F0} ms at most; ");
+                Console.Error.Write($"{(await _callers.SendAsync(load, WarmUpTurn)).Max():F0} ms at most; ");
             }
 
             var compiler = cpu.Compiler;
@@ -149,7 +166,7 @@ internal sealed class RivalRun(CounterService service, Action<string, double> ad
         {
             await SwitchAsync(rates.Count);
             var clock = Stopwatch.StartNew();
-            rates.Add((await _callers.SendAsync(load, Turn / 3)).Count / clock.Elapsed.TotalSeconds);
+            rates.Add((await _callers.SendAsync(load, plan.Turn / 3)).Count / clock.Elapsed.TotalSeconds);
         }
 
         var best = rates.IndexOf(rates.Max());
@@ -160,23 +177,28 @@ internal sealed class RivalRun(CounterService service, Action<string, double> ad
         async Task SwitchAsync(int tuning)
         {
             await service.TuneAsync(tuning);
-            await _callers.SendAsync(load, Turn / 6);
+            await _callers.SendAsync(load, plan.Turn / 6);
         }
     }
 
-    private async Task MeasureTurnAsync(CounterLoad load)
+    private Task MeasureTurnAsync(CounterLoad load) =>
+        MeasureAsync(load.Name, () => _callers.SendAsync(load, plan.Turn));
+
+    private async Task MeasureAsync(string row, Func<Task<List<double>>> send)
     {
         var before = await service.ReadHeapsAsync();
+        var switches = new ContextSwitches(service.Processes);
         var (cpu, clock) = (new CpuShare(service.Processes), Stopwatch.StartNew());
-        var latencies = await _callers.SendAsync(load, Turn);
+        var latencies = await send();
         var (rate, cores) = (latencies.Count / clock.Elapsed.TotalSeconds, (cpu.All - cpu.Compiler) / 100);
-        add($"{load.Name}: requests a second", rate);
-        add($"{load.Name}: median ms", PairedFigures.Percentile(latencies, 50));
-        add($"{load.Name}: p99 ms", PairedFigures.Percentile(latencies, 99));
-        add($"{load.Name}: µs of CPU", 1e6 * cores / rate);
-        add($"{load.Name}: MB", ProcessMemory.MegabytesOf(service.Processes));
+        add($"{row}: requests a second", rate);
+        add($"{row}: median ms", PairedFigures.Percentile(latencies, 50));
+        add($"{row}: p99 ms", PairedFigures.Percentile(latencies, 99));
+        add($"{row}: µs of CPU", 1e6 * cores / rate);
+        add($"{row}: sleeps of threads", (double)switches.Voluntary / latencies.Count);
+        add($"{row}: MB", ProcessMemory.MegabytesOf(service.Processes));
         var after = await service.ReadHeapsAsync();
-        add($"{load.Name}: kB allocated", (after.Kilobytes - before.Kilobytes) / latencies.Count);
-        add($"{load.Name}: ms of pauses in a turn", after.PausedMs - before.PausedMs);
+        add($"{row}: kB allocated", (after.Kilobytes - before.Kilobytes) / latencies.Count);
+        add($"{row}: ms of pauses in a turn", after.PausedMs - before.PausedMs);
     }
 }

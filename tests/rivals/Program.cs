@@ -7,7 +7,9 @@ var name = $"Rivals.Contenders.On{builder.Configuration["Contender"]}";
 var contender =
     (IContender)Activator.CreateInstance(Type.GetType(name, throwOnError: true, ignoreCase: true)!)!;
 var started = new TaskCompletionSource();
-builder.Logging.SetMinimumLevel(LogLevel.Warning);
+builder.Configuration.AddJsonFile(Path.Combine(AppContext.BaseDirectory, "template.json"))
+    .AddEnvironmentVariables().AddCommandLine(args)
+    .AddInMemoryCollection([new("Logging:LogLevel:Default", "Warning")]);
 builder.Services.AddHealthChecks().AddCheck(
     "started", () => started.Task.IsCompleted ? HealthCheckResult.Healthy() : HealthCheckResult.Unhealthy());
 contender.AddTo(builder);

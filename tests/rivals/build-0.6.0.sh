@@ -6,5 +6,6 @@ cd "$(dirname "$0")/../.."
 release=$(mktemp -d)
 trap 'rm -rf "$release"' EXIT
 git archive 1783075d | tar -x -C "$release"
-tar -c --exclude=bin --exclude=obj tests/rivals | tar -x -C "$release"
+tar -c --exclude=bin --exclude=obj tests/rivals src/RaftAkka.Templates/content/app/appsettings.json |
+  tar -x -C "$release"
 dotnet publish "$release/tests/rivals" -c Release -o out/rivals-0.6.0 --nologo -v q

@@ -8,7 +8,7 @@ internal sealed record Contender(string Title)
 {
     public string Name => Title.Split('=')[0];
 
-    public bool NeedsPostgres => Name.Equals("npgsql", StringComparison.OrdinalIgnoreCase);
+    public bool NeedsPostgres => Name.EndsWith("npgsql", StringComparison.OrdinalIgnoreCase);
 
     public string Program =>
         Path.GetFullPath(Path.Combine(Title.Split('=', 2).ElementAtOrDefault(1) ?? OwnBuild, "Rivals.dll"));

@@ -3,16 +3,19 @@ using System.Net;
 
 namespace RaftAkka.Persistence.Benchmarks.Rivals;
 
-/// <summary>A closed loop: each connection sends a request for a random counter after each answer.</summary>
-internal sealed record CounterLoad(string Name, bool Writes, int Counters, int Connections);
-
 /// <summary>Sends loads, and checks the answers. A failed request or a wrong total throws.</summary>
 internal sealed class CounterCallers(IPEndPoint[] instances)
 {
     public const int Counters = 10_000;
     public const int ConnectionsMax = 128;
 
+    /// <summary>The number of further counters that one turn of cold reads uses.</summary>
+    public const int ColdCounters = 4000;
+
+    private readonly int[] _sent = new int[Counters];
     private readonly int[] _acknowledged = new int[Counters];
+    private int _coldWritten;
+    private int _coldRead;
 
     /// <summary>Writes each counter once. Some writes are sent twice, and must count once.</summary>
     public Task FillAsync() => ForEachAsync(Counters, async (connection, counter) =>
@@ -20,20 +23,43 @@ internal sealed class CounterCallers(IPEndPoint[] instances)
         var key = NewKey();
         await connection.AddAsync(counter, key);
         if (counter % 100 == 0) await connection.AddAsync(counter, key);
+        _sent[counter]++;
         _acknowledged[counter]++;
     });
+
+    /// <summary>Writes further counters once, for so many calls of <see cref="ReadColdAsync"/>.</summary>
+    public Task FillColdAsync(int turns) => ForEachAsync(
+        turns * ColdCounters,
+        (connection, _) => connection.AddAsync(Counters + Interlocked.Increment(ref _coldWritten), NewKey()));
+
+    /// <summary>Reads some of those counters, each for the first time, and at one instance.</summary>
+    /// <returns>The latencies, in ms.</returns>
+    public async Task<List<double>> ReadColdAsync()
+    {
+        var latencies = new double[ColdCounters];
+        await ForEachAsync(ColdCounters, async (connection, number) =>
+        {
+            var counter = Counters + Interlocked.Increment(ref _coldRead);
+            var began = Stopwatch.GetTimestamp();
+            Check(counter, await connection.ReadAsync(counter), least: 1, most: 1);
+            latencies[number] = Stopwatch.GetElapsedTime(began).TotalMilliseconds;
+        });
+        return [.. latencies];
+    }
 
     /// <returns>The latencies, in ms.</returns>
     public async Task<List<double>> SendAsync(CounterLoad load, TimeSpan duration)
     {
         var (all, clock) = (new List<double>(), Stopwatch.StartNew());
-        await ConnectAsync(load.Connections, async (connection, _) =>
+        await ConnectAsync(instances, load.Connections, async (connection, _) =>
         {
             var latencies = new List<double>();
             do
             {
                 var began = clock.Elapsed;
-                await SendAsync(connection, Random.Shared.Next(load.Counters), load.Writes);
+                var counter = Random.Shared.Next(load.Ids);
+                if (Random.Shared.NextDouble() < load.WriteShare) await AddAsync(connection, counter);
+                else await ReadAsync(connection, counter);
                 latencies.Add((clock.Elapsed - began).TotalMilliseconds);
             }
             while (clock.Elapsed < duration);
@@ -43,39 +69,56 @@ internal sealed class CounterCallers(IPEndPoint[] instances)
         return all;
     }
 
-    public Task ReadAllAsync() =>
-        ForEachAsync(Counters, (connection, counter) => SendAsync(connection, counter, writes: false));
+    /// <summary>Reads each counter at each instance.</summary>
+    public async Task ReadAllAsync()
+    {
+        foreach (var instance in instances) await ForEachAsync([instance], Counters, ReadAsync);
+    }
 
     /// <summary>Call it after additions that have not come from these callers.</summary>
     public void OnAddedToEach(int count)
     {
+        foreach (ref var total in _sent.AsSpan()) total += count;
         foreach (ref var total in _acknowledged.AsSpan()) total += count;
     }
 
     public static string NewKey() => $"{Random.Shared.NextInt64():x16}{Random.Shared.NextInt64():x16}";
 
-    // No load mixes reads and writes, so a read has exactly one right answer.
-    private async Task SendAsync(CounterConnection connection, int counter, bool writes)
+    public Task ForEachAsync(int counters, Func<CounterConnection, int, Task> send) =>
+        ForEachAsync(instances, counters, send);
+
+    private async Task AddAsync(CounterConnection connection, int counter)
     {
-        if (writes)
-        {
-            await connection.AddAsync(counter, NewKey());
-            Interlocked.Increment(ref _acknowledged[counter]);
-        }
-        else if (await connection.ReadAsync(counter) is var total && total != _acknowledged[counter])
-            throw new InvalidOperationException(
-                $"Counter {counter} is {total}, after {_acknowledged[counter]} acknowledged additions.");
+        Interlocked.Increment(ref _sent[counter]);
+        await connection.AddAsync(counter, NewKey());
+        Interlocked.Increment(ref _acknowledged[counter]);
     }
 
-    public Task ForEachAsync(int counters, Func<CounterConnection, int, Task> send) =>
-        ConnectAsync(ConnectionsMax, async (connection, number) =>
+    // A total has each addition that was acknowledged before the read, and none that was sent after it.
+    private async Task ReadAsync(CounterConnection connection, int counter)
+    {
+        var least = Volatile.Read(ref _acknowledged[counter]);
+        var total = await connection.ReadAsync(counter);
+        Check(counter, total, least, most: Volatile.Read(ref _sent[counter]));
+    }
+
+    private static void Check(int counter, int total, int least, int most)
+    {
+        if (total < least || total > most)
+            throw new InvalidOperationException($"Counter {counter} is {total}, and not {least} to {most}.");
+    }
+
+    private static Task ForEachAsync(
+        IPEndPoint[] instances, int counters, Func<CounterConnection, int, Task> send) =>
+        ConnectAsync(instances, ConnectionsMax, async (connection, number) =>
         {
             for (var counter = number; counter < counters; counter += ConnectionsMax)
                 await send(connection, counter);
         });
 
     // A single connection goes to a random instance, because only one of them has the leader.
-    private Task ConnectAsync(int count, Func<CounterConnection, int, Task> use)
+    private static Task ConnectAsync(
+        IPEndPoint[] instances, int count, Func<CounterConnection, int, Task> use)
     {
         var first = Random.Shared.Next(instances.Length);
         return Task.WhenAll(Enumerable.Range(0, count).Select(async number =>

@@ -91,7 +91,6 @@ internal sealed class CounterService : IDisposable
         "--RaftCluster:DataDirectory", _folder[$"data-{number}"],
         "--RaftCluster:Address", $"{_ports[3 + number]}",
         "--RaftCluster:Servers", string.Join(',', Servers),
-        "--RaftCluster:ElectionTimeoutMin", "00:00:01", "--RaftCluster:ElectionTimeoutMax", "00:00:01.5",
     ];
 
     private async Task<bool> IsReadyAsync(IPEndPoint address)

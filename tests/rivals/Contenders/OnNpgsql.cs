@@ -3,7 +3,7 @@ using Npgsql;
 namespace Rivals.Contenders;
 
 /// <summary>One prepared statement for each request. The table of keys is also the history.</summary>
-internal sealed class OnNpgsql : IContender
+internal class OnNpgsql : IContender
 {
     // The lock lets three instances run this at once. Free space in a page spares an update its index.
     private const string Schema = """
@@ -29,6 +29,8 @@ internal sealed class OnNpgsql : IContender
         "Maximum Pool Size=2;Multiplexing=true", "Maximum Pool Size=10;Multiplexing=true",
     ];
 
+    protected NpgsqlDataSource Database => _database!;
+
     public void AddTo(WebApplicationBuilder builder) => _address = builder.Configuration["Postgres"];
 
     public Task StartAsync(IServiceProvider services)
@@ -46,12 +48,12 @@ internal sealed class OnNpgsql : IContender
     public async Task<int> AddAsync(string id, string key) =>
         await RunAsync(AddOnce, id, key) ?? await ReadAsync(id);
 
-    public async Task<int> ReadAsync(string id) =>
+    public virtual async Task<int> ReadAsync(string id) =>
         await RunAsync("SELECT total FROM counters WHERE id = $1", id) ?? 0;
 
     private async Task<int?> RunAsync(string sql, params string[] values)
     {
-        await using var command = _database!.CreateCommand(sql);
+        await using var command = Database.CreateCommand(sql);
         foreach (var value in values)
             command.Parameters.Add(new NpgsqlParameter<string> { TypedValue = value });
         return await command.ExecuteScalarAsync() as int?;
