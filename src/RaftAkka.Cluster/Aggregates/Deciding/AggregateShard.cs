@@ -17,6 +17,9 @@ internal sealed class AggregateShard(EngineServices services)
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Busy> _busy = new(StringComparer.Ordinal);
 
+    // The notices that wait in the backlog. Each claim of a message adds one, so they are merged here.
+    private readonly Dictionary<(string Id, string Prefix), DueSender> _waiting = [];
+
     // An idle aggregate is only its state, so dropping it needs no protocol, and loses no request.
     private Dictionary<string, CommittedState> _young = new(StringComparer.Ordinal);
     private Dictionary<string, CommittedState> _old = new(StringComparer.Ordinal);
@@ -34,6 +37,10 @@ internal sealed class AggregateShard(EngineServices services)
 
     private List<RoundLoop> Loops => [.. _busy.Values.SelectMany(busy => busy.Loops)];
 
+    // All waiting notices share this delegate.
+    private NoticeBacklog.Wake PostWake =>
+        field ??= (id, prefix, permit) => services.Scheduler.Post(() => OnPermit(id, prefix, permit));
+
     /// <param name="request">One attempt.</param>
     /// <param name="reply">Is called under the shard's lock, so it must return at once.</param>
     public void Receive(AggregateRequest request, Action<AggregateReply> reply)
@@ -49,9 +56,17 @@ internal sealed class AggregateShard(EngineServices services)
 
     public void Receive(DueNotice notice)
     {
+        var (id, sender) = (notice.Id, DueSender.Of(notice, services.Scheduler.Now));
         lock (_gate)
-            if (_drained is null && (!services.Backlog.DropsNotices || IsInMemory(notice.Id)))
-                Wake(notice.Id).Commands.Add(notice);
+        {
+            if (_drained is not null) return;
+
+            if (_waiting.Remove((id, sender.Prefix), out var earlier)) sender = earlier.Join(sender);
+            if (_busy.TryGetValue(id, out var busy))
+                busy.Commands.Add(sender);
+            else if (earlier is not null || services.Backlog.TryAdd(QueueOf(id, sender), id, PostWake))
+                _waiting[(id, sender.Prefix)] = sender;
+        }
     }
 
     /// <summary>
@@ -59,9 +74,11 @@ internal sealed class AggregateShard(EngineServices services)
     /// </summary>
     public bool AwaitsRetry(DueNotice message)
     {
+        var prefix = MessageKeys.PrefixOf(message.Key);
         lock (_gate)
             return services.Attempts.HasFailed(message.Token, message.Due)
-                && _busy.GetValueOrDefault(message.Id)?.HasSender(MessageKeys.PrefixOf(message.Key)) != true;
+                && !_waiting.ContainsKey((message.Id, prefix))
+                && _busy.GetValueOrDefault(message.Id)?.HasSender(prefix) != true;
     }
 
     /// <summary>Call it several times a second.</summary>
@@ -73,6 +90,7 @@ internal sealed class AggregateShard(EngineServices services)
             if (_busy.Count > 0) Loops.ForEach(loop => loop.Tick());
             if (!isShortOfMemory && services.Scheduler.Now - _generationStart < Generation) return;
 
+            if (_waiting.Count == 0) _waiting.TrimExcess();
             _old = _young;
             _young = new(StringComparer.Ordinal);
             _generationStart = services.Scheduler.Now;
@@ -96,7 +114,11 @@ internal sealed class AggregateShard(EngineServices services)
         lock (_gate)
         {
             _drained ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            _waiting.Clear();
             Loops.ForEach(loop => loop.Drain());
+
+            // A round that has not begun will never read, and so would keep its permit.
+            foreach (var busy in _busy.Values) busy.Permit?.Dispose();
             return _busy.Count == 0 ? Task.CompletedTask : _drained.Task;
         }
     }
@@ -112,8 +134,21 @@ internal sealed class AggregateShard(EngineServices services)
         }
     }
 
-    private bool IsInMemory(string id) =>
-        _busy.ContainsKey(id) || _young.ContainsKey(id) || _old.ContainsKey(id);
+    private NoticeBacklog.QueueKey QueueOf(string id, DueSender sender) =>
+        new(sender.Prefix, NeedsLoad: !_young.ContainsKey(id) && !_old.ContainsKey(id));
+
+    // Meanwhile, a request or another sender may have woken the aggregate, or the shard may have drained.
+    private void OnPermit(string id, string prefix, IDisposable permit)
+    {
+        lock (_gate)
+        {
+            if (_waiting.Remove((id, prefix), out var sender) && !_busy.ContainsKey(id))
+                Wake(id).Commands.Permit = permit;
+            else
+                permit.Dispose();
+            if (sender is not null) _busy[id].Commands.Add(sender);
+        }
+    }
 
     private Busy Wake(string id)
     {
@@ -140,6 +175,8 @@ internal sealed class AggregateShard(EngineServices services)
         public CommandLoop Commands => _commands ??= new(cache, services, shard._gate, OnLoopIdle);
 
         public IEnumerable<RoundLoop> Loops => new RoundLoop?[] { _commands, _queries }.OfType<RoundLoop>();
+
+        public IDisposable? Permit => _commands?.Permit;
 
         public bool HasSender(string prefix) => _commands?.HasSender(prefix) == true;
 

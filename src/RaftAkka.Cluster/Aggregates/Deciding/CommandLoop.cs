@@ -12,11 +12,14 @@ internal sealed class CommandLoop(StateCache cache, EngineServices services, Loc
     private bool _isTurnOfMessages;
     private bool _wasAsync;
 
+    /// <summary>From the <see cref="NoticeBacklog"/>, if a notice has woken the aggregate.</summary>
+    public IDisposable? Permit { get; set; }
+
     protected override bool HasWork => base.HasWork || _senders is { IsEmpty: false };
 
-    public void Add(DueNotice notice)
+    public void Add(DueSender sender)
     {
-        (_senders ??= new SenderQueue()).Add(notice, Services.Scheduler.Now);
+        (_senders ??= new SenderQueue()).Add(sender);
         StartIfIdle();
     }
 
@@ -34,7 +37,7 @@ internal sealed class CommandLoop(StateCache cache, EngineServices services, Loc
         var countMax = _wasAsync ? 1 : Math.Min(decider.RoundMax, MessageRound.MessagesMax);
         var senders = _senders!.Take(Math.Min(countMax, MessageRound.SendersMax));
         var round = _messages = new MessageRound(Cache, senders, Services);
-        return () => new ValueTask(round.RunAsync(decider, countMax));
+        return () => new ValueTask(round.RunAsync(decider, countMax, Permit));
     }
 
     protected override void Settle(Func<Work, Outcome?> outcomeOf)

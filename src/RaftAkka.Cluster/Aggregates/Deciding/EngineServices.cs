@@ -63,7 +63,7 @@ internal sealed class EngineServices
 
     public MessageAttempts Attempts { get; } = new();
 
-    public LoadBacklog Backlog { get; } = new();
+    public NoticeBacklog Backlog { get; } = new();
 
     public StoringServices Storing { get; }
 

@@ -27,7 +27,10 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
     public bool Has(string senderPrefix) => senders.Exists(sender => sender.Prefix == senderPrefix);
 
     /// <summary>Never throws. If the journal fails, the notices come again after their back-off.</summary>
-    public async Task RunAsync(Decider decider, int countMax)
+    /// <param name="decider">Runs the handlers.</param>
+    /// <param name="countMax">The most messages to read.</param>
+    /// <param name="permit">It is disposed before a handler runs.</param>
+    public async Task RunAsync(Decider decider, int countMax, IDisposable? permit)
     {
         var began = services.Scheduler.Now;
 
@@ -35,6 +38,7 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
         await LoadAsync().ConfigureAwait(false);
         var reads = senders.ConvertAll(sender => ReadAsync(sender, countMax / senders.Count));
         var lists = await Task.WhenAll(reads).ConfigureAwait(false);
+        permit?.Dispose();
         await services.Scheduler.Switch();
         foreach (var (sender, list) in senders.Zip(lists).Where(one => one.Second.Count > 0))
             _pending.Add(

@@ -10,8 +10,26 @@ namespace RaftAkka.Cluster.Aggregates.Deciding;
 /// <param name="Since">When the first notice arrived.</param>
 internal sealed record DueSender(string Prefix, DueNotice First, string LastKey, TimeSpan Since)
 {
+    public static DueSender Of(DueNotice notice, TimeSpan now) =>
+        new(MessageKeys.PrefixOf(notice.Key), notice, notice.Key, now);
+
     /// <summary>The messages behind a blocked one must not wait for the end of their own back-off.</summary>
     public DueSender WithAllLater() => this with { LastKey = Prefix + char.MaxValue };
+
+    public DueSender Join(DueSender later) => this with
+    {
+        First = FirstOf(First, later.First),
+        LastKey = string.CompareOrdinal(later.LastKey, LastKey) > 0 ? later.LastKey : LastKey,
+    };
+
+    // A notice without a token does not end a back-off, so it must not replace one that does.
+    private static DueNotice FirstOf(DueNotice earlier, DueNotice later) =>
+        string.CompareOrdinal(later.Key, earlier.Key) switch
+        {
+            < 0 => later,
+            0 when later.Token != 0 => later,
+            _ => earlier,
+        };
 }
 
 /// <summary>
@@ -30,17 +48,16 @@ internal sealed class SenderQueue
 
     public bool Has(string prefix) => _byPrefix.ContainsKey(prefix);
 
-    public void Add(DueNotice notice, TimeSpan now)
+    public void Add(DueSender sender)
     {
-        var sender = new DueSender(MessageKeys.PrefixOf(notice.Key), notice, notice.Key, now);
-        if (_byPrefix.TryGetValue(sender.Prefix, out var node)) node.Value = Join(node.Value, sender);
+        if (_byPrefix.TryGetValue(sender.Prefix, out var node)) node.Value = node.Value.Join(sender);
         else if (_order.Count < SendersMax) _byPrefix[sender.Prefix] = _order.AddLast(sender);
     }
 
     /// <summary>Returns a sender after a round: to the end if it has had its turn.</summary>
     public void Return(DueSender sender, bool wasServed)
     {
-        if (Remove(sender.Prefix) is { } later) sender = Join(sender, later);
+        if (Remove(sender.Prefix) is { } later) sender = sender.Join(later);
         _byPrefix[sender.Prefix] = wasServed ? _order.AddLast(sender) : _order.AddFirst(sender);
     }
 
@@ -58,19 +75,4 @@ internal sealed class SenderQueue
         taken.ForEach(sender => Remove(sender.Prefix));
         return taken;
     }
-
-    private static DueSender Join(DueSender earlier, DueSender later) => earlier with
-    {
-        First = FirstOf(earlier.First, later.First),
-        LastKey = string.CompareOrdinal(later.LastKey, earlier.LastKey) > 0 ? later.LastKey : earlier.LastKey,
-    };
-
-    // A notice without a token does not end a back-off, so it must not replace one that does.
-    private static DueNotice FirstOf(DueNotice earlier, DueNotice later) =>
-        string.CompareOrdinal(later.Key, earlier.Key) switch
-        {
-            < 0 => later,
-            0 when later.Token != 0 => later,
-            _ => earlier,
-        };
 }

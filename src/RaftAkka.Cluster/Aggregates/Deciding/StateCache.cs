@@ -104,25 +104,16 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
         }
     }
 
-    private async Task<CommittedState> LoadAsync()
+    private Task<CommittedState> LoadAsync()
     {
         var ticket = new LoadLimiter.Ticket(services.Instance.Loads);
-        bool isForMessages;
         lock (_waiting)
         {
-            (_load, isForMessages) = (ticket, !_hasCaller);
+            _load = ticket;
             if (_hasCaller) ticket.OnCaller();
         }
 
-        if (isForMessages) services.Backlog.OnLoadBegun();
-        try
-        {
-            return await services.Loader.LoadAsync(id, ticket, _outdated).ConfigureAwait(false);
-        }
-        finally
-        {
-            if (isForMessages) services.Backlog.OnLoadEnded();
-        }
+        return services.Loader.LoadAsync(id, ticket, _outdated);
     }
 
     private void Outdate()

@@ -7,8 +7,8 @@ namespace RaftAkka.Cluster.Aggregates.Delivering;
 
 /// <summary>
 /// Tells the aggregates of one class that messages or reminders are due. A notice holds no message, and an
-/// aggregate merges those of one sender. So unhandled messages take no memory, and claims never wait for a
-/// handler.
+/// aggregate merges those of one sender. So unhandled messages take little memory, and claims never wait for
+/// a load or a handler.
 /// </summary>
 /// <param name="services">Those of the class at this instance.</param>
 /// <param name="route">Takes the notices.</param>
@@ -35,8 +35,7 @@ internal sealed class AggregateDelivery(
     protected override Task BeginAsync(CancellationToken token) =>
         Store.ClaimAsync(QueueBytes, countMax: 0, token);
 
-    protected override Task<bool> IsPausedAsync(CancellationToken token) =>
-        Task.FromResult(!route.IsOpen || services.Backlog.PausesClaims);
+    protected override Task<bool> IsPausedAsync(CancellationToken token) => Task.FromResult(!route.IsOpen);
 
     protected override async Task<int> SendAsync(RemindersClaimed claim, CancellationToken token)
     {

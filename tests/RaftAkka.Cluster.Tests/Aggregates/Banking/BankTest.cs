@@ -23,6 +23,7 @@ public abstract class BankTest : IBankNetwork, IBankServices, IRaftClient, IDisp
     private readonly EventLoop _loop = new(seed: 1);
     private readonly SimulatedClock _clock;
     private readonly List<BankInstance> _instances = [];
+    private TimeSpan _queriesEnd;
 
     protected BankTest() => _clock = new SimulatedClock(_loop);
 
@@ -34,6 +35,9 @@ public abstract class BankTest : IBankNetwork, IBankServices, IRaftClient, IDisp
 
     /// <summary>Whether the journal lacks the queries that 0.7.0 lacks.</summary>
     private protected bool IsOfLastRelease { get; set; }
+
+    /// <summary>If it is set, the journal answers one query at a time, and each takes this long.</summary>
+    private protected TimeSpan? QueryTime { get; set; }
 
     private protected BankInstance Home => _instances is [] ? Start() : _instances[0];
 
@@ -68,7 +72,10 @@ public abstract class BankTest : IBankNetwork, IBankServices, IRaftClient, IDisp
         ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout,
         CancellationToken cancellationToken)
     {
-        await DelayAsync(seconds: 0.001).ConfigureAwait(false);
+        _queriesEnd = QueryTime is { } time
+            ? (_queriesEnd > Now ? _queriesEnd : Now) + time
+            : Now + TimeSpan.FromMilliseconds(1);
+        await _clock.DelayAsync(_queriesEnd - Now, default).ConfigureAwait(false);
         if (IsOfLastRelease && RequestDecoder.Decode(query) is ListMessages)
             throw new QueryFailedException("the request has the unknown kind 101.0") { IsFinal = true };
 

@@ -23,6 +23,26 @@ public sealed class DeliveryTests : BankTest
         }
     }
 
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public void Another_sender_does_not_wait_until_the_recipients_of_a_backlog_have_read(bool areInMemory)
+    {
+        var readers = Enumerable.Range(0, 3_000).Select(number => $"{number}").ToList();
+        if (areInMemory) Pay("newsletter", readers);
+        Pass(seconds: 1);
+        Check = _ => DelayAsync(seconds: 1);
+        QueryTime = TimeSpan.FromMilliseconds(1);
+        Pay("newsletter", readers, isChecked: true);
+
+        var sent = Now;
+        Pay("ann", ["bob"], isChecked: true);
+        Pass(seconds: 15);
+
+        Assert.InRange((Checks.Find(check => check.Context.Id == "bob").Time - sent).TotalSeconds, 0, 2);
+        Assert.Equal(readers.Count + 1, Checks.Count);
+        Assert.Empty(Pending());
+    }
+
     [Fact]
     public void After_an_outage_each_message_comes_at_its_own_next_attempt()
     {
@@ -78,20 +98,6 @@ public sealed class DeliveryTests : BankTest
         }
 
         Assert.Equal((1, 4), (attempts.OnRun(token: -1, due: 0), attempts.OnRun(token: -2, due: 0)));
-    }
-
-    [Fact]
-    public void Claims_pause_while_too_many_woken_aggregates_wait_for_their_loads()
-    {
-        for (var load = 0; load < LoadBacklog.PausesClaimsAt; load++) Home.Services.Backlog.OnLoadBegun();
-        Pay("ann", ["bob"]);
-        Pass(seconds: 1);
-        Assert.Equal(0, Assert.Single(Pending()).Attempts);
-
-        Home.Services.Backlog.OnLoadEnded();
-        Pass(seconds: 0.1);
-
-        Assert.Empty(Pending());
     }
 
     [Theory]

@@ -181,19 +181,63 @@ public sealed class LoadLimitTests : CartTest
     }
 
     [Fact]
-    public void A_large_backlog_of_loads_drops_only_the_notices_that_would_add_to_it()
+    public void Slow_handlers_keep_no_permits_of_the_backlog()
     {
-        StoreAndForget(["bob"]);
-        Array.ForEach(["ann", "bob"], id => Execute(new Give(id, "tea")));
-        for (var load = 0; load < LoadBacklog.DropsNoticesAt; load++) Services.Backlog.OnLoadBegun();
-        AddEach("jam");
+        Start<PayingCart>();
+        Array.ForEach(["ann", "bob"], id => Execute(new Give(id, "tea", IsMailed: true)));
+        TakeSharedPermits();
 
         Notify(Pending());
+
+        Assert.Equal(2, Provider.Calls.Count);
+    }
+
+    [Fact]
+    public void An_aggregate_in_memory_does_not_wait_for_the_loads_of_its_senders_other_recipients()
+    {
+        StoreAndForget(["bob"]);
+        End(Send(new Add("jam"), id: "cy"));
+        Array.ForEach(["bob", "cy"], id => Execute(new Give(id, "tea")));
+        TakeSharedPermits();
+        Hold<FindSnapshot>();
+
+        Notify(Pending());
+
         Assert.Equal("cart/bob", Assert.Single(Pending()).Recipient);
-        Services.Backlog.OnLoadEnded();
+    }
+
+    [Fact]
+    public void A_shard_that_stops_returns_its_permits()
+    {
+        Array.ForEach(["bob", "cy"], id => Execute(new Give(id, "tea")));
+        TakeSharedPermits();
+        Link.HoldNext<ReadOutcomes>();
+        Notify(Pending());
+
+        Shard.Stop();
+        Shard = new AggregateShard(Services);
         Notify(Pending());
 
         Assert.Empty(Pending());
+    }
+
+    [Fact]
+    public void A_failed_message_whose_notice_is_in_the_backlog_awaits_no_retry_and_runs_once()
+    {
+        Start<PayingCart>();
+        Array.ForEach(["bob", "cy"], id => Execute(new Give(id, "tea", IsMailed: true)));
+        var (toBob, toCy) = (Pending()[0], Pending()[1]);
+        Services.Attempts.OnFailed(toCy.Token, toCy.Due);
+        TakeSharedPermits();
+        var release = Link.HoldNext<ReadOutcomes>();
+
+        Notify(toBob, toCy, toCy);
+        Assert.False(Shard.AwaitsRetry(new("cy", toCy.Key, toCy.Token, toCy.Due)));
+        Do(release);
+        Do(() => Provider.Calls[^1].End.SetException(new IOException("No van.")));
+
+        Assert.Equal(2, Provider.Calls.Count);
+        Assert.True(Shard.AwaitsRetry(new("cy", toCy.Key, toCy.Token, toCy.Due)));
     }
 
     [Theory]
@@ -202,6 +246,13 @@ public sealed class LoadLimitTests : CartTest
         Assert.Equal(loads, LoadLimiter.LoadsMaxFor(mebibytes << 20));
 
     private string? FailedRead() => Services.Warnings.FindRecent(LogId.AggregateReadFailed);
+
+    // Each other sender then wakes one aggregate at a time.
+    private void TakeSharedPermits()
+    {
+        for (var id = 0; id < NoticeBacklog.SharedPermits; id++)
+            Services.Backlog.TryAdd(new("newsletter", NeedsLoad: true), $"{id}", (_, _, _) => { });
+    }
 
     private void StoreAndForget(string[] ids, Spill? events = null)
     {

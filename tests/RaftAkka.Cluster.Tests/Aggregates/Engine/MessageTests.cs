@@ -279,7 +279,7 @@ public sealed class MessageTests : CartTest
         var senders = new SenderQueue();
 
         for (var key = 0; key <= SenderQueue.SendersMax; key++)
-            senders.Add(new("ann", $"{key}", Token: 1, Due: 1), now: default);
+            senders.Add(DueSender.Of(new("ann", $"{key}", Token: 1, Due: 1), now: default));
 
         Assert.Equal(SenderQueue.SendersMax, senders.Take(int.MaxValue).Count);
     }
