@@ -108,7 +108,7 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
             if (list is not [var first, ..]) return [];
 
             // Only its own notice shows that a reminder is due, or that a failed message's back-off is over.
-            var isNoticed = (first.Token, first.Due) == (sender.First.Token, sender.First.Due);
+            var isNoticed = sender.First.EndsBackoffOf == new MessageId(first.Token, first.Due);
             return isNoticed || (isMessage && !HasFailed(first)) ? list : [];
         }
         catch (Exception e)

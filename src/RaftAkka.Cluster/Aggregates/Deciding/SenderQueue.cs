@@ -22,12 +22,12 @@ internal sealed record DueSender(string Prefix, DueNotice First, string LastKey,
         LastKey = string.CompareOrdinal(later.LastKey, LastKey) > 0 ? later.LastKey : LastKey,
     };
 
-    // A notice without a token does not end a back-off, so it must not replace one that does.
+    // A notice that keeps a back-off must not replace one that ends it.
     private static DueNotice FirstOf(DueNotice earlier, DueNotice later) =>
         string.CompareOrdinal(later.Key, earlier.Key) switch
         {
             < 0 => later,
-            0 when later.Token != 0 => later,
+            0 when later.EndsBackoffOf is not null => later,
             _ => earlier,
         };
 }

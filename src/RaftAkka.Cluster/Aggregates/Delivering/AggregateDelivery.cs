@@ -24,9 +24,8 @@ internal sealed class AggregateDelivery(
     /// <summary>
     /// Lets a sender's messages up to this one run now, unless they wait behind a failed one.
     /// </summary>
-    /// <remarks>Only a notice with its own token ends the back-off of a failed message.</remarks>
     public void NotifyUnlessFailed(StoredReminder message) =>
-        route.Notify(NoticeOf(message) with { Token = 0 });
+        route.Notify(NoticeOf(message).KeepingBackoff());
 
     public override Task<bool> AwaitsRetryAsync(StoredReminder reminder) =>
         route.AwaitsRetryAsync(NoticeOf(reminder));

@@ -30,4 +30,17 @@ internal sealed record AggregateReply(long CallId, int Attempts, Outcome Outcome
 /// Tells an aggregate that a message or a reminder is due. It may be lost, repeated or late, so the aggregate
 /// reads from the journal what is pending.
 /// </summary>
-internal sealed record DueNotice(string Id, string Key, long Token, long Due);
+internal sealed record DueNotice(string Id, string Key, long Token, long Due)
+{
+    // The fields are those that 0.7.0 reads, for which this token fits no message.
+    private const long NoToken = 0;
+
+    /// <summary>The message that may run now, even if it has failed; null if no back-off ends.</summary>
+    public MessageId? EndsBackoffOf => Token == NoToken ? null : new MessageId(Token, Due);
+
+    /// <summary>Lets a sender's messages up to this one run, unless they wait behind a failed one.</summary>
+    public DueNotice KeepingBackoff() => this with { Token = NoToken };
+}
+
+/// <summary>Tells a message or a reminder from the others that have had its key.</summary>
+internal readonly record struct MessageId(long Token, long Due);
