@@ -2,10 +2,8 @@ using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Snapshots;
-using RaftAkka.Persistence.Storage;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
-using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Cluster.Tests.Together;
 
@@ -14,36 +12,13 @@ namespace RaftAkka.Cluster.Tests.Together;
 /// under living clients and under all faults. The model hears of each command when the first server
 /// applies it.
 /// </summary>
-internal sealed class RestorableJournal(Func<JournalModel> model, PlantedFault fault)
-    : IDiskStateMachine, ILongPolling
+internal sealed class RestorableJournal(Func<JournalModel> model, PlantedFault fault) : WrappedJournal
 {
     public static readonly byte[] Backup = [(byte)'b'], Restore = [(byte)'r'];
 
-    private readonly JournalMachine _machine = new();
-    private IStateWriter _state = null!;
-
-    public IStorageEngine CreateEngine(string directory) => _machine.CreateEngine(directory);
-
-    public void Open(IStateWriter state)
+    public override ReadOnlyMemory<byte> Apply(in CommittedCommand command)
     {
-        _state = state;
-        _machine.Open(state);
-    }
-
-    public void EndBatch(EntryId last) => _machine.EndBatch(last);
-
-    public bool NeedsView(ReadOnlySpan<byte> query) => _machine.NeedsView(query);
-
-    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query, IStateReader view) =>
-        _machine.Query(query, view);
-
-    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => _machine.Query(query);
-
-    public ILongPoll? BeginPoll(ReadOnlyMemory<byte> query, Action wake) => _machine.BeginPoll(query, wake);
-
-    public ReadOnlyMemory<byte> Apply(in CommittedCommand command)
-    {
-        var backup = new StateBackup(_machine, _state);
+        var backup = new StateBackup(Machine, State);
         var count = backup.Add('c', 1);
         Action<JournalModel> tell;
         ReadOnlyMemory<byte> result = default;
@@ -60,17 +35,17 @@ internal sealed class RestorableJournal(Func<JournalModel> model, PlantedFault f
         else
         {
             var request = CommandCheck.Decode(command.Body);
-            result = _machine.Apply(command with { Body = WithFault(request).Encode() });
+            result = Machine.Apply(command with { Body = WithFault(request).Encode() });
             var reply = ReplyCodec.Decode(request, result);
             tell = judge => judge.OnCommand(request, reply);
         }
 
         // A simulated disk may fail up to here, and another server then is the first.
-        _machine.EndBatch(default);
+        Machine.EndBatch(default);
         if (model().Applied >= count) return result;
 
         tell(model());
-        model().Check(count, _state);
+        model().Check(count, State);
         return result;
     }
 
