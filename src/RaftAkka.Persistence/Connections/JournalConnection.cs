@@ -41,6 +41,9 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     /// <summary>The journal's server in this process; null if there is none.</summary>
     public IRaftServer? Server => Start().Host.Server;
 
+    /// <summary>Null without a server in this process.</summary>
+    public LocalReplica? Replica => Start().Replica;
+
     public SkippedSnapshots Skipped { get; } = new();
 
     public EraseWatch Erases =>
@@ -214,21 +217,29 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         SettingWarnings.Log(application, UnusedAdapters.Warnings(Settings, plugin));
 
         var isTool = application.Settings.Setup.Get<OfflineToolSetup>().HasValue;
+        var feed = new ReplicaFeed();
         var host = new GroupNode(
-            application, plan, () => new JournalMachine { KeepsLayout = isTool }, JournalMemory.Share);
+            application, plan, () => new JournalMachine { KeepsLayout = isTool, Feed = feed },
+            JournalMemory.Share);
         Func<Exception?>? failure = plan.IsEmbedded ? () => host.Failure : null;
         var gate = NodeRuntime.Of(application).Gate;
         var gated = new GatedClient(host.Client, gate, plan.Client.Settings.Timeout);
         var client = new JournalClient(gated, failure, permit: gate);
         if (application.Settings.Setup.Get<DependencyResolverSetup>().HasValue)
             client.Deletes.Expect(HostedViews);
-        return new Started(host, client, plan.ReadsBack);
+        return new Started(host, client, plan.ReadsBack)
+        {
+            Replica = host.Server is { } server ? new LocalReplica(server, feed) : null,
+        };
     }
 
     private IEnumerable<HostedView> HostedViews() => ApplicationSystem.ServicesOf(application)
         .GetServices<HostedView>().Where(view => view.JournalPluginId == plugin);
 
-    private sealed record Started(GroupNode Host, JournalClient Client, bool ReadsBack);
+    private sealed record Started(GroupNode Host, JournalClient Client, bool ReadsBack)
+    {
+        public LocalReplica? Replica { get; init; }
+    }
 
     private sealed class Connections(ExtendedActorSystem system) : IExtension
     {

@@ -48,6 +48,9 @@ public sealed class JournalMachine :
     /// <summary>Whether a state whose events have no column family yet stays without one.</summary>
     internal bool KeepsLayout { get; init; }
 
+    /// <summary>Null unless this process may keep data current from the machine.</summary>
+    internal ReplicaFeed? Feed { get; init; }
+
     StateKind IBuiltInMachine.Kind => StateKind.Journal;
 
     long? IJournalEnd.LastOffset => _state?.Counters.LastOffset;
@@ -72,6 +75,7 @@ public sealed class JournalMachine :
     {
         ArgumentNullException.ThrowIfNull(state);
         _state = new JournalState(state, _polls, _reminderPolls, _erasePolls);
+        Feed?.OnReplaced();
     }
 
     /// <inheritdoc/>
@@ -129,6 +133,7 @@ public sealed class JournalMachine :
         if (command.LossTime is { } now)
         {
             State.OnLoss(now, LeaderCommand.Decode(command.Body.Span)?.CommittedOffset);
+            Feed?.OnReplaced();
             return default;
         }
 
@@ -145,7 +150,9 @@ public sealed class JournalMachine :
 
         // Commands of level 1 only raise the state's level if they store its new keys.
         if (FeatureLevelOf(command.Body.Span) is > 1 and var level) State.Counters.RaiseLevel(level);
-        return ReplyCodec.Encode(State.Apply(request, command.Time.UtcTicks));
+        var reply = State.Apply(request, command.Time.UtcTicks);
+        Feed?.OnApplied(request, reply);
+        return ReplyCodec.Encode(reply);
     }
 
     /// <inheritdoc/>

@@ -2,6 +2,7 @@ using Akka.Actor;
 using RaftAkka.Machine;
 using RaftAkka.Protocol;
 using RaftAkka.Server.Messages;
+using RaftAkka.Server.Reads;
 
 namespace RaftAkka.TestKit.Checks;
 
@@ -22,7 +23,8 @@ internal sealed class WaitingReadChecks(Violations violations, ServerId server, 
     {
         switch (envelope.Message)
         {
-            case ValidatedQueries(var read):
+            // The answer to a local barrier passes no mailbox, so it would never be removed.
+            case ValidatedQueries(var read) when envelope.Sender is not LocalBarrier:
                 Add(envelope.Sender, read.Batch, read.Payload.Length);
                 break;
             case AnswerQueries queries:

@@ -20,11 +20,14 @@ internal sealed class DirectJournal : IRaftClient, IDisposable
     public DirectJournal()
     {
         _state = _engine.Import(new NoPairs());
+        Machine = new JournalMachine { Feed = Feed };
         Machine.Open(_state);
         Client = new JournalClient(this);
     }
 
-    public JournalMachine Machine { get; } = new();
+    public JournalMachine Machine { get; }
+
+    public ReplicaFeed Feed { get; } = new();
 
     public JournalClient Client { get; }
 

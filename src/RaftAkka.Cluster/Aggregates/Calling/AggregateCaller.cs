@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.Serialization;
 using RaftAkka.Client;
+using RaftAkka.Cluster.Aggregates.Copies;
 using RaftAkka.Cluster.Aggregates.Deciding;
 using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Cluster.Aggregates.Requests;
@@ -36,6 +37,9 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
 
     /// <summary>Whether this instance may run the handlers of the class now.</summary>
     public Func<bool> MayHost { get; init; } = () => false;
+
+    /// <summary>Null unless this instance has a journal server. Set it before the first call.</summary>
+    public LocalQueries? Local { get; set; }
 
     private AggregateType Type => services.Type;
 
@@ -83,6 +87,14 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
             }
 
             var (body, fingerprint) = Encode(kind, id, input, key, failures);
+            if (kind == InputKind.Query && TryAskHere(id, body, span) is { } query)
+            {
+                // After a timeout or a cancellation, the attempt below ends at once, and words the failure.
+                await ((Task)query.Ended.WaitAsync(Type.Options.CallTimeout, services.Scheduler.Clock, token))
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                result = ResultOf<TAnswer>(query, id, input, failures);
+            }
+
             var firstId = calls.NextId();
             for (var callId = firstId; result is null; callId = calls.NextId())
             {
@@ -159,6 +171,40 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         }
     }
 
+    /// <returns>Null, or a query that counts among the open calls until its result is taken.</returns>
+    private LocalQuery? TryAskHere(string id, TypedBytes body, Activity? span)
+    {
+        if (Local is not { } local || !MayHost() || calls.IsClosed || services.Instance.IsStopping())
+            return null;
+
+        var query = new LocalQuery(body, Spans.ContextOf(span), services);
+        if (!calls.Budget.TryTake(query.Bytes)) return null;
+
+        try
+        {
+            local.Add(id, query);
+            return query;
+        }
+        catch
+        {
+            calls.Budget.Return(query.Bytes);
+            throw;
+        }
+    }
+
+    /// <returns>Null if the aggregate's home must answer.</returns>
+    private Task<TAnswer>? ResultOf<TAnswer>(LocalQuery query, string id, object input, CallFailures failures)
+    {
+        query.Abandon();
+        calls.Budget.Return(query.Bytes);
+        if (query.Ended is not { IsCompleted: true, Result: { } outcome }) return null;
+
+        _full.OnOutcome(id, input.GetType(), outcome);
+        return outcome is Failed failed
+            ? Task.FromException<TAnswer>(failures.Of(failed.Failure, failed.Reason))
+            : AnswerOf<TAnswer>((Answered)outcome, failures);
+    }
+
     private async ValueTask<Outcome?> RunAsync(
         OpenCall call, AggregateRequest request, TypedBytes body, CancellationToken token)
     {
@@ -210,9 +256,13 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
             return Task.FromResult<TAnswer>(default!);
         if (outcome is null && token.IsCancellationRequested)
             throw failures.OfCancellation(call.MayCount, token);
-        if (outcome is not Answered answered)
-            return Task.FromException<TAnswer>(failures.Of(outcome, call, calls.IsClosed));
+        return outcome is Answered answered
+            ? AnswerOf<TAnswer>(answered, failures)
+            : Task.FromException<TAnswer>(failures.Of(outcome, call, calls.IsClosed));
+    }
 
+    private Task<TAnswer> AnswerOf<TAnswer>(Answered answered, CallFailures failures)
+    {
         try
         {
             return Task.FromResult(answered.Answer.ToAnswer<TAnswer>(Values.Serializer));

@@ -89,6 +89,12 @@ internal sealed class EngineServices
             + "error.");
     }
 
+    public Failed RefuseAsOverload(string reason)
+    {
+        Warnings.Add(LogId.AggregatesOverloaded, $"A request was refused as overload: {reason}");
+        return new Failed(AggregateFailure.Overloaded, reason);
+    }
+
     /// <summary>Judges the failure of a load, a read, or a write that is surely not applied.</summary>
     public Outcome OutcomeOf(Exception failure)
     {

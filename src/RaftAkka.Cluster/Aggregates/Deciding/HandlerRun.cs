@@ -156,9 +156,6 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
 
         work.WaitsSince = null;
         services.Metrics.OnWait(work.Kind, _start - since);
-        if (work.Trace == default) return;
-
-        var now = services.Scheduler.Clock.GetUtcNow();
-        Traces.Record("wait", work.Trace, now - (_start - since), now);
+        Spans.Record("wait", work.Trace, since, services.Scheduler);
     }
 }

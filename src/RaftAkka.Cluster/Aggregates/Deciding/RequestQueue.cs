@@ -138,11 +138,8 @@ internal sealed class RequestQueue(string id, EngineServices services)
         _callers--;
     }
 
-    private void Refuse(AggregateRequest request, Action<AggregateReply> reply, string reason)
-    {
-        services.Warnings.Add(LogId.AggregatesOverloaded, $"A request was refused as overload: {reason}");
-        reply(new(request.CallId, Attempts: 1, new Failed(AggregateFailure.Overloaded, reason)));
-    }
+    private void Refuse(AggregateRequest request, Action<AggregateReply> reply, string reason) =>
+        reply(new(request.CallId, Attempts: 1, services.RefuseAsOverload(reason)));
 
     private void Reply(WaitingRequest request, Outcome outcome)
     {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Telemetry;
 
@@ -51,6 +52,15 @@ internal sealed class Spans : IDisposable
         var now = clock.GetUtcNow();
         foreach (var parent in requests.Select(traceOf))
             if (parent != default) Traces.Record(name, parent, now - duration, now);
+    }
+
+    /// <summary>Records a step of one request that has just ended, and began at a monotonic time.</summary>
+    public static void Record(string name, ActivityContext trace, TimeSpan start, WorkScheduler scheduler)
+    {
+        if (trace == default) return;
+
+        var now = scheduler.Clock.GetUtcNow();
+        Traces.Record(name, trace, now - (scheduler.Now - start), now);
     }
 
     /// <summary>

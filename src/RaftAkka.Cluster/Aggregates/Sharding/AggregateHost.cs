@@ -5,6 +5,7 @@ using Akka.Event;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using RaftAkka.Cluster.Aggregates.Calling;
+using RaftAkka.Cluster.Aggregates.Copies;
 using RaftAkka.Cluster.Aggregates.Deciding;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Storing;
@@ -27,6 +28,8 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
 
     private readonly TaskCompletionSource<Dictionary<Type, AggregateRegion>> _regions =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private CopyTable? _copies;
 
     /// <summary>The region of each class, once the actor system has started.</summary>
     public Task<Dictionary<Type, AggregateRegion>> Regions => _regions.Task;
@@ -55,6 +58,7 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
             Props.Create<InstanceActor>(calls, shards).WithDeploy(Deploy.Local), InstanceActor.Name);
         var regions = types.ToDictionary(
             type => type.Class, type => new AggregateRegion(system, new(type, instance), calls, replies));
+        StartCopies(system, instance.Scheduler, regions.Values);
         PoolWork.Shared.RelieveDuring(new(TimeProvider.System, () => ThreadPool.CompletedWorkItemCount));
         _regions.SetResult(regions);
         _ = TickAsync([.. regions.Values], calls, heap, instance.Loads);
@@ -72,6 +76,7 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
                 loads.Tick();
                 foreach (var shard in regions.SelectMany(region => region.Shards))
                     shard.Tick(isShortOfMemory: false);
+                regions.ForEach(region => region.Caller.Local?.Tick());
                 regions.ForEach(region => region.Peers.Tick());
             }
             catch (OutOfMemoryException)
@@ -81,7 +86,21 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         }
         while (await timer.WaitForNextTickAsync().ConfigureAwait(false) && !calls.IsClosed);
 
+        regions.ForEach(region => region.Caller.Local?.Close());
         regions.ForEach(region => region.Services.Metrics.StopObserving());
+    }
+
+    private void StartCopies(
+        ActorSystem system, WorkScheduler scheduler, IEnumerable<AggregateRegion> regions)
+    {
+        var connection = JournalConnection.Of(system, RaftReminders.Get(system).Settings.Journal);
+        if (connection.Replica is not { } replica) return;
+
+        var table = _copies = new CopyTable(scheduler, CopyTable.BytesMaxFor(HeapWatch.Limit));
+        var rounds = new ReadRounds(replica.StartBarrier, scheduler, table.Gate);
+        replica.Feed.Watch(table);
+        foreach (var region in regions)
+            region.Caller.Local = new LocalQueries(region.Services, table, rounds);
     }
 
     private void DropIdleAggregates()
@@ -90,6 +109,7 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
 
         try
         {
+            _copies?.DropAll();
             foreach (var shard in Regions.Result.Values.SelectMany(region => region.Shards))
                 shard.Tick(isShortOfMemory: true);
         }

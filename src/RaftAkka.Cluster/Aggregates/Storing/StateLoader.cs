@@ -45,6 +45,49 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
         return state;
     }
 
+    /// <summary>
+    /// Loads a state for queries away from the aggregate's home: from this build's own snapshot, or from the
+    /// first event of a short history. It starts no replay in the background, and warns of nothing. The
+    /// caller must notice an erase or a loss during the load.
+    /// </summary>
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="ticket">Only an id with events waits for it. This call disposes it.</param>
+    /// <param name="snapshotBytesMax">It reads no snapshot that is known to be larger.</param>
+    /// <returns>Null if the id has no such beginning.</returns>
+    public async Task<CommittedState?> TryLoadCopyAsync(
+        string id, LoadLimiter.Ticket ticket, long snapshotBytesMax)
+    {
+        var history = await History.OpenAsync(services, id, ticket.ContinueAsync).ConfigureAwait(false);
+        if (history.Highest == 0) return await ReplayAllAsync(history, default).ConfigureAwait(false);
+
+        using (ticket)
+        {
+            var found = await FindSnapshotAsync(history, ticket).ConfigureAwait(false);
+            if (found.Header is { } header && header.SequenceNr <= history.Highest)
+            {
+                if (header.Chunks * JournalLimits.ChunkBytesMax > snapshotBytesMax) return null;
+
+                var snapshot = await history.ReadSnapshotAsync(header, found.LastBytes).ConfigureAwait(false);
+                if (snapshot.Stamp == services.Stamp)
+                    return await TryReplayAsync(snapshot.ReadState(services), header.SequenceNr, found.Events)
+                        .ConfigureAwait(false);
+            }
+
+            if (!services.IsShort(history.Highest)) return null;
+
+            var initial = await history.NewInitialStateAsync().ConfigureAwait(false);
+            return await TryReplayAsync(initial, after: 0, found.Header is null ? found.Events : null)
+                .ConfigureAwait(false);
+        }
+
+        async Task<CommittedState?> TryReplayAsync(object start, long after, Page? first) =>
+            await history.TryReplayAsync(
+                    start, after, history.Highest, first, StoringServices.ShortHistoryBytesMax)
+                .ConfigureAwait(false) is { } value
+                ? history.StateOf(value, mark: default)
+                : null;
+    }
+
     private static async Task<CommittedState> ReplayAllAsync(
         History history, SnapshotMark mark, Page? first = null)
     {

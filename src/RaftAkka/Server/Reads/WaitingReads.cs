@@ -25,6 +25,7 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     private readonly ReadQuota _quota = new(server.Settings.ReadsWaitingBytesMax);
     private readonly ReadQuota _polls = ReadQuota.OfPolls(server.Memory.Polls);
     private LogIndex _dispatched;   // The last index whose entry was passed to the machine.
+    private LogIndex _applied;
     private ReadId _lastRequest = new(server.Parts.Start.Incarnation);
     private TimeSpan? _lastPoll;
     private TimeSpan? _behindSince;
@@ -148,6 +149,9 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
         }
     }
 
+    /// <summary>Call when the machine has applied the entries up to an index.</summary>
+    public void OnApplied(LogIndex through) => _applied = through;
+
     /// <summary>
     /// Call regularly: refuses the reads that have waited for their entries for too long, so that their clients ask another
     /// server.
@@ -217,6 +221,16 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     }
 
     // The machine's mailbox already contains the entries, so they are applied before the reads.
-    private void GiveToMachine(LogIndex index, IReadOnlyList<QueuedRead> reads) =>
+    private void GiveToMachine(LogIndex index, IReadOnlyList<QueuedRead> reads)
+    {
+        // A barrier has no query, so it need not wait while the machine applies later entries.
+        if (_applied >= index && reads is [{ From: LocalBarrier barrier, Held: null } read])
+        {
+            _quota.Return(read.Payload.Length);
+            barrier.Pass();
+            return;
+        }
+
         server.Parts.Machine.Tell(new AnswerQueries(index, reads, _quota));
+    }
 }

@@ -149,6 +149,7 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
     {
         server.MachineHealth.OnRestored();
         Advance(through, sessions);
+        reads.OnApplied(through);
     }
 
     private void Advance(LogIndex through, SessionsNow sessions)

@@ -91,16 +91,20 @@ public abstract class CartTest : IDisposable
 
     private protected AggregateCaller NewCaller() => NewCaller<PayingCart>();
 
-    private protected AggregateCaller NewCaller<TCart>()
+    private protected AggregateCaller NewCaller<TCart>() => NewCaller(ServicesOf<TCart>(), () => false);
+
+    private protected AggregateCaller NewCaller(EngineServices services, Func<bool> mayHost)
     {
         var calls = new CallTable(Services.Scheduler);
-        return new AggregateCaller(ServicesOf<TCart>(), calls, request =>
+        return new AggregateCaller(services, calls, Send) { MayHost = mayHost };
+
+        void Send(AggregateRequest request)
         {
             if (OnTheWay(request) is not { } sent) return;
 
             if (Delay == default) Shard.Receive(sent, OnReply);
             else Clock.CreateTimer(_ => Shard.Receive(sent, OnReply), null, Delay, period: default);
-        });
+        }
 
         void OnReply(AggregateReply reply)
         {
@@ -185,17 +189,17 @@ public abstract class CartTest : IDisposable
         Pass(seconds: 0);
     }
 
-    private void Tick()
-    {
-        Services.Instance.Loads.Tick();
-        Shard.Tick(isShortOfMemory: false);
-    }
-
-    private EngineServices ServicesOf<TCart>()
+    private protected EngineServices ServicesOf<TCart>()
     {
         var services = new ServiceCollection().AddSingleton(Provider).BuildServiceProvider();
         return Instance.ServicesOf(
             new(typeof(TCart), "cart", Options, services), Link, Clock, _random, () => IsStopping,
             () => IsShortOfMemory, log: Log);
+    }
+
+    private void Tick()
+    {
+        Services.Instance.Loads.Tick();
+        Shard.Tick(isShortOfMemory: false);
     }
 }

@@ -31,7 +31,7 @@ internal sealed class TracedCart : Cart
 /// <summary>Listeners concern the whole process, so these tests run alone.</summary>
 [Collection(nameof(TelemetryTests))]
 [CollectionDefinition(nameof(TelemetryTests), DisableParallelization = true)]
-public sealed class TelemetryTests : CartTest
+public sealed class TelemetryTests : CopyTest
 {
     private readonly ConcurrentQueue<Activity> _ended = new();
 
@@ -258,6 +258,36 @@ public sealed class TelemetryTests : CartTest
         Assert.Equal(["cart", "0 s", "0 s", "done", "faulted"], measured);
         Assert.Equal(ActivityKind.Server, Ended("handle cart Give")[0].Kind);
         Assert.Equal(ActivityKind.Consumer, Ended("handle cart Gift")[0].Kind);
+    }
+
+    [Fact]
+    public void A_query_that_a_copy_answers_has_the_spans_and_metrics_of_one_at_the_home()
+    {
+        AddEach("a");
+        var measured = new List<string>();
+        using var meters = new MeterListener
+        {
+            InstrumentPublished = (instrument, own) =>
+            {
+                if (instrument.Name.StartsWith("raft.aggregate.", StringComparison.Ordinal))
+                    own.EnableMeasurementEvents(instrument);
+            },
+        };
+        meters.SetMeasurementEventCallback<double>((metric, _, _, _) => measured.Add(metric.Name));
+        meters.SetMeasurementEventCallback<long>((metric, _, _, _) => measured.Add(metric.Name));
+        meters.Start();
+        FromCopy();
+        using var listener = Listen();
+
+        FromCopy();
+
+        var call = Ended("cart GetItems").Single();
+        Assert.Equal(
+            ["read", "wait", "handle cart GetItems"],
+            _ended.Where(span => span.ParentSpanId == call.SpanId).Select(span => span.DisplayName));
+        Assert.Equal(
+            ["loads", "wait.duration", "call.duration", "wait.duration", "call.duration"],
+            measured.Select(name => name["raft.aggregate.".Length..]));
     }
 
     private static ActivityContext NewTrace(ActivityTraceFlags flags) =>

@@ -7,7 +7,8 @@ using Xunit.Abstractions;
 namespace RaftAkka.Cluster.Tests.Aggregates.Simulated;
 
 /// <summary>
-/// The real engine and caller, as two rival copies, under all faults of the journal's servers.
+/// The real engine and caller, as two rival homes and as copies beside replicas, under all faults of the
+/// journal's servers.
 /// </summary>
 public sealed class AggregateSimulationTests(ITestOutputHelper output) : IDisposable
 {
@@ -28,7 +29,7 @@ public sealed class AggregateSimulationTests(ITestOutputHelper output) : IDispos
         [
             "erase", "restore", "jump", "message", "reminder", "shared write", "Refused", "KeyReused",
             "Faulted", "OutcomeUnknown", nameof(WriterConflict), nameof(HistoryLost), nameof(HistoryErased),
-            nameof(CommandAlreadyStored), nameof(StoreSnapshot),
+            nameof(CommandAlreadyStored), nameof(StoreSnapshot), "local answer", "sent home",
         ];
         Assert.Empty(wanted.Except(_seen));
     }
@@ -41,6 +42,9 @@ public sealed class AggregateSimulationTests(ITestOutputHelper output) : IDispos
     [InlineData(PlantedBug.LooksUpNoKey, 13, DiaryJudge.SkipsStoredKeys)]
     [InlineData(PlantedBug.ListsNewestFirst, 1, DiaryJudge.KeepsOrder)]
     [InlineData(PlantedBug.IgnoresRevisions, 1, DiaryJudge.HasRevision)]
+    [InlineData(PlantedBug.SkipsBarrier, 1, DiaryJudge.IsNeverStale)]
+    [InlineData(PlantedBug.CopyOutlivesErase, 1, DiaryJudge.IsNeverStale)]
+    [InlineData(PlantedBug.CopyOutlivesRestore, 1, DiaryJudge.IsNeverStale)]
     public void The_judge_finds_a_bug_against_each_rule(
         PlantedBug bug, int firstSeed, params string[] promises)
     {
@@ -62,6 +66,7 @@ public sealed class AggregateSimulationTests(ITestOutputHelper output) : IDispos
             cluster.AddUsers(1, copies.DeliverAsync);
             cluster.AddUsers(4, new DiaryUsers(cluster, _judge, copies).CallAsync);
             cluster.AddUsers(1, DiaryUsers.OperateAsync);
+            cluster.AddUsers(2, new ReplicaReaders(cluster, _judge, copies, bug).RunAsync);
         },
         new SimulationOptions { FirstSeed = firstSeed, Seeds = seeds, Workers = 1 });
 }

@@ -14,8 +14,13 @@ internal sealed class JudgedJournal(Func<DiaryJudge> judge, PlantedBug bug) : ID
 {
     public const byte Backup = (byte)'b', Restore = (byte)'r', Jump = (byte)'j';
 
-    private readonly JournalMachine _machine = new();
+    private readonly JournalMachine _machine = new() { Feed = new ReplicaFeed() };
     private IStateWriter _state = null!;
+
+    public ReplicaFeed Feed => _machine.Feed!;
+
+    /// <summary>Whether a command has failed after the feed, but before the judge, heard of it.</summary>
+    public bool IsAheadOfJudge { get; private set; }
 
     public IStorageEngine CreateEngine(string directory) => _machine.CreateEngine(directory);
 
@@ -33,6 +38,7 @@ internal sealed class JudgedJournal(Func<DiaryJudge> judge, PlantedBug bug) : ID
 
     public ReadOnlyMemory<byte> Apply(in CommittedCommand command)
     {
+        IsAheadOfJudge = true;
         var backup = new StateBackup(_machine, _state);
         var (count, kind) = (backup.Add('c', 1), command.Body.Span[0]);
         var skew = TimeSpan.FromDays(backup.Add('d', kind == Jump ? 2 : 0));
@@ -42,6 +48,7 @@ internal sealed class JudgedJournal(Func<DiaryJudge> judge, PlantedBug bug) : ID
 
         // A simulated disk may fail up to here, and another server then is the first.
         _machine.EndBatch(default);
+        IsAheadOfJudge = false;
         if (judge().Applied >= count) return result;
 
         if (kind == Backup) judge().OnBackup();

@@ -8,7 +8,7 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Simulated;
 
-/// <summary>A bug that the judge must find. Each takes one safeguard out of the journal's requests.</summary>
+/// <summary>A bug that the judge must find. Each takes out one safeguard.</summary>
 public enum PlantedBug
 {
     None,
@@ -19,6 +19,9 @@ public enum PlantedBug
     LooksUpNoKey,
     ListsNewestFirst,
     IgnoresRevisions,
+    SkipsBarrier,
+    CopyOutlivesErase,
+    CopyOutlivesRestore,
 }
 
 internal static class PlantedBugs

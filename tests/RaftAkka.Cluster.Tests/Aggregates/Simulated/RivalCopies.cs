@@ -59,19 +59,27 @@ internal sealed class RivalCopies(VirtualInstance instance)
             ToEither(user, shard => shard.Receive(new(due.Recipient[^1..], due.Key, due.Token, due.Due)));
     }
 
-    public AggregateCaller NewCaller(SimulatedUser user)
+    public AggregateCaller NewCaller(SimulatedUser user, Action? onSend = null)
     {
         var services = ServicesOf(user);
         var calls = new CallTable(services.Scheduler);
         return new AggregateCaller(services, calls, request =>
         {
+            onSend?.Invoke();
+
             // The remaining time does not shrink on the wire, so an attempt can run after its call's end.
             var (sent, left) = (request with { }, request.Deadline - services.Scheduler.Now);
             ToEither(user, shard => shard.Receive(
                 sent with { Deadline = services.Scheduler.Now + left },
                 reply => Carry(user, () => calls.OnReply(reply), isLost: _crashed.Contains(shard))));
-        });
+        })
+        {
+            MayHost = () => true,
+        };
     }
+
+    public EngineServices ServicesOf(SimulatedUser user) =>
+        instance.ServicesOf(Type, user.Client, user.Clock, user.Random);
 
     private static void After(SimulatedUser user, TimeSpan delay, Action action) =>
         user.Clock.CreateTimer(_ => action(), null, delay, Timeout.InfiniteTimeSpan);
@@ -87,7 +95,4 @@ internal sealed class RivalCopies(VirtualInstance instance)
     {
         if (_running.Count > 0) arrive(user.Pick(_running));
     });
-
-    private EngineServices ServicesOf(SimulatedUser user) =>
-        instance.ServicesOf(Type, user.Client, user.Clock, user.Random);
 }

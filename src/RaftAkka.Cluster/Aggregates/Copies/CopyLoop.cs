@@ -1,0 +1,199 @@
+using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Cluster.Aggregates.Diagnosis;
+using RaftAkka.Cluster.Aggregates.Requests;
+
+namespace RaftAkka.Cluster.Aggregates.Copies;
+
+/// <summary>
+/// Answers the open queries of one copy, one at a time. Call its members under the table's gate; the
+/// application's code runs outside it, on the scheduler.
+/// </summary>
+/// <remarks>
+/// The copy watches the replica from before its load, and each query's round begins after both the query's
+/// arrival and the load's end. When that round has passed, the replica has applied everything that the query
+/// must see, and everything that the load has seen. An erase or a loss among that has dropped the copy, so a
+/// copy that remains has the state and the writes of one history.
+/// </remarks>
+internal sealed class CopyLoop
+{
+    /// <summary>While a load or an <c>Apply</c> takes longer, the queries of its id go to the home.</summary>
+    public static readonly TimeSpan ComputeTimeout = TimeSpan.FromSeconds(1);
+
+    private readonly LocalQueries _owner;
+    private readonly string _id;
+    private readonly StateCopy _copy;
+    private readonly Action _advance;
+    private readonly Queue<LocalQuery> _waiting = new(1);
+    private LocalQuery? _running;
+    private HandlerRun? _handler;
+    private TimeSpan? _computesSince;
+
+    public CopyLoop(LocalQueries owner, string id, StateCopy copy) =>
+        (_owner, _id, _copy, _advance) = (owner, id, copy, Advance);
+
+    public int Count => _waiting.Count + (_running is null ? 0 : 1);
+
+    public bool TakesQueries => _copy.IsWatched && !IsLate;
+
+    private bool IsLate => _computesSince is { } since && Services.Scheduler.Now - since >= ComputeTimeout;
+
+    private EngineServices Services => _owner.Services;
+
+    private CopyTable Table => _owner.Table;
+
+    /// <param name="query">It has taken its bytes from the instance's budget of waiting requests.</param>
+    public void Add(LocalQuery query)
+    {
+        _waiting.Enqueue(query);
+        _copy.LastUse = query.WaitsSince!.Value;
+        if (_copy.Phase == CopyPhase.Current) query.Round = _owner.Rounds.Join(_advance);
+        else if (_computesSince is null) StartLoad(query);
+    }
+
+    public void Tick()
+    {
+        if (_handler is { IsOverdue: true } overdue) EndRunning(overdue.TimeOut());
+        else if (IsLate) SendAllHome();
+    }
+
+    /// <summary>What runs goes on, and its answer is ignored.</summary>
+    public void SendAllHome()
+    {
+        while (_waiting.TryDequeue(out var query)) EndLater(query, outcome: null);
+        EndRunning(outcome: null);
+    }
+
+    private void StartLoad(LocalQuery first)
+    {
+        _computesSince = Services.Scheduler.Now;
+        Services.Scheduler.Post(() => _ = LoadAsync(first));
+    }
+
+    private async Task LoadAsync(LocalQuery first)
+    {
+        SizedState? loaded;
+        using (Spans.Start("read", [first], static query => query.Trace))
+            loaded = await CopyStates.LoadAsync(Services, _id, Table.ShareMax).ConfigureAwait(false);
+
+        lock (Table.Gate)
+        {
+            _computesSince = null;
+            Table.Keep(_copy, loaded);
+            if (_copy.IsWatched && _owner.Rounds.TryUse())
+                foreach (var query in _waiting) query.Round = _owner.Rounds.Join(_advance);
+            else
+                SendAllHome();
+            Advance();
+        }
+
+        _owner.Rounds.Start();
+    }
+
+    private void Advance()
+    {
+        if (_running is not null || _computesSince is not null) return;
+
+        while (_waiting.TryPeek(out var next) && next.Round!.HasPassed is { } hasPassed)
+        {
+            _waiting.Dequeue();
+            if (hasPassed && _copy.IsWatched && !next.IsAbandoned)
+            {
+                Start(next);
+                return;
+            }
+
+            EndLater(next, outcome: null);
+        }
+
+        if (_waiting.Count > 0) return;
+
+        // As at the home, crawlers of unknown ids leave nothing here.
+        if (_copy is { Phase: CopyPhase.Current, Sized.State.Highest: 0 }) Table.Drop(_copy);
+        _owner.OnIdle(_id, this);
+    }
+
+    private void Start(LocalQuery query)
+    {
+        _running = query;
+        Services.Scheduler.Post(() => _ = AnswerAsync(query));
+    }
+
+    private async Task AnswerAsync(LocalQuery query)
+    {
+        Outcome? outcome = null;
+        try
+        {
+            if (await ReadAsync(query).ConfigureAwait(false) is not { State: var state }) return;
+
+            Spans.Record("read", query.Trace, query.WaitsSince!.Value, Services.Scheduler);
+            var handler = new HandlerRun(_id, query, Services);
+            lock (Table.Gate)
+            {
+                if (_running != query) return;
+
+                _handler = handler;
+            }
+
+            // The home may run a release whose handler does not fail.
+            outcome = (await handler.RunAsync(state).ConfigureAwait(false)).Outcome as Answered;
+        }
+        finally
+        {
+            if (TryFinish(query)) query.End(outcome);
+        }
+    }
+
+    private async ValueTask<SizedState?> ReadAsync(LocalQuery query)
+    {
+        SizedState before;
+        List<byte[]>? writes;
+        lock (Table.Gate)
+        {
+            if (_running != query || !_copy.IsWatched) return null;
+
+            (before, writes) = (_copy.Sized, Table.TakeWrites(_copy));
+            if (writes is null) return before;
+
+            _computesSince = Services.Scheduler.Now;
+        }
+
+        var after = await CopyStates.ApplyAsync(Services, _copy, before, writes).ConfigureAwait(false);
+        lock (Table.Gate)
+        {
+            _computesSince = null;
+            Table.Keep(_copy, after);
+        }
+
+        return after;
+    }
+
+    // The next query starts first, because the continuation of this one's caller may block.
+    private bool TryFinish(LocalQuery query)
+    {
+        lock (Table.Gate)
+        {
+            var isRunning = _running == query;
+            if (isRunning)
+            {
+                (_running, _handler) = (null, null);
+                Services.Instance.Waiting.Return(query.Bytes);
+            }
+
+            Advance();
+            return isRunning;
+        }
+    }
+
+    private void EndRunning(Outcome? outcome)
+    {
+        if (_running is { } query) EndLater(query, outcome);
+        (_running, _handler) = (null, null);
+        Advance();
+    }
+
+    private void EndLater(LocalQuery query, Outcome? outcome)
+    {
+        Services.Instance.Waiting.Return(query.Bytes);
+        Services.Scheduler.Post(() => query.End(outcome));
+    }
+}

@@ -1,0 +1,79 @@
+using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Cluster.Aggregates.Storing;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Cluster.Aggregates.Copies;
+
+/// <summary>
+/// Computes the states of copies, which runs the application's code. Any failure only returns null: the
+/// aggregate's home may run another release, and it reports what it cannot do either.
+/// </summary>
+internal static class CopyStates
+{
+    // A state is measured again when its new events exceed its last size by so much.
+    private const int UnmeasuredBytesMax = 512;
+
+    public static async Task<SizedState?> LoadAsync(EngineServices services, string id, long bytesMax)
+    {
+        try
+        {
+            var ticket = new LoadLimiter.Ticket(services.Instance.Loads);
+            ticket.OnCaller();
+            services.Metrics.OnLoad();
+            var state = await services.Loader.TryLoadCopyAsync(id, ticket, bytesMax / SizedState.HeapFactor)
+                .ConfigureAwait(false);
+            return state is null ? null : Measure(services, state);
+        }
+        catch (Exception)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Applies the events of writes, as a replay does.</summary>
+    public static async ValueTask<SizedState?> ApplyAsync(
+        EngineServices services, StateCopy copy, SizedState before, List<byte[]> writes)
+    {
+        try
+        {
+            await using var scoped = await services.Type.CreateAsync().ConfigureAwait(false);
+            var after = Apply(services.Instance.Events, scoped.Aggregate, copy.Name, before, writes);
+            services.Storing.InitialState.RequireUnchanged();
+            return after?.AddedBytes > after?.MeasuredBytes + UnmeasuredBytesMax
+                ? Measure(services, after.Value.State)
+                : after;
+        }
+        catch (Exception)
+        {
+            return null;
+        }
+    }
+
+    private static SizedState? Apply(
+        EventCodec codec, Aggregate aggregate, byte[] name, SizedState before, List<byte[]> writes)
+    {
+        var (value, highest, added) = (before.State.Value, before.State.Highest, before.AddedBytes);
+        var decoder = new EventDecoder(codec.Payloads);
+        using var record = new Packer();
+        foreach (var write in writes)
+        {
+            for (var events = new Unpacker(write); events.HasMore;)
+            {
+                // The load may have read from a server that was ahead of this replica.
+                var next = EventFields.Read(ref events);
+                if (next.SequenceNr <= highest) continue;
+                if (next.SequenceNr != ++highest) return null;
+
+                record.Clear().Bytes(name).Raw(next.Whole);
+                value = codec.Apply(aggregate, value, decoder.Read(record.Written));
+                added += next.Whole.Length;
+            }
+        }
+
+        return new(before.State with { Value = value, Highest = highest }, before.MeasuredBytes, added);
+    }
+
+    private static SizedState Measure(EngineServices services, CommittedState state) =>
+        new(state, services.Storing.Codec.Payloads.TypedValues!.ToBinary(state.Value).Length, AddedBytes: 0);
+}

@@ -1,0 +1,167 @@
+using System.Text;
+using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.State;
+using RaftAkka.Persistence.Storage;
+
+namespace RaftAkka.Cluster.Aggregates.Copies;
+
+/// <summary>
+/// The states that one instance keeps current from its own replica, for all classes. The journal's machine
+/// adds each write to the copy of its id, and any other change of a history drops the copy. Call the other
+/// members under <see cref="Gate"/>.
+/// </summary>
+/// <remarks>
+/// A full table takes no new id, and evicts none for it: if more states are read than fit, each query would
+/// otherwise cost a load, while the homes have those states in memory.
+/// </remarks>
+/// <param name="scheduler">Has the time.</param>
+/// <param name="bytesMax">The budget for all states and their waiting writes.</param>
+internal sealed class CopyTable(WorkScheduler scheduler, long bytesMax) : IReplicaWatcher
+{
+    private const int CopyBytes = 256;
+    private const int WriteBytes = 32;
+
+    // Beyond this size and that of its state, an unread copy is dropped: a load costs less than its writes.
+    private const int UnreadBytesMax = 1024;
+
+    private static readonly TimeSpan UnreadAfter = TimeSpan.FromSeconds(1);
+
+    private readonly Dictionary<byte[], StateCopy>.AlternateLookup<ReadOnlySpan<byte>> _copies =
+        NameComparer.NewTable<StateCopy>();
+
+    private TimeSpan _lastSweep = scheduler.Now;
+
+    /// <summary>Guards the copies, their queries, and the <see cref="ReadRounds"/>.</summary>
+    public Lock Gate { get; } = new();
+
+    /// <summary>The part of the budget that is used.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>The most that one state may take, and so may its waiting writes.</summary>
+    public long ShareMax => bytesMax / 8;
+
+    /// <summary>The budget for a heap of at most so many bytes.</summary>
+    public static long BytesMaxFor(long heapBytes) => Math.Min(heapBytes / 16, 64 << 20);
+
+    /// <summary>Finds the copy of an id, or adds one that the caller must load.</summary>
+    /// <returns>Null if the id gets no copy now.</returns>
+    public StateCopy? Open(EngineServices services, string id)
+    {
+        Span<byte> name = stackalloc byte[AggregateType.NameBytesMax + AggregateType.IdBytesMax];
+        var prefix = Encoding.UTF8.GetBytes(services.Type.Options.IdPrefix, name);
+        name = name[..(prefix + Encoding.UTF8.GetBytes(id, name[prefix..]))];
+        if (_copies.TryGetValue(name, out var copy)) return copy.Phase == CopyPhase.Current ? copy : null;
+        if (Bytes + ShareMax > bytesMax || services.Instance.Loads.IsShortOfMemory) return null;
+
+        copy = new StateCopy(name.ToArray());
+        _copies.Dictionary.Add(copy.Name, copy);
+        Bytes += CopyBytes + name.Length;
+        return copy;
+    }
+
+    /// <summary>The caller must apply the writes, and then call <see cref="Keep"/>.</summary>
+    public List<byte[]>? TakeWrites(StateCopy copy)
+    {
+        var writes = copy.Writes;
+        Bytes -= copy.WritesBytes;
+        (copy.Writes, copy.WritesBytes) = (null, 0);
+        return writes;
+    }
+
+    /// <param name="copy">It may have been dropped meanwhile.</param>
+    /// <param name="next">Null if this instance cannot compute the state.</param>
+    public void Keep(StateCopy copy, SizedState? next)
+    {
+        if (!copy.IsWatched) return;
+
+        if (next is { } sized && sized.Bytes <= Math.Min(ShareMax, bytesMax - Bytes + copy.Sized.Bytes))
+        {
+            Bytes += sized.Bytes - copy.Sized.Bytes;
+            (copy.Phase, copy.Sized) = (CopyPhase.Current, sized);
+        }
+        else
+        {
+            Empty(copy, CopyPhase.Declined);
+        }
+    }
+
+    public void Drop(StateCopy copy)
+    {
+        if (copy.Phase == CopyPhase.Dropped) return;
+
+        Empty(copy, CopyPhase.Dropped);
+        _copies.Dictionary.Remove(copy.Name);
+        Bytes -= CopyBytes + copy.Name.Length;
+    }
+
+    /// <summary>Drops the copies that no query has used for as long as a home keeps an idle state.</summary>
+    public void Sweep()
+    {
+        var now = scheduler.Now;
+        if (now - _lastSweep < AggregateShard.Generation) return;
+
+        _lastSweep = now;
+        foreach (var (_, copy) in _copies.Dictionary)
+            if (now - copy.LastUse >= AggregateShard.Generation) Drop(copy);
+    }
+
+    public void OnStored(StoreDecisions write)
+    {
+        lock (Gate)
+        {
+            if (!_copies.TryGetValue(write.Id.Span, out var copy) || !copy.IsWatched) return;
+
+            try
+            {
+                if (!TryAdd(copy, write)) Drop(copy);
+            }
+            catch (OutOfMemoryException)
+            {
+                Drop(copy);
+            }
+        }
+    }
+
+    public void OnChanged(ReadOnlySpan<byte> id)
+    {
+        lock (Gate)
+            if (_copies.TryGetValue(id, out var copy)) Drop(copy);
+    }
+
+    public void OnAllChanged() => DropAll();
+
+    /// <summary>Takes the gate itself.</summary>
+    public void DropAll()
+    {
+        lock (Gate)
+            foreach (var (_, copy) in _copies.Dictionary) Drop(copy);
+    }
+
+    private bool TryAdd(StateCopy copy, StoreDecisions write)
+    {
+        using var events = new Packer();
+        foreach (var decision in StoredDecision.ReadAll(write.Decisions)) events.Raw(decision.Events.Span);
+        if (events.Length == 0) return true;
+
+        var bytes = WriteBytes + events.Length;
+        var waiting = copy.WritesBytes + bytes;
+        if (Bytes + bytes > bytesMax || waiting > ShareMax) return false;
+        if (waiting > UnreadBytesMax + copy.Sized.Bytes && scheduler.Now - copy.LastUse >= UnreadAfter)
+            return false;
+
+        (copy.Writes ??= []).Add(events.ToArray());
+        copy.WritesBytes = waiting;
+        Bytes += bytes;
+        return true;
+    }
+
+    private void Empty(StateCopy copy, CopyPhase next)
+    {
+        TakeWrites(copy);
+        Bytes -= copy.Sized.Bytes;
+        (copy.Phase, copy.Sized) = (next, default);
+    }
+}

@@ -1,0 +1,74 @@
+using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Cluster.Aggregates.Requests;
+
+namespace RaftAkka.Cluster.Aggregates.Copies;
+
+/// <summary>Answers the queries of one class from this instance's copies. Thread-safe.</summary>
+internal sealed class LocalQueries(EngineServices services, CopyTable table, ReadRounds rounds)
+{
+    private readonly Dictionary<string, CopyLoop> _busy = new(StringComparer.Ordinal);
+    private bool _isClosed;
+
+    public EngineServices Services => services;
+
+    public CopyTable Table => table;
+
+    public ReadRounds Rounds => rounds;
+
+    /// <summary>Ends the query, now or later. No handler runs on this thread.</summary>
+    public void Add(string id, LocalQuery query)
+    {
+        bool isAdded;
+        Failed? refusal = null;
+        lock (table.Gate) isAdded = !_isClosed && rounds.TryUse() && TryAdd(id, query, out refusal);
+        if (!isAdded) query.End(refusal);
+        rounds.Start();
+    }
+
+    /// <summary>Call it several times a second.</summary>
+    public void Tick()
+    {
+        lock (table.Gate)
+        {
+            rounds.Tick();
+            table.Sweep();
+            foreach (var (_, loop) in _busy) loop.Tick();
+        }
+    }
+
+    /// <summary>Call it after the last <see cref="Tick"/>.</summary>
+    public void Close()
+    {
+        lock (table.Gate)
+        {
+            _isClosed = true;
+            foreach (var (_, loop) in _busy) loop.SendAllHome();
+        }
+    }
+
+    /// <summary>Call it under the gate. A late call of a loop that is gone changes nothing.</summary>
+    public void OnIdle(string id, CopyLoop loop)
+    {
+        if (_busy.GetValueOrDefault(id) == loop) _busy.Remove(id);
+    }
+
+    private bool TryAdd(string id, LocalQuery query, out Failed? refusal)
+    {
+        refusal = null;
+        var loop = _busy.GetValueOrDefault(id);
+        if (loop is { TakesQueries: false }) return false;
+        if (loop?.Count >= RequestQueue.WaitingMax)
+        {
+            refusal = services.RefuseAsOverload(
+                $"{RequestQueue.WaitingMax} requests wait at the {services.Type.Describe(id)}.");
+            return false;
+        }
+
+        if (!services.Instance.Waiting.TryTake(query.Bytes)) return false;
+
+        if (loop is null && table.Open(services, id) is { } copy) loop = _busy[id] = new(this, id, copy);
+        if (loop is null) services.Instance.Waiting.Return(query.Bytes);
+        loop?.Add(query);
+        return loop is not null;
+    }
+}

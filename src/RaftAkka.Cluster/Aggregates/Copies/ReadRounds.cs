@@ -1,0 +1,112 @@
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Server.Reads;
+
+namespace RaftAkka.Cluster.Aggregates.Copies;
+
+/// <summary>
+/// Lets the queries of one instance share the barriers of its replica, one at a time. After a barrier that is
+/// refused or late, the replica counts as lagging, and no query waits for it until a probe passes in time.
+/// The clock only decides who answers, never whether a state is current.
+/// </summary>
+/// <param name="startBarrier">Starts a <see cref="LocalBarrier"/>, perhaps on the calling thread.</param>
+/// <param name="scheduler">Has the time.</param>
+/// <param name="gate">That of the <see cref="CopyTable"/>.</param>
+internal sealed class ReadRounds(Action<IBarrierWaiter> startBarrier, WorkScheduler scheduler, Lock gate)
+{
+    /// <summary>A barrier is late after this time, which is also the pause between two probes.</summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(200);
+
+    // Readers join the next round until its barrier begins. So a started round can still be the next one.
+    private Round? _next;
+    private Round? _started;
+    private TimeSpan _lastBegin;
+    private bool _lags;
+
+    /// <summary>Whether a query should wait. Call it under the gate, and then <see cref="Start"/>.</summary>
+    public bool TryUse()
+    {
+        if (_lags && _started is null && scheduler.Now - _lastBegin >= Timeout) _next ??= new Round(this);
+        return !_lags;
+    }
+
+    /// <summary>Call it under the gate, and then <see cref="Start"/>.</summary>
+    /// <param name="onEnd">Is called under the gate, on any thread.</param>
+    /// <returns>A round that begins after this call.</returns>
+    public Round Join(Action onEnd)
+    {
+        (_next ??= new Round(this)).Readers.Add(onEnd);
+        return _next;
+    }
+
+    /// <summary>Call it outside the gate, because the server may run on this thread.</summary>
+    public void Start()
+    {
+        Round round;
+        lock (gate)
+        {
+            if (_started is not null || _next is null) return;
+
+            round = _started = _next;
+        }
+
+        startBarrier(round);
+    }
+
+    /// <summary>Call it under the gate, several times a second.</summary>
+    public void Tick()
+    {
+        if (_started is not null && _started != _next && scheduler.Now - _lastBegin >= Timeout) Fail();
+    }
+
+    private void OnBegin()
+    {
+        lock (gate) (_next, _lastBegin) = (null, scheduler.Now);
+    }
+
+    private void OnEnd(Round round, bool hasPassed)
+    {
+        lock (gate)
+        {
+            if (round != _started) return;
+
+            if (!hasPassed)
+            {
+                Fail();
+                return;
+            }
+
+            _lags &= scheduler.Now - _lastBegin >= Timeout;
+            _started = null;
+            round.End(hasPassed: true);
+        }
+
+        Start();
+    }
+
+    private void Fail()
+    {
+        var (started, next) = (_started, _next);
+        (_started, _next, _lags) = (null, null, true);
+        started?.End(hasPassed: false);
+        next?.End(hasPassed: false);
+    }
+
+    /// <summary>One barrier, and the readers that had arrived before it began.</summary>
+    public sealed class Round(ReadRounds rounds) : IBarrierWaiter
+    {
+        /// <summary>Null until the round has ended.</summary>
+        public bool? HasPassed { get; private set; }
+
+        public List<Action> Readers { get; } = [];
+
+        public void End(bool hasPassed)
+        {
+            HasPassed = hasPassed;
+            foreach (var onEnd in Readers) onEnd();
+        }
+
+        void IBarrierWaiter.OnBegin() => rounds.OnBegin();
+
+        void IBarrierWaiter.OnEnd(bool hasPassed) => rounds.OnEnd(this, hasPassed);
+    }
+}

@@ -1,0 +1,66 @@
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Erasing;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.Snapshots;
+using RaftAkka.Persistence.Views;
+
+namespace RaftAkka.Persistence.Storage;
+
+/// <summary>
+/// Hears on the machine's thread of each change of a history, before the server counts the command as
+/// applied. Its members must neither block nor throw, and run none of the application's code.
+/// </summary>
+internal interface IReplicaWatcher
+{
+    /// <summary>An aggregate's write is stored. Its bytes are only valid during the call.</summary>
+    void OnStored(StoreDecisions write);
+
+    /// <summary>The events of an id may have changed in another way.</summary>
+    void OnChanged(ReadOnlySpan<byte> id);
+
+    /// <summary>The events of any id may have changed.</summary>
+    void OnAllChanged();
+}
+
+/// <summary>Connects the machines that one server has in its life with their watcher. Thread-safe.</summary>
+internal sealed class ReplicaFeed
+{
+    private volatile IReplicaWatcher? _watcher;
+
+    public void Watch(IReplicaWatcher watcher) => _watcher = watcher;
+
+    /// <summary>Call it at a start, a repair, the install of a snapshot, a restore or a recovery.</summary>
+    public void OnReplaced() => _watcher?.OnAllChanged();
+
+    public void OnApplied(JournalCommand command, JournalReply reply)
+    {
+        if (_watcher is not { } watcher) return;
+
+        switch (command)
+        {
+            case StoreDecisions write:
+                if (reply is Done) watcher.OnStored(write);
+                break;
+            case WriteEvents or DeleteEvents or AdvanceId or EraseId:
+                watcher.OnChanged(command.Scope.Span);
+                break;
+            case StoreOffset store:
+                foreach (var effect in store.Effects)
+                    if (effect is EmitEvent emit) watcher.OnChanged(emit.Id.Span);
+                break;
+
+            // The first step of an erase has removed its id.
+            case ContinueErasing or StageChunk or StoreSnapshot or RemoveSnapshots or ChangeReminders
+                or ClaimReminders or ProjectionCommand or ViewCommand or AdoptRules or ProbeWrite:
+                break;
+
+            // An import, or a command that is newer than this list.
+            default:
+                watcher.OnAllChanged();
+                break;
+        }
+    }
+}
