@@ -31,4 +31,34 @@ public static class ReadRule
         ArgumentNullException.ThrowIfNull(members);
         return members.HasMajority(answered);
     }
+
+    /// <summary>
+    /// Whether a follower's request for a read index needs no round. The follower sent the request after its
+    /// reads began, and the leader got it later still. If both were in the leader's term then, and the two
+    /// are a majority, no leader of a later term had been elected when those reads began.
+    /// Deviation: in the dissertation, the leader runs a round for each request.
+    /// </summary>
+    /// <remarks>
+    /// The request may be late or a duplicate, so it proves nothing for any other read, and grants no lease.
+    /// A follower with a doubtful log counts, because it has kept its term: see <see cref="DoubtRule"/>.
+    /// </remarks>
+    /// <param name="members">The leader's current configuration.</param>
+    /// <param name="request">The request.</param>
+    internal static bool ConfirmsRequest(Configuration members, ReadRequestFacts request) =>
+        request is { KnowsCommitted: true, IsFromKnownDisk: true }
+        && request.FollowerTerm == request.LeaderTerm
+        && Confirms(members, voter => voter == request.Leader || voter == request.Follower);
 }
+
+/// <summary>What a leader knows when it gets a follower's request for a read index.</summary>
+/// <param name="Leader">The leader.</param>
+/// <param name="LeaderTerm">Its term.</param>
+/// <param name="KnowsCommitted">Whether it has committed an entry of that term.</param>
+/// <param name="Follower">The sender of the request.</param>
+/// <param name="FollowerTerm">The term in the request.</param>
+/// <param name="IsFromKnownDisk">
+/// Whether the configuration has the sender's disk. With another disk, it may have forgotten a later term.
+/// </param>
+internal readonly record struct ReadRequestFacts(
+    ServerId Leader, Term LeaderTerm, bool KnowsCommitted, ServerId Follower, Term FollowerTerm,
+    bool IsFromKnownDisk);

@@ -29,4 +29,43 @@ public sealed class ReadRuleTests
         Assert.False(ReadRule.Confirms(joint, Ids("a d e").Contains));
         Assert.True(ReadRule.Confirms(joint, Ids("a b d").Contains));
     }
+
+    [Theory]
+    [InlineData("a b", true)]
+    [InlineData("a b c", true)]
+    [InlineData("a b c d", false)]
+    [InlineData("a b+ c", false)]   // A learner.
+    [InlineData("a c d", false)]   // A removed voter.
+    [InlineData("b c d", false)]   // The leader has removed itself.
+    [InlineData("b", true)]
+    public void A_request_confirms_its_reads_if_sender_and_leader_are_a_majority(string members, bool does) =>
+        Assert.Equal(does, ReadRule.ConfirmsRequest(Of(members), RequestOf("b")));
+
+    [Theory]
+    [InlineData("b", true)]
+    [InlineData("c", false)]
+    [InlineData("d", false)]
+    public void In_a_joint_configuration_a_request_needs_both_majorities(string follower, bool confirms)
+    {
+        var joint = After(
+            Of("a b c d+"), new MemberChange.Remove(new("c")),
+            new MemberChange.SetRole(new("d"), MemberRole.Voter));
+
+        Assert.Equal(confirms, ReadRule.ConfirmsRequest(joint, RequestOf(follower)));
+    }
+
+    [Fact]
+    public void A_request_needs_the_leaders_term_a_commit_in_that_term_and_a_known_disk()
+    {
+        var (members, request) = (Of("a b c"), RequestOf("b"));
+
+        Assert.False(ReadRule.ConfirmsRequest(members, request with { FollowerTerm = new(4) }));
+        Assert.False(ReadRule.ConfirmsRequest(members, request with { FollowerTerm = new(6) }));
+        Assert.False(ReadRule.ConfirmsRequest(members, request with { KnowsCommitted = false }));
+        Assert.False(ReadRule.ConfirmsRequest(members, request with { IsFromKnownDisk = false }));
+    }
+
+    private static ReadRequestFacts RequestOf(string follower) => new(
+        Leader: new("a"), new Term(5), KnowsCommitted: true, new(follower), new Term(5),
+        IsFromKnownDisk: true);
 }

@@ -40,6 +40,7 @@ internal static class AllBreaks
         ["old-majority-continues"] = WrongAdvice.OldMajorityContinues,
         ["query-stops-server"] = () => new QueryStopsServer(),
         ["read-fells-leader"] = WrongAdvice.ReadFellsLeader,
+        ["read-index-too-early"] = WrongRules.ReadIndexTooEarly,
         ["read-without-quorum"] = () => new ReadWithoutQuorum(),
         ["removed-server-campaigns"] = WrongRules.RemovedServerCampaigns,
         ["repairs-foreign-data"] = WrongAdvice.RepairsForeignData,

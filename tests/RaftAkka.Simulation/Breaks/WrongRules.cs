@@ -60,6 +60,13 @@ internal sealed class WrongRules(ServerRules rules) : Breakage
             new VoterSet(members.Servers.Select(server => server.Id)).OnMajority(durableOn),
     });
 
+    /// <summary><c>read-index-too-early</c>: a leader gives a read index before it commits.</summary>
+    public static WrongRules ReadIndexTooEarly() => new(ServerRules.Default with
+    {
+        ConfirmsRequest = (members, request) =>
+            ReadRule.ConfirmsRequest(members, request with { KnowsCommitted = true }),
+    });
+
     /// <summary><c>removed-server-campaigns</c>: a server that is not a voter, or was removed, campaigns.</summary>
     public static WrongRules RemovedServerCampaigns() => new(ServerRules.Default with
     {

@@ -23,6 +23,9 @@ internal sealed class JointDoubtModel(string before, string after, Bounds bounds
 
     public Func<Term, EntryId, EntryId?, bool> IsUpToDate { get; init; } = DoubtRule.IsUpToDate;
 
+    /// <summary>Whether the term has a copy outside of the log.</summary>
+    public bool KeepsTerm { get; init; } = true;
+
     protected override IEnumerable<Step> Faults(ModelState cluster, ModelServer server)
     {
         var started = new ModelServer(server.Id, server.Disk, server.Log)
@@ -36,9 +39,12 @@ internal sealed class JointDoubtModel(string before, string after, Bounds bounds
         if (!server.HasLost && cluster.Servers.All.Any(other => other.HasLost)) yield break;
 
         for (var length = 1; length < server.Log.Length; length++)
+        {
+            var cut = started with { Log = server.Log.Prefix(length), HasLost = true };
             yield return new Step(
-                cluster.AfterFault(started with { Log = server.Log.Prefix(length), HasLost = true }),
+                cluster.AfterFault(KeepsTerm ? cut : cut with { Term = cut.Log.Last.Term }),
                 $"{server.Id} restarts with a doubt, and has lost the entries after {length}");
+        }
     }
 
     protected override IEnumerable<Step> Changes(ModelState cluster, ModelServer leader)

@@ -9,6 +9,9 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
 {
     private static readonly Bounds Small = new(Terms: 2, Commands: 1, Faults: 1);
 
+    // No fault follows the last election, so a server that forgets term 2 needs a third one.
+    private static readonly Bounds ThreeTerms = new(Terms: 3, Commands: 0, Faults: 1);
+
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
@@ -94,6 +97,49 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
         new SpareModel(3, 1, Small) { TakeOver = (silent, _) => [new MemberChange.Remove(silent)] });
 
     [Fact]
+    public void A_request_of_a_later_term_that_counts_confirms_a_deposed_leader() => FindsInReads(
+        ReadModel.Deposed,
+        (members, request) =>
+            ReadRule.ConfirmsRequest(members, request with { FollowerTerm = request.LeaderTerm }));
+
+    [Fact]
+    public void A_request_that_counts_before_the_leaders_first_commit_misses_an_entry() => FindsInReads(
+        ReadModel.EntryMissed,
+        (members, request) => ReadRule.ConfirmsRequest(members, request with { KnowsCommitted = true }));
+
+    [Fact]
+    public void A_request_of_a_learner_that_counts_confirms_a_deposed_leader() => FindsInReads(
+        ReadModel.Deposed,
+        (members, request) => ReadRule.ConfirmsRequest(members, request)
+            || (members.Find(request.Follower)?.Role == MemberRole.Learner
+                && ReadRule.ConfirmsRequest(members, request with { Follower = Row.Name(1) })));
+
+    [Fact]
+    public void A_request_that_needs_only_the_new_majority_confirms_a_deposed_leader() => FindsInReads(
+        ReadModel.Deposed,
+        (members, request) =>
+            ReadRule.ConfirmsRequest(members.IsJoint ? members.LeaveJoint() : members, request));
+
+    [Fact]
+    public void A_request_from_an_empty_disk_that_counts_confirms_a_deposed_leader() => Finds(
+        ReadModel.Deposed,
+        new ReadModel(new IdentityModel(3, ThreeTerms))
+        {
+            Confirms = (members, request) =>
+                ReadRule.ConfirmsRequest(members, request with { IsFromKnownDisk = true }),
+        });
+
+    [Fact]
+    public void Without_a_copy_of_the_term_a_doubtful_follower_confirms_a_deposed_leader() => Finds(
+        ReadModel.Deposed,
+        new ReadModel(new JointDoubtModel("abc", "abd", ThreeTerms) { KeepsTerm = false }));
+
+    [Fact]
+    public void A_late_request_that_serves_later_reads_confirms_a_deposed_leader() => Finds(
+        ReadModel.Deposed,
+        new ReadModel(new JointDoubtModel("abc", "abd", Small)) { ServesLaterReads = true });
+
+    [Fact]
     public void A_first_election_by_a_majority_founds_a_twin() =>
         Finds(FoundingModel.Twin, new MembersListModel(3, terms: 2, losses: 0) { NeedsAll = false });
 
@@ -150,6 +196,9 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
             ? new MembershipDecision.Accepted(accepted.Next.LeaveJoint())
             : decision;
     }
+
+    private void FindsInReads(string fault, Func<Configuration, ReadRequestFacts, bool> confirms) =>
+        Finds(fault, new ReadModel(new JointDoubtModel("abc", "abd", Small)) { Confirms = confirms });
 
     private void Finds<TState>(string fault, IModel<TState> model) where TState : class
     {

@@ -12,9 +12,10 @@ namespace RaftAkka.Simulation.Exhaustive;
 /// leader's first entry and the changes of members. With identities and spares, the leader may take any
 /// member for silent and promote any learner, which allows more than the product does.
 /// <para>
-/// No model has delays between a request and its answer, or the votes that a doubtful server gives to a
-/// candidate of an earlier release. All but those of the bootstrap leave out failed elections, and the work
-/// of the last term's leader. Only <see cref="DoubtModel"/> has a leader's unsynced entries.
+/// Only <see cref="ReadModel"/> has a delay between a request and its answer. No model has the votes that a
+/// doubtful server gives to a candidate of an earlier release. All but those of the bootstrap leave out
+/// failed elections, and the work of the last term's leader. Only <see cref="DoubtModel"/> has a leader's
+/// unsynced entries.
 /// </para>
 /// </remarks>
 public sealed class SearchTests(ITestOutputHelper output)
@@ -46,6 +47,23 @@ public sealed class SearchTests(ITestOutputHelper output)
     [InlineData(2, 2, 1)]
     public void Spares_lose_no_entry_and_keep_the_number_of_voters(int spares, int terms, int commands) =>
         Holds(new SpareModel(voters: 3, spares, new Bounds(terms, commands, Faults: 0)));
+
+    [Theory]
+    [InlineData("abc", "abd")]
+    [InlineData("abc", "bc")]
+    [InlineData("ab", "b")]
+    public void A_followers_request_confirms_no_stale_read_while_the_voters_change(string from, string to) =>
+        Holds(new ReadModel(new JointDoubtModel(from, to, new Bounds(Terms: 2, Commands: 0, Faults: 1))));
+
+    [Fact, Needs(Need.LongRun)]
+    public void A_followers_request_confirms_no_stale_read_after_a_crash_or_a_lost_disk()
+    {
+        var bounds = new Bounds(Terms: 3, Commands: 0, Faults: 1);
+
+        Holds(new ReadModel(new JointDoubtModel("abc", "abd", bounds)));
+        Holds(new ReadModel(new JointDoubtModel("abc", "bc", bounds)));
+        Holds(new ReadModel(new IdentityModel(voters: 3, bounds)));
+    }
 
     [Fact]
     public void Lists_of_members_found_one_cluster() =>

@@ -35,6 +35,7 @@ public sealed class KnownBugTests(ITestOutputHelper testOutput)
         ["learner-counts"] = 11,
         ["old-majority-continues"] = 4,
         ["read-fells-leader"] = 24,
+        ["read-index-too-early"] = 2,
         ["read-without-quorum"] = 58,
         ["removed-server-campaigns"] = 129,
         ["repairs-foreign-data"] = 3,

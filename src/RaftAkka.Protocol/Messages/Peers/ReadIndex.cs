@@ -13,9 +13,8 @@ namespace RaftAkka.Protocol.Messages.Peers;
 public sealed record AskReadIndex(MessageHeader Header, ReadId Id) : IPeerMessage;
 
 /// <summary>
-/// The read index: the leader's commit index at a time when it was certainly still the leader, after the
-/// request. It answers this request and all earlier ones of the follower. Duplicates and late messages have
-/// no effect.
+/// The read index: the commit index of a leader that certainly had no successor when the request was sent.
+/// It answers this request and all earlier ones of the follower. Duplicates and late messages have no effect.
 /// </summary>
 /// <param name="Header">Contains the leader's term.</param>
 /// <param name="Id">The number of the request.</param>

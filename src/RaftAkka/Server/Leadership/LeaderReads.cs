@@ -2,6 +2,7 @@ using Akka.Actor;
 using RaftAkka.Dispatch;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Protocol.Rules;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.Messages;
 using RaftAkka.Server.Reads;
@@ -12,11 +13,11 @@ namespace RaftAkka.Server.Leadership;
 /// <summary>
 /// Linearizable reads at the leader (ReadIndex, dissertation §6.4): the leader notes its commit index and
 /// asks the followers whether it still leads, once for all waiting reads. While it holds a lease, it need not
-/// ask.
+/// ask. Nor need it ask for the reads of a follower with which it is a majority.
 /// </summary>
 internal sealed class LeaderReads(
-    ServerContext server, Members members, WaitingReads reads, LeaderLease lease, ReadIndexRounds rounds, Followers followers,
-    Replicator replicator)
+    ServerContext server, Members members, DiskIdentity identity, WaitingReads reads, LeaderLease lease,
+    ReadIndexRounds rounds, Followers followers, Replicator replicator)
 {
     private readonly FastestMajority _fastest = new(server.Id, members);
 
@@ -52,10 +53,10 @@ internal sealed class LeaderReads(
     public void OnAskReadIndex(AskReadIndex ask)
     {
         var follower = ask.Header.Sender;
-        if (lease.IsHeld)
+        if (lease.IsHeld || server.Rules.ConfirmsRequest(members.Current, FactsOf(ask.Header)))
         {
             // Without a round, the follower needs another message with the commit index.
-            if (followers.TryFind(follower, out var progress)) replicator.AnnounceCommit(progress);
+            if (followers.TryFind(follower, out var progress)) replicator.AnnounceCommitToReader(progress);
             Reply(follower, ask.Id, server.State.CommitIndex);
             return;
         }
@@ -137,6 +138,10 @@ internal sealed class LeaderReads(
     private bool MayAnswerEarly(ValidatedQueries queries) =>
         queries is { HasQueries: true, Request.IsLongPoll: false }
         && server.State.HasCommittedInTerm && !rounds.IsInFlight && !rounds.HasWaiting;
+
+    private ReadRequestFacts FactsOf(MessageHeader request) => new(
+        server.Id, server.State.Term, server.State.HasCommittedInTerm, request.Sender, request.Term,
+        identity.IsTrusted(request));
 
     private void AskWhetherItLeads()
     {

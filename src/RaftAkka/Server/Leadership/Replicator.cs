@@ -105,10 +105,19 @@ internal sealed class Replicator(
     // Usually the commit index travels with the next entries, heartbeat or read round. When single commands
     // arrive one by one, a separate message per commit would be a fifth of all messages, without a benefit
     // for the clients. Followers do not answer this announcement, so it does not postpone the next heartbeat.
-    public void AnnounceCommit(PeerProgress follower)
+    public void AnnounceCommit(PeerProgress follower) => AnnounceCommit(
+        follower, has: follower.Report is { WantsCommits: true } ? follower.Next.Previous : follower.Match);
+
+    /// <summary>
+    /// Call when a follower gets a read index without a round. Its reads also wait for the entries that it
+    /// has not acknowledged yet, and its acknowledgement would cause no announcement.
+    /// </summary>
+    public void AnnounceCommitToReader(PeerProgress follower) =>
+        AnnounceCommit(follower, has: follower.Next.Previous);
+
+    private void AnnounceCommit(PeerProgress follower, LogIndex has)
     {
         var committed = server.State.CommitIndex;
-        var has = follower.Report is { WantsCommits: true } ? follower.Next.Previous : follower.Match;
         if (follower.Mode != PeerMode.Pipelining || follower.Window.CommitSent >= LogIndex.Min(committed, has)) return;
 
         follower.Window.OnAnnounced(committed);

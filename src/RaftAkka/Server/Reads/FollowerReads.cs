@@ -17,7 +17,7 @@ internal sealed class FollowerReads(ServerContext server, WaitingReads reads)
 
     private readonly ReadIndexRequests _requests = new();
 
-    // A read index takes two round trips. The timeout doubles each time that it ends.
+    // A read index takes up to two round trips. The timeout doubles each time that it ends.
     private TimeSpan _timeout = server.Settings.ElectionTimeoutMax;
 
     /// <summary>The message that sends a request to the leader.</summary>

@@ -47,7 +47,8 @@ internal sealed class Leader : Role
         var diskGate = new DiskGate(server, members, _followers, context.Snapshots, context.Applier, _proposals);
         var sessions = new SessionExpiry(server, context.Applier, _proposals);
         var memoryLimit = new MemoryLimit(server, members, _followers, context.Applier, _proposals);
-        _reads = new LeaderReads(server, members, context.Reads, lease, rounds, _followers, _replicator);
+        _reads = new LeaderReads(
+            server, members, context.Identity, context.Reads, lease, rounds, _followers, _replicator);
         _readiness = new VoterReadiness(server, members, _followers, context.Applier, () => context.Fitness);
         Tolerance = new FailureTolerance(server, members, _readiness);
         _changes = new MembershipChanges(server, members, _replicator, _followers, _readiness);

@@ -30,6 +30,9 @@ internal record ServerRules
 
     public Func<Configuration, Func<ServerId, bool>, bool> ConfirmsRound { get; init; } = ReadRule.Confirms;
 
+    public Func<Configuration, ReadRequestFacts, bool> ConfirmsRequest { get; init; } =
+        ReadRule.ConfirmsRequest;
+
     public Func<Configuration, bool, bool, IReadOnlyList<MemberChange>, MembershipDecision> ChangeMembers { get; init; } =
         MembershipRules.Decide;
 

@@ -73,8 +73,8 @@ public sealed class OvertakenFollowerTests
     public void A_dropped_follower_still_gets_a_read_index()
     {
         var reads = new LeaderReads(
-            _sam.Server, _sam.Members, new WaitingReads(_sam.Server), _lease, new ReadIndexRounds(),
-            _leader.Followers, _leader.Replicator);
+            _sam.Server, _sam.Members, new(_sam.Server, _sam.Members), new WaitingReads(_sam.Server), _lease,
+            new ReadIndexRounds(), _leader.Followers, _leader.Replicator);
         _sam.Server.State.Commit(At(3));
         reads.NextRound();
         reads.OnRoundAnswered(ServerFixture.Bea, reads.LatestRound, leaseMilliseconds: 250);

@@ -74,7 +74,7 @@ public sealed class FastestMajorityTests : ServerStory
         Bea.Accepts(term: 5, matched: 2, round: 1);
         ForgetAllThatWasSaid();
 
-        Ann.AsksForReadIndex(term: 5, id: 300);
+        Ann.AsksForReadIndex(term: 4, id: 300);   // A request of an earlier term needs a round.
         Bea.Accepts(term: 5, matched: 2, round: 2);
 
         Assert.Equal(At(2), Ann.Hears<AppendEntries>().LeaderCommit);

@@ -51,7 +51,7 @@ public sealed class ReadIndexTests : ServerStory
     [Fact]
     public void Queued_reads_share_one_round()
     {
-        LeadsInHarmony(term: 5);
+        LeadsInHarmony(term: 5, servers: 5);
 
         AllAtOnce(() =>
         {
@@ -64,6 +64,7 @@ public sealed class ReadIndexTests : ServerStory
         Assert.Single(Ann.HearsAll());
         Bea.HearsAll();
         Ann.Accepts(term: 5, matched: 1, round: 1);
+        Cid.Accepts(term: 5, matched: 1, round: 1);
         Assert.Equal([(Cora.Ref, 1), (Clem.Ref, 1), (Cora.Ref, 2)],
             MachineAnswers(at: 1).Select(read => (read.From, (int)read.Batch)));
         Assert.Equal((new ReadId(300), At(1)), Bea.Hears<ReadIndexReply>() is var reply ? (reply.Id, reply.Index) : default);
@@ -228,7 +229,7 @@ public sealed class ReadIndexTests : ServerStory
     [Fact]
     public void A_deposed_leader_refuses_waiting_reads_and_names_the_new_leader()
     {
-        LeadsInHarmony(term: 5);
+        LeadsInHarmony(term: 5, servers: 5);
         Cora.Reads(batch: 1);
         Cora.Reads(batch: 2);
         Bea.AsksForReadIndex(term: 5, id: 300);
