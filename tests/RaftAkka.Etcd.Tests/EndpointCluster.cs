@@ -37,6 +37,9 @@ public class EndpointCluster : IAsyncLifetime
 
     internal Action<EtcdOptions>? Configure { get; init; }
 
+    /// <summary>What the servers restore from an empty backup target; null for no target.</summary>
+    internal string? Restores { get; init; }
+
     /// <summary>The number of servers that do not start.</summary>
     internal int Absent { get; init; }
 
@@ -169,6 +172,9 @@ public class EndpointCluster : IAsyncLifetime
                 raft.DataDirectory = Path.Combine(_directory, $"n{server}");
                 raft.ConfigFile = Path.Combine(_directory, "raft.conf");
                 raft.StateMachine = () => new KeyValueMachine();
+                if (Restores is not null)
+                    (raft.BackupTarget, raft.BackupRestore) =
+                        (Directory.CreateDirectory(PathOf("backups")).FullName, Restores);
                 if (_hosts.Length > 1 && !FailsOver) raft.Tune = Patience.ForServer;
             })
             .AddTypedClient<IKeyValueClient, KeyValueClient>()

@@ -229,6 +229,26 @@ public sealed class EtcdClusterTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_server_that_awaits_its_restore_answers_probes_but_no_read_and_no_watch()
+    {
+        _cluster = new(servers: 3) { Absent = 2, FailsOver = true, Restores = "2026-03-01T12:00:00Z" };
+        await _cluster.InitializeAsync();
+        var etcd = _cluster.Connect();
+        var put = etcd.Keys.PutAsync(Put("a"), new Metadata { { "hasleader", "true" } });
+        Assert.Equal("Unavailable: etcdserver: no leader", await ErrorOf(put));
+        using var watch = etcd.Watch();
+
+        var created = watch.CreateAsync("a");
+        var read = etcd.Keys.RangeAsync(
+            new(Prefix("a")) { Serializable = true }, deadline: DateTime.UtcNow.AddSeconds(1));
+
+        Assert.StartsWith("200 ", await etcd.GetAsync("/livez"));
+        Assert.Contains("etcdserver: no leader", (await etcd.Maintenance.StatusAsync(new())).Errors);
+        await Assert.ThrowsAsync<RpcException>(() => read.ResponseAsync);
+        Assert.False(created.IsCompleted);
+    }
+
+    [Fact]
     public async Task Only_a_watcher_that_asks_is_told_of_its_progress()
     {
         _cluster = new(servers: 1) { Configure = etcd => etcd.ProgressInterval = TimeSpan.FromSeconds(0.1) };

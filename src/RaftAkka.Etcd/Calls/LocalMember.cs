@@ -114,8 +114,10 @@ internal sealed class LocalMember : IRaftClient, IDisposable
         var limit = timeout ?? _timeout;
         for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < limit;)
         {
-            if (await TryQueryAsync(query, consistency, limit, cancellationToken) is { } answer)
-                return answer;
+            // Liveness and status must work without a quorum, and before a restore.
+            var asked =
+                TryQueryAsync(query, consistency, acceptsUnloadedState: true, limit, cancellationToken);
+            if (await asked is { } answer) return answer;
 
             // The server refuses queries while it recovers its log, and linearizable ones during an election.
             await Task.Delay(RetryDelay, cancellationToken);
@@ -126,14 +128,13 @@ internal sealed class LocalMember : IRaftClient, IDisposable
 
     /// <returns>The answer; null if the server refuses the query.</returns>
     public async Task<ReadOnlyMemory<byte>?> TryQueryAsync(
-        ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan timeout, CancellationToken stop)
+        ReadOnlyMemory<byte> query, ReadConsistency consistency, bool acceptsUnloadedState, TimeSpan timeout,
+        CancellationToken stop)
     {
         var payload = CommandBatch.Encode(
             new SessionId(0), new SequenceNumber(0), [new Command(new SequenceNumber(1), query)]);
-
-        // Liveness and status must work without a quorum, and reads of keys are checked against the floor.
         var queries = new ValidatedQueries(
-            new SendQueries(Batch: 1, payload, consistency) { AcceptsUnloadedState = true });
+            new SendQueries(Batch: 1, payload, consistency) { AcceptsUnloadedState = acceptsUnloadedState });
 
         // An idle server answers a short query on this thread, which saves waking two others.
         Task<object> asked;

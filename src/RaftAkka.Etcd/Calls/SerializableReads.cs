@@ -93,8 +93,10 @@ internal sealed class SerializableReads(Backend backend, LocalMember member)
             await Slots.WaitAsync(stop);
             try
             {
+                // Until the endpoint has a floor, only the server can tell whether an empty state is right.
                 return await member.TryQueryAsync(
-                    request, ReadConsistency.Stale, Timeout.InfiniteTimeSpan, stop);
+                    request, ReadConsistency.Stale, acceptsUnloadedState: isOpen, Timeout.InfiniteTimeSpan,
+                    stop);
             }
             finally
             {

@@ -52,13 +52,16 @@ internal sealed class Starter
     /// <summary>The decision in sentences, if backups are its reason; otherwise null.</summary>
     public string? BackupStep => StepOf(Facts);
 
-    /// <summary>Whether the server is empty, and has found no sign of a cluster while it listened.</summary>
+    /// <summary>
+    /// Whether the server is empty, and has found no sign of a cluster while it listened. One that is set to
+    /// restore must also know that there are no backups.
+    /// </summary>
     /// <remarks>The messages of a cluster without a founding id bring no news, but name a leader.</remarks>
     public bool MayBeNewCluster => _server.View.Current.Leader is null && Facts is
     {
         Log: OwnLog.Empty, HasListened: true, News: ClusterNews.None, Target: not TargetState.HasBackups,
         Restore: not RestoreSetting.Required,
-    };
+    } && (_restore == RestoreSetting.Off || Decision.MayElectEmpty);
 
     private string Target => _server.Settings.BackupTarget!;
 

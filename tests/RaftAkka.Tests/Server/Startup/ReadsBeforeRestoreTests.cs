@@ -1,0 +1,131 @@
+using RaftAkka.Backups;
+using RaftAkka.Log;
+using RaftAkka.Machine;
+using RaftAkka.Protocol.Rules;
+using RaftAkka.Server.Messages;
+using RaftAkka.Server.State;
+using RaftAkka.Snapshots;
+using RaftAkka.Tests.Server.Cast;
+
+namespace RaftAkka.Tests.Server.Startup;
+
+/// <summary>Stale reads at an empty server that has a backup target, and has heard of no cluster.</summary>
+public sealed class ReadsBeforeRestoreTests : ServerStory
+{
+    private readonly Target _target = new();
+
+    [Fact]
+    public void Reads_and_polls_are_refused_until_the_target_has_answered_that_it_is_empty()
+    {
+        HasListened(restore: "latest");
+        RefusesReads();
+
+        TargetHasNoBackups();
+
+        Cora.Reads(batch: 3, ReadConsistency.Stale);
+        Machine.Hears<AnswerQueries>();
+    }
+
+    [Fact]
+    public void A_target_that_fails_may_have_backups()
+    {
+        HasListened(restore: "latest");
+
+        _target.Listing.SetException(new IOException("access denied"));
+        Wait(1000);
+
+        RefusesReads();
+    }
+
+    [Fact]
+    public void Backups_of_another_group_show_that_the_cluster_is_not_new()
+    {
+        var other = RaftAkka.Settings.SiblingGroup.Of(Settings with { Group = new("other") });
+        Settings = Settings with { Siblings = [other] };
+        HasListened(restore: "latest");
+
+        TargetHasNoBackups(new SiblingFacts(new("other"), HasBackups: true, HasLog: false));
+
+        RefusesReads();
+    }
+
+    [Fact]
+    public void A_probe_is_answered_before_the_target_has_answered()
+    {
+        HasListened(restore: "latest");
+
+        Cora.Says(new ValidatedQueries(Stale with { AcceptsUnloadedState = true }));
+
+        Machine.Hears<AnswerQueries>();
+    }
+
+    [Fact]
+    public void A_server_that_restores_nothing_does_not_wait_for_its_target()
+    {
+        HasListened(restore: null);
+
+        Cora.Reads(batch: 1, ReadConsistency.Stale);
+
+        Machine.Hears<AnswerQueries>();
+    }
+
+    private static SendQueries Stale => new(Batch: 1, new byte[3], ReadConsistency.Stale);
+
+    private void HasListened(string? restore)
+    {
+        Settings = Settings with { BackupTarget = "backups", BackupRestore = restore };
+        NextStart = new ServerStart
+        {
+            Backups = _target,
+            Discover = () => Task.FromResult<IReadOnlyList<string>>([Ann.Address, Bea.Address]),
+        };
+        Starts();
+        Disk.Hears<OpenLog>();
+        Disk.Says(Disk.Opened(term: 0, vote: null, LogSlice.Empty, cached: 0) with { Disk = SamsDisk });
+        OpensSnapshots(newest: null);
+        Wait(1000);
+    }
+
+    private void TargetHasNoBackups(params SiblingFacts[] siblings)
+    {
+        _target.Listing.SetResult(new TargetListing(new BackupCatalogue(Group, []), siblings));
+        Wait(1000);
+    }
+
+    private void RefusesReads()
+    {
+        Cora.Reads(batch: 1, ReadConsistency.Stale);
+        Cora.Says(new ValidatedQueries(Stale with { Batch = 2, IsLongPoll = true }));
+
+        Machine.HearsNothing();
+        Assert.Equal((1, RefusalReason.Busy), Refusal(Cora.Hears<ProposalRefused>()));
+        Assert.Equal((2, RefusalReason.Busy), Refusal(Cora.Hears<ProposalRefused>()));
+    }
+
+    private sealed class Target : IRestoreSource
+    {
+        public TaskCompletionSource<TargetListing> Listing { get; } = new();
+
+        public BackupHistory? Silent => null;
+
+        public string? Progress => null;
+
+        public Task<TargetListing> ListAsync() => Listing.Task;
+
+        public Task<PreparedRestore> PrepareAsync(BackupCatalogue catalogue, LogIdentity identity) =>
+            throw new NotSupportedException();
+
+        public void Adopt(BackupHistory? silent) => throw new NotSupportedException();
+
+        public void Discard()
+        {
+        }
+
+        public void AwaitCleanUp()
+        {
+        }
+
+        public Task MarkRestoredAsync(RestoreNote restore, IReadOnlyList<string> addresses) =>
+            throw new NotSupportedException();
+    }
+}
