@@ -5,7 +5,7 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Reminders;
 
-/// <summary>Answers <see cref="ListMessages"/> from a view of the state.</summary>
+/// <summary>Answers the queries for a <see cref="MessagePage"/> from a view of the state.</summary>
 internal static class MessageReads
 {
     /// <summary>A page ends after so many names, even if none of them is a message.</summary>
@@ -40,6 +40,31 @@ internal static class MessageReads
 
             messages.Add(message with { Message = [] });
             answerBytes += name.Length + (message.Writer?.Length ?? 0);
+        }
+
+        return new MessagePage(messages, Next: []);
+    }
+
+    public static MessagePage List(ListClaimedOnce query, IStateReader view)
+    {
+        var (queue, messages) = (Encoding.UTF8.GetString(query.Queue.Span), new List<StoredReminder>());
+        var (first, end) =
+            (ReminderTable.DueKey(queue, (query.Since, 0)), ReminderTable.DueKey(queue, (query.Before, 0)));
+        if (query.From.Span.SequenceCompareTo(first) > 0) first = query.From.ToArray();
+        if (first.AsSpan().SequenceCompareTo(end) >= 0) return new MessagePage(messages, Next: []);
+
+        using var next = view.Scan(first, end);
+        for (var (names, answerBytes, payloadBytes) = (0, 0, 0); next.MoveNext(); names++)
+        {
+            if (names == NamesMax || answerBytes >= Page.BytesMax || payloadBytes >= PayloadBytesMax)
+                return new MessagePage(messages, next.Key.ToArray());
+
+            var row = ReminderTable.Find(view, next.Value)!;
+            payloadBytes += row.Reminder.Message.Length;
+            if (row.Reminder.Attempts != 1) continue;
+
+            messages.Add(row.Reminder with { Message = [] });
+            answerBytes += next.Value.Length;
         }
 
         return new MessagePage(messages, Next: []);

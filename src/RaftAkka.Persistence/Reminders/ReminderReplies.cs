@@ -25,7 +25,7 @@ internal sealed record TooManyReminders(string Queue, long Count) : JournalRefus
 /// <summary>The time at which a queue's next reminder can be claimed; 0 if the queue is unknown.</summary>
 internal sealed record QueueStart(long First);
 
-/// <summary>The answer to <see cref="ListMessages"/>.</summary>
+/// <summary>The answer to <see cref="ListMessages"/> and <see cref="ListClaimedOnce"/>.</summary>
 /// <param name="Messages">They have no payloads. A page may have none, although more pages follow.</param>
-/// <param name="Next">The name at which the next page begins; empty after the last page.</param>
+/// <param name="Next">Where the next page begins; empty after the last page.</param>
 internal sealed record MessagePage(List<StoredReminder> Messages, byte[] Next);

@@ -67,6 +67,20 @@ internal sealed record ListMessages(
     ReadOnlyMemory<byte> From = default) : JournalQuery<MessagePage>;
 
 /// <summary>
+/// Reads a page of a queue's reminders that have been claimed once, in the order of their next attempts.
+/// </summary>
+/// <param name="Queue">The queue's name.</param>
+/// <param name="Since">The earliest time of a next attempt.</param>
+/// <param name="Before">The time at which the list ends.</param>
+/// <param name="From">The <see cref="MessagePage.Next"/> of the page before; empty for the first.</param>
+internal sealed record ListClaimedOnce(
+    ReadOnlyMemory<byte> Queue, long Since, long Before, ReadOnlyMemory<byte> From = default)
+    : JournalQuery<MessagePage>
+{
+    public override ReadOnlyMemory<byte> Scope => Queue;
+}
+
+/// <summary>
 /// Finds the reminder with the earliest due time among the next ones of each queue. The answer has at most
 /// one. The work does not grow with the number of reminders.
 /// </summary>

@@ -41,6 +41,7 @@ internal static class JournalReads
             ReadChunk query => SnapshotReads.Chunk(query, view),
             ListReminders query => AnswerCodec.Encode(ReminderReads.List(query, view)),
             ListMessages query => AnswerCodec.Encode(MessageReads.List(query, view)),
+            ListClaimedOnce query => AnswerCodec.Encode(MessageReads.List(query, view)),
             FindOldestReminder query => AnswerCodec.Encode(ReminderReads.Oldest(query, view)),
             ReadClaimed query => AnswerCodec.Encode(ReminderReads.Claimed(query, view)),
             ReadSlices query =>

@@ -32,7 +32,7 @@ internal static class AnswerCodec
             ReadProgress => bytes.IsEmpty ? null : DecodeProgress(bytes.Span),
             JournalQuery<PairPage> => new PairPage(bytes),
             JournalQuery<List<StoredReminder>> => StoredReminder.ReadAll(bytes.Span),
-            ListMessages => DecodeMessages(bytes),
+            JournalQuery<MessagePage> => DecodeMessages(bytes),
             PollReminders => new QueueStart(ReplyFrame.Decode(bytes).N1),
             PollErases => DecodeEraseNews(bytes.Span),
             ReadView => DecodeViewPage(bytes),

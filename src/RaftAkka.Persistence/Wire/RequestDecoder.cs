@@ -110,6 +110,8 @@ internal static class RequestDecoder
                 frame.Name, CountMax: frame.N2, After: frame.Data)
             { IsOfImport = frame.N1 > 0 },
         FrameKind.ListMessages => OfMessages(frame),
+        FrameKind.ListClaimedOnce =>
+            new ListClaimedOnce(frame.Name, Since: frame.N1, Before: frame.N2, From: frame.Data),
         FrameKind.PollReminders => new PollReminders(frame.Name, KnownFirst: frame.N1),
         FrameKind.FindOldestReminder => new FindOldestReminder(frame.Name, Before: frame.N1),
         _ => null,

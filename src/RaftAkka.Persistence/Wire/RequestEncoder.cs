@@ -145,6 +145,12 @@ internal static class RequestEncoder
             Data = list.After,
         },
         ListMessages list => OfMessages(list),
+        ListClaimedOnce list => OfId(FrameKind.ListClaimedOnce, list.Queue) with
+        {
+            N1 = list.Since,
+            N2 = list.Before,
+            Data = list.From,
+        },
         PollReminders poll => OfId(FrameKind.PollReminders, poll.Queue) with { N1 = poll.KnownFirst },
         FindOldestReminder find => OfId(FrameKind.FindOldestReminder, find.Prefix) with { N1 = find.Before },
         _ => null,

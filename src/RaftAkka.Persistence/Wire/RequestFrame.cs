@@ -72,6 +72,7 @@ internal enum FrameKind
     ExportKeys = 99,
     ImportKeys = 100,
     ListMessages = 101,
+    ListClaimedOnce = 102,
 }
 
 /// <summary>

@@ -52,6 +52,37 @@ public sealed class ListMessagesTests : IDisposable
     }
 
     [Fact]
+    public async Task First_claims_are_listed_in_pages_by_the_time_of_their_next_attempt()
+    {
+        Write("ann", [("w/old", "$from/ann/0"), ("x/other", "$from/ann/0")]);
+        ClaimAll("w/", seconds: 0);
+        Write("ann", Enumerable.Range(1, 1500).Select(n => ("w/new", $"$from/ann/{n}")));
+        ClaimAll("w/", seconds: 10);
+        ClaimAll("x/", seconds: 10);
+        Write("ann", [("w/unclaimed", "$from/ann/0")]);
+
+        var query = new ListClaimedOnce(Name("w/"), Since: 0, Before: Start.AddDays(1).UtcTicks);
+        var first = await _journal.Client.QueryAsync(query, default);
+        var second = await _journal.Client.QueryAsync(query with { From = first.Next }, default);
+        var later =
+            await _journal.Client.QueryAsync(query with { Since = Start.AddSeconds(12).UtcTicks }, default);
+
+        Assert.Equal(1500, first.Messages.Concat(second.Messages).DistinctBy(one => one.Key).Count());
+        Assert.All([.. first.Messages, .. second.Messages], one => Assert.Equal("w/new", one.Recipient));
+        Assert.Empty(second.Next);
+        Assert.Empty(later.Messages);
+
+        void ClaimAll(string queue, int seconds)
+        {
+            _journal.Now = Start.AddSeconds(seconds);
+            var second = TimeSpan.TicksPerSecond;
+            for (var claims = 0; claims < 2; claims++)
+                _journal.Apply(
+                    new ClaimReminders(Name(queue), _journal.Now.UtcTicks, 1000, second, 9 * second));
+        }
+    }
+
+    [Fact]
     public async Task The_messages_of_a_sender_whose_erase_has_begun_are_gone()
     {
         Write("bob", Enumerable.Range(0, 2500).Select(n => ("w/ann", $"$from/bob/{n}")));

@@ -133,6 +133,7 @@ public sealed class RequestBytesTests
         (new ExportKeys(Owner: 1, From: Data), "4A06 6302 00 0100000000 DD"),
         (new ImportKeys(Data), "4A06 6402 00 0000000000 DD"),
         (new ListMessages(N, Recipient: N, CountMax: 1, From: Data), "4A06 6500 016E 0100000000 016E DD"),
+        (new ListClaimedOnce(N, Since: 1, Before: 2, From: Data), "4A06 6600 016E 0102000000 DD"),
     ];
 
     // The code, two numbers, and the rest; with the type of a command that can get the reply.
