@@ -52,6 +52,19 @@ internal sealed class NodeHealth(Func<IEnumerable<GroupHealth>> servers, Func<bo
 
     public async Task<ProblemReport> ReportAsync(CancellationToken stop)
     {
+        var report = await FindAllAsync(stop).ConfigureAwait(false);
+        if (report.IsReady) _wasReady = true;
+        return report;
+    }
+
+    /// <summary>
+    /// For the node's own parts. No load balancer learns of it, so it leaves <see cref="WasReady"/>.
+    /// </summary>
+    public async Task<bool> HasBeenReadyAsync() =>
+        _wasReady || (await FindAllAsync(CancellationToken.None).ConfigureAwait(false)).IsReady;
+
+    private async Task<ProblemReport> FindAllAsync(CancellationToken stop)
+    {
         if (isStopping()) return new ProblemReport([Stopping]);
 
         var found = await Task.WhenAll([
@@ -60,10 +73,8 @@ internal sealed class NodeHealth(Func<IEnumerable<GroupHealth>> servers, Func<bo
         ]).ConfigureAwait(false);
         if (isStopping()) return new ProblemReport([Stopping]);
 
-        var report = new ProblemReport(found.SelectMany(problems => problems).Select(problem =>
+        return new ProblemReport(found.SelectMany(problems => problems).Select(problem =>
             _wasReady && problem.Severity == ProblemSeverity.DelaysStart ? OnlyDegrading(problem) : problem));
-        if (report.IsReady) _wasReady = true;
-        return report;
     }
 
     private static Problem OnlyDegrading(Problem problem) =>
