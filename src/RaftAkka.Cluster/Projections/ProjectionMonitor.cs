@@ -27,6 +27,9 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
 
     public ProjectionPlan Plan => plan;
 
+    /// <summary>Why it has no workers at this node; null if its name is free.</summary>
+    public string? Collision { get; init; }
+
     /// <summary>Ends after the first attempt to register.</summary>
     public Task Tried => _tried.Task;
 
@@ -45,7 +48,8 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
                     var status = await RegisterAsync(stop).ConfigureAwait(false);
 
                     // Only a node that can run the projection gets workers.
-                    start ??= await WorkerPlacement.StartAsync(system, plan, stop).ConfigureAwait(false);
+                    if (Collision is null)
+                        start ??= await WorkerPlacement.StartAsync(system, plan, stop).ConfigureAwait(false);
                     for (var worker = 0; worker < status.Workers; worker++) start?.Invoke(worker);
                     Observe(status);
                 }

@@ -13,6 +13,7 @@ using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Settings;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Projections;
 
@@ -117,6 +118,8 @@ public sealed class RaftProjections : ProjectionClient, IExtension
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(HealthTimeout);
         var monitor = _started.GetValueOrDefault(name);
+        if (monitor?.Collision is { } collision) return HealthCheckResult.Degraded(collision);
+
         try
         {
             var status = await RunnableStatusAsync(name, limit.Token).ConfigureAwait(false);
@@ -169,9 +172,14 @@ public sealed class RaftProjections : ProjectionClient, IExtension
             Clock = new EventClock(_system),
             OnEmit = id => prefixes.OnEmit(name, id),
         };
-        var monitor = new ProjectionMonitor(_system, plan);
+        var running = _started.Values.Where(other => other.Collision is null).Select(other => other.Plan);
+        var monitor = new ProjectionMonitor(_system, plan)
+        {
+            Collision = WorkerPlacement.FindCollision(_system, plan, running),
+        };
         if (!_started.TryAdd(name, monitor))
             throw new ArgumentException($"This actor system has started the projection '{name}' already.");
+        if (monitor.Collision is { } collision) plan.Log.Warning(LogId.NamesCollide, "{0}", collision);
 
         if (_system.Settings.HasCluster)
         {
@@ -217,6 +225,8 @@ public sealed class RaftProjections : ProjectionClient, IExtension
     private async Task<ProjectionStatus> RunnableStatusAsync(string name, CancellationToken token)
     {
         var monitor = _started.GetValueOrDefault(name);
+        if (monitor?.Collision is { } collision) throw new InvalidOperationException(collision);
+
         try
         {
             var status = await GetStatusAsync(name, token).ConfigureAwait(false);

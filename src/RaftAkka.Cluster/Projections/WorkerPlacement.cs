@@ -32,8 +32,7 @@ internal static class WorkerPlacement
         var sharding = ClusterSharding.Get(system);
         var usual = ClusterShardingSettings.Create(system);
         var role = plan.Options.Role ?? usual.Role;
-        if (!string.IsNullOrEmpty(role) && !Akka.Cluster.Cluster.Get(system).SelfRoles.Contains(role))
-            return static _ => { };
+        if (!HasRole(system, plan)) return static _ => { };
 
         var settings = new ClusterShardingSettings(
             role, rememberEntities: false, "", "", passivateIdleEntityAfter: TimeSpan.Zero,
@@ -57,6 +56,21 @@ internal static class WorkerPlacement
             if (worker == 0) others.ReportLateOnes();
         };
     }
+
+    /// <summary>Why a projection can have no region beside the earlier ones; null if it can.</summary>
+    public static string? FindCollision(
+        ActorSystem system, ProjectionPlan plan, IEnumerable<ProjectionPlan> earlier)
+    {
+        if (!system.Settings.HasCluster) return null;
+
+        var rivals = earlier.Where(other => ClusterPart.Collide(plan.Name, other.Name))
+            .Where(other => HasRole(system, plan) && HasRole(system, other));
+        return ClusterPart.FindCollision("projection", plan.Name, rivals.Select(other => other.Name));
+    }
+
+    private static bool HasRole(ActorSystem system, ProjectionPlan plan) =>
+        (plan.Options.Role ?? ClusterSharding.Get(system).Settings.Role) is not { Length: > 0 } role
+        || Akka.Cluster.Cluster.Get(system).SelfRoles.Contains(role);
 
     private sealed class ShardPerWorker() : HashCodeMessageExtractor(1)
     {

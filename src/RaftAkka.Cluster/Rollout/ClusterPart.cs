@@ -46,6 +46,23 @@ internal sealed record ClusterPart(string Name, string Manager, string Role)
             .OfType<ClusterPart>();
     }
 
+    /// <summary>
+    /// Akka names a region's coordinator after the region, and takes any actor with that name for it.
+    /// </summary>
+    public static bool Collide(string name, string other) =>
+        other == $"{name}Coordinator" || name == $"{other}Coordinator";
+
+    /// <summary>Checks a name with <see cref="Collide"/>.</summary>
+    /// <param name="kind">How messages call such parts.</param>
+    /// <param name="name">The name of a part that needs a region.</param>
+    /// <param name="earlier">The names of the parts of that kind that have one.</param>
+    /// <returns>Why the part cannot have a region; null if it can.</returns>
+    public static string? FindCollision(string kind, string name, IEnumerable<string> earlier) =>
+        earlier.FirstOrDefault(other => Collide(name, other)) is { } taken
+            ? $"The {kind} '{name}' does not run, because its name collides in Akka.Cluster.Sharding with "
+                + $"that of the {kind} '{taken}', which was added before it. Give it another name."
+            : null;
+
     private static ClusterPart? AsRegion(IActorRef actor)
     {
         if (ActorTree.PropsOf(actor) is not { Arguments: [string type, ..] } props

@@ -150,6 +150,8 @@ internal enum LogId
     AggregatesMismatched = 866, // An instance has another number of shards, or still has the entity's region.
     AggregateReadFailed = 867, // A load of an aggregate, or a read of its keys or messages, has failed.
     EraseDropsMessages = 868, // An erase drops pending messages, or cannot tell whether it does.
+    ShardWithoutHome = 869, // A shard of an aggregate gets no home, although all members are reachable.
+    NamesCollide = 870, // An aggregate or a projection does not run, because Akka has an actor with its name.
     AggregateCallBeforeStart = 875, // A call waits for the start of the aggregates, as before app.Run.
     CommandsLookAlike = 876, // An idempotency key cannot tell some commands of one type apart.
     DoubtfulEvent = 877, // A handler stores a value that is hardly meant as an event, such as a tuple.
