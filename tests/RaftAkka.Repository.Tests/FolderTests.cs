@@ -23,9 +23,9 @@ public sealed partial class FolderTests
             """,
         ["RaftAkka.KeyValue"] = "Actors Recipes Etcd . Wire Storage Data",
         ["RaftAkka.Cluster"] = """
-            . Aggregates.Sharding Aggregates.Delivering Aggregates.Calling Aggregates.Copies
-            Aggregates.Deciding Aggregates.Storing Aggregates.Diagnosis Aggregates.Requests Aggregates.Values
-            Aggregates Lifetime
+            . Aggregates.Sharding Aggregates.Routing Aggregates.Delivering Aggregates.Calling
+            Aggregates.Copies Aggregates.Deciding Aggregates.Storing Aggregates.Diagnosis Aggregates.Requests
+            Aggregates.Values Aggregates Lifetime
             Formation HandOver Groups Entities Projections Reminders Erasing Capturing Rollout AkkaInternals
             """,
         ["RaftAkka.Coordination"] = ". Store",

@@ -12,9 +12,13 @@ internal sealed class JournalClock(TimeProvider clock)
     public void OnLeaderTime(long ticks) =>
         Volatile.Write(ref _ticksAtZero, ticks - clock.GetElapsedTime(0).Ticks);
 
+    /// <summary>The leader's time in ticks; null before the first claim.</summary>
+    public long? Ticks => Volatile.Read(ref _ticksAtZero) is not long.MinValue and var atZero
+        ? atZero + clock.GetElapsedTime(0).Ticks
+        : null;
+
     /// <summary>
     /// Whether the leader's clock is known to have passed a time. False before the first claim.
     /// </summary>
-    public bool HasPassed(DateTimeOffset time) =>
-        Volatile.Read(ref _ticksAtZero) + clock.GetElapsedTime(0).Ticks > time.UtcTicks;
+    public bool HasPassed(DateTimeOffset time) => Ticks > time.UtcTicks;
 }

@@ -49,7 +49,7 @@ internal readonly struct CallFailures(
             AggregateFailure.Unavailable,
             FormattableString.Invariant(
                 $"It had no answer within {type.Options.CallTimeout.TotalSeconds} s. ")
-            + (call.LastReason ?? "See the health checks of all instances."),
+            + (call.Route?.Problem ?? call.LastReason ?? "See the health checks of all instances."),
             call.MayCount),
     };
 

@@ -21,6 +21,8 @@ internal sealed class CallTable(WorkScheduler scheduler)
 
     public bool IsClosed => _isClosed;
 
+    public IEnumerable<OpenCall> Open => _open.Select(call => call.Value);
+
     public long NextId() => Interlocked.Increment(ref _lastId);
 
     public CommandKey NewKey(long callId, TimeSpan timeout)
@@ -42,7 +44,9 @@ internal sealed class CallTable(WorkScheduler scheduler)
 
     public void Remove(long callId) => _open.TryRemove(callId, out _);
 
-    public void OnReply(AggregateReply reply) => _open.GetValueOrDefault(reply.CallId)?.OnReply(reply);
+    public OpenCall? Find(long callId) => _open.GetValueOrDefault(callId);
+
+    public void OnReply(AggregateReply reply) => Find(reply.CallId)?.OnReply(reply);
 
     /// <summary>Ends all calls. The web server of a downed instance would wait for their timeouts.</summary>
     public void Close()

@@ -23,6 +23,11 @@ internal sealed class OpenCall(
     private bool _isOver;
     private Outcome? _failure;
 
+    public AggregateRequest Request => request;
+
+    /// <summary>Null before an attempt has gone to a shard.</summary>
+    public ICallRoute? Route { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>
     /// Whether an attempt may be stored, now or later. It is final once the call has ended.
     /// </summary>
@@ -43,6 +48,7 @@ internal sealed class OpenCall(
 
     public void OnReply(AggregateReply reply)
     {
+        Route?.OnReply();
         lock (_gate)
         {
             if (_isOver) return;
@@ -62,7 +68,8 @@ internal sealed class OpenCall(
         lock (_gate) End(_failure);
     }
 
-    private void Attempt()
+    /// <summary>Sends the request once more, unless the call is over.</summary>
+    public void Attempt()
     {
         lock (_gate)
         {

@@ -29,7 +29,8 @@ internal sealed class AggregateHealth(AggregateHost host) : IHealthCheck
         var problems = new List<string?>();
         foreach (var region in (await host.Regions.ConfigureAwait(false)).Values)
         {
-            problems.Add(region.Peers.Obstacle);
+            problems.Add(region.Obstacle);
+            problems.Add(region.MissingHomes.Problem);
             problems.AddRange(region.Shards.SelectMany(shard => shard.FindSlowerThan(Slow)).Take(SlowMax));
             problems.AddRange(Degrading.Select(region.Services.Warnings.FindRecent));
             problems.Add(await FindFailingMessageAsync(region, limit.Token).ConfigureAwait(false));

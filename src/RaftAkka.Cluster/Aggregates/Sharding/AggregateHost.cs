@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RaftAkka.Cluster.Aggregates.Calling;
 using RaftAkka.Cluster.Aggregates.Copies;
@@ -41,6 +42,8 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         if (Regions.IsCompleted) return;
 
         system.Settings.InjectTopLevelFallback(Defaults);
+        var stages = new StartStages(system);
+        var akkaRegions = StartRegions(system, stages);
         var heap = new HeapWatch(() => WorkScheduler.OfThreadPool.Post(DropIdleAggregates));
         var instance = ServicesOf(system, heap);
         var types = instance.Types.Values.ToList();
@@ -56,12 +59,33 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         var shards = types.ToDictionary(type => type.Name, type => type.Options.Shards);
         var replies = system.SystemActorOf(
             Props.Create<InstanceActor>(calls, shards).WithDeploy(Deploy.Local), InstanceActor.Name);
+        var network = new InstanceNetwork(system, replies, stages, new ClosedConnections(system));
         var regions = types.ToDictionary(
-            type => type.Class, type => new AggregateRegion(system, new(type, instance), calls, replies));
+            type => type.Class,
+            type => new AggregateRegion(network, akkaRegions[type.Name], new(type, instance), calls));
         StartCopies(system, instance.Scheduler, regions.Values);
         PoolWork.Shared.RelieveDuring(new(TimeProvider.System, () => ThreadPool.CompletedWorkItemCount));
         _regions.SetResult(regions);
+        stages.OnLoaded(services.GetService<IHostApplicationLifetime>());
         _ = TickAsync([.. regions.Values], calls, heap, instance.Loads);
+    }
+
+    private Dictionary<string, AkkaRegion> StartRegions(ActorSystem system, StartStages stages)
+    {
+        var (regions, log) =
+            (new Dictionary<string, AkkaRegion>(), Logging.GetLogger(system, typeof(Aggregate)));
+        foreach (var one in added)
+        {
+            var earlier = regions.Where(other => other.Value.Collision is null).Select(other => other.Key);
+            var region = regions[one.Name] = new AkkaRegion(system, one.Name, earlier, stages);
+            if (region.Collision is { } collision) log.Warning(LogId.NamesCollide, "{0}", collision);
+            if (ShardingWarnings.OfFrameSize(system, one, region) is { } frame)
+                log.Warning(LogId.SettingDoubtful, "{0}", frame);
+        }
+
+        if (ShardingWarnings.OfMinimumMembers(system, regions.Values.First().Role) is { } minimum)
+            log.Warning(LogId.SettingDoubtful, "{0}", minimum);
+        return regions;
     }
 
     private static async Task TickAsync(

@@ -20,6 +20,9 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
     // Follows the fields of a notice. With a manifest of its own, 0.7.0 would log an error for each question.
     private const int RetryQuestionMark = 1;
 
+    // Follows the fields of a request.
+    private const int ProbeMark = 1;
+
     private readonly ArrivedBodies _arrived = new();
 
     public override int Identifier => Id;
@@ -28,7 +31,7 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
 
     public override string Manifest(object o) => o switch
     {
-        RequestEnvelope => "Q",
+        RequestEnvelope or ShardProbe => "Q",
         NoticeEnvelope or RetryQuestion => "N",
         RetryAnswer => "A",
         _ => "R",
@@ -47,6 +50,9 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
             // it merges that with the message's own notice, the message waits for one more back-off.
             RetryQuestion(var shard, var message) => fields.Text(shard).Text(message.Id).Text(message.Key)
                 .Number(0).Number(message.Due).Number(RetryQuestionMark).Number(message.Token),
+
+            // An instance of 0.7.0 reads a query that is past its deadline, and answers that at once.
+            ShardProbe probe => Write(fields.Text(probe.Shard), ExpiredQuery(probe.Number)).Number(ProbeMark),
             RetryAnswer answer => fields.Number(answer.AwaitsRetry ? 1 : 0),
             AggregateReply reply =>
                 fields.Number(reply.CallId).Number(reply.Attempts).Bytes(reply.Outcome.Encode()),
@@ -59,7 +65,7 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
         var fields = new Unpacker(bytes);
         return manifest switch
         {
-            "Q" => new RequestEnvelope(fields.Text(), _arrived.Add(ReadRequest(ref fields))),
+            "Q" => ReadRequestOrProbe(ref fields),
             "N" => ReadNoticeOrQuestion(ref fields),
             "A" => new RetryAnswer(fields.Number(1) == 1),
             "R" => new AggregateReply(
@@ -75,6 +81,21 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
         request.Key.WriteTo(fields).Bytes(request.Fingerprint);
         fields.Number(Math.Max((request.Deadline - Now).Ticks, 0)).Bytes(Spans.Encode(request.Trace));
         return request.Body is { } body ? body.WriteTo(fields.Number(1)) : fields.Number(0);
+    }
+
+    // With equal keys, the probes of two instances would join, and only one would get the answer.
+    private static AggregateRequest ExpiredQuery(long callId) =>
+        new(callId, InputKind.Query, Id: "", new CommandKey($"{Guid.NewGuid():N}"), [], Now, default)
+        {
+            Body = TypedBytes.Null,
+        };
+
+    private ShardEnvelope ReadRequestOrProbe(ref Unpacker fields)
+    {
+        var (shard, request) = (fields.Text(), ReadRequest(ref fields));
+        return fields.HasMore && fields.Number() == ProbeMark
+            ? new ShardProbe((int)request.CallId)
+            : new RequestEnvelope(shard, _arrived.Add(request));
     }
 
     private static ShardEnvelope ReadNoticeOrQuestion(ref Unpacker fields)

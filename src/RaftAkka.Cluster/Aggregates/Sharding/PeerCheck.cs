@@ -80,15 +80,17 @@ internal sealed class PeerCheck(ActorSystem system, EngineServices services)
     private async Task<Peer> AskAsync(Member member)
     {
         var peer = _peers.GetValueOrDefault(member.UniqueAddress) ?? new Peer(member.UniqueAddress, false, 0);
-        var root = new RootActorPath(member.Address) / "system";
+        var actors = new MemberActors(system, member.Address, Timeout);
+        if (await HasEntitiesAsync(actors).ConfigureAwait(false) is not { } hasEntities) return peer;
+
+        peer = peer with { HasEntities = hasEntities };
+        if (peer.Shards > 0) return peer;
+
+        var identity = await actors.IdentifyAsync(InstanceActor.Name).ConfigureAwait(false);
+        if (identity?.Subject is not { } it) return peer;
+
         try
         {
-            var region = root / _guardian / Uri.EscapeDataString(Type.Options.Region);
-            peer = peer with { HasEntities = await FindAsync(region).ConfigureAwait(false) is not null };
-            if (peer.Shards > 0
-                || await FindAsync(root / InstanceActor.Name).ConfigureAwait(false) is not { } it)
-                return peer;
-
             var shards = await it.Ask<string>(Type.Name, Timeout).ConfigureAwait(false);
             return peer with { Shards = int.Parse(shards, CultureInfo.InvariantCulture) };
         }
@@ -98,9 +100,15 @@ internal sealed class PeerCheck(ActorSystem system, EngineServices services)
         }
     }
 
-    private async Task<IActorRef?> FindAsync(ActorPath path) =>
-        (await system.ActorSelection(path).Ask<ActorIdentity>(new Identify(null), Timeout)
-            .ConfigureAwait(false)).Subject;
+    // Akka keeps replicators, proxies and coordinators beside the regions. Only a region has a coordinator.
+    private async Task<bool?> HasEntitiesAsync(MemberActors actors)
+    {
+        var region = $"{_guardian}/{Uri.EscapeDataString(Type.Options.Region)}";
+        var hasActor = await actors.HasAsync(region).ConfigureAwait(false);
+        return hasActor is true
+            ? await actors.HasAsync($"{region}Coordinator").ConfigureAwait(false)
+            : hasActor;
+    }
 
     private sealed record Peer(UniqueAddress Node, bool HasEntities, int Shards);
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Akka.Cluster.Sharding;
 using Akka.Event;
 using RaftAkka.Cluster.Aggregates.Requests;
@@ -19,6 +20,11 @@ internal sealed record NoticeEnvelope(string Shard, DueNotice Notice) : ShardEnv
 /// <see cref="RetryAnswer"/>. An instance of 0.7.0 gives none.
 /// </summary>
 internal sealed record RetryQuestion(string Shard, DueNotice Message) : ShardEnvelope(Shard);
+
+/// <summary>
+/// Asks a shard for a sign of life. The answer is an <see cref="AggregateReply"/> with its number as the id.
+/// </summary>
+internal sealed record ShardProbe(int Number) : ShardEnvelope(Number.ToString(CultureInfo.InvariantCulture));
 
 internal sealed record RetryAnswer(bool AwaitsRetry) : IDeadLetterSuppression;
 

@@ -41,6 +41,8 @@ public abstract class BankTest : IBankNetwork, IBankServices, IRaftClient, IDisp
 
     private protected BankInstance Home => _instances is [] ? Start() : _instances[0];
 
+    private protected TimeProvider Clock => _clock;
+
     private protected TimeSpan Now => _loop.Now;
 
     /// <summary>Each run of the fraud check.</summary>
@@ -76,7 +78,7 @@ public abstract class BankTest : IBankNetwork, IBankServices, IRaftClient, IDisp
             ? (_queriesEnd > Now ? _queriesEnd : Now) + time
             : Now + TimeSpan.FromMilliseconds(1);
         await _clock.DelayAsync(_queriesEnd - Now, default).ConfigureAwait(false);
-        if (IsOfLastRelease && RequestDecoder.Decode(query) is ListMessages)
+        if (IsOfLastRelease && RequestDecoder.Decode(query) is ListMessages or ListClaimedOnce)
             throw new QueryFailedException("the request has the unknown kind 101.0") { IsFinal = true };
 
         return await Journal.QueryAsync(query, consistency, timeout, cancellationToken).ConfigureAwait(false);

@@ -44,6 +44,19 @@ public sealed class EnvelopeBytesTests
         Assert.Equal(bytes, _serializer.ToBinary(_serializer.FromBinary(bytes, golden.Bytes[..1])));
     });
 
+    [Fact]
+    public void Without_its_last_field_a_probe_is_a_query_past_its_deadline()
+    {
+        var bytes = _serializer.ToBinary(new ShardProbe(7));
+
+        var (shard, request) = Assert.IsType<RequestEnvelope>(_serializer.FromBinary(bytes[..^1], "Q"));
+
+        Assert.Equal("Q", _serializer.Manifest(new ShardProbe(7)));
+        Assert.Equal(new ShardProbe(7), _serializer.FromBinary(bytes, "Q"));
+        Assert.Equal(("7", 7, InputKind.Query), (shard, request.CallId, request.Kind));
+        Assert.True(request is { Body: not null } && request.Deadline <= WorkScheduler.OfThreadPool.Now);
+    }
+
     [Theory]
     [InlineData(100_000, 335), InlineData(ArrivedBodies.SmallBytesMax, 400)]
     public void Of_the_large_attempts_in_a_buffer_only_the_latest_keep_their_bodies(int size, int kept)

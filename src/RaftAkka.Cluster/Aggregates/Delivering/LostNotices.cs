@@ -1,0 +1,78 @@
+using System.Text;
+using Akka.Event;
+using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Reminders;
+
+namespace RaftAkka.Cluster.Aggregates.Delivering;
+
+/// <summary>
+/// When an instance goes silent, its own claims are lost, and so are the notices to its shards. Those
+/// messages would wait for their back-off. This finds the recent claims of all instances that are still
+/// pending, and sends their notices again. Thread-safe.
+/// </summary>
+internal sealed class LostNotices(
+    AggregateDelivery delivery, EngineServices services, ReminderStore store, ReminderSettings settings)
+{
+    // A silence is noticed well within this time.
+    private static readonly TimeSpan Recent = TimeSpan.FromSeconds(3);
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+
+    private readonly byte[] _queue = Encoding.UTF8.GetBytes(delivery.Queue);
+    private readonly Lock _gate = new();
+    private bool _isWanted;
+    private bool _isRunning;
+
+    /// <summary>Returns at once. Calls in quick succession share one search.</summary>
+    public void Repeat()
+    {
+        lock (_gate)
+        {
+            _isWanted = true;
+            if (Interlocked.Exchange(ref _isRunning, true)) return;
+        }
+
+        services.Scheduler.Post(() => _ = RunAsync());
+    }
+
+    private bool TakeWish()
+    {
+        lock (_gate) return _isRunning = Interlocked.Exchange(ref _isWanted, false);
+    }
+
+    private async Task RunAsync()
+    {
+        while (TakeWish())
+        {
+            try
+            {
+                if (!services.Instance.IsStopping()) await SendAsync().ConfigureAwait(false);
+            }
+            catch (Exception e)
+            {
+                // A server of 0.7.0 lacks the query.
+                services.Instance.Log.Debug("Claimed messages wait for their next attempt: {0}", e.Message);
+            }
+
+            await store.DelayAsync(Pause, default).ConfigureAwait(false);
+        }
+    }
+
+    // A first claim puts the next attempt one back-off ahead of the earlier of two clocks.
+    private async Task SendAsync()
+    {
+        var next = Math.Min(store.Now.UtcTicks, store.JournalClock.Ticks ?? long.MaxValue)
+            + settings.MinBackoff.Ticks;
+        var query = new ListClaimedOnce(_queue, Since: next - Recent.Ticks, Before: next + Pause.Ticks);
+        do
+        {
+            var page = await services.Journal.QueryAsync(query, default).ConfigureAwait(false);
+            foreach (var claimed in page.Messages)
+                if (MessageKeys.IsMessage(claimed.Key)) delivery.NotifyUnlessFailed(claimed);
+                else delivery.Notify(claimed);
+            query = query with { From = page.Next };
+        }
+        while (!query.From.IsEmpty);
+    }
+}

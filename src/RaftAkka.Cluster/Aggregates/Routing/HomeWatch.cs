@@ -1,0 +1,112 @@
+using RaftAkka.Cluster.Aggregates.Calling;
+
+namespace RaftAkka.Cluster.Aggregates.Routing;
+
+/// <summary>
+/// Finds out whether the home of one shard is silent. It counts ticks, and reads no clock: a pause or an
+/// overload of this instance also holds up the ticks, and proves nothing about the home.
+/// </summary>
+/// <remarks>Only one thread ticks. The members that begin with <c>On</c> are thread-safe.</remarks>
+internal sealed class HomeWatch(int shard, IShardNetwork network) : ICallRoute
+{
+    public static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(50);
+
+    // Most calls have their reply by then, so a healthy shard gets few probes.
+    private const int TicksBeforeProbe = 3;
+
+    // A probe gets twice the time of the last answer, within these limits. So a slow link is no silence.
+    private const int PatienceMin = 5;
+    private const int PatienceMax = 24;
+
+    private const int ProbeInterval = 5;
+
+    // Without a home, each probe waits in the region's buffer. Another is only needed if Akka drops that one.
+    private const int BufferedProbeInterval = 100;
+
+    private volatile bool _hasNotice;
+    private bool _hasReply;
+    private bool _hasProbeAnswer;
+    private int _quietTicks;
+    private int _patience = PatienceMin;
+    private int? _probeAge;
+    private bool _isProbeBuffered;
+    private bool _isHomeMissing;
+    private Task<ShardHome?>? _search;
+
+    // A crashed home is missing for a while before Akka has another, so this outlasts that time.
+    private ShardHome? _closedHome;
+
+    /// <summary>Whether it has nothing to find out.</summary>
+    public bool IsIdle => _quietTicks == 0 && !_hasNotice && _probeAge is null;
+
+    /// <summary>Whether a probe has had no answer so far.</summary>
+    public bool IsSuspected => _quietTicks > TicksBeforeProbe;
+
+    public bool IsSilent => IsClosed || _quietTicks >= TicksBeforeProbe + _patience;
+
+    /// <summary>Whether the connection to the home has closed. A home that is only missing may run.</summary>
+    public bool IsClosed => _closedHome is not null;
+
+    public string? Problem { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    public void OnReply() => Volatile.Write(ref _hasReply, true);
+
+    public void OnProbeAnswered() => Volatile.Write(ref _hasProbeAnswer, true);
+
+    /// <summary>A notice has no reply, so only a probe shows that its home is there.</summary>
+    public void OnNotice() => _hasNotice = true;
+
+    /// <param name="hasCalls">Whether a call waits for the home.</param>
+    public void Tick(bool hasCalls)
+    {
+        var hasProbeAnswer = Interlocked.Exchange(ref _hasProbeAnswer, false);
+        _probeAge++;
+        if (hasProbeAnswer && _probeAge is { } age)
+        {
+            _patience = age > PatienceMax ? PatienceMin : Math.Clamp(2 * age, PatienceMin, PatienceMax);
+            _probeAge = null;
+        }
+
+        var hasAnswer = Interlocked.Exchange(ref _hasReply, false) || hasProbeAnswer;
+        if (hasAnswer || !(hasCalls || _hasNotice || _probeAge is not null))
+        {
+            EndSuspicion();
+            return;
+        }
+
+        if (_search is { IsCompleted: true }) TakeHome();
+        var sinceFirstProbe = ++_quietTicks - TicksBeforeProbe;
+        if (sinceFirstProbe < 0) return;
+
+        var interval = _isHomeMissing && _isProbeBuffered ? BufferedProbeInterval : ProbeInterval;
+        if (sinceFirstProbe % interval == 0) Probe();
+        if (sinceFirstProbe % ProbeInterval == 1) _search ??= network.FindHomeAsync(shard);
+    }
+
+    private void EndSuspicion()
+    {
+        _quietTicks = 0;
+        _isHomeMissing = false;
+        _search = null;
+        _closedHome = null;
+    }
+
+    private void Probe()
+    {
+        _hasNotice = false;
+        _probeAge ??= 0;
+        _isProbeBuffered = _isHomeMissing;
+        network.Probe(shard);
+    }
+
+    private void TakeHome()
+    {
+        var home = _search!.Result;
+        _search = null;
+        _isHomeMissing = home is null;
+
+        // A new process at the same address opens a connection, but the shard's old home stays gone.
+        if (home is not null && home.Instance != _closedHome?.Instance)
+            _closedHome = home.IsClosed ? home : null;
+    }
+}

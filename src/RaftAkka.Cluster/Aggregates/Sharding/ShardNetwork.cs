@@ -1,0 +1,159 @@
+using System.Globalization;
+using Akka;
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Cluster.Sharding;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Routing;
+
+namespace RaftAkka.Cluster.Aggregates.Sharding;
+
+/// <summary>What the classes of one instance share to reach their shards.</summary>
+/// <param name="System">The instance.</param>
+/// <param name="Replies">The <see cref="InstanceActor"/>.</param>
+/// <param name="Stages">How far the members have started.</param>
+/// <param name="Closed">The members whose connection has closed.</param>
+internal sealed record InstanceNetwork(
+    ExtendedActorSystem System, IActorRef Replies, StartStages Stages, ClosedConnections Closed);
+
+/// <summary>Carries the messages of one class through Akka. Thread-safe.</summary>
+internal sealed class ShardNetwork : IShardNetwork
+{
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
+
+    // The region knows the address at once, but tells it only after it has looked for the shard's actor.
+    private static readonly TimeSpan LookupTimeout = TimeSpan.FromMilliseconds(20);
+
+    private readonly InstanceNetwork _instance;
+    private readonly AkkaRegion _region;
+    private readonly RegionEntry _entry;
+    private readonly Akka.Cluster.Cluster _cluster;
+    private readonly CoordinatedShutdown _shutdown;
+    private readonly string _standIn;
+    private readonly string[] _shardNames;
+    private readonly IActorRef _probeAnswers;
+
+    public ShardNetwork(InstanceNetwork instance, AggregateType type, AkkaRegion region)
+    {
+        var system = instance.System;
+        (_instance, _region, _entry) = (instance, region, new RegionEntry(system, region));
+        (_cluster, _shutdown) = (Akka.Cluster.Cluster.Get(system), CoordinatedShutdown.Get(system));
+        _standIn = StandInShard.NameOf(type.Name);
+        _shardNames = [.. Enumerable.Range(0, type.Options.Shards).Select(NameOf)];
+        var name = $"raft-probes-{type.Name}";
+        _probeAnswers = system.SystemActorOf(Props.Create<ProbeActor>(this).WithDeploy(Deploy.Local), name);
+        _shutdown.AddTask(CoordinatedShutdown.PhaseClusterShardingShutdownRegion, name, () =>
+        {
+            _ = ChangeEntryAsync();
+            return Task.FromResult(Done.Instance);
+        });
+    }
+
+    public event Action<int>? ProbeAnswered;
+
+    /// <summary>Is raised when the attempts of all open calls may be lost.</summary>
+    public event Action? EntryChanged;
+
+    public bool AreAllReachable => _cluster.State.Unreachable.Count == 0;
+
+    private bool IsStopping => _shutdown.ShutdownReason is not null;
+
+    public void Send(int shard, AggregateRequest request, string? standIn) =>
+        Tell(new RequestEnvelope(_shardNames[shard], request), standIn, _instance.Replies);
+
+    public void Send(int shard, DueNotice notice, string? standIn) =>
+        Tell(new NoticeEnvelope(_shardNames[shard], notice), standIn, ActorRefs.NoSender);
+
+    public async Task<bool> AwaitsRetryAsync(int shard, DueNotice message, string? standIn)
+    {
+        var question = new RetryQuestion(_shardNames[shard], message);
+        var answer = TargetOf(standIn).Ask<RetryAnswer>(question, AnswerTimeout);
+        await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return answer.IsCompletedSuccessfully && (await answer.ConfigureAwait(false)).AwaitsRetry;
+    }
+
+    // A region only ends its stop when its buffer is empty, so it gets no probe then.
+    public void Probe(int shard)
+    {
+        if (!IsStopping || !_entry.IsOwn) _entry.Region.Tell(new ShardProbe(shard), _probeAnswers);
+    }
+
+    public async Task<ShardHome?> FindHomeAsync(int shard)
+    {
+        if (IsStopping) return null;
+
+        var answer = _region.Actor.Ask<EntityLocation>(
+            new GetEntityLocation(_shardNames[shard], LookupTimeout), AnswerTimeout);
+        await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return answer.IsCompletedSuccessfully
+            && (await answer.ConfigureAwait(false)).ShardRegion is { HasGlobalScope: true } home
+            ? new ShardHome($"{home}", _instance.Closed.Contains(home))
+            : null;
+    }
+
+    public async Task<IReadOnlyList<StandIn>> FindStandInsAsync(TimeSpan timeout)
+    {
+        // The silence may be that of the other instance's region, which can stop, too.
+        if (!_entry.IsOwn) _ = ChangeEntryAsync();
+
+        // An instance that has always been alone has nobody to pass over.
+        if (!_instance.Stages.HasHadPeer) return [];
+
+        var found = await Task.WhenAll(_cluster.State.Members
+            .Where(member => member.Status == MemberStatus.Up && _region.HasRole(member))
+            .Where(member => !_instance.Closed.Contains(member.Address))
+            .Select(AskAsync)).ConfigureAwait(false);
+        return [.. found.OfType<StandIn>()];
+
+        async Task<StandIn?> AskAsync(Member member)
+        {
+            var actors = new MemberActors(_instance.System, member.Address, timeout);
+            return await actors.IdentifyAsync(_standIn).ConfigureAwait(false) switch
+            {
+                null when _instance.Stages.Of(member.Address) == StartStage.Ready =>
+                    new($"{member.Address}", Answers: false),
+                { Subject: not null } => new($"{member.Address}", Answers: true),
+                _ => null,
+            };
+        }
+    }
+
+    public async Task<string?> FindCauseAsync()
+    {
+        var hosts = _cluster.State.Members
+            .Where(member => member.Status == MemberStatus.Up && _region.HasRole(member)).ToList();
+        var actors =
+            hosts.Select(member => new MemberActors(_instance.System, member.Address, AnswerTimeout));
+        var haveRegion = await Task.WhenAll(actors.Select(of => of.HasAsync(_region.Path)))
+            .ConfigureAwait(false);
+        if (Array.IndexOf(haveRegion, false) is >= 0 and var lacking)
+            return $"The instance at {hosts[lacking].Address} does not have this aggregate. Add it there, or "
+                + "name a role that this instance lacks in akka.cluster.sharding.role.";
+
+        return hosts is [] && _region.Role is not ""
+            ? $"No instance with the role '{_region.Role}' is up. Start one."
+            : null;
+    }
+
+    private static string NameOf(int shard) => shard.ToString(CultureInfo.InvariantCulture);
+
+    private async Task ChangeEntryAsync()
+    {
+        if (await _entry.ChangeAsync().ConfigureAwait(false)) EntryChanged?.Invoke();
+    }
+
+    private ICanTell TargetOf(string? standIn) =>
+        standIn is null ? _entry.Region : _instance.System.ActorSelection($"{standIn}/system/{_standIn}");
+
+    private void Tell(ShardEnvelope message, string? standIn, IActorRef? sender) =>
+        TargetOf(standIn).Tell(message, sender);
+
+    private sealed class ProbeActor(ShardNetwork network) : UntypedActor
+    {
+        protected override void OnReceive(object message)
+        {
+            if (message is AggregateReply reply) network.ProbeAnswered?.Invoke((int)reply.CallId);
+            else Unhandled(message);
+        }
+    }
+}
