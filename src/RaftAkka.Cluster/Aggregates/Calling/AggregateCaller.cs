@@ -160,7 +160,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
             if (key is not null && Packer.Name(key, "idempotency key", JournalLimits.CommandIdBytesMax) is [])
                 throw new ArgumentException("The idempotency key is empty. Give it a text, or pass null.");
             Type.RequireHandler(kind, input.GetType());
-            var body = TypedBytes.Of(input, Values.Serializer);
+            var body = TypedBytes.Of(input, Values);
             Values.RequireNoIgnoredValue(input);
             services.Warnings.CheckSize("The", body.Name, body.Bytes.Length, TypedBytes.BytesMax);
             return (body, key is null ? [] : Fingerprint.Of(input, Values.Serializer));

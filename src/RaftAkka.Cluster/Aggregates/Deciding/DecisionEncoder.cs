@@ -102,7 +102,7 @@ internal readonly struct DecisionEncoder(
     private Answered AnswerOf(Work work, object? answer)
     {
         if (answer is not null) services.Instance.Values.RequireNoIgnoredValue(answer);
-        var typed = TypedBytes.Of(answer, services.Instance.Values.Serializer);
+        var typed = TypedBytes.Of(answer, services.Instance.Values);
         services.Warnings.CheckSize("The answer to a", work.Name, typed.Bytes.Length, TypedBytes.BytesMax);
         return new Answered(typed);
     }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.Serialization;
 using Akka.Actor;
+using Akka.Serialization;
 using RaftAkka.Cluster.Entities;
 using RaftAkka.Typed;
 using RaftAkka.Typed.Shapes;
@@ -18,6 +19,13 @@ internal sealed class InputValues(ExtendedActorSystem system)
             : throw new InvalidOperationException(
                 "Aggregates need typed values. Call WithTypedValues in AddAkka, with the assemblies of your "
                 + "commands and events, and without ReadOnly.");
+
+    /// <summary>
+    /// Serializes a value for another instance. Without Akka's transport information, the sender of an
+    /// <c>Ask</c> would lack this instance's address, and so mean another <c>Ask</c> there.
+    /// </summary>
+    public byte[] ToBinary(object value) => Serialization.WithTransport(
+        system, (Serializer, value), static of => of.Serializer.ToBinary(of.value));
 
     /// <exception cref="InvalidOperationException">A type is no typed value, or the state varies.</exception>
     public void RequireTypesOf(AggregateType type)

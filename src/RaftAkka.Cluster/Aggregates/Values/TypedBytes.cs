@@ -14,11 +14,11 @@ internal sealed record TypedBytes(string Name, byte[] Bytes)
     public static readonly TypedBytes Null = new("", []);
 
     /// <exception cref="SerializationException">The value would not come back, or is too large.</exception>
-    public static TypedBytes Of(object? value, TypedValueSerializer serializer)
+    public static TypedBytes Of(object? value, InputValues values)
     {
         if (value is null) return Null;
 
-        var typed = new TypedBytes(serializer.Manifest(value), serializer.ToBinary(value));
+        var typed = new TypedBytes(values.Serializer.Manifest(value), values.ToBinary(value));
         return typed.Bytes.Length <= BytesMax ? typed : throw new SerializationException(
             $"The {typed.Name} has {typed.Bytes.Length} bytes; the limit is {BytesMax}. Make it smaller.");
     }
