@@ -9,6 +9,7 @@ using Microsoft.Extensions.Options;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Platform;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Hosting.Runtime;
 
@@ -61,6 +62,13 @@ internal sealed class HostStop
     public static void Order(ActorSystem system, Func<TimeSpan> delay)
     {
         var services = ApplicationSystem.ServicesOf(system);
+        if (OptionOf(services.GetService, "ServicesStopConcurrently") is true)
+            Logging.GetLogger(system, typeof(HostStop)).Warning(
+                LogId.SettingDoubtful,
+                "HostOptions.ServicesStopConcurrently is on, so the actor system stops while the web server "
+                + "and other hosted services may still use it. Their open calls then fail, some with an "
+                + "unknown outcome. Turn the option off.");
+
         var stop = new HostStop(system, services, delay);
         var signal = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => stop.OnSignal());
         var hangUp = stop._replacesAkkasHook && !WasHangUpTaken.Value
@@ -125,15 +133,19 @@ internal sealed class HostStop
     private static object? HookIn(Config config) =>
         HoconTree.Find(config.Root, HookKey)?.Values.FirstOrDefault();
 
+    private static TimeSpan ShutdownTimeoutOf(Func<Type, object?> findService) =>
+        OptionOf(findService, "ShutdownTimeout") is TimeSpan { Ticks: >= 0 } timeout
+            ? timeout
+            : Timeout.InfiniteTimeSpan;
+
     // HostOptions is in the host's own assembly, which Akka.Hosting and this package do not depend on.
-    private static TimeSpan ShutdownTimeoutOf(Func<Type, object?> findService)
+    private static object? OptionOf(Func<Type, object?> findService, string name)
     {
         var type = Type.GetType("Microsoft.Extensions.Hosting.HostOptions, Microsoft.Extensions.Hosting");
         var options = type is null ? null : findService(typeof(IOptions<>).MakeGenericType(type));
         return options is IOptions<object> { Value: var host }
-            && type?.GetProperty("ShutdownTimeout")?.GetValue(host) is TimeSpan { Ticks: >= 0 } timeout
-                ? timeout
-                : Timeout.InfiniteTimeSpan;
+            ? type?.GetProperty(name)?.GetValue(host)
+            : null;
     }
 
     // Each signal has a thread of its own, so this wait blocks no pool, and a second signal ends it.
@@ -166,7 +178,7 @@ internal sealed class HostStop
     private void OnHostStopping()
     {
         _runtime.BeginStop();
-        if (!_host!.ApplicationStarted.IsCancellationRequested)
+        if (!_host!.ApplicationStarted.IsCancellationRequested && IsStopRequested())
         {
             AppDomain.CurrentDomain.UnhandledException += OnStartCanceled;
             _host.ApplicationStopped.Register(
@@ -175,6 +187,11 @@ internal sealed class HostStop
 
         _ = StopUnlessHostDoesAsync();
     }
+
+    // After a failed start, RunAsync disposes the host's container. That terminates the actor system, and
+    // Akka.Hosting then calls StopApplication. A requested stop comes before the disposal.
+    private bool IsStopRequested() =>
+        _hasSigterm || FindHost(DependencyResolver.For(_system).Resolver) is not null;
 
     // A stop during the start makes the host throw from Main, and the process would abort.
     private void OnStartCanceled(object sender, UnhandledExceptionEventArgs unhandled)

@@ -1,0 +1,11 @@
+using RaftAkka.Cluster.Tests.Lifetime;
+
+// The tests start this program as their child processes.
+if (args is not ["start", var ending, var directory])
+{
+    Console.Error.WriteLine("Run this project with 'dotnet test'.");
+    Environment.Exit(2);
+    return;
+}
+
+await UnfinishedStartTests.RunApplicationAsync(Enum.Parse<UnfinishedStartTests.Ending>(ending), directory);
