@@ -59,6 +59,12 @@ internal sealed class LostNotices(
         }
     }
 
+    // A reminder only runs with a notice that also ends its back-off.
+    private async Task NotifyUnlessFailedAsync(StoredReminder reminder)
+    {
+        if (!await delivery.AwaitsRetryAsync(reminder).ConfigureAwait(false)) delivery.Notify(reminder);
+    }
+
     // A first claim puts the next attempt one back-off ahead of the earlier of two clocks.
     private async Task SendAsync()
     {
@@ -70,7 +76,7 @@ internal sealed class LostNotices(
             var page = await services.Journal.QueryAsync(query, default).ConfigureAwait(false);
             foreach (var claimed in page.Messages)
                 if (MessageKeys.IsMessage(claimed.Key)) delivery.NotifyUnlessFailed(claimed);
-                else delivery.Notify(claimed);
+                else _ = NotifyUnlessFailedAsync(claimed);
             query = query with { From = page.Next };
         }
         while (!query.From.IsEmpty);

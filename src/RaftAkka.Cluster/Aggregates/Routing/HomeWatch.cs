@@ -14,7 +14,8 @@ internal sealed class HomeWatch(int shard, IShardNetwork network) : ICallRoute
     // Most calls have their reply by then, so a healthy shard gets few probes.
     private const int TicksBeforeProbe = 3;
 
-    // A probe gets twice the time of the last answer, within these limits. So a slow link is no silence.
+    // A probe gets twice the time of the last answer, within these limits. So a slow link or an overloaded
+    // home is passed over once, and then only if it needs more than the upper limit.
     private const int PatienceMin = 5;
     private const int PatienceMax = 24;
 
@@ -23,6 +24,9 @@ internal sealed class HomeWatch(int shard, IShardNetwork network) : ICallRoute
     // Without a home, each probe waits in the region's buffer. Another is only needed if Akka drops that one.
     private const int BufferedProbeInterval = 100;
 
+    // An instance gives its handlers 8 s to end before their shard moves.
+    private const int MoveTicks = 180;
+
     private volatile bool _hasNotice;
     private bool _hasReply;
     private bool _hasProbeAnswer;
@@ -30,7 +34,7 @@ internal sealed class HomeWatch(int shard, IShardNetwork network) : ICallRoute
     private int _patience = PatienceMin;
     private int? _probeAge;
     private bool _isProbeBuffered;
-    private bool _isHomeMissing;
+    private bool _hasHome;
     private Task<ShardHome?>? _search;
 
     // A crashed home is missing for a while before Akka has another, so this outlasts that time.
@@ -46,6 +50,12 @@ internal sealed class HomeWatch(int shard, IShardNetwork network) : ICallRoute
 
     /// <summary>Whether the connection to the home has closed. A home that is only missing may run.</summary>
     public bool IsClosed => _closedHome is not null;
+
+    /// <summary>Whether Akka may be moving the shard, while its old home still runs handlers.</summary>
+    public bool MayBeMoving => !_hasHome && !IsClosed && _quietTicks < MoveTicks;
+
+    /// <summary>How long it waits for the answer to a probe.</summary>
+    public TimeSpan Patience => _patience * TickInterval;
 
     public string? Problem { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
@@ -63,7 +73,7 @@ internal sealed class HomeWatch(int shard, IShardNetwork network) : ICallRoute
         _probeAge++;
         if (hasProbeAnswer && _probeAge is { } age)
         {
-            _patience = age > PatienceMax ? PatienceMin : Math.Clamp(2 * age, PatienceMin, PatienceMax);
+            _patience = Math.Clamp(2 * age, PatienceMin, PatienceMax);
             _probeAge = null;
         }
 
@@ -74,19 +84,23 @@ internal sealed class HomeWatch(int shard, IShardNetwork network) : ICallRoute
             return;
         }
 
-        if (_search is { IsCompleted: true }) TakeHome();
+        if (_search is { IsCompletedSuccessfully: true }) TakeHome(_search.Result);
+        if (_search is { IsCompleted: true }) _search = null;
         var sinceFirstProbe = ++_quietTicks - TicksBeforeProbe;
         if (sinceFirstProbe < 0) return;
 
-        var interval = _isHomeMissing && _isProbeBuffered ? BufferedProbeInterval : ProbeInterval;
+        var interval = !_hasHome && _isProbeBuffered ? BufferedProbeInterval : ProbeInterval;
         if (sinceFirstProbe % interval == 0) Probe();
         if (sinceFirstProbe % ProbeInterval == 1) _search ??= network.FindHomeAsync(shard);
     }
 
     private void EndSuspicion()
     {
+        // After a pause, the next answer comes at once, and shows that this one was no measure.
+        if (IsSilent) Probe();
         _quietTicks = 0;
-        _isHomeMissing = false;
+        _hasHome = false;
+        _isProbeBuffered = false;
         _search = null;
         _closedHome = null;
     }
@@ -95,15 +109,13 @@ internal sealed class HomeWatch(int shard, IShardNetwork network) : ICallRoute
     {
         _hasNotice = false;
         _probeAge ??= 0;
-        _isProbeBuffered = _isHomeMissing;
+        _isProbeBuffered = IsSuspected && !_hasHome;
         network.Probe(shard);
     }
 
-    private void TakeHome()
+    private void TakeHome(ShardHome? home)
     {
-        var home = _search!.Result;
-        _search = null;
-        _isHomeMissing = home is null;
+        _hasHome = home is not null;
 
         // A new process at the same address opens a connection, but the shard's old home stays gone.
         if (home is not null && home.Instance != _closedHome?.Instance)

@@ -35,7 +35,7 @@ internal interface IShardNetwork
     /// </summary>
     void Probe(int shard);
 
-    /// <returns>Null if this instance knows no home.</returns>
+    /// <returns>Null if this instance knows no home, or is the home itself.</returns>
     Task<ShardHome?> FindHomeAsync(int shard);
 
     Task<IReadOnlyList<StandIn>> FindStandInsAsync(TimeSpan timeout);

@@ -51,7 +51,8 @@ internal sealed class MissingHomes(EngineServices services, IShardNetwork networ
     // It begins before the limit, so that the first report has the cause.
     private void SearchCause(TimeSpan now)
     {
-        if (_search is { IsCompleted: true }) (_cause, _search) = (_search.Result, null);
+        if (_search is { IsCompletedSuccessfully: true }) _cause = _search.Result;
+        if (_search is { IsCompleted: true }) _search = null;
         if (!_silentSince.Values.Any(since => now - since >= Limit - SearchInterval))
         {
             _cause = null;

@@ -4,15 +4,20 @@ using RaftAkka.Cluster.Aggregates.Requests;
 
 namespace RaftAkka.Cluster.Aggregates.Routing;
 
-/// <summary>A call whose last attempt has gone to the stand-in at an instance.</summary>
-internal sealed record AtStandIn(ShardRoute Shard, string Instance) : ICallRoute
+/// <summary>A call whose last attempt has not gone to its shard's home.</summary>
+internal abstract record Diverted(ShardRoute Shard) : ICallRoute
 {
-    public string? Problem => null;
+    public string? Problem => Shard.Home.Problem;
 
     public void OnReply()
     {
     }
 }
+
+internal sealed record AtStandIn(ShardRoute Shard, string Instance) : Diverted(Shard);
+
+/// <summary>The call waits at its caller, for an earlier command of its id.</summary>
+internal sealed record HeldBack(ShardRoute Shard) : Diverted(Shard);
 
 /// <summary>
 /// Sends the requests and notices of one shard to its home, or to a stand-in while the home is silent. A
@@ -24,18 +29,32 @@ internal sealed class ShardRoute(int shard, EngineServices services, IShardNetwo
     // It keeps a new call behind the open ones while those are sent again.
     private readonly Lock _gate = new();
 
-    // The ids whose commands with effects wait for the silent home. Their other commands wait, too: at a
-    // stand-in, they would overtake those, and make their handlers run again.
-    private readonly HashSet<string> _heldIds = new(StringComparer.Ordinal);
+    // The first open command with effects of each id, while the shard has more than one way. A later command
+    // at another place would overtake it, and the conflict would make its handler run again.
+    private readonly Dictionary<string, (long CallId, string? StandIn)> _firstEffects =
+        new(StringComparer.Ordinal);
 
     // A notice brings its sender's other messages along, whatever their handlers.
     private readonly bool _noticesHaveEffects = services.Type.HasServices
         || services.Type.IsAsyncByInput.Any(one => one is { Key.Kind: InputKind.Message, Value: true });
 
+    // While Akka moves a shard, a write at a stand-in would make such a handler at the old home run again.
+    private readonly bool _mayWriteWithEffects = services.Type.HasServices
+        || services.Type.IsAsyncByInput.Any(one => one is { Key.Kind: not InputKind.Query, Value: true });
+
     private string? _standIn;
     private string? _standInForEffects;
 
     public HomeWatch Home { get; } = new(shard, network);
+
+    /// <summary>Whether all goes to the home, and <see cref="Update"/> has nothing to undo.</summary>
+    public bool HasOneWay
+    {
+        get
+        {
+            lock (_gate) return _standIn is null && _standInForEffects is null && _firstEffects.Count == 0;
+        }
+    }
 
     private string? StandInForNotices => _noticesHaveEffects ? _standInForEffects : _standIn;
 
@@ -43,11 +62,8 @@ internal sealed class ShardRoute(int shard, EngineServices services, IShardNetwo
     {
         lock (_gate)
         {
-            var standIn = _standIn is null && _standInForEffects is null && call.Route is not AtStandIn
-                ? null
-                : StandInOf(call);
-            call.Route = standIn is null ? Home : new AtStandIn(this, standIn);
-            network.Send(shard, call.Request, standIn);
+            var route = call.Route = HasOneWay && call.Route is not Diverted ? Home : RouteOf(call);
+            if (route is not HeldBack) network.Send(shard, call.Request, (route as AtStandIn)?.Instance);
         }
     }
 
@@ -57,8 +73,11 @@ internal sealed class ShardRoute(int shard, EngineServices services, IShardNetwo
         network.Send(shard, notice, StandInOf(notice));
     }
 
-    public Task<bool> AwaitsRetryAsync(DueNotice message) =>
-        network.AwaitsRetryAsync(shard, message, StandInOf(message));
+    public Task<bool> AwaitsRetryAsync(DueNotice message)
+    {
+        Home.OnNotice();
+        return network.AwaitsRetryAsync(shard, message, StandInOf(message));
+    }
 
     /// <summary>Follows the state of the home, and sends each call again whose way has changed.</summary>
     /// <param name="standIns">The instances that can stand in.</param>
@@ -66,43 +85,55 @@ internal sealed class ShardRoute(int shard, EngineServices services, IShardNetwo
     /// <returns>Whether notices go to another stand-in than before.</returns>
     public bool Update(StandInSearch standIns, Func<ShardRoute, List<OpenCall>> findCalls)
     {
-        var standIn = Home.IsSilent ? standIns.Choose(shard, mustAnswer: true) : null;
+        var passesOver = Home.IsSilent && !(_mayWriteWithEffects && Home.MayBeMoving);
+        var standIn = passesOver ? standIns.Choose(shard, mustAnswer: true) : null;
         var forEffects = Home.IsClosed ? standIns.Choose(shard, mustAnswer: false) : null;
         lock (_gate)
         {
             var before = StandInForNotices;
             (_standIn, _standInForEffects) = (standIn, forEffects);
-            _heldIds.Clear();
+            _firstEffects.Clear();
             foreach (var call in findCalls(this))
             {
-                var last = (call.Route as AtStandIn)?.Instance;
-                var hasLostStandIn = last is not null && !standIns.Has(last);
-                if (hasLostStandIn) call.Route = Home;
-                if (StandInOf(call) != last) call.Attempt();
+                if (call.Route is AtStandIn last && !standIns.Has(last.Instance))
+                    call.Route = new HeldBack(this);
+                if (RouteOf(call) is not HeldBack and var route && !route.Equals(call.Route)) call.Attempt();
             }
 
+            if (standIn is null && !_firstEffects.Values.Any(first => first.StandIn is not null))
+                _firstEffects.Clear();
             return StandInForNotices is { } after && after != before;
         }
     }
 
     private string? StandInOf(DueNotice notice)
     {
-        lock (_gate) return _heldIds.Contains(notice.Id) ? null : StandInForNotices;
+        lock (_gate)
+            return _firstEffects.TryGetValue(notice.Id, out var first) ? first.StandIn : StandInForNotices;
     }
 
-    private string? StandInOf(OpenCall call)
+    private ICallRoute RouteOf(OpenCall call)
     {
-        var (request, type) = (call.Request, services.Type);
-        var isCommand = request.Kind == InputKind.Command;
-        var input =
-            request.Body is { } body ? services.Instance.Values.Serializer.Names.Find(body.Name) : null;
-        if (!type.HasServices && !type.IsAsync(request.Kind, input))
-            return isCommand && _heldIds.Contains(request.Id) ? null : _standIn;
+        var request = call.Request;
+        var hasEffects = HasEffects(request);
 
         // The stand-in may be running the handler, so the call stays there when the home returns.
-        if (call.Route is AtStandIn last) return last.Instance;
+        var standIn = hasEffects ? (call.Route as AtStandIn)?.Instance ?? _standInForEffects : _standIn;
+        if (request.Kind == InputKind.Command)
+        {
+            if (hasEffects) _firstEffects.TryAdd(request.Id, (request.CallId, standIn));
+            if (_firstEffects.TryGetValue(request.Id, out var first)
+                && first.CallId < request.CallId && first.StandIn != standIn)
+                return new HeldBack(this);
+        }
 
-        if (isCommand && _standIn is not null && _standInForEffects is null) _heldIds.Add(request.Id);
-        return _standInForEffects;
+        return standIn is null ? Home : new AtStandIn(this, standIn);
+    }
+
+    private bool HasEffects(AggregateRequest request)
+    {
+        var names = services.Instance.Values.Serializer.Names;
+        var input = request.Body is { } body ? names.Find(body.Name) : null;
+        return services.Type.HasServices || services.Type.IsAsync(request.Kind, input);
     }
 }

@@ -18,9 +18,6 @@ internal sealed class ShardRouter
     private readonly StandInSearch _standIns;
     private readonly ITimer _timer;
 
-    // Those that had a stand-in, or calls at one, at the last tick.
-    private HashSet<ShardRoute> _diverted = [];
-
     // An idle class has no timer.
     private bool _isTicking;
     private bool _wasUsed;
@@ -61,8 +58,12 @@ internal sealed class ShardRouter
         Wake();
     }
 
-    public Task<bool> AwaitsRetryAsync(DueNotice message) =>
-        _shards[ShardOf(message.Id)].AwaitsRetryAsync(message);
+    public Task<bool> AwaitsRetryAsync(DueNotice message)
+    {
+        var answer = _shards[ShardOf(message.Id)].AwaitsRetryAsync(message);
+        Wake();
+        return answer;
+    }
 
     public void OnProbeAnswered(int shard) => _shards[shard].Home.OnProbeAnswered();
 
@@ -107,22 +108,20 @@ internal sealed class ShardRouter
         foreach (var call in _calls.Open)
         {
             var route = call.Route;
-            if (ShardOf(route) is { } shard) (route is AtStandIn ? diverted : called).Add(shard);
+            if (ShardOf(route) is { } shard) (route is Diverted ? diverted : called).Add(shard);
         }
 
         foreach (var shard in _shards)
         {
-            shard.Home.Tick(called.Contains(shard));
-            if (shard.Home.IsSilent) diverted.Add(shard);
+            // A region only ends its stop when its buffer is empty, so a stopping instance sends no probes.
+            if (!_services.Instance.IsStopping()) shard.Home.Tick(called.Contains(shard));
+            if (shard.Home.IsSilent || !shard.HasOneWay) diverted.Add(shard);
         }
 
-        _standIns.Tick(
-            isNeeded: diverted.Count > 0 || Array.Exists(_shards, shard => shard.Home.IsSuspected));
+        _standIns.Tick(_shards.Where(shard => shard.Home.IsSuspected || diverted.Contains(shard))
+            .Max(shard => (TimeSpan?)shard.Home.Patience));
         foreach (var shard in _shards)
-            if ((diverted.Contains(shard) || _diverted.Contains(shard))
-                && shard.Update(_standIns, FindCallsOf))
-                StandInBegun?.Invoke();
-        _diverted = diverted;
+            if (diverted.Contains(shard) && shard.Update(_standIns, FindCallsOf)) StandInBegun?.Invoke();
         MissingHomes.Tick(_shards);
         return called.Count > 0 || diverted.Count > 0 || Array.Exists(_shards, shard => !shard.Home.IsIdle);
     }
@@ -130,7 +129,7 @@ internal sealed class ShardRouter
     private ShardRoute? ShardOf(ICallRoute? route) => route switch
     {
         null => null,
-        AtStandIn standIn => _shardsByHome.GetValueOrDefault(standIn.Shard.Home),
+        Diverted diverted => _shardsByHome.GetValueOrDefault(diverted.Shard.Home),
         _ => _shardsByHome.GetValueOrDefault(route),
     };
 

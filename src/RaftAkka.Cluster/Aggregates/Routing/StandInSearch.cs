@@ -7,27 +7,27 @@ internal sealed class StandInSearch(IShardNetwork network)
 {
     private const int IntervalTicks = 5;
 
-    private static readonly TimeSpan Timeout = IntervalTicks * HomeWatch.TickInterval;
-
     private IReadOnlyList<StandIn> _found = [];
     private Task<IReadOnlyList<StandIn>>? _search;
     private int _ticks;
 
-    public void Tick(bool isNeeded)
+    /// <param name="patience">How long an instance may take to answer; null if no shard needs one.</param>
+    public void Tick(TimeSpan? patience)
     {
-        if (!isNeeded)
+        if (patience is not { } timeout)
         {
             (_found, _search, _ticks) = ([], null, 0);
             return;
         }
 
-        if (_search is { IsCompleted: true }) (_found, _search) = (_search.Result, null);
-        if (_ticks++ % IntervalTicks == 0) _search ??= network.FindStandInsAsync(Timeout);
+        if (_search is { IsCompletedSuccessfully: true }) _found = _search.Result;
+        if (_search is { IsCompleted: true }) _search = null;
+        if (_ticks++ % IntervalTicks == 0) _search ??= network.FindStandInsAsync(timeout);
     }
 
     public bool Has(string instance) => _found.Any(one => one.Instance == instance);
 
-    /// <summary>All callers choose the same instance, so that a busy id keeps one queue.</summary>
+    /// <summary>Callers that get the same answers choose the same, so a busy id keeps one queue.</summary>
     /// <param name="shard">Spreads the shards of a silent instance over the others.</param>
     /// <param name="mustAnswer">Whether to pass over an instance that may only be paused.</param>
     public string? Choose(int shard, bool mustAnswer) => _found.Where(one => one.Answers || !mustAnswer)

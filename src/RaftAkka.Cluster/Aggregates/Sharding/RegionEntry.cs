@@ -17,7 +17,7 @@ internal sealed class RegionEntry(ActorSystem system, AkkaRegion own)
 
     public IActorRef Region => _region;
 
-    public bool IsOwn => ReferenceEquals(_region, own.Actor);
+    private bool IsOwn => ReferenceEquals(_region, own.Actor);
 
     /// <summary>Takes the region of another instance, unless it has one that still answers.</summary>
     /// <returns>Whether it has changed.</returns>

@@ -20,6 +20,7 @@ internal sealed record InstanceNetwork(
 internal sealed class ShardNetwork : IShardNetwork
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan EntryInterval = TimeSpan.FromMilliseconds(250);
 
     // The region knows the address at once, but tells it only after it has looked for the shard's actor.
     private static readonly TimeSpan LookupTimeout = TimeSpan.FromMilliseconds(20);
@@ -28,7 +29,6 @@ internal sealed class ShardNetwork : IShardNetwork
     private readonly AkkaRegion _region;
     private readonly RegionEntry _entry;
     private readonly Akka.Cluster.Cluster _cluster;
-    private readonly CoordinatedShutdown _shutdown;
     private readonly string _standIn;
     private readonly string[] _shardNames;
     private readonly IActorRef _probeAnswers;
@@ -37,12 +37,13 @@ internal sealed class ShardNetwork : IShardNetwork
     {
         var system = instance.System;
         (_instance, _region, _entry) = (instance, region, new RegionEntry(system, region));
-        (_cluster, _shutdown) = (Akka.Cluster.Cluster.Get(system), CoordinatedShutdown.Get(system));
+        _cluster = Akka.Cluster.Cluster.Get(system);
         _standIn = StandInShard.NameOf(type.Name);
         _shardNames = [.. Enumerable.Range(0, type.Options.Shards).Select(NameOf)];
         var name = $"raft-probes-{type.Name}";
         _probeAnswers = system.SystemActorOf(Props.Create<ProbeActor>(this).WithDeploy(Deploy.Local), name);
-        _shutdown.AddTask(CoordinatedShutdown.PhaseClusterShardingShutdownRegion, name, () =>
+        var shutdown = CoordinatedShutdown.Get(system);
+        shutdown.AddTask(CoordinatedShutdown.PhaseClusterShardingShutdownRegion, name, () =>
         {
             _ = ChangeEntryAsync();
             return Task.FromResult(Done.Instance);
@@ -55,8 +56,6 @@ internal sealed class ShardNetwork : IShardNetwork
     public event Action? EntryChanged;
 
     public bool AreAllReachable => _cluster.State.Unreachable.Count == 0;
-
-    private bool IsStopping => _shutdown.ShutdownReason is not null;
 
     public void Send(int shard, AggregateRequest request, string? standIn) =>
         Tell(new RequestEnvelope(_shardNames[shard], request), standIn, _instance.Replies);
@@ -72,30 +71,22 @@ internal sealed class ShardNetwork : IShardNetwork
         return answer.IsCompletedSuccessfully && (await answer.ConfigureAwait(false)).AwaitsRetry;
     }
 
-    // A region only ends its stop when its buffer is empty, so it gets no probe then.
-    public void Probe(int shard)
-    {
-        if (!IsStopping || !_entry.IsOwn) _entry.Region.Tell(new ShardProbe(shard), _probeAnswers);
-    }
+    public void Probe(int shard) => _entry.Region.Tell(new ShardProbe(shard), _probeAnswers);
 
     public async Task<ShardHome?> FindHomeAsync(int shard)
     {
-        if (IsStopping) return null;
-
         var answer = _region.Actor.Ask<EntityLocation>(
             new GetEntityLocation(_shardNames[shard], LookupTimeout), AnswerTimeout);
         await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return answer.IsCompletedSuccessfully
             && (await answer.ConfigureAwait(false)).ShardRegion is { HasGlobalScope: true } home
+            && home != _cluster.SelfAddress
             ? new ShardHome($"{home}", _instance.Closed.Contains(home))
             : null;
     }
 
     public async Task<IReadOnlyList<StandIn>> FindStandInsAsync(TimeSpan timeout)
     {
-        // The silence may be that of the other instance's region, which can stop, too.
-        if (!_entry.IsOwn) _ = ChangeEntryAsync();
-
         // An instance that has always been alone has nobody to pass over.
         if (!_instance.Stages.HasHadPeer) return [];
 
@@ -137,9 +128,14 @@ internal sealed class ShardNetwork : IShardNetwork
 
     private static string NameOf(int shard) => shard.ToString(CultureInfo.InvariantCulture);
 
+    // The other instance may stop, too. Once this one leaves the cluster, its handlers have ended.
     private async Task ChangeEntryAsync()
     {
-        if (await _entry.ChangeAsync().ConfigureAwait(false)) EntryChanged?.Invoke();
+        while (_cluster is { IsTerminated: false, SelfMember.Status: MemberStatus.Up })
+        {
+            if (await _entry.ChangeAsync().ConfigureAwait(false)) EntryChanged?.Invoke();
+            await Task.Delay(EntryInterval).ConfigureAwait(false);
+        }
     }
 
     private ICanTell TargetOf(string? standIn) =>

@@ -7,7 +7,7 @@ namespace RaftAkka.Cluster.Aggregates.Sharding;
 /// <summary>
 /// A further shard of one class at this instance, which takes the ids of any shard whose home is silent. Akka
 /// places no shard while a member is silent, so this one is always there. Its actor exists from the
-/// instance's first readiness until its stop, and so tells callers whether it may stand in.
+/// instance's first readiness until its stop has drained it, and so tells callers whether it may stand in.
 /// </summary>
 internal static class StandInShard
 {
@@ -32,10 +32,10 @@ internal static class StandInShard
             var actor = system.SystemActorOf(
                 Props.Create<StandInActor>(shards, shard).WithDeploy(Deploy.Local), NameOf(aggregate));
             await Task.WhenAny(stop.Task, system.WhenTerminated).ConfigureAwait(false);
-            system.Stop(actor);
             await shard.DrainAsync().WaitAsync(LocalShards.DrainTimeout)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             shards.Remove(shard);
+            system.Stop(actor);
         }
         finally
         {

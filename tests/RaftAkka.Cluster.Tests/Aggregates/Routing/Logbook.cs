@@ -11,6 +11,11 @@ internal sealed record Write(string Line) : ICommand;
 /// <summary>Its handler awaits a service.</summary>
 internal sealed record WriteChecked(Guid Service, string Line) : ICommand;
 
+/// <summary>
+/// Its handler schedules it as a reminder, whose handler calls the service without awaiting.
+/// </summary>
+internal sealed record Remind(Guid Service, string Line) : ICommand;
+
 internal sealed record Forward(string To, string Line) : ICommand;
 
 internal sealed record GetLines : IQuery<ImmutableList<string>>;
@@ -35,6 +40,10 @@ internal class Logbook : Aggregate<Pages>
         });
         Handle<Forward>((_, forward) =>
             Send(Recipient.Entity("log", forward.To), new Forwarded(forward.Line)));
+        Handle<Remind>((_, remind) => ScheduleReminder("soon", remind, TimeSpan.Zero));
+        HandleMessage<Remind>((_, due) => Services[due.Service](due.Line).IsFaulted
+            ? throw new IOException("The service is down.")
+            : Store(new Written(due.Line)));
         HandleQuery<GetLines, ImmutableList<string>>((pages, _) => pages.Lines);
         HandleMessage<Forwarded>((_, forwarded) => Store(new Written(forwarded.Line)));
     }

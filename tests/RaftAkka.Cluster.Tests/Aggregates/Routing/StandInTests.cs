@@ -111,13 +111,15 @@ public sealed class StandInTests : BankTest
     }
 
     [Fact]
-    public void A_missing_home_is_silent_but_no_closed_connection()
+    public void A_missing_home_is_no_closed_connection_and_may_still_run_a_handler_that_awaits()
     {
         Start<Logbook>();
         Do(() => Array.Clear(_sharding.Homes));
 
-        var plain = Send(new Write("1"), seconds: 0.6);
-        Send(new WriteChecked(_service, "2"), seconds: 9);
+        var plain = Send(new Write("1"), seconds: 8);
+        Send(new WriteChecked(_service, "2"), seconds: 0, IdBeside("a"));
+        Assert.False(plain.IsCompleted);
+        Pass(seconds: 2);
 
         Assert.True(plain.IsCompletedSuccessfully);
         Assert.Empty(_checks);
@@ -143,11 +145,13 @@ public sealed class StandInTests : BankTest
         var call = Send(new WriteChecked(_service, "1"), seconds: 1);
 
         Do(() => _sharding.Place(Caller.Router.ShardOf("a"), Other));
-        Pass(seconds: 8);
+        Pass(seconds: 1);
+        Send(new Write("2"), seconds: 7);
         Do(Assert.Single(_checks).End.SetResult);
         Pass(seconds: 0.1);
 
         Assert.True(call.IsCompletedSuccessfully);
+        Assert.Equal(("12", 1), (Read(), _checks.Count));
     }
 
     [Fact]
@@ -240,6 +244,31 @@ public sealed class StandInTests : BankTest
             _sharding.Kill(claimant);
             Array.Fill(_sharding.Homes, claimant == Other ? Caller : Other);
         }
+    }
+
+    [Fact]
+    public void A_reminder_follows_to_the_stand_in()
+    {
+        Start<Logbook>();
+        foreach (var node in _sharding.Nodes) node.BeforeNotice = Victim.Clock.Pause;
+
+        Send(new Remind(_service, "1"), seconds: 2);
+
+        Assert.Empty(Pending());
+    }
+
+    [Fact]
+    public void The_search_for_lost_notices_ends_no_back_off()
+    {
+        Start<Logbook>();
+        var runs = 0;
+        Logbook.Services[_service] = _ => Task.FromException(new IOException($"Run {++runs} fails."));
+        Send(new Remind(_service, "1"), seconds: 0.5);
+
+        Do(() => _sharding.Kill(Other));
+        Pass(seconds: 4);
+
+        Assert.Equal(1, runs);
     }
 
     [Fact]

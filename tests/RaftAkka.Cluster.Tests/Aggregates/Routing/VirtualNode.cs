@@ -81,10 +81,17 @@ internal sealed class VirtualNode : IShardNetwork, IShardRoute, IDisposable
         Router.Notify(notice);
     }
 
-    public Task<bool> AwaitsRetryAsync(DueNotice message) => throw new NotSupportedException();
+    public Task<bool> AwaitsRetryAsync(DueNotice message) => Router.AwaitsRetryAsync(message);
 
-    public Task<bool> AwaitsRetryAsync(int shard, DueNotice message, string? standIn) =>
-        throw new NotSupportedException();
+    public async Task<bool> AwaitsRetryAsync(int shard, DueNotice message, string? standIn)
+    {
+        var answer = new TaskCompletionSource<bool>();
+        _sharding.Carry(
+            this, shard, standIn, to => answer.TrySetResult(to.ShardOf(standIn).AwaitsRetry(message)));
+        using var timeout = Clock.CreateTimer(
+            _ => answer.TrySetResult(false), null, TimeSpan.FromSeconds(1), Timeout.InfiniteTimeSpan);
+        return await answer.Task.ConfigureAwait(false);
+    }
 
     public void Send(int shard, AggregateRequest request, string? standIn)
     {
