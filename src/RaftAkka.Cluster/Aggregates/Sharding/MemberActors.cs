@@ -5,15 +5,14 @@ namespace RaftAkka.Cluster.Aggregates.Sharding;
 /// <summary>Looks for the system actors of a member. Each release answers Akka's <c>Identify</c>.</summary>
 internal sealed class MemberActors(ActorSystem system, Address member, TimeSpan timeout)
 {
-    public ActorSelection Select(string path) => system.ActorSelection($"{member}/system/{path}");
-
     /// <returns>
     /// Null without an answer in time. While the connection is closed, Akka's dead letters answer in the
     /// member's place, and find no actor.
     /// </returns>
     public async Task<ActorIdentity?> IdentifyAsync(string path)
     {
-        var answer = Select(path).Ask<ActorIdentity>(new Identify(null), timeout);
+        var actor = system.ActorSelection($"{member}/system/{path}");
+        var answer = actor.Ask<ActorIdentity>(new Identify(null), timeout);
         await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return answer.IsCompletedSuccessfully ? await answer.ConfigureAwait(false) : null;
     }

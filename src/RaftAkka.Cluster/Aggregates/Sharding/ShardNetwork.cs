@@ -32,6 +32,7 @@ internal sealed class ShardNetwork : IShardNetwork
     private readonly string _standIn;
     private readonly string[] _shardNames;
     private readonly IActorRef _probeAnswers;
+    private volatile HashSet<UniqueAddress> _withStandIn = [];
 
     public ShardNetwork(InstanceNetwork instance, AggregateType type, AkkaRegion region)
     {
@@ -56,6 +57,10 @@ internal sealed class ShardNetwork : IShardNetwork
     public event Action? EntryChanged;
 
     public bool AreAllReachable => _cluster.State.Unreachable.Count == 0;
+
+    private List<Member> Hosts =>
+        [.. _cluster.State.Members.Where(
+            member => member.Status == MemberStatus.Up && _region.HasRole(member))];
 
     public void Send(int shard, AggregateRequest request, string? standIn) =>
         Tell(new RequestEnvelope(_shardNames[shard], request), standIn, _instance.Replies);
@@ -90,33 +95,25 @@ internal sealed class ShardNetwork : IShardNetwork
         // An instance that has always been alone has nobody to pass over.
         if (!_instance.Stages.HasHadPeer) return [];
 
-        var found = await Task.WhenAll(_cluster.State.Members
-            .Where(member => member.Status == MemberStatus.Up && _region.HasRole(member))
-            .Where(member => !_instance.Closed.Contains(member.Address))
-            .Select(AskAsync)).ConfigureAwait(false);
-        return [.. found.OfType<StandIn>()];
+        var hosts = Hosts.FindAll(member => !_instance.Closed.Contains(member.Address));
+        var answers =
+            await Task.WhenAll(hosts.Select(host => ActorsOf(host, timeout).IdentifyAsync(_standIn)))
+            .ConfigureAwait(false);
 
-        async Task<StandIn?> AskAsync(Member member)
-        {
-            var actors = new MemberActors(_instance.System, member.Address, timeout);
-            return await actors.IdentifyAsync(_standIn).ConfigureAwait(false) switch
-            {
-                null when _instance.Stages.Of(member.Address) == StartStage.Ready =>
-                    new($"{member.Address}", Answers: false),
-                { Subject: not null } => new($"{member.Address}", Answers: true),
-                _ => null,
-            };
-        }
+        // A silent instance only counts if it has shown its stand-in before. In untrusted mode it never does.
+        var known = _withStandIn;
+        var found = hosts.Zip(answers, (host, answer) => (Node: host.UniqueAddress, Answer: answer))
+            .Where(one => one.Answer is null ? known.Contains(one.Node) : one.Answer.Subject is not null)
+            .ToList();
+        _withStandIn = [.. found.Select(one => one.Node)];
+        return [.. found.Select(one => new StandIn($"{one.Node.Address}", Answers: one.Answer is not null))];
     }
 
     public async Task<string?> FindCauseAsync()
     {
-        var hosts = _cluster.State.Members
-            .Where(member => member.Status == MemberStatus.Up && _region.HasRole(member)).ToList();
-        var actors =
-            hosts.Select(member => new MemberActors(_instance.System, member.Address, AnswerTimeout));
-        var haveRegion = await Task.WhenAll(actors.Select(of => of.HasAsync(_region.Path)))
-            .ConfigureAwait(false);
+        var hosts = Hosts;
+        var haveRegion = await Task.WhenAll(
+            hosts.Select(host => ActorsOf(host, AnswerTimeout).HasAsync(_region.Path))).ConfigureAwait(false);
         if (Array.IndexOf(haveRegion, false) is >= 0 and var lacking)
             return $"The instance at {hosts[lacking].Address} does not have this aggregate. Add it there, or "
                 + "name a role that this instance lacks in akka.cluster.sharding.role.";
@@ -137,6 +134,9 @@ internal sealed class ShardNetwork : IShardNetwork
             await Task.Delay(EntryInterval).ConfigureAwait(false);
         }
     }
+
+    private MemberActors ActorsOf(Member member, TimeSpan timeout) =>
+        new(_instance.System, member.Address, timeout);
 
     private ICanTell TargetOf(string? standIn) =>
         standIn is null ? _entry.Region : _instance.System.ActorSelection($"{standIn}/system/{_standIn}");
