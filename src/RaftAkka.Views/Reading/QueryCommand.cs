@@ -53,5 +53,5 @@ internal sealed class QueryCommand : SqliteCommand
     }
 
     private Task WaitAsync(WaitMode mode) =>
-        (Connection as QueryConnection)?.BeforeCommandAsync(this, mode) ?? Task.CompletedTask;
+        (Connection as QueryConnection)?.BeforeCommandAsync(mode) ?? Task.CompletedTask;
 }

@@ -24,9 +24,6 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
     private SharedFile? _file;
     private bool _contextOpens;
 
-    // EF Core opens the connection for this command. That one wait serves all commands up to it.
-    private QueryCommand? _opener;
-
     // While a transaction begins, or the connection opens another file, its own commands do not wait again.
     private bool _hasWaited;
 
@@ -50,7 +47,6 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
     {
         base.Close();
         _readers.Clear();
-        _opener = null;
         _contextOpens = false;
         if (ConnectionString != NoFile) ConnectionString = NoFile;
     }
@@ -70,18 +66,9 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
 
     public void OnOpeningByContext() => _contextOpens = true;
 
-    public void OnCreatedByContext(QueryCommand command)
-    {
-        if (State == ConnectionState.Closed) _opener = command;
-    }
-
-    public Task BeforeCommandAsync(QueryCommand command, WaitMode mode)
-    {
-        if (_opener is null) return CatchUpAsync(mode);
-
-        if (_opener == command) _opener = null;
-        return Task.CompletedTask;
-    }
+    // EF Core opens the connection for a query just as it does for the application, so the opening's wait
+    // cannot stand for this one.
+    public Task BeforeCommandAsync(WaitMode mode) => CatchUpAsync(mode);
 
     public void OnReading(SqliteDataReader reader)
     {

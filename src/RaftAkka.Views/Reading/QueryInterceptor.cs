@@ -3,10 +3,9 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace RaftAkka.Views.Reading;
 
-/// <summary>Tells a connection for queries what its context does, and refuses the context's saves.</summary>
+/// <summary>Tells a connection for queries that its context opens it, and refuses all saves.</summary>
 /// <param name="name">The view's name.</param>
-internal sealed class QueryInterceptor(string name)
-    : DbCommandInterceptor, IDbConnectionInterceptor, ISaveChangesInterceptor
+internal sealed class QueryInterceptor(string name) : IDbConnectionInterceptor, ISaveChangesInterceptor
 {
     public InterceptionResult ConnectionOpening(
         DbConnection connection, ConnectionEventData eventData, InterceptionResult result)
@@ -19,14 +18,6 @@ internal sealed class QueryInterceptor(string name)
         DbConnection connection, ConnectionEventData eventData, InterceptionResult result,
         CancellationToken cancellationToken = default) =>
         new(ConnectionOpening(connection, eventData, result));
-
-    // EF Core creates a command, opens the connection if it is closed, and runs the command.
-    public override DbCommand CommandInitialized(CommandEndEventData eventData, DbCommand result)
-    {
-        if (result is QueryCommand { Connection: QueryConnection connection } command)
-            connection.OnCreatedByContext(command);
-        return result;
-    }
 
     public InterceptionResult<int> SavingChanges(
         DbContextEventData eventData, InterceptionResult<int> result) => throw CannotWrite();

@@ -74,6 +74,22 @@ public sealed class ViewQueryTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task Queries_still_wait_after_an_interceptor_has_failed_the_opening_for_a_statement()
+    {
+        await using var ledger = (WatchedLedger)_copy.Start<WatchedLedger, Bookkeeper>().Open();
+        ledger.BeforeOpen = () => throw new IOException();
+        await Assert.ThrowsAsync<IOException>(() => ledger.Database.ExecuteSqlRawAsync("SELECT 1"));
+        ledger.BeforeOpen = () => Task.CompletedTask;
+        await ledger.Database.OpenConnectionAsync();
+        var release = await HoldNextEventAsync();
+
+        var total = ledger.Sums.SumAsync(sum => sum.Total);
+        release.SetResult();
+
+        Assert.Equal(1L, await total);
+    }
+
+    [Fact]
     public async Task A_query_within_another_sees_the_state_of_that_loop()
     {
         await _copy.Start().BookAsync("a", 1);
