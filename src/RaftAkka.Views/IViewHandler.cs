@@ -35,8 +35,9 @@ public interface IBatchViewHandler<in TContext> : IViewHandler<TContext>
     /// <remarks>
     /// Each instance divides the events differently, and the rows must not depend on that; the test kit's
     /// <c>CheckViewAsync</c> tests it. Load all rows first, keep new rows beside them, and leave the save to
-    /// the view. Events come one at a time if the model has a unique index, a check, a foreign key or an
-    /// owned type, if SQL follows the call's first change, or if one of several statements changes rows.
+    /// the view. Events come one at a time if the model has a unique index, a check, a foreign key, an owned
+    /// type, or a column that SQLite fills; if SQL follows the call's first change; or if one of several
+    /// statements changes rows.
     /// </remarks>
     /// <param name="envelopes">At least one event, in the journal's order. An id may have several.</param>
     /// <param name="rows">Has the rows of all earlier calls. Use it only until the task ends.</param>

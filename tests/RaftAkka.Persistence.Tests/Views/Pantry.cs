@@ -41,6 +41,12 @@ internal abstract class Pantry(DbContextOptions options, Action<EntityTypeBuilde
     internal sealed class Defaulted(DbContextOptions options)
         : Pantry(options, jars => jars.Property(jar => jar.Count).HasDefaultValue(7));
 
+    internal sealed class AlwaysWritten(DbContextOptions options)
+        : Pantry(options, jars => jars.Property(jar => jar.Count).HasDefaultValue(7).ValueGeneratedNever());
+
+    internal sealed class Computed(DbContextOptions options)
+        : Pantry(options, jars => jars.Property(jar => jar.Count).HasComputedColumnSql("length(Id)"));
+
     internal sealed class Unique(DbContextOptions options)
         : Pantry(options, jars => jars.HasIndex(jar => jar.Code).IsUnique());
 

@@ -40,6 +40,7 @@ internal sealed class PantryKeeper(ActorSystem system) : IBatchViewHandler<Pantr
         else if (jars.TryGetValue(id, out var jar)) Change(verb, jar, value, jars, rows);
         else if (verb == "add")
             jars[id] = rows.Add(new Jar { Id = id, Code = value, Price = JarPrice.Usual }).Entity;
+        else if (verb == "stock") jars[id] = rows.Add(new Jar { Id = id, Code = value, Count = 5 }).Entity;
     }
 
     private static void ClearWithOwnCommand(Pantry rows)
@@ -57,6 +58,8 @@ internal sealed class PantryKeeper(ActorSystem system) : IBatchViewHandler<Pantr
         else if (verb == "wipe") jar.Code = null!;
         else if (verb == "fill") jar.Filled = DateTime.UnixEpoch;
         else if (verb == "note") jar.Code += $" {jar.Filled.Kind}";
+        else if (verb == "weigh") jar.Count = rows.Entry(jar).State == EntityState.Added ? 2 : 1;
+        else if (verb == "tell") jar.Code = $"{jar.Count}";
         else if (verb == "sum") jar.Count = rows.Jars.Sum(other => other.Count + 1);
         else if (verb == "link" && jars.ContainsKey(value)) jar.ParentId = value;
         else if (verb == "remove") jars.Remove(rows.Remove(jar).Entity.Id);

@@ -12,19 +12,18 @@ public sealed class ViewCheckTests(PantryViews pantry) : IClassFixture<PantryVie
     [Fact]
     public async Task A_difference_shows_the_rows_and_their_divisions()
     {
-        var name = await pantry.StartAsync(typeof(Pantry.Defaulted));
+        var name = await pantry.StartAsync(typeof(Pantry.Plain));
 
-        // A new row gets its default only when it is saved.
         var error =
-            await Assert.ThrowsAsync<ViewCheckException>(() => pantry.CheckAsync(name, "add a", "count a"));
+            await Assert.ThrowsAsync<ViewCheckException>(() => pantry.CheckAsync(name, "add a", "weigh a"));
 
         Assert.Equal(
             $"""
             The view '{name}' gets different rows from the first 2 events.
             Only when it is built one event at a time:
-              Jars: Id = 'a', Code = 'a', Count = 8, ParentId = NULL, Filled = '0001-01-01 00:00:00'
-            Only when it is built in batches of 2 events:
               Jars: Id = 'a', Code = 'a', Count = 1, ParentId = NULL, Filled = '0001-01-01 00:00:00'
+            Only when it is built in batches of 2 events:
+              Jars: Id = 'a', Code = 'a', Count = 2, ParentId = NULL, Filled = '0001-01-01 00:00:00'
             Let the handler depend only on the events and the rows, and not on where a batch ends.
             """,
             error.Message);
@@ -48,8 +47,8 @@ public sealed class ViewCheckTests(PantryViews pantry) : IClassFixture<PantryVie
     [Fact]
     public async Task A_difference_after_many_events_is_found_at_the_end()
     {
-        var name = await pantry.StartAsync(typeof(Pantry.Defaulted));
-        string[] events = [.. Enumerable.Repeat("count nothing", 100), "add a", "count a"];
+        var name = await pantry.StartAsync(typeof(Pantry.Plain));
+        string[] events = [.. Enumerable.Repeat("count nothing", 100), "add a", "weigh a"];
 
         var error = await Assert.ThrowsAsync<ViewCheckException>(() => pantry.CheckAsync(name, events));
 

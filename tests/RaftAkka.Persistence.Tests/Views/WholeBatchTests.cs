@@ -20,6 +20,7 @@ public sealed class WholeBatchTests(PantryViews pantry) : IClassFixture<PantryVi
     [InlineData(typeof(Pantry.Unique), "1 1"), InlineData(typeof(Pantry.Keyed), "1 1")]
     [InlineData(typeof(Pantry.Checked), "1 1"), InlineData(typeof(Pantry.Linked), "1 1")]
     [InlineData(typeof(Pantry.Owning), "1 1"), InlineData(typeof(Pantry.OwningJson), "1 1")]
+    [InlineData(typeof(Pantry.Defaulted), "1 1"), InlineData(typeof(Pantry.AlwaysWritten), "2")]
     public async Task The_model_decides_the_sizes_of_the_calls(Type model, string sizes) =>
         Assert.Equal(sizes, await SizesOfBuildAsync(model, ["add a", "add b"]));
 
@@ -46,6 +47,10 @@ public sealed class WholeBatchTests(PantryViews pantry) : IClassFixture<PantryVi
     [InlineData(typeof(Pantry.Plain), "add a", "add b", "remove a", "remove b", "add a x", "add b y")]
     [InlineData(typeof(Pantry.Plain), "add a", "fill a", "note a")]   // SQLite drops a time's kind.
     [InlineData(typeof(Pantry.Plain), "index a", "index b")]
+    [InlineData(typeof(Pantry.Defaulted), "add a", "count a")]   // Only a save gives a row its default.
+    [InlineData(typeof(Pantry.Defaulted), "stock a", "empty a")]   // An insert takes 0 for "not set".
+    [InlineData(typeof(Pantry.Defaulted), "stock a", "remove a", "add a")]   // An update keeps the value.
+    [InlineData(typeof(Pantry.Computed), "add a", "tell a")]
     [InlineData(typeof(Pantry.Unique), "add a", "add b", "code a x", "code b a", "code a b")]
     [InlineData(typeof(Pantry.Linked), "add a", "add b", "link a b", "link b a")]
     public async Task All_divisions_have_the_same_rows(Type model, params string[] events) =>
