@@ -39,6 +39,7 @@ public sealed partial class CheckListTests
         ["tests/RaftAkka.Fuzzing"] = "It is a part of fuzz.sh.",
         ["tests/compatibility/programs/judge"] = "It is a part of tests/compatibility/programs/run.sh.",
         ["tests/mutation"] = "It is a part of mutate.sh.",
+        ["tests/RaftAkka.Cluster.Tests"] = "Its tests start it as a second process.",
         ["tests/RaftAkka.Persistence.Tests"] = "Its tests start it as a second process.",
         ["tests/RaftAkka.Processes"] = "Its tests start it as a second process.",
         ["tests/RaftAkka.Tests"] = "Its tests start it as a second process.",

@@ -94,7 +94,7 @@ public sealed class UnfinishedStartTests : IDisposable
                     break;
             }
 
-            await Task.Delay(Timeout.Infinite, cancellationToken);
+            await new TaskCompletionSource().Task.WaitAsync(cancellationToken);
         }
 
         public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
