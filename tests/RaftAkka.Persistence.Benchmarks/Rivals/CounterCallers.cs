@@ -16,6 +16,7 @@ internal sealed class CounterCallers(IPEndPoint[] instances)
     private readonly int[] _acknowledged = new int[Counters];
     private int _coldWritten;
     private int _coldRead;
+    private int _loads;
 
     /// <summary>Writes each counter once. Some writes are sent twice, and must count once.</summary>
     public Task FillAsync() => ForEachAsync(Counters, async (connection, counter) =>
@@ -51,7 +52,11 @@ internal sealed class CounterCallers(IPEndPoint[] instances)
     public async Task<List<double>> SendAsync(CounterLoad load, TimeSpan duration)
     {
         var (all, clock) = (new List<double>(), Stopwatch.StartNew());
-        await ConnectAsync(instances, load.Connections, async (connection, _) =>
+
+        // A single connection goes to another instance each time, because only one of them has the leader.
+        var first = _loads++ % instances.Length;
+        IPEndPoint[] rotated = [.. instances[first..], .. instances[..first]];
+        await ConnectAsync(rotated, load.Connections, async (connection, _) =>
         {
             var latencies = new List<double>();
             do
@@ -68,6 +73,9 @@ internal sealed class CounterCallers(IPEndPoint[] instances)
         });
         return all;
     }
+
+    /// <summary>Adds to each counter once.</summary>
+    public Task WriteAllAsync() => ForEachAsync(Counters, AddAsync);
 
     /// <summary>Reads each counter at each instance.</summary>
     public async Task ReadAllAsync()
@@ -116,16 +124,12 @@ internal sealed class CounterCallers(IPEndPoint[] instances)
                 await send(connection, counter);
         });
 
-    // A single connection goes to a random instance, because only one of them has the leader.
     private static Task ConnectAsync(
-        IPEndPoint[] instances, int count, Func<CounterConnection, int, Task> use)
-    {
-        var first = Random.Shared.Next(instances.Length);
-        return Task.WhenAll(Enumerable.Range(0, count).Select(async number =>
+        IPEndPoint[] instances, int count, Func<CounterConnection, int, Task> use) =>
+        Task.WhenAll(Enumerable.Range(0, count).Select(async number =>
         {
             using var connection = new CounterConnection();
-            await connection.OpenAsync(instances[(first + number) % instances.Length]);
+            await connection.OpenAsync(instances[number % instances.Length]);
             await use(connection, number);
         }));
-    }
 }
