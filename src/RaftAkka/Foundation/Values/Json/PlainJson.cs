@@ -38,23 +38,20 @@ internal sealed class PlainJson
 
     public ShapeCatalog Shapes { get; }
 
+    private JsonWriterOptions WriterOptions => new()
+    {
+        Encoder = Shapes.Options!.Encoder,
+        MaxDepth = Shapes.Options.MaxDepth > 0 ? Shapes.Options.MaxDepth : 64,   // .NET's default.
+        SkipValidation = true,
+    };
+
     public ReadOnlySequence<byte> Write(object? value, Type type, ValueRole role, Strictness strictness)
     {
-        return ChunkBuffer.Collect(role, WriteTo);
+        if (role == ValueRole.State) return WriteState(value, type, strictness);
 
-        void WriteTo(IBufferWriter<byte> bytes)
-        {
-            var options = Shapes.Options!;
-            var depthMax = options.MaxDepth > 0 ? options.MaxDepth : 64;   // System.Text.Json's default.
-            using var json = new Utf8JsonWriter(
-                bytes, new() { Encoder = options.Encoder, MaxDepth = depthMax, SkipValidation = true });
-            Dictionary<object, int>? ids = options.ReferenceHandler is null ? null : new(Types.ByReference);
-            var trailer = new TrailerWriter(strictness);
-            new PlainWriter(json, role, ids, trailer)
-                .Write(value, Shapes.Of(type), options.GetTypeInfo(type));
-            json.Flush();
-            trailer.WriteBehindPlain(bytes, role);
-        }
+        var scratch = ScratchWriter.Take(WriterOptions);
+        Write(scratch.Json, scratch.Buffer, value, type, role, strictness);
+        return scratch.Finish();
     }
 
     /// <summary>Reads as releases 70fefb1 and 0.2.0 do, which may lose values.</summary>
@@ -70,6 +67,25 @@ internal sealed class PlainJson
             && Shapes.Of(one.PropertyType) is { Container: not null, HasIdentity: true, Type.IsArray: false }
             && one.PropertyType.ArgumentsAs(typeof(ICollection<>)) is not null
             && MethodBodies.ReturnsStatic(property, part.Type)) == true);
+
+    private ReadOnlySequence<byte> WriteState(object? value, Type type, Strictness strictness) =>
+        ChunkBuffer.Collect(bytes =>
+        {
+            using var json = new Utf8JsonWriter(bytes, WriterOptions);
+            Write(json, bytes, value, type, ValueRole.State, strictness);
+        });
+
+    private void Write(
+        Utf8JsonWriter json, IBufferWriter<byte> bytes, object? value, Type type, ValueRole role,
+        Strictness strictness)
+    {
+        var options = Shapes.Options!;
+        Dictionary<object, int>? ids = options.ReferenceHandler is null ? null : new(Types.ByReference);
+        var trailer = new TrailerWriter(strictness);
+        new PlainWriter(json, role, ids, trailer).Write(value, Shapes.Of(type), options.GetTypeInfo(type));
+        json.Flush();
+        trailer.WriteBehindPlain(bytes, role);
+    }
 
     // A new state may have initial values, such as a list with an item. The snapshot has the current ones.
     private void ReplaceInitialValues(JsonTypeInfo info)
