@@ -137,6 +137,8 @@ spec:
             - { name: RaftCluster__DataDirectory, value: /data/raft }
             # The heap gets 50% of the limit, because RocksDB needs memory beside it.
             - { name: DOTNET_GCHeapHardLimitPercent, value: "0x32" }
+            # By default, glibc keeps freed memory in up to eight arenas for each core.
+            - { name: MALLOC_ARENA_MAX, value: "2" }
             - name: RaftCluster__AutoInitialize
               valueFrom:
                 configMapKeyRef: { name: shop-settings, key: auto-initialize }

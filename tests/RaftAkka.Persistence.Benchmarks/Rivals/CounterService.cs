@@ -45,7 +45,10 @@ internal sealed class CounterService : IDisposable
                 "dotnet", contender.Program, "--Contender", contender.Name,
                 "--urls", $"http://{address}", "--contentRoot", root, .. storage,
             ];
-            _instances.Start(number, new(command) { Log = LogOf(number) });
+
+            // As in the template's files for deployments.
+            _instances.Start(
+                number, new(command) { Log = LogOf(number), Variables = { ["MALLOC_ARENA_MAX"] = "2" } });
         }
 
         foreach (var address in Addresses)

@@ -14,6 +14,7 @@ var builder = WebApplication.CreateBuilder(args);
 // The section RaftCluster has the RaftClusterOptions, such as Servers and BackupTarget.
 // Without Servers, this instance is a cluster of its own, for development.
 // The election timeouts in appsettings.json outlast the garbage collections of an overloaded instance.
+// CacheBytesMax keeps 2 MiB of the log in memory instead of 32. Raise it for very large events.
 var viewDirectory = Path.Combine(builder.Configuration["RaftCluster:DataDirectory"]?.Trim() ?? "", "views");
 var payWithin = builder.Configuration.GetValue<TimeSpan?>("PayWithin") ?? throw new InvalidOperationException(
     "The setting PayWithin is missing. Start in the folder with appsettings.json, or set --contentRoot.");
