@@ -21,7 +21,8 @@ internal static class LinkRun
         int[] chosen = numbers is []
             ? [.. Enumerable.Range(1, LinkFault.All.Count)]
             : [.. numbers.Select(int.Parse).Distinct()];
-        await using var campaign = new LinkCampaign(CounterRun.SetUp(network, Copies, seed), network);
+        var setup = CounterRun.SetUp(network, Copies, seed).WithTemplateRuntime();
+        await using var campaign = new LinkCampaign(setup, network);
         var verdicts = new List<LinkVerdict[]>();
         try
         {

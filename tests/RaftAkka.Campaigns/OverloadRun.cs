@@ -8,7 +8,7 @@ internal static class OverloadRun
 {
     public const int ManyIds = 10_000;
 
-    public static async Task<int> RunAsync(Func<OverloadParts, Task<string[]>> part)
+    public static async Task<int> RunAsync(Func<OverloadParts, Task<string[]>> part, bool awaits = false)
     {
         var folder = Directory.CreateTempSubdirectory("raftakka-overload-").FullName;
         Console.WriteLine($"the copies' logs stay in {folder}");
@@ -20,8 +20,9 @@ internal static class OverloadRun
         var violations = new List<string>();
         try
         {
-            var before = await cluster.StartAsync();
+            var before = await cluster.StartAsync(awaits);
             violations.AddRange(await part(new OverloadParts(cluster.Servers)));
+            if (awaits) Console.WriteLine(cluster.CountRuns());
             violations.AddRange(await cluster.LossesSinceAsync(before));
         }
         catch (Exception e) when (e is TimeoutException or HttpRequestException or OperationCanceledException)

@@ -1,4 +1,5 @@
 using RaftAkka.Campaigns.Counting;
+using RaftAkka.Campaigns.Deploys;
 using RaftAkka.Campaigns.Links;
 
 namespace RaftAkka.Processes;
@@ -38,6 +39,38 @@ public sealed class CounterJudgingTests
     }
 
     [Fact]
+    public void A_fault_costs_what_the_healthy_copies_have_waited()
+    {
+        CounterRequest[] requests =
+            [CallAt(copy: 0, 9), CallAt(copy: 1, 3), CallAt(copy: 2, 8) with { ReadsJournal = true }];
+        HandlerRun[] runs = [RunAt(copy: 0, "a-mirror", 1), RunAt(copy: 1, "a-mirror", 5)];
+
+        var cost = FaultCost.Of(CounterKind.Awaiting, requests, [First], runs, victim: 0);
+
+        Assert.Equal((3, 5), (cost.SlowestCall.Wait.Seconds, cost.MessageDelay.Seconds));
+        Assert.Empty(cost.Repeats);
+    }
+
+    [Fact]
+    public void Only_an_awaiting_handler_may_wait_for_a_paused_home()
+    {
+        var verdict = VerdictOf(CounterFault.Pause, CallAt(copy: 1, 3));
+
+        Assert.True(verdict.JudgeWaits().HasPassed);
+        Assert.False((verdict with { Kind = CounterKind.Aggregate }).JudgeWaits().HasPassed);
+        Assert.False((verdict with { Fault = CounterFault.Kill }).JudgeWaits().HasPassed);
+    }
+
+    [Fact]
+    public void A_stop_may_not_repeat_a_handler()
+    {
+        var (call, run) = (CallAt(copy: 1, 1), RunAt(copy: 0, "a", 1));
+
+        Assert.True(VerdictOf(CounterFault.Deploy, call, run).JudgeRepeats().HasPassed);
+        Assert.False(VerdictOf(CounterFault.Deploy, call, run, RunAt(1, "a", 2)).JudgeRepeats().HasPassed);
+    }
+
+    [Fact]
     public void Only_an_entity_may_fail_a_request_when_a_link_breaks_briefly()
     {
         var cut = LinkCut.Choose(LinkFault.All[0], number: 1);
@@ -46,4 +79,17 @@ public sealed class CounterJudgingTests
         Assert.True(verdict.HasPassed);
         Assert.False((verdict with { Kind = CounterKind.Aggregate }).HasPassed);
     }
+
+    private static CounterRequest CallAt(int copy, int seconds) =>
+        new(copy, "POST a", TimeSpan.Zero, TimeSpan.FromSeconds(seconds), Failure: null);
+
+    private static HandlerRun RunAt(int copy, string id, int second) =>
+        new("awaiting", id, First.Mark, copy, TimeSpan.FromSeconds(second));
+
+    private static CounterVerdict VerdictOf(
+        CounterFault fault, CounterRequest call, params HandlerRun[] runs) =>
+        new(CounterKind.Awaiting, fault, [call], [], SurvivorsEnded: 0)
+        {
+            Cost = FaultCost.Of(CounterKind.Awaiting, [call], [First], runs, victim: null),
+        };
 }

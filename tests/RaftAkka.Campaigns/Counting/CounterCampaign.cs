@@ -14,6 +14,7 @@ internal sealed class CounterCampaign(
 
     public const string Part = "counters";
     public const string AggregatesPart = "aggregates";
+    public const string AwaitingPart = "awaiting";
 
     private const int BusyCounters = 12;
     private const int QuietCandidates = 24;
@@ -24,8 +25,8 @@ internal sealed class CounterCampaign(
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(5);
 
     private readonly ServiceCopies _copies = new(setup);
-    private readonly string[] _parts = hasAggregates ? [Part, AggregatesPart] : [Part];
-    private readonly CounterKind[] _kinds = hasAggregates ? [Entity, Aggregate] : [Entity];
+    private readonly string[] _parts = hasAggregates ? [Part, AggregatesPart, AwaitingPart] : [Part];
+    private readonly CounterKind[] _kinds = hasAggregates ? [Entity, Aggregate, Awaiting] : [Entity];
 
     private readonly ReadinessBalancer _balancer =
         new([.. setup.Hosts.Select(host => host.Http)], setup.PollInterval);
@@ -36,14 +37,21 @@ internal sealed class CounterCampaign(
         return AwaitReadyAsync();
     }
 
+    /// <param name="number">Names the counters and the histories.</param>
+    /// <param name="fault">The fault.</param>
+    /// <param name="random">Chooses the victim and the requests.</param>
+    /// <param name="prepare">Gets the victim before the load begins.</param>
     /// <returns>A verdict for each kind of counter.</returns>
-    public async Task<CounterVerdict[]> RunAsync(int number, CounterFault fault, Random random)
+    public async Task<CounterVerdict[]> RunAsync(
+        int number, CounterFault fault, Random random, Func<int, Task> prepare)
     {
         var busy = NamesOf($"busy-{number}", BusyCounters);
         var (victim, quiet) = await ChooseVictimAsync(NamesOf($"quiet-{number}", QuietCandidates), random);
+        await prepare(victim);
         using var entities = new CounterClients(_balancer, Entity, readsHaveIds: confirms);
         using var aggregates = new CounterClients(_balancer, Aggregate);
-        CounterClients[] clients = hasAggregates ? [entities, aggregates] : [entities];
+        using var awaiting = new CounterClients(_balancer, Awaiting);
+        CounterClients[] clients = hasAggregates ? [entities, aggregates, awaiting] : [entities];
         var loads = clients.Zip(quiet, (own, ids) => new CounterLoad(own, _balancer, busy, ids, victim))
             .ToList();
         await Task.WhenAll(
@@ -52,12 +60,16 @@ internal sealed class CounterCampaign(
         Say($"fault {number}: {fault}, copy {victim}");
         loads.ForEach(load => load.Start(new Random(random.Next())));
         CopyExit[] exits;
-        string[] audit;
+        TimeSpan began, ended;
+        string[][] audits;
         try
         {
+            await Task.WhenAll(loads.Select(load => load.BeginBurstAsync()));
+            began = DeployClock.Now;
             await EndureAsync(fault, victim, loads, random);
+            ended = DeployClock.Now;
             foreach (var load in loads) await ReadAllAsync(load, fault);
-            audit = await new AggregateAudit(aggregates).RunAsync();
+            audits = [[], .. await Task.WhenAll(clients[1..].Select(AuditAsync))];
         }
         finally
         {
@@ -67,14 +79,25 @@ internal sealed class CounterCampaign(
             foreach (var own in clients) own.Save(setup.Folder, number);
         }
 
-        return Array.ConvertAll(clients, own => new CounterVerdict(
+        var (runs, missingHomes) = (_copies.TakeRuns(), _copies.TakeMissingHomes());
+        int? unhealthy = fault == CounterFault.Deploy ? null : victim;
+        return [.. clients.Zip(audits, VerdictOf)];
+
+        static Task<string[]> AuditAsync(CounterClients own) => new AggregateAudit(own).RunAsync();
+
+        CounterVerdict VerdictOf(CounterClients own, string[] audit) => new(
             own.Kind,
             fault,
-            [.. own.Requests.Where(request => fault == CounterFault.Deploy || request.Copy != victim)],
-            [.. CounterVerdict.ViolationsIn(own.History), .. own == aggregates ? audit : []],
+            [.. own.Requests.Where(request => request.Copy != unhealthy)],
+            [.. CounterVerdict.ViolationsIn(own.History), .. audit, .. own == aggregates ? missingHomes : []],
             SurvivorsEnded: fault == CounterFault.Deploy
                 ? exits.Length - DeploySetup.Servers
-                : exits.Count(exit => exit.Copy != victim)));
+                : exits.Count(exit => exit.Copy != victim))
+        {
+            Cost = own == entities ? null : FaultCost.Of(
+                own.Kind, own.Requests.Where(one => one.Began < ended).Select(one => one.Since(began)),
+                own.Answers, runs, unhealthy),
+        };
     }
 
     public ValueTask DisposeAsync()
@@ -120,7 +143,6 @@ internal sealed class CounterCampaign(
 
     private async Task EndureAsync(CounterFault fault, int victim, List<CounterLoad> loads, Random random)
     {
-        await Task.WhenAll(loads.Select(load => load.BeginBurstAsync()));
         await (fault switch
         {
             CounterFault.Kill => KillAsync(victim, loads, restartsAtOnce: random.Next(3) == 0),

@@ -7,12 +7,24 @@ using RaftAkka.Testing.Judging;
 namespace RaftAkka.Campaigns.Counting;
 
 /// <summary>One HTTP request. Its failure is null if it was answered.</summary>
-internal sealed record CounterRequest(int Copy, string Line, TimeSpan Began, TimeSpan Wait, string? Failure);
+internal sealed record CounterRequest(int Copy, string Line, TimeSpan Began, TimeSpan Wait, string? Failure)
+{
+    /// <summary>Such a request calls no counter.</summary>
+    public bool ReadsJournal { get; init; }
 
-internal enum CounterKind { Entity, Aggregate }
+    /// <summary>Leaves out the part of its wait that came before a fault.</summary>
+    public CounterRequest Since(TimeSpan fault) =>
+        Began < fault ? this with { Began = fault, Wait = Began + Wait - fault } : this;
+}
+
+/// <summary>An <c>Aggregate</c> has no effects. An <c>Awaiting</c> one calls another class.</summary>
+internal enum CounterKind { Entity, Aggregate, Awaiting }
 
 /// <summary>The count that an addition was answered with.</summary>
-internal sealed record CounterAnswer(string Counter, string Mark, long Number);
+internal sealed record CounterAnswer(string Counter, string Mark, long Number)
+{
+    public TimeSpan Time { get; init; }
+}
 
 /// <summary>
 /// Sends requests, and records their history. For the checker, a counter is the text of its marks, and an
@@ -24,6 +36,8 @@ internal sealed record CounterAnswer(string Counter, string Mark, long Number);
 internal sealed class CounterClients(ReadinessBalancer balancer, CounterKind kind, bool readsHaveIds = true)
     : IDisposable
 {
+    private const string Journal = "/journal";
+
     private static readonly TimeSpan RepeatDelay = TimeSpan.FromSeconds(1);
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false })
@@ -36,7 +50,13 @@ internal sealed class CounterClients(ReadinessBalancer balancer, CounterKind kin
     private readonly ConcurrentQueue<KeyOperation> _history = new();
     private readonly ConcurrentQueue<CounterRequest> _requests = new();
     private readonly ConcurrentQueue<CounterAnswer> _answers = new();
-    private readonly string _route = kind == CounterKind.Entity ? "counters" : "aggregates";
+    private readonly string _route = kind switch
+    {
+        CounterKind.Entity => "counters",
+        CounterKind.Aggregate => "aggregates",
+        _ => "awaiting",
+    };
+
     private long _clients;
 
     public CounterKind Kind => kind;
@@ -48,6 +68,8 @@ internal sealed class CounterClients(ReadinessBalancer balancer, CounterKind kin
     public CounterAnswer[] Answers => [.. _answers];
 
     private static long Nanoseconds => DeployClock.Now.Ticks * TimeSpan.NanosecondsPerTick;
+
+    public static string MirrorOf(string counter) => $"{counter}-mirror";
 
     /// <summary>After a failure, it tries the next copy with the same key. That is one operation.</summary>
     /// <returns>Whether an attempt was answered.</returns>
@@ -88,11 +110,11 @@ internal sealed class CounterClients(ReadinessBalancer balancer, CounterKind kin
 
     /// <returns>The marks of the stored events; null after a failure.</returns>
     public Task<string?> ReadJournalAsync(string counter, int copy) =>
-        ReadAsync(counter, copy, $"{counter}/journal");
+        ReadAsync(counter, copy, counter + Journal);
 
     /// <returns>The stored marks of an aggregate's mirror; null after a failure.</returns>
     public async Task<string?> ReadMirrorAsync(string counter, int copy) =>
-        (await SendAsync<State>(copy, HttpMethod.Get, $"{counter}-mirror/journal", key: null)).Body?.Marks;
+        (await SendAsync<State>(copy, HttpMethod.Get, MirrorOf(counter) + Journal, key: null)).Body?.Marks;
 
     /// <returns>The id of the counter's process; null after a failure.</returns>
     public async Task<int?> LocateAsync(string counter, int copy) =>
@@ -115,7 +137,8 @@ internal sealed class CounterClients(ReadinessBalancer balancer, CounterKind kin
         string counter, string mark, int copy)
     {
         var response = await SendAsync<State>(copy, HttpMethod.Post, $"{counter}?mark={mark}", key: mark);
-        if (response.Body is { } state) _answers.Enqueue(new(counter, mark, state.Count));
+        if (response.Body is { } state)
+            _answers.Enqueue(new(counter, mark, state.Count) { Time = DeployClock.Now });
         return response;
     }
 
@@ -156,7 +179,9 @@ internal sealed class CounterClients(ReadinessBalancer balancer, CounterKind kin
         finally
         {
             var line = $"{method} {_route}/{path}";
-            _requests.Enqueue(new(copy, line, began, DeployClock.Now - began, failure));
+            var readsJournal = path.EndsWith(Journal, StringComparison.Ordinal);
+            _requests.Enqueue(
+                new(copy, line, began, DeployClock.Now - began, failure) { ReadsJournal = readsJournal });
         }
     }
 

@@ -15,6 +15,9 @@ internal sealed record CounterVerdict(
 {
     private const long StepsMax = 50_000_000;
 
+    /// <summary>Null for entities.</summary>
+    public FaultCost? Cost { get; init; }
+
     public bool HasPassed => Violations is [] && SurvivorsEnded == 0
         && ((Kind == CounterKind.Entity && Fault is not (CounterFault.Kill or CounterFault.Deploy))
             || Requests.All(request => request.Failure is null));
@@ -34,6 +37,26 @@ internal sealed record CounterVerdict(
             + $"{requests.Count(request => request.Failure is not null)} of {requests.Count} requests to "
             + $"survivors failed; the longest took {longest.TotalSeconds:0.0} s";
     }
+
+    /// <summary>Counts the verdicts of one class, and gives their highest cost.</summary>
+    public static string Sum(IReadOnlyList<CounterVerdict> verdicts) =>
+        verdicts.Select(verdict => verdict.Cost).OfType<FaultCost>().ToList() is [_, ..] costs
+            ? $"{Count([.. verdicts])}\n    {FaultCost.Sum(costs).Describe(verdicts[0].Kind)}"
+            : Count([.. verdicts]);
+
+    /// <summary>Makes each wait above its bound a violation.</summary>
+    public CounterVerdict JudgeWaits() =>
+        this with { Violations = [.. Violations, .. Cost?.Excesses(Kind, Fault) ?? []] };
+
+    /// <summary>Makes each repeated handler a violation.</summary>
+    public CounterVerdict JudgeRepeats()
+    {
+        var repeats = (Cost?.Repeats ?? []).Select(runs =>
+            $"{runs[0].Id} has handled {runs[0].Input} at copy {runs[0].Copy}, and again at {runs[1].Copy}");
+        return this with { Violations = [.. Violations, .. repeats] };
+    }
+
+    public string DescribeWithCost() => Cost is null ? $"{this}" : $"{this}\n    {Cost.Describe(Kind)}";
 
     /// <summary>Names each violation, and gives the operations of the first.</summary>
     public override string ToString()

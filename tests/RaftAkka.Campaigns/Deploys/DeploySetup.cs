@@ -23,6 +23,17 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
     private const string SleepingScheduler =
         "akka.scheduler.implementation = \"RaftAkka.Dispatch.ApplicationScheduler, RaftAkka\"";
 
+    // As in the template's appsettings.json.
+    private const string ElectionTimeouts = "akka.raft-cluster.election-timeout { min = 1 s, max = 1500 ms }";
+
+    // Unlike the service's project, the template keeps ASP.NET Core's collector, and TieredPGO.
+    // Its data is not below the content root, where ASP.NET Core watches each write.
+    private static readonly string[] TemplateVariables =
+    [
+        "AsTemplate=true", "DOTNET_gcServer=1", "DOTNET_TieredPGO=1",
+        "DOTNET_hostBuilder__reloadConfigOnChange=false",
+    ];
+
     /// <summary>The connection string for stock Akka; null for RaftAkka.</summary>
     public string? Postgres { get; init; }
 
@@ -55,10 +66,17 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
     ];
 
     /// <summary>Adds the template's two runtime settings.</summary>
-    public DeploySetup WithTemplateRuntime() => this with
+    public DeploySetup WithTemplateRuntime() =>
+        WithVariables(NoSpinning) with { Hocon = $"{Hocon}\n{SleepingScheduler}" };
+
+    /// <summary>Adds those, and the template's collector, election timeouts, logger and transport.</summary>
+    public DeploySetup AsTemplate() => (this with { Hocon = $"{Hocon}\n{ElectionTimeouts}" })
+        .WithTemplateRuntime().WithVariables(TemplateVariables);
+
+    /// <param name="variables">Each has the form NAME=VALUE.</param>
+    public DeploySetup WithVariables(params string[] variables) => this with
     {
-        Hosts = [.. Hosts.Select(host => host with { Prefix = [.. host.Prefix, "env", NoSpinning] })],
-        Hocon = $"{Hocon}\n{SleepingScheduler}",
+        Hosts = [.. Hosts.Select(host => host with { Prefix = [.. host.Prefix, "env", .. variables] })],
     };
 
     public string[] CommandOf(int copy, int release, params string[] adds)

@@ -18,12 +18,17 @@ internal sealed record CopyExit(int Copy, int Status);
 /// <summary>Supervises the copies as Kubernetes would, and records their work, pauses and exits.</summary>
 internal sealed class ServiceCopies(DeploySetup setup) : IDisposable
 {
+    // Only the template's logger prints the ids. The health check raft-aggregates reports what this logs.
+    private const string ShardWithoutHome = "[869]";
+
     // The default of Kubernetes.
     private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(30);
 
     private readonly NodeGroup _nodes = new();
     private readonly SortedDictionary<int, CopyProcess> _running = [];
     private readonly ConcurrentQueue<JobRecord> _work = new();
+    private readonly ConcurrentQueue<HandlerRun> _runs = new();
+    private readonly ConcurrentQueue<string> _missingHomes = new();
     private readonly List<CopyPause> _pauses = [];
     private readonly List<CopyExit> _exits = [];
 
@@ -47,6 +52,14 @@ internal sealed class ServiceCopies(DeploySetup setup) : IDisposable
         {
             if (line.Contains("Application started.", StringComparison.Ordinal))
                 listening.TrySetResult(DeployClock.Now);
+            if (line.Contains(ShardWithoutHome, StringComparison.Ordinal))
+                _missingHomes.Enqueue($"copy {copy} has reported a shard without a home: {line}");
+            if (HandlerRun.Parse(copy, line) is { } run)
+            {
+                _runs.Enqueue(run);
+                return true;
+            }
+
             if (JobRecord.Parse(copy, line) is not { } record) return false;
 
             _work.Enqueue(record);
@@ -97,7 +110,18 @@ internal sealed class ServiceCopies(DeploySetup setup) : IDisposable
         return exits;
     }
 
+    /// <summary>The handlers that have begun since the last call.</summary>
+    public HandlerRun[] TakeRuns() => [.. TakeAll(_runs)];
+
+    /// <summary>The reports of shards without a home since the last call.</summary>
+    public string[] TakeMissingHomes() => [.. TakeAll(_missingHomes)];
+
     public void Dispose() => _nodes.Dispose();
+
+    private static IEnumerable<T> TakeAll<T>(ConcurrentQueue<T> queue)
+    {
+        while (queue.TryDequeue(out var item)) yield return item;
+    }
 
     private void RecordExit(int copy)
     {

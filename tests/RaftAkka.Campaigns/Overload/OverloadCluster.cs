@@ -12,17 +12,6 @@ internal sealed class OverloadCluster : IDisposable
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(3);
 
-    // As in the template's appsettings.json.
-    private const string ElectionTimeouts = "akka.raft-cluster.election-timeout { min = 1 s, max = 1500 ms }";
-
-    // Unlike the service's project, the template keeps ASP.NET Core's collector, and TieredPGO.
-    // Its data is not below the content root, where ASP.NET Core watches each write.
-    private static readonly string[] Variables =
-    [
-        "DOTNET_GCHeapHardLimit=0x10000000", "DOTNET_gcServer=1", "AsTemplate=true", "Jobs=false",
-        "DOTNET_hostBuilder__reloadConfigOnChange=false", "DOTNET_TieredPGO=1",
-    ];
-
     // Linux divides the cores among sessions as among containers. With only an equal share, the generator
     // falls behind when refusals are quick, and its late callers arrive after the overload's end.
     private static readonly string[] InNicerSession =
@@ -35,17 +24,20 @@ internal sealed class OverloadCluster : IDisposable
     public OverloadCluster(string folder)
     {
         var hosts = DeploySetup.OnLoopback().Take(DeploySetup.Servers)
-            .Select(host => host with { Prefix = [.. InNicerSession, "env", .. Variables] });
-        _setup = new DeploySetup(folder, [.. hosts]) { Hocon = ElectionTimeouts }.WithTemplateRuntime();
+            .Select(host => host with { Prefix = InNicerSession });
+        _setup = new DeploySetup(folder, [.. hosts]).AsTemplate()
+            .WithVariables("DOTNET_GCHeapHardLimit=0x10000000", "Jobs=false");
         _copies = new(_setup);
     }
 
     public IPEndPoint[] Servers => [.. _setup.Hosts.Select(host => IPEndPoint.Parse(host.Http))];
 
-    public async Task<ClusterShape> StartAsync()
+    /// <param name="awaits">Whether the handler of the tickets awaits.</param>
+    public async Task<ClusterShape> StartAsync(bool awaits)
     {
+        var part = awaits ? "awaiting-tickets" : CounterCampaign.AggregatesPart;
         for (var copy = 0; copy < DeploySetup.Servers; copy++)
-            _copies.Start(copy, CounterCampaign.Release, CounterCampaign.AggregatesPart);
+            _copies.Start(copy, CounterCampaign.Release, part);
         await using var balancer =
             new ReadinessBalancer([.. _setup.Hosts.Select(host => host.Http)], _setup.PollInterval);
         await Within.Eventually(
@@ -64,6 +56,15 @@ internal sealed class OverloadCluster : IDisposable
                 .Select(process => $"copy {process.Copy} has ended with {process.Child.ExitCode}"),
         ];
         return ended is [] ? [.. (await ReadShapeAsync()).LossesSince(before)] : ended;
+    }
+
+    public string CountRuns()
+    {
+        var runs = _copies.TakeRuns();
+        var repeats = HandlerRun.RepeatsIn(runs);
+        var commands = runs.Length - repeats.Sum(same => same.Length - 1);
+        return $"the awaiting handler ran {runs.Length} times for {commands} commands; "
+            + $"{repeats.Length} of them had several runs";
     }
 
     public void Dispose()

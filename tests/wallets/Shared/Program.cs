@@ -10,7 +10,7 @@ using Wallets;
 
 // An ordinary service: it keeps all defaults, and never retries. Do not work around a failed request here.
 // Settings: --urls and --Address; optionally --Servers, either --Data or --Postgres, --Hocon, --Jobs, --Adds,
-// --Reloads, and --AsTemplate.
+// --Reloads, --AsTemplate, and --SlowService.
 var builder = WebApplication.CreateBuilder(args);
 builder.Logging
     .AddSimpleConsole(console => (console.SingleLine, console.TimestampFormat) = (true, "HH:mm:ss.fff "))
@@ -24,13 +24,16 @@ IBackend backend =
     : builder.Configuration["Postgres"] is { } sql ? new StockBackend(sql, servers ?? address, address)
     : new MemoryBackend(servers ?? address, address);
 var adds = builder.Configuration["Adds"]?.Split(',') ?? [];
-var additions = new Additions([.. adds.Except(["counters", "entities", "aggregates", "couriers"])]);
+var additions = new Additions(
+    [.. adds.Except(["counters", "entities", "aggregates", "couriers", "awaiting", "awaiting-tickets"])]);
 var hasCounters = adds.Contains("counters");
 var hasEntities = adds.Contains("entities");
 #if AGGREGATES
 var hasAggregates = adds.Contains("aggregates");
 if (hasAggregates) builder.Services.AddAggregates();
 if (adds.Contains("couriers")) builder.Services.AddCouriers();
+if (adds.Contains("awaiting")) builder.Services.AddAwaitingCounter();
+if (adds.Contains("awaiting-tickets")) builder.Services.AddAwaitingTickets();
 if (builder.Configuration.GetValue("AsTemplate", defaultValue: false))
     backend = new TemplateBackend(builder.Configuration["Data"] ?? "data", servers ?? address, address);
 #endif
@@ -84,6 +87,8 @@ if (hasCounters) app.MapCounters(backend);
 #if AGGREGATES
 if (hasAggregates) app.MapAggregates(backend);
 if (adds.Contains("couriers")) app.MapCouriers();
+if (adds.Contains("awaiting")) app.MapCounter<AwaitingCounter>("awaiting", AwaitingCounter.Name, backend);
+if (adds.Contains("awaiting-tickets")) app.MapTickets<AwaitingTickets>();
 #endif
 
 // The input closes when the campaign dies.

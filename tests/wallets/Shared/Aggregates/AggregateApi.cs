@@ -11,6 +11,12 @@ internal static class AggregateApi
     public static void AddAggregates(this IServiceCollection services) =>
         services.AddAggregate<CounterAggregate>(CounterAggregate.Name).AddAggregate<Tickets>("tickets");
 
+    public static void AddAwaitingCounter(this IServiceCollection services) =>
+        services.AddAggregate<AwaitingCounter>(AwaitingCounter.Name);
+
+    public static void AddAwaitingTickets(this IServiceCollection services) =>
+        services.AddAggregate<AwaitingTickets>(AwaitingTickets.Name);
+
     public static void AddCouriers(this IServiceCollection services) => services
         .AddSingleton<Provider>()
         .AddAggregate<Courier>("courier")
@@ -18,21 +24,30 @@ internal static class AggregateApi
 
     public static void MapAggregates(this WebApplication app, IBackend backend)
     {
-        var counter = app.MapGroup("/aggregates/{id}");
-        counter.MapPost(
-            "", (string id, string mark, IAggregateClient<CounterAggregate> counters, HttpContext http) =>
-                AnswerAsync(counters.ExecuteAsync(id, new AddMark(mark), KeyOf(http)), http));
-        counter.MapGet("", (string id, IAggregateClient<CounterAggregate> counters, HttpContext http) =>
-            AnswerAsync(counters.QueryAsync(id, new GetMarks()), http));
-        counter.MapGet(
-            "/process", (string id, IAggregateClient<CounterAggregate> counters, HttpContext http) =>
-                AnswerAsync(counters.QueryAsync(id, new GetProcess()), http));
-        counter.MapGet("/journal", (string id, ActorSystem system) =>
-            CounterApi.ReadJournalAsync(backend, system, $"{CounterAggregate.Name}-{id}"));
+        app.MapCounter<CounterAggregate>("aggregates", CounterAggregate.Name, backend);
+        app.MapTickets<Tickets>();
+    }
 
-        app.MapPost("/tickets/{id}", (string id, IAggregateClient<Tickets> tickets, HttpContext http) =>
+    public static void MapCounter<T>(this WebApplication app, string route, string name, IBackend backend)
+        where T : Aggregate
+    {
+        var counter = app.MapGroup($"/{route}/{{id}}");
+        counter.MapPost("", (string id, string mark, IAggregateClient<T> counters, HttpContext http) =>
+            AnswerAsync(counters.ExecuteAsync(id, new AddMark(mark), KeyOf(http)), http));
+        counter.MapGet("", (string id, IAggregateClient<T> counters, HttpContext http) =>
+            AnswerAsync(counters.QueryAsync(id, new GetMarks()), http));
+        counter.MapGet("/process", (string id, IAggregateClient<T> counters, HttpContext http) =>
+            AnswerAsync(counters.ExecuteAsync(id, new GetProcess()), http));
+        counter.MapGet("/journal", (string id, ActorSystem system) =>
+            CounterApi.ReadJournalAsync(backend, system, $"{name}-{id}"));
+    }
+
+    public static void MapTickets<T>(this WebApplication app)
+        where T : Aggregate
+    {
+        app.MapPost("/tickets/{id}", (string id, IAggregateClient<T> tickets, HttpContext http) =>
             AnswerAsync(tickets.ExecuteAsync(id, new TakeTicket(), KeyOf(http)), http));
-        app.MapGet("/tickets/{id}", (string id, IAggregateClient<Tickets> tickets, HttpContext http) =>
+        app.MapGet("/tickets/{id}", (string id, IAggregateClient<T> tickets, HttpContext http) =>
             AnswerAsync(tickets.QueryAsync(id, new CountTickets()), http));
     }
 

@@ -9,7 +9,8 @@ internal sealed record MirrorMark(string Mark);
 
 internal sealed record GetMarks : IQuery<CounterState>;
 
-internal sealed record GetProcess : IQuery<int>;
+/// <summary>It is a command, because any instance may answer a query.</summary>
+internal sealed record GetProcess : ICommand<int>;
 
 /// <summary>Counts each addition, and sends it to its mirror, which is another counter.</summary>
 internal sealed class CounterAggregate : Aggregate<CounterState>
@@ -21,9 +22,13 @@ internal sealed class CounterAggregate : Aggregate<CounterState>
         Handle<AddMark, CounterState>((_, add, context) => Store(new OneAdded(add.Mark))
             .Send<CounterAggregate>($"{context.Id}-mirror", new MirrorMark(add.Mark))
             .ThenAnswer(after => after));
-        HandleMessage<MirrorMark>((_, mirror) => Store(new OneAdded(mirror.Mark)));
+        HandleMessage<MirrorMark>((_, mirror, context) =>
+        {
+            Runs.Report(Name, context.Id, mirror.Mark);
+            return Store(new OneAdded(mirror.Mark));
+        });
         HandleQuery<GetMarks, CounterState>((state, _) => state);
-        HandleQuery<GetProcess, int>((_, _) => Environment.ProcessId);
+        Handle<GetProcess, int>((_, _) => Answer(Environment.ProcessId));
     }
 
     protected override CounterState Apply(CounterState state, object stored) => state.After((OneAdded)stored);
