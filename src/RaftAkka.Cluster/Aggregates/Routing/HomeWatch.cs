@@ -37,8 +37,8 @@ internal sealed class HomeWatch(int shard, IShardNetwork network) : ICallRoute
     private bool _hasHome;
     private Task<ShardHome?>? _search;
 
-    // A crashed home is missing for a while before Akka has another, so this outlasts that time.
-    private ShardHome? _closedHome;
+    // After a crash, a home is missing for a while before Akka has another. This outlasts that time.
+    private ShardHome? _lastFound;
 
     /// <summary>Whether it has nothing to find out.</summary>
     public bool IsIdle => _quietTicks == 0 && !_hasNotice && _probeAge is null;
@@ -46,10 +46,13 @@ internal sealed class HomeWatch(int shard, IShardNetwork network) : ICallRoute
     /// <summary>Whether a probe has had no answer so far.</summary>
     public bool IsSuspected => _quietTicks > TicksBeforeProbe;
 
-    public bool IsSilent => IsClosed || _quietTicks >= TicksBeforeProbe + _patience;
+    public bool IsSilent => IsClosed || Detour is not null || _quietTicks >= TicksBeforeProbe + _patience;
 
     /// <summary>Whether the connection to the home has closed. A home that is only missing may run.</summary>
-    public bool IsClosed => _closedHome is not null;
+    public bool IsClosed => _lastFound is ClosedHome;
+
+    /// <summary>The way to a home that runs, and that Akka does not find; otherwise null.</summary>
+    public string? Detour => (_lastFound as UntoldHome)?.Region;
 
     /// <summary>Whether Akka may be moving the shard, while its old home still runs handlers.</summary>
     public bool MayBeMoving => !_hasHome && !IsClosed && _quietTicks < MoveTicks;
@@ -102,7 +105,7 @@ internal sealed class HomeWatch(int shard, IShardNetwork network) : ICallRoute
         _hasHome = false;
         _isProbeBuffered = false;
         _search = null;
-        _closedHome = null;
+        _lastFound = null;
     }
 
     private void Probe()
@@ -115,10 +118,11 @@ internal sealed class HomeWatch(int shard, IShardNetwork network) : ICallRoute
 
     private void TakeHome(ShardHome? home)
     {
-        _hasHome = home is not null;
+        _hasHome = home is ConnectedHome or ClosedHome;
 
         // A new process at the same address opens a connection, but the shard's old home stays gone.
-        if (home is not null && home.Instance != _closedHome?.Instance)
-            _closedHome = home.IsClosed ? home : null;
+        var isReopened = (home, _lastFound) is (ConnectedHome open, ClosedHome closed)
+            && open.Instance == closed.Instance;
+        if (home is not null && !isReopened) _lastFound = home;
     }
 }

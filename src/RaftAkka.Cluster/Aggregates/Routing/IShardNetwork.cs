@@ -2,13 +2,21 @@ using RaftAkka.Cluster.Aggregates.Requests;
 
 namespace RaftAkka.Cluster.Aggregates.Routing;
 
-/// <summary>The instance that Akka has given a shard.</summary>
-/// <param name="Instance">Its address.</param>
-/// <param name="IsClosed">Whether its connection has closed, and it has not answered since.</param>
-internal sealed record ShardHome(string Instance, bool IsClosed);
+/// <summary>What this instance has found out about a shard's home.</summary>
+internal abstract record ShardHome;
+
+/// <summary>Akka sends the shard's messages to an instance whose connection is open.</summary>
+internal sealed record ConnectedHome(string Instance) : ShardHome;
+
+/// <summary>The shard runs at no instance but one whose connection has closed.</summary>
+internal sealed record ClosedHome(string Instance) : ShardHome;
+
+/// <summary>The shard runs at another instance, but its coordinator cannot tell this one.</summary>
+/// <param name="Region">The way to it, which takes the place of a stand-in.</param>
+internal sealed record UntoldHome(string Region) : ShardHome;
 
 /// <summary>An instance that can stand in for a class's shards.</summary>
-/// <param name="Instance">Its address.</param>
+/// <param name="Instance">The way to it.</param>
 /// <param name="Answers">False if it is silent, but its connection is open.</param>
 internal sealed record StandIn(string Instance, bool Answers);
 

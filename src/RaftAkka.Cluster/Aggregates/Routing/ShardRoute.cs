@@ -86,8 +86,8 @@ internal sealed class ShardRoute(int shard, EngineServices services, IShardNetwo
     public bool Update(StandInSearch standIns, Func<ShardRoute, List<OpenCall>> findCalls)
     {
         var passesOver = Home.IsSilent && !(_mayWriteWithEffects && Home.MayBeMoving);
-        var standIn = passesOver ? standIns.Choose(shard, mustAnswer: true) : null;
-        var forEffects = Home.IsClosed ? standIns.Choose(shard, mustAnswer: false) : null;
+        var standIn = Home.Detour ?? (passesOver ? standIns.Choose(shard, mustAnswer: true) : null);
+        var forEffects = Home.IsClosed ? standIns.Choose(shard, mustAnswer: false) : Home.Detour;
         lock (_gate)
         {
             var before = StandInForNotices;
@@ -95,7 +95,7 @@ internal sealed class ShardRoute(int shard, EngineServices services, IShardNetwo
             _firstEffects.Clear();
             foreach (var call in findCalls(this))
             {
-                if (call.Route is AtStandIn last && !standIns.Has(last.Instance))
+                if (call.Route is AtStandIn(_, var last) && last != Home.Detour && !standIns.Has(last))
                     call.Route = new HeldBack(this);
                 if (RouteOf(call) is not HeldBack and var route && !route.Equals(call.Route)) call.Attempt();
             }

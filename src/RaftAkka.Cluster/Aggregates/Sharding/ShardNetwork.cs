@@ -83,11 +83,13 @@ internal sealed class ShardNetwork : IShardNetwork
         var answer = _region.Actor.Ask<EntityLocation>(
             new GetEntityLocation(_shardNames[shard], LookupTimeout), AnswerTimeout);
         await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return answer.IsCompletedSuccessfully
-            && (await answer.ConfigureAwait(false)).ShardRegion is { HasGlobalScope: true } home
-            && home != _cluster.SelfAddress
-            ? new ShardHome($"{home}", _instance.Closed.Contains(home))
-            : null;
+        if (!answer.IsCompletedSuccessfully) return null;
+
+        var home = (await answer.ConfigureAwait(false)).ShardRegion;
+        if (home == _cluster.SelfAddress) return null;
+        if (!home.HasGlobalScope) return await SearchHomeAsync(shard).ConfigureAwait(false);
+
+        return _instance.Closed.Contains(home) ? new ClosedHome($"{home}") : new ConnectedHome($"{home}");
     }
 
     public async Task<IReadOnlyList<StandIn>> FindStandInsAsync(TimeSpan timeout)
@@ -106,7 +108,8 @@ internal sealed class ShardNetwork : IShardNetwork
             .Where(one => one.Answer is null ? known.Contains(one.Node) : one.Answer.Subject is not null)
             .ToList();
         _withStandIn = [.. found.Select(one => one.Node)];
-        return [.. found.Select(one => new StandIn($"{one.Node.Address}", Answers: one.Answer is not null))];
+        return [.. found.Select(
+            one => new StandIn($"{one.Node.Address}/system/{_standIn}", Answers: one.Answer is not null))];
     }
 
     public async Task<string?> FindCauseAsync()
@@ -125,6 +128,23 @@ internal sealed class ShardNetwork : IShardNetwork
 
     private static string NameOf(int shard) => shard.ToString(CultureInfo.InvariantCulture);
 
+    // After a crash, the coordinator may be gone, and places no shard in any case. So this asks the others.
+    private async Task<ShardHome?> SearchHomeAsync(int shard)
+    {
+        var hosts = Hosts;
+        if (hosts.Find(host => _instance.Closed.Contains(host.Address)) is not { } closed) return null;
+
+        var others = hosts.FindAll(host => !_instance.Closed.Contains(host.Address));
+        var path = $"{_region.Path}/{_shardNames[shard]}";
+        var haveShard =
+            await Task.WhenAll(others.Select(host => ActorsOf(host, AnswerTimeout).HasAsync(path)))
+            .ConfigureAwait(false);
+        if (Array.IndexOf(haveShard, true) is >= 0 and var at)
+            return new UntoldHome($"{others[at].Address}/system/{_region.Path}");
+
+        return Array.TrueForAll(haveShard, has => has is false) ? new ClosedHome($"{closed.Address}") : null;
+    }
+
     // The other instance may stop, too. Once this one leaves the cluster, its handlers have ended.
     private async Task ChangeEntryAsync()
     {
@@ -139,7 +159,7 @@ internal sealed class ShardNetwork : IShardNetwork
         new(_instance.System, member.Address, timeout);
 
     private ICanTell TargetOf(string? standIn) =>
-        standIn is null ? _entry.Region : _instance.System.ActorSelection($"{standIn}/system/{_standIn}");
+        standIn is null ? _entry.Region : _instance.System.ActorSelection(standIn);
 
     private void Tell(ShardEnvelope message, string? standIn, IActorRef? sender) =>
         TargetOf(standIn).Tell(message, sender);

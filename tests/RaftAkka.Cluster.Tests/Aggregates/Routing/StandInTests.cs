@@ -126,6 +126,23 @@ public sealed class StandInTests : BankTest
     }
 
     [Fact]
+    public void A_home_that_only_the_lost_coordinator_knew_is_reached_directly_and_runs_its_handler_once()
+    {
+        Start<Logbook>();
+        Do(() => Array.Clear(_sharding.Homes));
+        _sharding.Untold = Other;
+        var call = Send(new WriteChecked(_service, "1"), seconds: 0.4);
+        Assert.Single(_checks);
+
+        Do(() => _sharding.Place(Caller.Router.ShardOf("a"), Other));
+        Pass(seconds: 3);
+        Do(Assert.Single(_checks).End.SetResult);
+        Pass(seconds: 0.1);
+
+        Assert.Equal((true, 0), (call.IsCompletedSuccessfully, StoodIn));
+    }
+
+    [Fact]
     public void A_killed_home_stays_closed_while_Akka_has_none()
     {
         Start<LogbookWithServices>();

@@ -98,7 +98,7 @@ internal sealed class VirtualNode : IShardNetwork, IShardRoute, IDisposable
         var sent = request with { };
         _sharding.Carry(this, shard, standIn, to =>
         {
-            if (standIn is not null) to.StoodIn++;
+            if (standIn == to.Name) to.StoodIn++;
             to.ShardOf(standIn)
                 .Receive(sent, reply => _sharding.Carry(to, this, () => _calls.OnReply(reply)));
         });
@@ -115,7 +115,12 @@ internal sealed class VirtualNode : IShardNetwork, IShardRoute, IDisposable
     }
 
     public Task<ShardHome?> FindHomeAsync(int shard) =>
-        Task.FromResult(_sharding.Homes[shard] is { } home ? new ShardHome(home.Name, home.IsClosed) : null);
+        Task.FromResult<ShardHome?>(_sharding.Homes[shard] switch
+    {
+        null => _sharding.Untold is { } home ? new UntoldHome($"{home.Name}{VirtualSharding.Region}") : null,
+        { IsClosed: true } home => new ClosedHome(home.Name),
+        var home => new ConnectedHome(home.Name),
+    });
 
     public async Task<IReadOnlyList<StandIn>> FindStandInsAsync(TimeSpan timeout)
     {
@@ -141,5 +146,5 @@ internal sealed class VirtualNode : IShardNetwork, IShardRoute, IDisposable
         Clock.Resume();
     }
 
-    private AggregateShard ShardOf(string? standIn) => standIn is null ? _home : _standIn;
+    private AggregateShard ShardOf(string? standIn) => standIn == Name ? _standIn : _home;
 }

@@ -8,6 +8,7 @@ namespace RaftAkka.Cluster.Tests.Aggregates.Routing;
 internal sealed class VirtualSharding(TimeProvider clock, Type aggregate)
 {
     public const int Shards = 6;
+    public const string Region = "/region";
 
     public static readonly VirtualInstance Instance =
         new(type => type.Namespace == typeof(Logbook).Namespace);
@@ -25,7 +26,8 @@ internal sealed class VirtualSharding(TimeProvider clock, Type aggregate)
     /// <summary>Null while a shard has no home. Its messages then wait, as in a region's buffer.</summary>
     public VirtualNode?[] Homes { get; } = new VirtualNode?[Shards];
 
-    public int Buffered => _buffered.Count;
+    /// <summary>The instance that runs the shards whose homes the others do not know.</summary>
+    public VirtualNode? Untold { get; set; }
 
     public TimeSpan Latency { get; set; } = TimeSpan.FromMilliseconds(1);
 
@@ -56,7 +58,8 @@ internal sealed class VirtualSharding(TimeProvider clock, Type aggregate)
 
     public void Carry(VirtualNode from, int shard, string? standIn, Action<VirtualNode> arrive)
     {
-        var to = standIn is null ? Homes[shard] : Nodes.Single(node => node.Name == standIn);
+        var to =
+            standIn is null ? Homes[shard] : Nodes.Single(node => node.Name == standIn.Replace(Region, ""));
         if (to is null) _buffered.Add((from, shard, arrive));
         else Carry(from, to, () => arrive(to));
     }
