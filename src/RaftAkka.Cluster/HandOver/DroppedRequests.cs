@@ -10,7 +10,8 @@ namespace RaftAkka.Cluster.HandOver;
 /// <summary>
 /// Returns to its region the request of an <c>Ask</c> that sharding has dropped before an entity has seen it.
 /// Each <c>Ask</c> is a sender of its own, so it needs no order. It can arrive after a later <c>Ask</c> of a
-/// caller that has not waited for it. Other messages stay dropped.
+/// caller that has not waited for it. Other messages stay dropped, unless they are
+/// <see cref="IReturnedToRegion"/>.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -52,6 +53,7 @@ internal sealed class DroppedRequests : ActorlessRef
     {
         var requests = new DroppedRequests(system);
         system.EventStream.Subscribe(requests, typeof(DeadLetter));
+        system.EventStream.Subscribe(requests, typeof(SuppressedDeadLetter));
         system.EventStream.Subscribe(requests, typeof(UnhandledMessage));
     }
 
@@ -62,6 +64,9 @@ internal sealed class DroppedRequests : ActorlessRef
             case DeadLetter { Message: Dropped dropped, Sender: { } region }:
                 if (_paths.IsRegion(region.Path) && IsAsk(dropped.Sender))
                     region.Tell(dropped.Message, dropped.Sender);
+                break;
+            case SuppressedDeadLetter { Message: Dropped { Message: IReturnedToRegion } dropped } letter:
+                if (_paths.IsRegion(letter.Sender.Path)) letter.Sender.Tell(dropped.Message, dropped.Sender);
                 break;
             case AllDeadLetters lost when IsAsk(lost.Sender) && IsForEntity(lost.Message):
                 if (RegionOfShard(lost.Recipient) is { } owner && IsAtFirstShard(lost))

@@ -2,6 +2,7 @@ using System.Globalization;
 using Akka.Cluster.Sharding;
 using Akka.Event;
 using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.HandOver;
 
 namespace RaftAkka.Cluster.Aggregates.Sharding;
 
@@ -11,9 +12,11 @@ namespace RaftAkka.Cluster.Aggregates.Sharding;
 /// </summary>
 internal abstract record ShardEnvelope(string Shard) : IDeadLetterSuppression;
 
-internal sealed record RequestEnvelope(string Shard, AggregateRequest Request) : ShardEnvelope(Shard);
+internal sealed record RequestEnvelope(string Shard, AggregateRequest Request)
+    : ShardEnvelope(Shard), IReturnedToRegion;
 
-internal sealed record NoticeEnvelope(string Shard, DueNotice Notice) : ShardEnvelope(Shard);
+internal sealed record NoticeEnvelope(string Shard, DueNotice Notice)
+    : ShardEnvelope(Shard), IReturnedToRegion;
 
 /// <summary>
 /// Asks whether a message has failed, and waits for its next attempt. The answer is a

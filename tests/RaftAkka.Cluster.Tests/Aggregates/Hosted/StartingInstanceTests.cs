@@ -2,6 +2,10 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Sharding;
+using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Testing;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Hosted;
@@ -44,7 +48,7 @@ public sealed class StartingInstanceTests : InstancesTest
         Assert.Equal("0", await seeded.Task);
 
         async Task SeedAsync(IServiceProvider services) => seeded.SetResult(await services
-            .GetRequiredService<Cluster.Aggregates.IAggregateClient<Locator>>()
+            .GetRequiredService<IAggregateClient<Locator>>()
             .ExecuteAsync("a", new Locate()));
     }
 
@@ -89,6 +93,21 @@ public sealed class StartingInstanceTests : InstancesTest
 
         static void Add(IServiceCollection services) =>
             services.AddAggregate<Locator>("locator", Patient).AddAggregate<Relayer>("relayer", Patient);
+    }
+
+    [Fact]
+    public async Task A_request_that_a_region_drops_in_a_move_comes_again_without_its_caller()
+    {
+        var system = (await StartAsync(services => services.AddAggregate<Tally>("tally", Patient))).System;
+        var region = ClusterSharding.Get(system).ShardRegion("raft-aggregate-tally");
+        using var caller = Inbox.Create(system);
+        var late = new AggregateRequest(7, InputKind.Query, "a", new("k"), [], Deadline: default, default);
+        var dropped = new RequestEnvelope("0", late with { Body = TypedBytes.Null });
+
+        // A region's buffer reports its drop like this.
+        system.DeadLetters.Tell(new Akka.Event.Dropped(dropped, "hand-off", caller.Receiver, null), region);
+
+        Assert.Equal(7, Assert.IsType<AggregateReply>(await caller.ReceiveAsync(Patience.Limit)).CallId);
     }
 
     public override Task DisposeAsync()
