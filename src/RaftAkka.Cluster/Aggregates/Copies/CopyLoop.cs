@@ -56,6 +56,16 @@ internal sealed class CopyLoop
         else if (IsLate) SendAllHome();
     }
 
+    /// <summary>The handler, load or <c>Apply</c> that runs; null if none does.</summary>
+    public (string Subject, TimeSpan Duration)? FindRunning()
+    {
+        if (_handler is { } handler) return (handler.Subject, handler.Duration);
+        if (_computesSince is not { } since) return null;
+
+        var subject = $"The load or Apply for this instance's copy of the {Services.Type.Describe(_id)}";
+        return (subject, Services.Scheduler.Now - since);
+    }
+
     /// <summary>What runs goes on, and its answer is ignored.</summary>
     public void SendAllHome()
     {
@@ -78,7 +88,7 @@ internal sealed class CopyLoop
         lock (Table.Gate)
         {
             _computesSince = null;
-            Table.Keep(_copy, loaded);
+            Table.EndLoad(_copy, loaded);
             if (_copy.IsWatched && _owner.Rounds.TryUse())
                 foreach (var query in _waiting) query.Round = _owner.Rounds.Join(_advance);
             else

@@ -24,6 +24,10 @@ internal sealed class CopyTable(WorkScheduler scheduler, long bytesMax) : IRepli
     private const int CopyBytes = 256;
     private const int WriteBytes = 32;
 
+    // A load goes on when its queries have gone to the home, so no budget of requests limits the loads. The
+    // commands of this instance's own aggregates wait behind them in the limiter.
+    private const int LoadsMax = 256;
+
     // Beyond this size and that of its state, an unread copy is dropped: a load costs less than its writes.
     private const int UnreadBytesMax = 1024;
 
@@ -32,7 +36,9 @@ internal sealed class CopyTable(WorkScheduler scheduler, long bytesMax) : IRepli
     private readonly Dictionary<byte[], StateCopy>.AlternateLookup<ReadOnlySpan<byte>> _copies =
         NameComparer.NewTable<StateCopy>();
 
+    private readonly Dictionary<AggregateType, int> _states = [];
     private TimeSpan _lastSweep = scheduler.Now;
+    private int _loads;
 
     /// <summary>Guards the copies, their queries, and the <see cref="ReadRounds"/>.</summary>
     public Lock Gate { get; } = new();
@@ -46,7 +52,7 @@ internal sealed class CopyTable(WorkScheduler scheduler, long bytesMax) : IRepli
     /// <summary>The budget for a heap of at most so many bytes.</summary>
     public static long BytesMaxFor(long heapBytes) => Math.Min(heapBytes / 16, 64 << 20);
 
-    /// <summary>Finds the copy of an id, or adds one that the caller must load.</summary>
+    /// <summary>Finds the copy of an id, or adds one that needs a load and <see cref="EndLoad"/>.</summary>
     /// <returns>Null if the id gets no copy now.</returns>
     public StateCopy? Open(EngineServices services, string id)
     {
@@ -54,13 +60,25 @@ internal sealed class CopyTable(WorkScheduler scheduler, long bytesMax) : IRepli
         var prefix = Encoding.UTF8.GetBytes(services.Type.Options.IdPrefix, name);
         name = name[..(prefix + Encoding.UTF8.GetBytes(id, name[prefix..]))];
         if (_copies.TryGetValue(name, out var copy)) return copy.Phase == CopyPhase.Current ? copy : null;
-        if (Bytes + ShareMax > bytesMax || services.Instance.Loads.IsShortOfMemory) return null;
+        if (_loads >= LoadsMax || Bytes + ShareMax > bytesMax || services.Instance.Loads.IsShortOfMemory)
+            return null;
 
-        copy = new StateCopy(name.ToArray());
+        copy = new StateCopy(services.Type, name.ToArray());
         _copies.Dictionary.Add(copy.Name, copy);
         Bytes += CopyBytes + name.Length;
+        _loads++;
         return copy;
     }
+
+    /// <inheritdoc cref="Keep"/>
+    public void EndLoad(StateCopy copy, SizedState? next)
+    {
+        _loads--;
+        Keep(copy, next);
+    }
+
+    /// <summary>The number of a class's copies that have a state.</summary>
+    public int CountOf(AggregateType type) => _states.GetValueOrDefault(type);
 
     /// <summary>The caller must apply the writes, and then call <see cref="Keep"/>.</summary>
     public List<byte[]>? TakeWrites(StateCopy copy)
@@ -79,6 +97,7 @@ internal sealed class CopyTable(WorkScheduler scheduler, long bytesMax) : IRepli
 
         if (next is { } sized && sized.Bytes <= Math.Min(ShareMax, bytesMax - Bytes + copy.Sized.Bytes))
         {
+            if (copy.Phase == CopyPhase.Loading) _states[copy.Type] = CountOf(copy.Type) + 1;
             Bytes += sized.Bytes - copy.Sized.Bytes;
             (copy.Phase, copy.Sized) = (CopyPhase.Current, sized);
         }
@@ -160,6 +179,7 @@ internal sealed class CopyTable(WorkScheduler scheduler, long bytesMax) : IRepli
 
     private void Empty(StateCopy copy, CopyPhase next)
     {
+        if (copy.Phase == CopyPhase.Current) _states[copy.Type]--;
         TakeWrites(copy);
         Bytes -= copy.Sized.Bytes;
         (copy.Phase, copy.Sized) = (next, default);

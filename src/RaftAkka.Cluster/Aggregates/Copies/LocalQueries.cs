@@ -15,6 +15,15 @@ internal sealed class LocalQueries(EngineServices services, CopyTable table, Rea
 
     public ReadRounds Rounds => rounds;
 
+    /// <summary>The number of states in memory.</summary>
+    public int Count
+    {
+        get
+        {
+            lock (table.Gate) return table.CountOf(services.Type);
+        }
+    }
+
     /// <summary>Ends the query, now or later. No handler runs on this thread.</summary>
     public void Add(string id, LocalQuery query)
     {
@@ -34,6 +43,20 @@ internal sealed class LocalQueries(EngineServices services, CopyTable table, Rea
             table.Sweep();
             foreach (var (_, loop) in _busy) loop.Tick();
         }
+    }
+
+    /// <summary>Names the handlers and loads that have run for at least some time.</summary>
+    public List<string> FindSlowerThan(TimeSpan limit)
+    {
+        var slow = new List<string>();
+        lock (table.Gate)
+        {
+            foreach (var (_, loop) in _busy)
+                if (loop.FindRunning() is var (subject, duration) && duration >= limit)
+                    slow.Add($"{subject} has run for {(int)duration.TotalSeconds} s.");
+        }
+
+        return slow;
     }
 
     /// <summary>Call it after the last <see cref="Tick"/>.</summary>

@@ -31,8 +31,10 @@ internal enum CopyPhase
 }
 
 /// <summary>One aggregate in the <see cref="CopyTable"/>, which alone changes it.</summary>
-internal sealed class StateCopy(byte[] name)
+internal sealed class StateCopy(AggregateType type, byte[] name)
 {
+    public AggregateType Type => type;
+
     /// <summary>The persistence id in UTF-8.</summary>
     public byte[] Name => name;
 

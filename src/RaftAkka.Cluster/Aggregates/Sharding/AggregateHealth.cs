@@ -32,6 +32,7 @@ internal sealed class AggregateHealth(AggregateHost host) : IHealthCheck
             problems.Add(region.Obstacle);
             problems.Add(region.MissingHomes.Problem);
             problems.AddRange(region.Shards.SelectMany(shard => shard.FindSlowerThan(Slow)).Take(SlowMax));
+            problems.AddRange(region.Caller.Local?.FindSlowerThan(Slow).Take(SlowMax) ?? []);
             problems.AddRange(Degrading.Select(region.Services.Warnings.FindRecent));
             problems.Add(await FindFailingMessageAsync(region, limit.Token).ConfigureAwait(false));
         }

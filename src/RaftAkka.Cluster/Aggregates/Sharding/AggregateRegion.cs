@@ -53,7 +53,7 @@ internal sealed class AggregateRegion : IShardRoute
                 NewEraseWait = id =>
                     new EraseWait(id, services, reminders.Store, reminders.Recipients.FindDelivery),
             });
-        services.Metrics.ObserveLive(() => Shards.Sum(shard => shard.Count));
+        services.Metrics.ObserveLive(() => Shards.Sum(shard => shard.Count) + (Caller.Local?.Count ?? 0));
     }
 
     public ActorSystem System { get; }

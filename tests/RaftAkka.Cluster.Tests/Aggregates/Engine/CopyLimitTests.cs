@@ -21,11 +21,13 @@ public sealed class CopyLimitTests : CopyTest
         ids.ForEach(id => End(AskHere(new GetItems(), id)));
 
         Assert.InRange(Local.Table.Bytes, BytesMax / 2, BytesMax);
+        Assert.InRange(Local.Count, 1, ids.Count - 1);
         FromCopy(ids[0]);
         Assert.Equal("ReadIdStatus", RequestsOf(() => FromHome(ids[^1])));
         Pass(2 * AggregateShard.Generation.TotalSeconds);
-        Assert.Equal(0, Local.Table.Bytes);
+        Assert.Equal((0, 0), (Local.Table.Bytes, Local.Count));
         FromCopy(ids[^1]);
+        Assert.Equal(1, Local.Count);
     }
 
     [Fact]
@@ -106,6 +108,25 @@ public sealed class CopyLimitTests : CopyTest
     }
 
     [Fact]
+    public void Loads_whose_queries_have_gone_home_do_not_pile_up_in_the_limiter()
+    {
+        var ids = Enumerable.Range(0, 300).Select(number => $"c{number}").ToList();
+        ids.ForEach(id => Fill(id, length: 1));
+        Link.Requests.Clear();
+        var others = Enumerable.Range(0, VirtualInstance.LoadsMax)
+            .Select(_ => new LoadLimiter.Ticket(Local.Services.Instance.Loads)).ToList();
+        others.ForEach(load => load.WaitAsync(weight: 0));
+        var reads = ids.ConvertAll(id => AskHere(new GetItems(), id));
+        Pass(seconds: 1);
+        Assert.All(reads, read => Assert.True(read.IsCompletedSuccessfully));
+
+        var requests = RequestsOf(() => Do(() => others.ForEach(load => load.Dispose())));
+
+        Assert.Equal(256, requests.Split(' ').Count(name => name == nameof(FindSnapshot)));
+        FromCopy(ids[^1]);
+    }
+
+    [Fact]
     public void Too_many_queries_of_one_id_are_refused_as_at_the_home()
     {
         AddEach("a");
@@ -127,10 +148,12 @@ public sealed class CopyLimitTests : CopyTest
         AddEach("a");
         var hung = AskHere<int>(new Weigh("tea"));
         var behind = AskHere(new GetItems());
+        List<string> slow = [];
         Provider.Block = () =>
         {
             Pass(Options.HandlerTimeout.TotalSeconds - 0.5);
             Assert.False(hung.IsCompleted || behind.IsCompleted);
+            slow = Local.FindSlowerThan(Seconds(5));
             Pass(seconds: 0.5);
             Assert.True(hung.IsCompleted && behind.IsCompleted);
         };
@@ -138,6 +161,7 @@ public sealed class CopyLimitTests : CopyTest
         Fails(hung, AggregateFailure.Faulted, "has not ended within");
 
         Assert.Equal(["a"], End(behind));
+        Assert.Equal(["The handler of Weigh at the cart \"ann\" has run for 9 s."], slow);
         Assert.NotNull(Local.Services.Warnings.FindRecent(LogId.AggregateHandlerHangs));
         Assert.Equal((0, 0), (SentHome, Local.Services.Instance.Waiting.Count));
     }
