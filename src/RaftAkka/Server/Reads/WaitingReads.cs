@@ -223,8 +223,10 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     // The machine's mailbox already contains the entries, so they are applied before the reads.
     private void GiveToMachine(LogIndex index, IReadOnlyList<QueuedRead> reads)
     {
-        // A barrier has no query, so it need not wait while the machine applies later entries.
-        if (_applied >= index && reads is [{ From: LocalBarrier barrier, Held: null } read])
+        // A barrier has no query, so it need not wait while the machine applies later entries. It does
+        // wait for a restore, which may replace a wrong state.
+        if (_applied >= index && reads is [{ From: LocalBarrier barrier, Held: null } read]
+            && !server.MachineHealth.IsImpaired)
         {
             _quota.Return(read.Payload.Length);
             barrier.Pass();

@@ -149,7 +149,6 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
     {
         server.MachineHealth.OnRestored();
         Advance(through, sessions);
-        reads.OnApplied(through);
     }
 
     private void Advance(LogIndex through, SessionsNow sessions)
@@ -160,6 +159,7 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
         (AppliedIndex, Sessions) = (through, sessions);
         server.MachineHealth.OnApplied(isIdle: through == DispatchedIndex);
         server.Capacity.OnApplied();
+        reads.OnApplied(through);
     }
 
     private void Dispatch(LogSlice entries)
