@@ -200,6 +200,8 @@ internal sealed class AggregateShard(EngineServices services)
 
         private void OnLoopIdle()
         {
+            // A round that has run out of memory has not returned its permit.
+            if (_commands is { IsIdle: true }) Permit?.Dispose();
             if (_commands?.IsIdle != false && _queries?.IsIdle != false) shard.OnIdle(cache);
         }
     }
