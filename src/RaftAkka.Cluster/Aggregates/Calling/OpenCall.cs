@@ -62,6 +62,13 @@ internal sealed class OpenCall(
         }
     }
 
+    /// <summary>Call it if the last attempt was not sent. It then expects no reply to that.</summary>
+    public void OnHeldBack()
+    {
+        lock (_gate)
+            if (!_isOver) _unanswered--;
+    }
+
     /// <summary>Gives the call up, unless it has ended.</summary>
     public void Dispose()
     {

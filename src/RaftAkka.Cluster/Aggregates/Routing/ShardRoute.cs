@@ -63,7 +63,8 @@ internal sealed class ShardRoute(int shard, EngineServices services, IShardNetwo
         lock (_gate)
         {
             var route = call.Route = HasOneWay && call.Route is not Diverted ? Home : RouteOf(call);
-            if (route is not HeldBack) network.Send(shard, call.Request, (route as AtStandIn)?.Instance);
+            if (route is HeldBack) call.OnHeldBack();
+            else network.Send(shard, call.Request, (route as AtStandIn)?.Instance);
         }
     }
 

@@ -98,6 +98,22 @@ public sealed class StandInTests : BankTest
         Assert.Single(_checks);
     }
 
+    [Fact]
+    public void A_command_that_has_only_been_held_back_has_stored_nothing()
+    {
+        Start<Logbook>();
+        Do(Victim.Clock.Pause);
+        Send(new Write("1"), seconds: 1, IdBeside("a"));
+        _sharding.Type.Options.CallTimeout = TimeSpan.FromMinutes(1);
+        Send(new WriteChecked(_service, "2"), seconds: 0);
+        _sharding.Type.Options.CallTimeout = TimeSpan.FromSeconds(5);
+
+        var held = Send(new Write("3"), seconds: 6);
+
+        var failure = Assert.IsType<AggregateCallException>(held.Exception?.InnerException);
+        Assert.Equal(AggregateFailure.Unavailable, failure.Failure);
+    }
+
     [Theory]
     [InlineData(true), InlineData(false)]
     public void A_class_with_services_gets_a_stand_in_only_after_a_closed_connection(bool isKilled)
