@@ -28,6 +28,9 @@ internal interface IShardNetwork
 {
     bool AreAllReachable { get; }
 
+    /// <summary>False while a probe would hold up the stop of this instance.</summary>
+    bool CanProbe { get; }
+
     /// <summary>Sends to a shard's home, or else to the stand-in at an instance.</summary>
     void Send(int shard, AggregateRequest request, string? standIn);
 

@@ -11,8 +11,8 @@ namespace RaftAkka.Cluster.Aggregates.Routing;
 /// </summary>
 internal sealed class ShardRouter
 {
-    private readonly EngineServices _services;
     private readonly CallTable _calls;
+    private readonly IShardNetwork _network;
     private readonly ShardRoute[] _shards;
     private readonly Dictionary<ICallRoute, ShardRoute> _shardsByHome;
     private readonly StandInSearch _standIns;
@@ -24,7 +24,7 @@ internal sealed class ShardRouter
 
     public ShardRouter(EngineServices services, CallTable calls, IShardNetwork network)
     {
-        (_services, _calls) = (services, calls);
+        (_calls, _network) = (calls, network);
         var type = services.Type;
         _shards =
             [.. Enumerable.Range(0, type.Options.Shards).Select(n => new ShardRoute(n, services, network))];
@@ -113,8 +113,7 @@ internal sealed class ShardRouter
 
         foreach (var shard in _shards)
         {
-            // A region only ends its stop when its buffer is empty, so a stopping instance sends no probes.
-            if (!_services.Instance.IsStopping()) shard.Home.Tick(called.Contains(shard));
+            if (_network.CanProbe) shard.Home.Tick(called.Contains(shard));
             if (shard.Home.IsSilent || !shard.HasOneWay) diverted.Add(shard);
         }
 

@@ -17,7 +17,7 @@ internal sealed class RegionEntry(ActorSystem system, AkkaRegion own)
 
     public IActorRef Region => _region;
 
-    private bool IsOwn => ReferenceEquals(_region, own.Actor);
+    public bool IsOwn => ReferenceEquals(_region, own.Actor);
 
     /// <summary>Takes the region of another instance, unless it has one that still answers.</summary>
     /// <returns>Whether it has changed.</returns>
@@ -36,7 +36,10 @@ internal sealed class RegionEntry(ActorSystem system, AkkaRegion own)
             return true;
         }
 
-        return false;
+        // The last instance to stop may still have its own region.
+        var wasOwn = IsOwn;
+        _region = own.Actor;
+        return !wasOwn;
     }
 
     private async Task<IActorRef?> FindAtAsync(Address member) =>

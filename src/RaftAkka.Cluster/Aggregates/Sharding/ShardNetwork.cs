@@ -29,6 +29,7 @@ internal sealed class ShardNetwork : IShardNetwork
     private readonly AkkaRegion _region;
     private readonly RegionEntry _entry;
     private readonly Akka.Cluster.Cluster _cluster;
+    private readonly CoordinatedShutdown _shutdown;
     private readonly string _standIn;
     private readonly string[] _shardNames;
     private readonly IActorRef _probeAnswers;
@@ -38,16 +39,16 @@ internal sealed class ShardNetwork : IShardNetwork
     {
         var system = instance.System;
         (_instance, _region, _entry) = (instance, region, new RegionEntry(system, region));
-        _cluster = Akka.Cluster.Cluster.Get(system);
+        (_cluster, _shutdown) = (Akka.Cluster.Cluster.Get(system), CoordinatedShutdown.Get(system));
         _standIn = StandInShard.NameOf(type.Name);
         _shardNames = [.. Enumerable.Range(0, type.Options.Shards).Select(NameOf)];
         var name = $"raft-probes-{type.Name}";
         _probeAnswers = system.SystemActorOf(Props.Create<ProbeActor>(this).WithDeploy(Deploy.Local), name);
-        var shutdown = CoordinatedShutdown.Get(system);
-        shutdown.AddTask(CoordinatedShutdown.PhaseClusterShardingShutdownRegion, name, () =>
+        _shutdown.AddTask(CoordinatedShutdown.PhaseBeforeClusterShutdown, name, async () =>
         {
-            _ = ChangeEntryAsync();
-            return Task.FromResult(Done.Instance);
+            await _entry.ChangeAsync().ConfigureAwait(false);
+            _ = WatchEntryAsync();
+            return Done.Instance;
         });
     }
 
@@ -57,6 +58,9 @@ internal sealed class ShardNetwork : IShardNetwork
     public event Action? EntryChanged;
 
     public bool AreAllReachable => _cluster.State.Unreachable.Count == 0;
+
+    // A region only ends its stop when its buffer is empty.
+    public bool CanProbe => !_entry.IsOwn || _shutdown.ShutdownReason is null;
 
     private List<Member> Hosts =>
         [.. _cluster.State.Members.Where(
@@ -80,6 +84,8 @@ internal sealed class ShardNetwork : IShardNetwork
 
     public async Task<ShardHome?> FindHomeAsync(int shard)
     {
+        if (!_entry.IsOwn) return await SearchHomeAsync(shard).ConfigureAwait(false);
+
         var answer = _region.Actor.Ask<EntityLocation>(
             new GetEntityLocation(_shardNames[shard], LookupTimeout), AnswerTimeout);
         await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -146,12 +152,12 @@ internal sealed class ShardNetwork : IShardNetwork
     }
 
     // The other instance may stop, too. Once this one leaves the cluster, its handlers have ended.
-    private async Task ChangeEntryAsync()
+    private async Task WatchEntryAsync()
     {
         while (_cluster is { IsTerminated: false, SelfMember.Status: MemberStatus.Up })
         {
-            if (await _entry.ChangeAsync().ConfigureAwait(false)) EntryChanged?.Invoke();
             await Task.Delay(EntryInterval).ConfigureAwait(false);
+            if (await _entry.ChangeAsync().ConfigureAwait(false)) EntryChanged?.Invoke();
         }
     }
 

@@ -67,6 +67,8 @@ internal sealed class VirtualNode : IShardNetwork, IShardRoute, IDisposable
 
     public bool IsOpen => true;
 
+    public bool CanProbe => true;
+
     public bool AreAllReachable => _sharding.AreAllReachable;
 
     public Task ExecuteAsync(string id, ICommand command) =>
