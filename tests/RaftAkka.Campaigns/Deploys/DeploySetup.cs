@@ -30,7 +30,7 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
     // Its data is not below the content root, where ASP.NET Core watches each write.
     private static readonly string[] TemplateVariables =
     [
-        "AsTemplate=true", "DOTNET_gcServer=1", "DOTNET_TieredPGO=1",
+        "AsTemplate=true", "DOTNET_TieredPGO=1",
         "DOTNET_hostBuilder__reloadConfigOnChange=false",
     ];
 
