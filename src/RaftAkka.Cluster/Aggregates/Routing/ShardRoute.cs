@@ -42,6 +42,7 @@ internal sealed class ShardRoute(int shard, EngineServices services, IShardNetwo
     private readonly bool _mayWriteWithEffects = services.Type.HasServices
         || services.Type.IsAsyncByInput.Any(one => one is { Key.Kind: not InputKind.Query, Value: true });
 
+    private bool _isSilent;
     private string? _standIn;
     private string? _standInForEffects;
 
@@ -52,7 +53,7 @@ internal sealed class ShardRoute(int shard, EngineServices services, IShardNetwo
     {
         get
         {
-            lock (_gate) return _standIn is null && _standInForEffects is null && _firstEffects.Count == 0;
+            lock (_gate) return !_isSilent && _firstEffects.Count == 0;
         }
     }
 
@@ -83,7 +84,7 @@ internal sealed class ShardRoute(int shard, EngineServices services, IShardNetwo
     /// <summary>Follows the state of the home, and sends each call again whose way has changed.</summary>
     /// <param name="standIns">The instances that can stand in.</param>
     /// <param name="findCalls">Lists the shard's open calls, the oldest first.</param>
-    /// <returns>Whether notices go to another stand-in than before.</returns>
+    /// <returns>Whether notices may be lost, and now have a way: a new stand-in, or a home.</returns>
     public bool Update(StandInSearch standIns, Func<ShardRoute, List<OpenCall>> findCalls)
     {
         var passesOver = Home.IsSilent && !(_mayWriteWithEffects && Home.MayBeMoving);
@@ -91,8 +92,8 @@ internal sealed class ShardRoute(int shard, EngineServices services, IShardNetwo
         var forEffects = Home.IsClosed ? standIns.Choose(shard, mustAnswer: false) : Home.Detour;
         lock (_gate)
         {
-            var before = StandInForNotices;
-            (_standIn, _standInForEffects) = (standIn, forEffects);
+            var (wasSilent, before) = (_isSilent, StandInForNotices);
+            (_isSilent, _standIn, _standInForEffects) = (Home.IsSilent, standIn, forEffects);
             _firstEffects.Clear();
             foreach (var call in findCalls(this))
             {
@@ -103,7 +104,9 @@ internal sealed class ShardRoute(int shard, EngineServices services, IShardNetwo
 
             if (standIn is null && !_firstEffects.Values.Any(first => first.StandIn is not null))
                 _firstEffects.Clear();
-            return StandInForNotices is { } after && after != before;
+            return StandInForNotices is { } after
+                ? after != before
+                : wasSilent && !_isSilent && before is null;
         }
     }
 

@@ -35,8 +35,8 @@ internal sealed class ShardRouter
             _ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>Is raised when a shard has got a stand-in. The notices to its silent home are lost.</summary>
-    public event Action? StandInBegun;
+    /// <summary>Is raised when a shard can be reached again, whose notices may be lost.</summary>
+    public event Action? Rerouted;
 
     public MissingHomes MissingHomes { get; }
 
@@ -120,7 +120,7 @@ internal sealed class ShardRouter
         _standIns.Tick(_shards.Where(shard => shard.Home.IsSuspected || diverted.Contains(shard))
             .Max(shard => (TimeSpan?)shard.Home.Patience));
         foreach (var shard in _shards)
-            if (diverted.Contains(shard) && shard.Update(_standIns, FindCallsOf)) StandInBegun?.Invoke();
+            if (diverted.Contains(shard) && shard.Update(_standIns, FindCallsOf)) Rerouted?.Invoke();
         MissingHomes.Tick(_shards);
         return called.Count > 0 || diverted.Count > 0 || Array.Exists(_shards, shard => !shard.Home.IsIdle);
     }

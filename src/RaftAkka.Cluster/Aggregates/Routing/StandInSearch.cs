@@ -7,6 +7,9 @@ internal sealed class StandInSearch(IShardNetwork network)
 {
     private const int IntervalTicks = 5;
 
+    // A search waits for a paused instance, and a call may need two searches within its 2 s.
+    private static readonly TimeSpan TimeoutMax = TimeSpan.FromMilliseconds(400);
+
     private IReadOnlyList<StandIn> _found = [];
     private Task<IReadOnlyList<StandIn>>? _search;
     private int _ticks;
@@ -22,7 +25,8 @@ internal sealed class StandInSearch(IShardNetwork network)
 
         if (_search is { IsCompletedSuccessfully: true }) _found = _search.Result;
         if (_search is { IsCompleted: true }) _search = null;
-        if (_ticks++ % IntervalTicks == 0) _search ??= network.FindStandInsAsync(timeout);
+        if (_ticks++ % IntervalTicks == 0)
+            _search ??= network.FindStandInsAsync(timeout < TimeoutMax ? timeout : TimeoutMax);
     }
 
     public bool Has(string instance) => _found.Any(one => one.Instance == instance);

@@ -41,7 +41,7 @@ internal sealed class AggregateRegion : IShardRoute
         network.ProbeAnswered += _router.OnProbeAnswered;
         network.EntryChanged += _router.Repeat;
         var lost = new LostNotices(delivery, services, reminders.Store, reminders.Settings);
-        _router.StandInBegun += lost.Repeat;
+        _router.Rerouted += lost.Repeat;
         instance.Closed.Closed += lost.Repeat;
         
         // Without a region, the delivery stays paused. It still lets other classes store messages to this

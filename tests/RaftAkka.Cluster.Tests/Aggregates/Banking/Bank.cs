@@ -3,7 +3,6 @@ using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Deciding;
 using RaftAkka.Cluster.Aggregates.Delivering;
 using RaftAkka.Cluster.Reminders;
-using RaftAkka.Persistence.Formats;
 using RaftAkka.TestKit;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Banking;
@@ -81,11 +80,6 @@ internal sealed class Bank : IBankNetwork, IBankServices
         Judge.Seen.Add("interest");
     }
 
-    // Some seeds' servers drop a connection that is idle for a second, which the client's keep-alives do not
-    // prevent. The next query is then lost, and a calm seed must have no such fault.
-    private static ITimer KeepConnections(SimulatedUser user, BankInstance instance) => user.Clock.CreateTimer(
-        _ => instance.Services.Journal.QueryAsync(new PingJournal(), default), null, 3 * Tick, 3 * Tick);
-
     // It outlasts the faults, until all messages have arrived.
     private async Task RunInstanceAsync(SimulatedUser user)
     {
@@ -97,7 +91,7 @@ internal sealed class Bank : IBankNetwork, IBankServices
             var clock = new SkewedClock(user.Clock) { Skew = TimeSpan.FromSeconds(user.Pick(SkewSeconds)) };
             var instance = new BankInstance(_setup, user.Client, clock, user.Random);
             _running.Add(instance);
-            using var keepAlive = _isStormy ? null : KeepConnections(user, instance);
+            using var keepAlive = _isStormy ? null : CalmSeed.KeepConnections(user);
             do
             {
                 await user.DelayAsync(Tick);

@@ -21,6 +21,7 @@ internal sealed class LogbookOffice
     private readonly bool _isStormy;
     private readonly HashSet<string> _seen;
     private VirtualSharding? _sharding;
+    private TimeSpan? _lastRemoval;
     private int _visits;
     private int _visitors;
 
@@ -35,6 +36,7 @@ internal sealed class LogbookOffice
 
     private async Task RunInstancesAsync(SimulatedUser user)
     {
+        using var keepAlive = _isStormy ? null : CalmSeed.KeepConnections(user);
         var sharding = _sharding = new VirtualSharding(user.Clock, typeof(Logbook));
         for (var number = 0; number < 3; number++) sharding.Add(user.Client, user.Random);
         for (var shard = 0; shard < VirtualSharding.Shards; shard++)
@@ -70,6 +72,7 @@ internal sealed class LogbookOffice
             Enumerable.Range(0, VirtualSharding.Shards).Where(n => sharding.Homes[n] == victim).ToList();
         sharding.Kill(victim);
         await user.DelayAsync(2 * Second);
+        _lastRemoval = user.Clock.GetElapsedTime(0);
         shards.ForEach(shard => sharding.Place(shard, home: null));
         await user.DelayAsync(Second / 2);
         shards.ForEach(
@@ -105,7 +108,7 @@ internal sealed class LogbookOffice
 
     private async Task WriteAsync(SimulatedUser user, string id)
     {
-        var calls = new List<Task>();
+        var (calls, start) = (new List<Task>(), user.Clock.GetElapsedTime(0));
         for (var line = 0; line < 6; line++)
         {
             calls.Add(TimeAsync(user, Healthy.ExecuteAsync(id, new Write($"{line}"))));
@@ -115,7 +118,8 @@ internal sealed class LogbookOffice
         await Task.WhenAll(calls);
         var lines = await Healthy.ReadAsync(id);
         _cluster.Require(CountsOnce, string.Concat(lines.Order()) == "012345", string.Concat(lines));
-        _cluster.Require(KeepsOrder, _isStormy || string.Concat(lines) == "012345", string.Concat(lines));
+        _cluster.Require(
+            KeepsOrder, MayReorder(start) || string.Concat(lines) == "012345", string.Concat(lines));
     }
 
     private async Task CheckAsync(SimulatedUser user, string id)
@@ -126,6 +130,7 @@ internal sealed class LogbookOffice
             runs++;
             return user.DelayAsync(Second / 3);
         };
+        var start = user.Clock.GetElapsedTime(0);
         var first = Healthy.ExecuteAsync(id, new WriteChecked(service, "0"));
         await user.DelayAsync(user.Random.NextDouble() * Second / 2);
         await Task.WhenAll(first, Healthy.ExecuteAsync(id, new Write("1")));
@@ -133,7 +138,7 @@ internal sealed class LogbookOffice
         _seen.Add("check");
         var lines = await Healthy.ReadAsync(id);
         _cluster.Require(CountsOnce, string.Concat(lines.Order()) == "01", string.Concat(lines));
-        _cluster.Require(KeepsOrder, _isStormy || lines[0] == "0", string.Concat(lines));
+        _cluster.Require(KeepsOrder, MayReorder(start) || lines[0] == "0", string.Concat(lines));
         _cluster.Require(RunsOnce, _isStormy || runs <= 1 + Kills() - killsBefore, $"it ran {runs} times");
 
         int Kills() => _sharding!.Nodes.Count(node => node.IsClosed);
@@ -141,14 +146,25 @@ internal sealed class LogbookOffice
 
     private async Task ForwardAsync(SimulatedUser user, string id)
     {
+        var interrupted = InterruptedClaims();
         await Healthy.ExecuteAsync(id, new Forward($"to-{id}", "0"));
         _seen.Add("message");
         if (_isStormy) return;
 
         await user.DelayAsync(2 * Second);
+
+        // As Limits says, the claim of a paused instance may wait for the end of its pause.
+        if (InterruptedClaims() > interrupted) await user.DelayAsync(2 * Second);
         var lines = await Healthy.ReadAsync($"to-{id}");
         _cluster.Require(IsPrompt, lines is ["0"], $"after 2 s, the recipient has {lines.Count} lines");
+
+        int InterruptedClaims() =>
+            _sharding!.Nodes.Where(node => !node.IsClosed).Sum(node => node.Journal.InterruptedClaims);
     }
+
+    // An attempt that goes to a dead home just before Akka removes it is lost before any silence shows. Akka
+    // then delivers the later ones first, as it does without stand-ins.
+    private bool MayReorder(TimeSpan start) => _isStormy || _lastRemoval > start;
 
     private async Task TimeAsync(SimulatedUser user, Task call)
     {

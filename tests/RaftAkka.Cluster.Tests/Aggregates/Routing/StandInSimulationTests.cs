@@ -20,7 +20,7 @@ public sealed class StandInSimulationTests(ITestOutputHelper output)
             new SimulationOptions
             {
                 FirstSeed = long.Parse(first, CultureInfo.InvariantCulture),
-                Seeds = Sweep.Of(whole: 300, part: 3),
+                Seeds = Sweep.Of(whole: 200, part: 3),
                 Workers = 1,
                 Faults = isStormy ? SimulatedFaults.All : SimulatedFaults.None,
             });

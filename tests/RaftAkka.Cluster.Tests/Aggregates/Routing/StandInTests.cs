@@ -280,6 +280,24 @@ public sealed class StandInTests : BankTest
     }
 
     [Fact]
+    public void A_notice_that_a_home_has_lost_comes_again_when_the_shard_answers()
+    {
+        Start<LogbookWithServices>();
+        var sender = IdInOtherShard("a");
+        Do(() => _sharding.Place(Caller.Router.ShardOf(sender), Other));
+        Do(() => Victim.IsClosed = true);
+        Do(Victim.Clock.Pause);
+        Send(new Forward("a", "1"), seconds: 0.1, sender);
+        Do(() => _sharding.Place(Caller.Router.ShardOf("a"), home: null));
+        Pass(seconds: 0.6);
+
+        Do(() => _sharding.Place(Caller.Router.ShardOf("a"), Other));
+        Pass(seconds: 0.2);
+
+        Assert.Empty(Pending());
+    }
+
+    [Fact]
     public void A_reminder_follows_to_the_stand_in()
     {
         Start<Logbook>();

@@ -7,7 +7,6 @@ using RaftAkka.Cluster.Aggregates.Delivering;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Routing;
 using RaftAkka.Cluster.Reminders;
-using RaftAkka.Cluster.Tests.Formation;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Routing;
 
@@ -28,15 +27,16 @@ internal sealed class VirtualNode : IShardNetwork, IShardRoute, IDisposable
     public VirtualNode(VirtualSharding sharding, string name, IRaftClient journal, Random random)
     {
         (_sharding, Name, Clock) = (sharding, name, new PausableClock(sharding.Clock));
+        Journal = new PausableJournal(journal, Clock);
         var settings = ReminderSettings.Read(Akka.Configuration.Config.Empty);
-        var services = VirtualSharding.Instance.ServicesOf(sharding.Type, journal, Clock, random, log: Log);
-        _store = VirtualSharding.Instance.StoreOf(journal, Clock, settings);
+        var services = VirtualSharding.Instance.ServicesOf(sharding.Type, Journal, Clock, random);
+        _store = VirtualSharding.Instance.StoreOf(Journal, Clock, settings);
         (_home, _standIn, _calls) = (new(services), new(services), new(services.Scheduler));
         Router = new ShardRouter(services, _calls, network: this);
         _caller = new AggregateCaller(services, _calls, Router.Send);
         var delivery = new AggregateDelivery(services, route: this, _store, settings);
         LostNotices = new LostNotices(delivery, services, _store, settings);
-        Router.StandInBegun += LostNotices.Repeat;
+        Router.Rerouted += LostNotices.Repeat;
         _ticks = Clock.CreateTimer(_ => services.Instance.Loads.Tick(), null, Tick, Tick);
         Running = delivery.RunAsync(_stop.Token);
     }
@@ -45,7 +45,7 @@ internal sealed class VirtualNode : IShardNetwork, IShardRoute, IDisposable
 
     public PausableClock Clock { get; }
 
-    public RecordedLog Log { get; } = new();
+    public PausableJournal Journal { get; }
 
     public ShardRouter Router { get; }
 
