@@ -66,7 +66,7 @@ internal sealed class CopyLoop
         return (subject, Services.Scheduler.Now - since);
     }
 
-    /// <summary>What runs goes on, and its answer is ignored.</summary>
+    /// <summary>A handler that is running continues, but its answer is ignored.</summary>
     public void SendAllHome()
     {
         while (_waiting.TryDequeue(out var query)) EndLater(query, outcome: null);
