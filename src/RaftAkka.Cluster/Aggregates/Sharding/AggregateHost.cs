@@ -42,8 +42,8 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         if (Regions.IsCompleted) return;
 
         system.Settings.InjectTopLevelFallback(Defaults);
-        var stages = new StartStages(system);
-        var akkaRegions = StartRegions(system, stages);
+        var (stages, closed) = (new StartStages(system), new ClosedConnections(system));
+        var akkaRegions = StartRegions(system, stages, closed);
         var heap = new HeapWatch(() => WorkScheduler.OfThreadPool.Post(DropIdleAggregates));
         var instance = ServicesOf(system, heap);
         var types = instance.Types.Values.ToList();
@@ -59,7 +59,7 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         var shards = types.ToDictionary(type => type.Name, type => type.Options.Shards);
         var replies = system.SystemActorOf(
             Props.Create<InstanceActor>(calls, shards).WithDeploy(Deploy.Local), InstanceActor.Name);
-        var network = new InstanceNetwork(system, replies, stages, new ClosedConnections(system));
+        var network = new InstanceNetwork(system, replies, stages, closed);
         var regions = types.ToDictionary(
             type => type.Class,
             type => new AggregateRegion(network, akkaRegions[type.Name], new(type, instance), calls));
@@ -70,14 +70,15 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         _ = TickAsync([.. regions.Values], calls, heap, instance.Loads);
     }
 
-    private Dictionary<string, AkkaRegion> StartRegions(ActorSystem system, StartStages stages)
+    private Dictionary<string, AkkaRegion> StartRegions(
+        ActorSystem system, StartStages stages, ClosedConnections closed)
     {
         var (regions, log) =
             (new Dictionary<string, AkkaRegion>(), Logging.GetLogger(system, typeof(Aggregate)));
         foreach (var one in added)
         {
             var earlier = regions.Where(other => other.Value.Collision is null).Select(other => other.Key);
-            var region = regions[one.Name] = new AkkaRegion(system, one.Name, earlier, stages);
+            var region = regions[one.Name] = new AkkaRegion(system, one.Name, earlier, stages, closed);
             if (region.Collision is { } collision) log.Warning(LogId.NamesCollide, "{0}", collision);
             if (ShardingWarnings.OfFrameSize(system, one, region) is { } frame)
                 log.Warning(LogId.SettingDoubtful, "{0}", frame);

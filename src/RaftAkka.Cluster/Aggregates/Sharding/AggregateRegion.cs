@@ -43,7 +43,7 @@ internal sealed class AggregateRegion : IShardRoute
         var lost = new LostNotices(delivery, services, reminders.Store, reminders.Settings);
         _router.Rerouted += lost.Repeat;
         instance.Closed.Closed += lost.Repeat;
-        
+
         // Without a region, the delivery stays paused. It still lets other classes store messages to this
         // one.
         reminders.Recipients.Add(delivery, region.Collision is null ? region.Actor : instance.Replies);

@@ -29,7 +29,9 @@ internal sealed class AkkaRegion
     /// <param name="name">The aggregate's name.</param>
     /// <param name="earlier">The names of the classes that were added before it, and have a region.</param>
     /// <param name="stages">Tells which instances get shards.</param>
-    public AkkaRegion(ActorSystem system, string name, IEnumerable<string> earlier, StartStages stages)
+    /// <param name="closed">Tells when no shard can move.</param>
+    public AkkaRegion(ActorSystem system, string name, IEnumerable<string> earlier, StartStages stages,
+        ClosedConnections closed)
     {
         var config = Defaults.WithFallback(system.Settings.Config.GetConfig("akka.cluster.sharding"));
         var settings = ClusterShardingSettings.Create(
@@ -42,7 +44,8 @@ internal sealed class AkkaRegion
         Actor = Collision is not null ? system.DeadLetters : sharding.Start(
             type, Props.Create<ShardActor>(_shards.Task).WithDeploy(Deploy.Local), settings,
             new ActorPerShard(),
-            new ReadyFirstAllocation(sharding.DefaultShardAllocationStrategy(settings), stages.Of),
+            new ReadyFirstAllocation(
+                sharding.DefaultShardAllocationStrategy(settings), stages.Of, closed.HasAny),
             ShardActor.HandOff);
     }
 

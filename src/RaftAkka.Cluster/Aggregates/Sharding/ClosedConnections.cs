@@ -28,6 +28,8 @@ internal sealed class ClosedConnections
     /// <summary>Is raised when a member's open connection closes.</summary>
     public event Action? Closed;
 
+    public bool HasAny() => !_closed.IsEmpty;
+
     public bool Contains(Address member) => _closed.ContainsKey(member);
 
     private bool IsMember(Address address) =>

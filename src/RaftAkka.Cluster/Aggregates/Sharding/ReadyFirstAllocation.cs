@@ -10,7 +10,8 @@ namespace RaftAkka.Cluster.Aggregates.Sharding;
 /// Lets Akka's strategy choose only among the instances whose start has come furthest. The handlers of
 /// a starting instance may lack what they need, such as a view that is still being built.
 /// </summary>
-internal sealed class ReadyFirstAllocation(IShardAllocationStrategy akkas, Func<Address, StartStage> stageOf)
+internal sealed class ReadyFirstAllocation(
+    IShardAllocationStrategy akkas, Func<Address, StartStage> stageOf, Func<bool> hasClosedConnection)
     : IActorSystemDependentAllocationStrategy
 {
     public void Start(ActorSystem system) =>
@@ -23,6 +24,9 @@ internal sealed class ReadyFirstAllocation(IShardAllocationStrategy akkas, Func<
     public Task<IImmutableSet<string>> Rebalance(
         Allocations currentShardAllocations, IImmutableSet<string> rebalanceInProgress)
     {
+        // A move waits for each member's consent, and Akka only learns of a crash seconds later.
+        if (hasClosedConnection()) return Task.FromResult<IImmutableSet<string>>([]);
+
         // In a cold start, an instance may get shards before any is ready, and then stay unready for long.
         var eligible = EligibleIn(currentShardAllocations);
         var misplaced = currentShardAllocations.RemoveRange(eligible.Keys).Values.SelectMany(shards => shards)
