@@ -39,8 +39,16 @@ public sealed class ThreeServersTests(SharedCluster servers) : IClassFixture<Sha
         {
             await client.Keys.PutAsync("key", $"{number}");
             Assert.Equal($"{number}", (await client.Keys.GetAsync("key"))?.ValueText);
-            Assert.NotNull(await client.Keys.WithReads(ReadConsistency.Stale).GetAsync("key"));
+
+            // The third server may not have the first write yet, but none has a later one.
+            var stale = await client.Keys.WithReads(ReadConsistency.Stale).GetAsync("key");
+            Assert.Contains(stale?.ValueText ?? "0", Enumerable.Range(0, number + 1).Select(n => $"{n}"));
         }
+
+        await Within.Eventually(
+            "a stale read has the last write",
+            () => client.Keys.WithReads(ReadConsistency.Stale).GetAsync("key"),
+            found => found?.ValueText == "99");
     }
 
     [FactOn(Systems.WithLoopbackRange)]
