@@ -119,7 +119,7 @@ internal sealed class VirtualNode : IShardNetwork, IShardRoute, IDisposable
     public Task<ShardHome?> FindHomeAsync(int shard) =>
         Task.FromResult<ShardHome?>(_sharding.Homes[shard] switch
         {
-            null => _sharding.Untold is { } home ? new UntoldHome($"{home.Name}{VirtualSharding.Region}") : null,
+            null => _sharding.Untold is { } home ? new UntoldHome(home.Name + VirtualSharding.Region) : null,
             { IsClosed: true } home => new ClosedHome(home.Name),
             var home => new ConnectedHome(home.Name),
         });
