@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Plants a bug in each rule of docs/building/entities.md in turn, and fails unless the generated entities notice it.
+# Plants a bug in each rule of docs/reference/entities.md in turn, and fails unless the generated entities notice it.
 # It changes one source file at a time, and puts it back.
 set -eu -o pipefail
 cd "$(dirname "$0")/../.."

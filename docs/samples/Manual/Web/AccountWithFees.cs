@@ -4,7 +4,7 @@ namespace Counting;
 
 public sealed record WithdrawWithFee(string Id, int Amount, int Fee);
 
-/// <summary>The write of two events in docs/building/entities.md.</summary>
+/// <summary>The write of two events in docs/reference/entities.md.</summary>
 public sealed class AccountWithFees : PersistentEntity<AccountState>
 {
     public AccountWithFees(string id) : base($"account-{id}", new AccountState(100, 0))
