@@ -4,12 +4,16 @@ using RaftAkka.Typed.Json;
 
 namespace RaftAkka.Persistence.Tests.StoredFormat;
 
-/// <summary>Holds docs/reference/stored-values.md against the real writer.</summary>
+/// <summary>
+/// Holds docs/reference/stored-values.md and docs/internals/value-format.md against the real writer.
+/// </summary>
 public sealed class FormatPageTests(TypedSystem system) : IClassFixture<TypedSystem>
 {
+    private static readonly string[] Pages = ["stored-values.md", "value-format.md"];
+
     private static readonly string[][] Rows =
     [
-        .. File.ReadLines(Path.Combine(AppContext.BaseDirectory, "stored-values.md"))
+        .. Pages.SelectMany(page => File.ReadLines(Path.Combine(AppContext.BaseDirectory, page)))
             .Where(line => line.StartsWith('|'))
             .Select(line => line.Replace("`", "").Split('|', StringSplitOptions.TrimEntries)[1..^1]),
     ];
