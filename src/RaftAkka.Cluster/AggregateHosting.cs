@@ -33,7 +33,8 @@ public static class AggregateHosting
             .Select(service => (AggregateRegistration)service.ImplementationInstance!).ToList();
         added.Check(earlier);
         if (earlier is [])
-            services.AddSingleton<AggregateHost>()
+            services.AddSingleton<AggregateHost>().AddSingleton<HostStart>()
+                .AddHostedService(provider => provider.GetRequiredService<HostStart>())
                 .AddHealthChecks().AddCheck<AggregateHealth>(AggregateHealth.Name);
 
         return services.AddSingleton(added).AddSingleton<IAggregateClient<TAggregate>>(provider =>

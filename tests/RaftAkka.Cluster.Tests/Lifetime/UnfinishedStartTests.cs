@@ -2,9 +2,11 @@ using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RaftAkka.Cluster.Tests.Aggregates.Hosted;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Testing.Harness;
+using RaftAkka.Typed;
 
 namespace RaftAkka.Cluster.Tests.Lifetime;
 
@@ -22,6 +24,12 @@ public sealed class UnfinishedStartTests : IDisposable
     public enum Ending
     {
         Timeout,
+        HttpTimeout,
+        OwnTokenBesideAggregates,
+        StartupTimeout,
+        BackgroundFailure,
+        CanceledToken,
+        CanceledTokenBesideAggregates,
         StopApplication,
         Terminate,
         Signal,
@@ -29,18 +37,25 @@ public sealed class UnfinishedStartTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [FactOn(Systems.Linux)]
-    public async Task A_timeout_ends_the_process_with_an_error()
+    [TheoryOn(Systems.Linux)]
+    [InlineData(Ending.Timeout)]
+    [InlineData(Ending.HttpTimeout)]
+    [InlineData(Ending.OwnTokenBesideAggregates)]
+    [InlineData(Ending.StartupTimeout)]
+    [InlineData(Ending.BackgroundFailure)]
+    public async Task A_failure_ends_the_process_with_an_error(Ending ending)
     {
-        var ended = await ChildProcess.RunAsync(LaunchOf(Ending.Timeout));
+        var ended = await ChildProcess.RunAsync(LaunchOf(ending));
 
         Assert.NotEqual(0, ended.Status);
-        Assert.Contains("Another service has not answered.", ended.Error, StringComparison.Ordinal);
+        Assert.Contains("CanceledException", ended.Error, StringComparison.Ordinal);
     }
 
     [TheoryOn(Systems.Linux)]
     [InlineData(Ending.StopApplication)]
     [InlineData(Ending.Terminate)]
+    [InlineData(Ending.CanceledToken)]
+    [InlineData(Ending.CanceledTokenBesideAggregates)]
     public async Task The_applications_own_stop_ends_the_process_with_0(Ending ending)
     {
         var ended = await ChildProcess.RunAsync(LaunchOf(ending));
@@ -60,14 +75,25 @@ public sealed class UnfinishedStartTests : IDisposable
         Assert.Equal((0, ""), (ended.Status, ended.Error));
     }
 
-    internal static Task RunApplicationAsync(Ending ending, string directory)
+    internal static async Task RunApplicationAsync(Ending ending, string directory)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddPatientAkka("shop", akka => Copies.Quiet(akka)
             .AddHocon("akka.raft-cluster.stop-delay = 0 s", HoconAddMode.Prepend)
+            .WithTypedValues(new TypedValueOptions(typeof(Course).Assembly)
+            {
+                Includes = type => type.Namespace == typeof(Course).Namespace,
+            })
             .WithRaftCluster(cluster => cluster.DataDirectory = directory));
-        builder.Services.AddHostedService(services => new WarmUp(ending, services));
-        return builder.Build().RunAsync();
+        if (ending is Ending.OwnTokenBesideAggregates or Ending.CanceledTokenBesideAggregates)
+            builder.Services.AddAggregate<Course>("course");
+        if (ending is Ending.BackgroundFailure) builder.Services.AddHostedService<Failing>();
+        builder.Services.Configure<HostOptions>(host => host.StartupTimeout =
+            ending is Ending.StartupTimeout ? TimeSpan.FromSeconds(1) : TimeSpan.FromHours(1));
+
+        using var run = new CancellationTokenSource();
+        builder.Services.AddHostedService(services => new WarmUp(ending, services, run));
+        await builder.Build().RunAsync(run.Token);
     }
 
     private Launch LaunchOf(Ending ending) => new(
@@ -77,7 +103,13 @@ public sealed class UnfinishedStartTests : IDisposable
         Folder = _folder.Path,
     };
 
-    private sealed class WarmUp(Ending ending, IServiceProvider services) : IHostedService
+    private sealed class Failing : BackgroundService
+    {
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) => throw new IOException();
+    }
+
+    private sealed class WarmUp(Ending ending, IServiceProvider services, CancellationTokenSource run)
+        : IHostedService
     {
         public async Task StartAsync(CancellationToken cancellationToken)
         {
@@ -86,6 +118,13 @@ public sealed class UnfinishedStartTests : IDisposable
             {
                 case Ending.Timeout:
                     throw new TaskCanceledException("Another service has not answered.");
+                case Ending.HttpTimeout:
+                    throw new TaskCanceledException("", new TimeoutException(), new CancellationToken(true));
+                case Ending.OwnTokenBesideAggregates:
+                    throw new OperationCanceledException(new CancellationToken(true));
+                case Ending.CanceledToken or Ending.CanceledTokenBesideAggregates:
+                    await run.CancelAsync();
+                    break;
                 case Ending.StopApplication:
                     services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
                     break;

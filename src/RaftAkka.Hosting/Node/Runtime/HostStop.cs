@@ -5,7 +5,6 @@ using Akka.DependencyInjection;
 using Akka.Event;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Options;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Platform;
@@ -39,14 +38,16 @@ internal sealed class HostStop
     private readonly Func<TimeSpan> _delay;
     private readonly NodeRuntime _runtime;
     private readonly CoordinatedShutdown _shutdown;
+    private readonly UnfinishedStart _start;
     private readonly bool _replacesAkkasHook;
     private volatile bool _hasSigterm;
 
-    private HostStop(ActorSystem system, IServiceProvider services, Func<TimeSpan> delay)
+    private HostStop(
+        ActorSystem system, IServiceProvider services, HostSettings settings, Func<TimeSpan> delay)
     {
         (_system, _delay) = (system, delay);
         _host = services.GetService<IHostApplicationLifetime>();
-        _hostTimeout = ShutdownTimeoutOf(services.GetService);
+        (_hostTimeout, _start) = (settings.ShutdownTimeout, new UnfinishedStart(services, settings));
         (_runtime, _shutdown) = (NodeRuntime.Of(system), CoordinatedShutdown.Get(system));
 
         // An application's setting may equal ours, so this compares the objects.
@@ -62,14 +63,15 @@ internal sealed class HostStop
     public static void Order(ActorSystem system, Func<TimeSpan> delay)
     {
         var services = ApplicationSystem.ServicesOf(system);
-        if (OptionOf(services.GetService, "ServicesStopConcurrently") is true)
+        var settings = new HostSettings(services.GetService);
+        if (settings.ServicesStopConcurrently)
             Logging.GetLogger(system, typeof(HostStop)).Warning(
                 LogId.SettingDoubtful,
                 "HostOptions.ServicesStopConcurrently is on, so the actor system stops while the web server "
                 + "and other hosted services may still use it. Their open calls then fail, some with an "
                 + "unknown outcome. Turn the option off.");
 
-        var stop = new HostStop(system, services, delay);
+        var stop = new HostStop(system, services, settings, delay);
         var signal = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => stop.OnSignal());
         var hangUp = stop._replacesAkkasHook && !WasHangUpTaken.Value
             ? PosixSignalRegistration.Create(PosixSignal.SIGHUP, stop.OnHangUp)
@@ -104,7 +106,7 @@ internal sealed class HostStop
         if (host is not { ApplicationStopped.IsCancellationRequested: false }) return;
 
         var shutdown = CoordinatedShutdown.Get(system);
-        var hostTimeout = ShutdownTimeoutOf(setup.Value.DependencyResolver.GetService);
+        var hostTimeout = new HostSettings(setup.Value.DependencyResolver.GetService).ShutdownTimeout;
         var (ended, overdue) = (system.WhenTerminated, new Lazy<Task>(() => Task.Delay(hostTimeout)));
         host.ApplicationStopping.Register(() => _ = overdue.Value);
         host.ApplicationStopped.Register(() =>
@@ -132,21 +134,6 @@ internal sealed class HostStop
 
     private static object? HookIn(Config config) =>
         HoconTree.Find(config.Root, HookKey)?.Values.FirstOrDefault();
-
-    private static TimeSpan ShutdownTimeoutOf(Func<Type, object?> findService) =>
-        OptionOf(findService, "ShutdownTimeout") is TimeSpan { Ticks: >= 0 } timeout
-            ? timeout
-            : Timeout.InfiniteTimeSpan;
-
-    // HostOptions is in the host's own assembly, which Akka.Hosting and this package do not depend on.
-    private static object? OptionOf(Func<Type, object?> findService, string name)
-    {
-        var type = Type.GetType("Microsoft.Extensions.Hosting.HostOptions, Microsoft.Extensions.Hosting");
-        var options = type is null ? null : findService(typeof(IOptions<>).MakeGenericType(type));
-        return options is IOptions<object> { Value: var host }
-            ? type?.GetProperty(name)?.GetValue(host)
-            : null;
-    }
 
     // Each signal has a thread of its own, so this wait blocks no pool, and a second signal ends it.
     private void OnSignal()
@@ -178,28 +165,25 @@ internal sealed class HostStop
     private void OnHostStopping()
     {
         _runtime.BeginStop();
-        if (!_host!.ApplicationStarted.IsCancellationRequested && IsStopRequested())
-        {
-            AppDomain.CurrentDomain.UnhandledException += OnStartCanceled;
-            _host.ApplicationStopped.Register(
-                () => AppDomain.CurrentDomain.UnhandledException -= OnStartCanceled);
-        }
-
+        if (!_host!.ApplicationStarted.IsCancellationRequested) ExitIfStartIsCanceled(_host);
         _ = StopUnlessHostDoesAsync();
     }
 
-    // After a failed start, RunAsync disposes the host's container. That terminates the actor system, and
-    // Akka.Hosting then calls StopApplication. A requested stop comes before the disposal.
-    private bool IsStopRequested() =>
-        _hasSigterm || FindHost(DependencyResolver.For(_system).Resolver) is not null;
-
     // A stop during the start makes the host throw from Main, and the process would abort.
-    private void OnStartCanceled(object sender, UnhandledExceptionEventArgs unhandled)
+    private void ExitIfStartIsCanceled(IHostApplicationLifetime host)
     {
-        if (unhandled.ExceptionObject is not OperationCanceledException) return;
+        var isFailure = _hasSigterm ? _ => false : _start.Examine();
+        AppDomain.CurrentDomain.UnhandledException += OnUnhandled;
+        host.ApplicationStopped.Register(() => AppDomain.CurrentDomain.UnhandledException -= OnUnhandled);
 
-        StopActorSystem();
-        Environment.Exit(Environment.ExitCode);
+        void OnUnhandled(object sender, UnhandledExceptionEventArgs unhandled)
+        {
+            if (unhandled.ExceptionObject is not OperationCanceledException thrown || isFailure(thrown))
+                return;
+
+            StopActorSystem();
+            Environment.Exit(Environment.ExitCode);
+        }
     }
 
     // An open stream can hold the web server for the host's whole time, and a program that waits for its
