@@ -156,13 +156,13 @@ internal sealed class CopyLoop
     private async ValueTask<SizedState?> ReadAsync(LocalQuery query)
     {
         SizedState before;
-        List<byte[]>? writes;
+        ReadOnlyMemory<byte> writes;
         lock (Table.Gate)
         {
             if (_running != query || !_copy.IsWatched) return null;
 
             (before, writes) = (_copy.Sized, Table.TakeWrites(_copy));
-            if (writes is null) return before;
+            if (writes.IsEmpty) return before;
 
             _computesSince = Services.Scheduler.Now;
         }

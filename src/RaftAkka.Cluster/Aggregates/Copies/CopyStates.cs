@@ -33,12 +33,12 @@ internal static class CopyStates
 
     /// <summary>Applies the events of writes, as a replay does.</summary>
     public static async ValueTask<SizedState?> ApplyAsync(
-        EngineServices services, StateCopy copy, SizedState before, List<byte[]> writes)
+        EngineServices services, StateCopy copy, SizedState before, ReadOnlyMemory<byte> writes)
     {
         try
         {
             await using var scoped = await services.Type.CreateAsync().ConfigureAwait(false);
-            var after = Apply(services.Instance.Events, scoped.Aggregate, copy.Name, before, writes);
+            var after = Apply(services.Instance.Events, scoped.Aggregate, copy.Name, before, writes.Span);
             services.Storing.InitialState.RequireUnchanged();
             return after?.AddedBytes > after?.MeasuredBytes + UnmeasuredBytesMax
                 ? Measure(services, after.Value.State)
@@ -51,24 +51,21 @@ internal static class CopyStates
     }
 
     private static SizedState? Apply(
-        EventCodec codec, Aggregate aggregate, byte[] name, SizedState before, List<byte[]> writes)
+        EventCodec codec, Aggregate aggregate, byte[] name, SizedState before, ReadOnlySpan<byte> writes)
     {
         var (value, highest, added) = (before.State.Value, before.State.Highest, before.AddedBytes);
         var decoder = new EventDecoder(codec.Payloads);
         using var record = new Packer();
-        foreach (var write in writes)
+        for (var events = new Unpacker(writes); events.HasMore;)
         {
-            for (var events = new Unpacker(write); events.HasMore;)
-            {
-                // The load may have read from a server that was ahead of this replica.
-                var next = EventFields.Read(ref events);
-                if (next.SequenceNr <= highest) continue;
-                if (next.SequenceNr != ++highest) return null;
+            // The load may have read from a server that was ahead of this replica.
+            var next = EventFields.Read(ref events);
+            if (next.SequenceNr <= highest) continue;
+            if (next.SequenceNr != ++highest) return null;
 
-                record.Clear().Bytes(name).Raw(next.Whole);
-                value = codec.Apply(aggregate, value, decoder.Read(record.Written));
-                added += next.Whole.Length;
-            }
+            record.Clear().Bytes(name).Raw(next.Whole);
+            value = codec.Apply(aggregate, value, decoder.Read(record.Written));
+            added += next.Whole.Length;
         }
 
         return new(before.State with { Value = value, Highest = highest }, before.MeasuredBytes, added);

@@ -22,10 +22,9 @@ namespace RaftAkka.Cluster.Aggregates.Copies;
 internal sealed class CopyTable(WorkScheduler scheduler, long bytesMax) : IReplicaWatcher
 {
     private const int CopyBytes = 256;
-    private const int WriteBytes = 32;
 
-    // A load goes on when its queries have gone to the home, so no budget of requests limits the loads. The
-    // commands of this instance's own aggregates wait behind them in the limiter.
+    // If a load is slow, its queries go to the home, but the load continues. So loads could pile up without a
+    // limit, and hold up the commands of this instance's own aggregates, which share their limiter.
     private const int LoadsMax = 256;
 
     // Beyond this size and that of its state, an unread copy is dropped: a load costs less than its writes.
@@ -81,11 +80,11 @@ internal sealed class CopyTable(WorkScheduler scheduler, long bytesMax) : IRepli
     public int CountOf(AggregateType type) => _states.GetValueOrDefault(type);
 
     /// <summary>The caller must apply the writes, and then call <see cref="Keep"/>.</summary>
-    public List<byte[]>? TakeWrites(StateCopy copy)
+    public ReadOnlyMemory<byte> TakeWrites(StateCopy copy)
     {
         var writes = copy.Writes;
         Bytes -= copy.WritesBytes;
-        (copy.Writes, copy.WritesBytes) = (null, 0);
+        copy.Writes = default;
         return writes;
     }
 
@@ -165,15 +164,24 @@ internal sealed class CopyTable(WorkScheduler scheduler, long bytesMax) : IRepli
         foreach (var decision in StoredDecision.ReadAll(write.Decisions)) events.Raw(decision.Events.Span);
         if (events.Length == 0) return true;
 
-        var bytes = WriteBytes + events.Length;
-        var waiting = copy.WritesBytes + bytes;
-        if (Bytes + bytes > bytesMax || waiting > ShareMax) return false;
+        var before = copy.Writes;
+        var waiting = before.Count + events.Length;
         if (waiting > UnreadBytesMax + copy.Sized.Bytes && scheduler.Now - copy.LastUse >= UnreadAfter)
             return false;
 
-        (copy.Writes ??= []).Add(events.ToArray());
-        copy.WritesBytes = waiting;
-        Bytes += bytes;
+        // One array for all events spares the garbage collector, which would move an object for each write.
+        var array = before.Array ?? [];
+        if (waiting > array.Length)
+        {
+            var room = Math.Min(ShareMax, bytesMax - Bytes + array.Length);
+            if (waiting > room) return false;
+
+            Array.Resize(ref array, (int)Math.Min(room, Math.Max(waiting, 2L * array.Length)));
+            Bytes += array.Length - copy.WritesBytes;
+        }
+
+        events.Written.CopyTo(array.AsSpan(before.Count));
+        copy.Writes = new(array, 0, waiting);
         return true;
     }
 

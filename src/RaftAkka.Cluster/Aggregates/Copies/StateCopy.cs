@@ -45,10 +45,10 @@ internal sealed class StateCopy(AggregateType type, byte[] name)
     /// <summary>The default unless the phase is <see cref="CopyPhase.Current"/>.</summary>
     public SizedState Sized { get; set; }
 
-    /// <summary>The events of each write that waits for the next query; null for none.</summary>
-    public List<byte[]>? Writes { get; set; }
+    /// <summary>The events that wait for the next query. They fill the start of their array.</summary>
+    public ArraySegment<byte> Writes { get; set; }
 
-    public long WritesBytes { get; set; }
+    public int WritesBytes => Writes.Array?.Length ?? 0;
 
     public TimeSpan LastUse { get; set; }
 }
