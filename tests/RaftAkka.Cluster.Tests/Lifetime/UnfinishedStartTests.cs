@@ -23,11 +23,12 @@ public sealed class UnfinishedStartTests : IDisposable
 
     public enum Ending
     {
-        Timeout,
         HttpTimeout,
         OwnTokenBesideAggregates,
         StartupTimeout,
-        BackgroundFailure,
+        StartupTimeoutBesideWorker,
+        WorkerFailure,
+        WorkerTimeout,
         CanceledToken,
         CanceledTokenBesideAggregates,
         StopApplication,
@@ -38,11 +39,12 @@ public sealed class UnfinishedStartTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [TheoryOn(Systems.Linux)]
-    [InlineData(Ending.Timeout)]
     [InlineData(Ending.HttpTimeout)]
     [InlineData(Ending.OwnTokenBesideAggregates)]
     [InlineData(Ending.StartupTimeout)]
-    [InlineData(Ending.BackgroundFailure)]
+    [InlineData(Ending.StartupTimeoutBesideWorker)]
+    [InlineData(Ending.WorkerFailure)]
+    [InlineData(Ending.WorkerTimeout)]
     public async Task A_failure_ends_the_process_with_an_error(Ending ending)
     {
         var ended = await ChildProcess.RunAsync(LaunchOf(ending));
@@ -87,9 +89,10 @@ public sealed class UnfinishedStartTests : IDisposable
             .WithRaftCluster(cluster => cluster.DataDirectory = directory));
         if (ending is Ending.OwnTokenBesideAggregates or Ending.CanceledTokenBesideAggregates)
             builder.Services.AddAggregate<Course>("course");
-        if (ending is Ending.BackgroundFailure) builder.Services.AddHostedService<Failing>();
-        builder.Services.Configure<HostOptions>(host => host.StartupTimeout =
-            ending is Ending.StartupTimeout ? TimeSpan.FromSeconds(1) : TimeSpan.FromHours(1));
+        if (ending is not Ending.StartupTimeout) builder.Services.AddHostedService(_ => new Worker(ending));
+        var isOverdue = ending is Ending.StartupTimeout or Ending.StartupTimeoutBesideWorker;
+        builder.Services.Configure<HostOptions>(
+            host => host.StartupTimeout = TimeSpan.FromSeconds(isOverdue ? 3 : 3_600));
 
         using var run = new CancellationTokenSource();
         builder.Services.AddHostedService(services => new WarmUp(ending, services, run));
@@ -103,9 +106,18 @@ public sealed class UnfinishedStartTests : IDisposable
         Folder = _folder.Path,
     };
 
-    private sealed class Failing : BackgroundService
+    private static TaskCanceledException NewHttpTimeout() =>
+        new("", new TimeoutException(), new CancellationToken(canceled: true));
+
+    private sealed class Worker(Ending ending) : BackgroundService
     {
-        protected override Task ExecuteAsync(CancellationToken stoppingToken) => throw new IOException();
+        protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+        {
+            if (ending is Ending.WorkerFailure) throw new IOException();
+            if (ending is Ending.WorkerTimeout) throw NewHttpTimeout();
+
+            await new TaskCompletionSource().Task.WaitAsync(stoppingToken);
+        }
     }
 
     private sealed class WarmUp(Ending ending, IServiceProvider services, CancellationTokenSource run)
@@ -116,12 +128,10 @@ public sealed class UnfinishedStartTests : IDisposable
             Console.WriteLine(Waiting);
             switch (ending)
             {
-                case Ending.Timeout:
-                    throw new TaskCanceledException("Another service has not answered.");
                 case Ending.HttpTimeout:
-                    throw new TaskCanceledException("", new TimeoutException(), new CancellationToken(true));
+                    throw NewHttpTimeout();
                 case Ending.OwnTokenBesideAggregates:
-                    throw new OperationCanceledException(new CancellationToken(true));
+                    throw new OperationCanceledException(new CancellationToken(canceled: true));
                 case Ending.CanceledToken or Ending.CanceledTokenBesideAggregates:
                     await run.CancelAsync();
                     break;

@@ -12,36 +12,51 @@ namespace RaftAkka.Hosting.Runtime;
 /// <param name="settings">The host's options.</param>
 internal sealed class UnfinishedStart(IServiceProvider services, HostSettings settings)
 {
+    // Only AddAggregate registers it, because WithRaftCluster cannot add a service.
     private readonly HostStart? _start = services.GetService<HostStart>();
+
+    // Without the start's token, only a timeout that names itself proves a failure.
+    private bool IsKnownUncanceled => _start is { Token.IsCancellationRequested: false };
 
     /// <summary>Call it when the host begins to stop.</summary>
     /// <returns>Tells whether the exception that ends the process is a failure.</returns>
     public Func<OperationCanceledException, bool> Examine()
     {
-        List<IHostedService> hosted;
+        bool hasFailed;
         try
         {
-            hosted = [.. services.GetServices<IHostedService>()];
+            var workers = services.GetServices<IHostedService>().OfType<BackgroundService>();
+            hasFailed = settings.BackgroundFailureStopsHost && workers.Any(HasFailed);
         }
         catch (ObjectDisposedException)
         {
             // Nobody has called StopApplication. The start has thrown, and RunAsync has disposed the host.
             // That terminates the actor system, and Akka.Hosting then stops the application.
-            var mayBeOverdue = MayBeOverdue();
-            return thrown => mayBeOverdue || IsTimeout(thrown) || !IsCanceled(thrown);
+            hasFailed = IsKnownUncanceled || MayBeOverdue();
         }
 
-        var hasFailedService = settings.BackgroundFailureStopsHost
-            && hosted.Exists(service => service is BackgroundService { ExecuteTask.IsFaulted: true });
-        return thrown => hasFailedService || IsTimeout(thrown);
+        return thrown => hasFailed || IsTimeout(thrown);
     }
 
     private static bool IsTimeout(OperationCanceledException thrown) =>
         thrown.InnerException is TimeoutException;
 
-    // WithRaftCluster cannot add a service. Without the start's token, a service's own one looks the same.
-    private bool IsCanceled(OperationCanceledException thrown) =>
-        (_start?.Token ?? thrown.CancellationToken).IsCancellationRequested;
+    // The host calls StopApplication if a worker throws, also if the start's token has canceled it.
+    private bool HasFailed(BackgroundService worker)
+    {
+        if (worker.ExecuteTask is not { IsCompleted: true, IsFaulted: false } ended)
+            return worker.ExecuteTask is { IsFaulted: true };
+
+        try
+        {
+            ended.GetAwaiter().GetResult();
+            return false;
+        }
+        catch (OperationCanceledException thrown)
+        {
+            return IsTimeout(thrown) || IsKnownUncanceled || MayBeOverdue();
+        }
+    }
 
     // The host cancels the same token at its StartupTimeout, and does not tell when that began to run.
     private bool MayBeOverdue()
