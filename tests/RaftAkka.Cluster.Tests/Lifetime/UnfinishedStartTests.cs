@@ -2,7 +2,8 @@ using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using RaftAkka.Cluster.Tests.Aggregates.Hosted;
+using RaftAkka.Cluster.Tests.Aggregates.Routing;
+using RaftAkka.Hosting;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Testing.Harness;
@@ -82,13 +83,13 @@ public sealed class UnfinishedStartTests : IDisposable
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddPatientAkka("shop", akka => Copies.Quiet(akka)
             .AddHocon("akka.raft-cluster.stop-delay = 0 s", HoconAddMode.Prepend)
-            .WithTypedValues(new TypedValueOptions(typeof(Course).Assembly)
+            .WithTypedValues(new TypedValueOptions(typeof(Logbook).Assembly)
             {
-                Includes = type => type.Namespace == typeof(Course).Namespace,
+                Includes = type => type.Namespace == typeof(Logbook).Namespace,
             })
             .WithRaftCluster(cluster => cluster.DataDirectory = directory));
         if (ending is Ending.OwnTokenBesideAggregates or Ending.CanceledTokenBesideAggregates)
-            builder.Services.AddAggregate<Course>("course");
+            builder.Services.AddAggregate<Logbook>("log");
         if (ending is not Ending.StartupTimeout) builder.Services.AddHostedService(_ => new Worker(ending));
         var isOverdue = ending is Ending.StartupTimeout or Ending.StartupTimeoutBesideWorker;
         builder.Services.Configure<HostOptions>(
