@@ -15,7 +15,10 @@ internal sealed class LostNotices(
     AggregateDelivery delivery, EngineServices services, ReminderStore store, ReminderSettings settings)
 {
     // A silence is noticed well within this time.
-    private static readonly TimeSpan Recent = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan RecentMin = TimeSpan.FromSeconds(3);
+
+    // After a long silence, an older claim may be lost, too. One that is due so soon can wait.
+    private static readonly TimeSpan Soon = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
@@ -70,7 +73,8 @@ internal sealed class LostNotices(
     {
         var next = Math.Min(store.Now.UtcTicks, store.JournalClock.Ticks ?? long.MaxValue)
             + settings.MinBackoff.Ticks;
-        var query = new ListClaimedOnce(_queue, Since: next - Recent.Ticks, Before: next + Pause.Ticks);
+        var recent = Math.Max(RecentMin.Ticks, (settings.MinBackoff - Soon).Ticks);
+        var query = new ListClaimedOnce(_queue, Since: next - recent, Before: next + Pause.Ticks);
         do
         {
             var page = await services.Journal.QueryAsync(query, default).ConfigureAwait(false);

@@ -59,7 +59,7 @@ internal sealed class ShardNetwork : IShardNetwork
 
     public bool AreAllReachable => _cluster.State.Unreachable.Count == 0;
 
-    // A region only ends its stop when its buffer is empty.
+    // A probe can wait in the region's buffer, and a region only ends its stop when that is empty.
     public bool CanProbe => !_entry.IsOwn || _shutdown.ShutdownReason is null;
 
     private List<Member> Hosts =>
@@ -134,7 +134,8 @@ internal sealed class ShardNetwork : IShardNetwork
 
     private static string NameOf(int shard) => shard.ToString(CultureInfo.InvariantCulture);
 
-    // After a crash, the coordinator may be gone, and places no shard in any case. So this asks the others.
+    // After a crash, the coordinator may be gone. And even if it runs, it places no shard until the crashed
+    // member is removed. So this asks the other instances.
     private async Task<ShardHome?> SearchHomeAsync(int shard)
     {
         var hosts = Hosts;
