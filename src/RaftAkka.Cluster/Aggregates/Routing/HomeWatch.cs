@@ -15,9 +15,10 @@ internal sealed class HomeWatch(int shard, IShardNetwork network) : ICallRoute
     private const int TicksBeforeProbe = 3;
 
     // A probe gets twice the time of the last answer, within these limits. So a slow link or an overloaded
-    // home is passed over once, and then only if it needs more than the upper limit.
+    // home is passed over once, and then only if it needs more than the upper limit. That limit leaves a
+    // query the time to wait for its own replica first.
     private const int PatienceMin = 5;
-    private const int PatienceMax = 24;
+    private const int PatienceMax = 18;
 
     private const int ProbeInterval = 5;
 
@@ -35,13 +36,15 @@ internal sealed class HomeWatch(int shard, IShardNetwork network) : ICallRoute
     private int? _probeAge;
     private bool _isProbeBuffered;
     private bool _hasHome;
+    private bool _wasUsed;
+    private bool _isDoubted;
     private Task<ShardHome?>? _search;
 
     // After a crash, a home is missing for a while before Akka has another. This outlasts that time.
     private ShardHome? _lastFound;
 
     /// <summary>Whether it has nothing to find out.</summary>
-    public bool IsIdle => _quietTicks == 0 && !_hasNotice && _probeAge is null;
+    public bool IsIdle => _quietTicks == 0 && !NeedsProbe && _probeAge is null;
 
     /// <summary>Whether a probe has had no answer so far.</summary>
     public bool IsSuspected => _quietTicks > TicksBeforeProbe;
@@ -62,12 +65,17 @@ internal sealed class HomeWatch(int shard, IShardNetwork network) : ICallRoute
 
     public string? Problem { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    private bool NeedsProbe => _hasNotice || _isDoubted;
+
     public void OnReply() => Volatile.Write(ref _hasReply, true);
 
     public void OnProbeAnswered() => Volatile.Write(ref _hasProbeAnswer, true);
 
     /// <summary>A notice has no reply, so only a probe shows that its home is there.</summary>
     public void OnNotice() => _hasNotice = true;
+
+    /// <summary>Has the home probed, unless the shard is unused, which a probe would place.</summary>
+    public void Doubt() => _isDoubted = _wasUsed;
 
     /// <param name="hasCalls">Whether a call waits for the home.</param>
     public void Tick(bool hasCalls)
@@ -81,7 +89,8 @@ internal sealed class HomeWatch(int shard, IShardNetwork network) : ICallRoute
         }
 
         var hasAnswer = Interlocked.Exchange(ref _hasReply, false) || hasProbeAnswer;
-        if (hasAnswer || !(hasCalls || _hasNotice || _probeAge is not null))
+        _wasUsed |= hasAnswer;
+        if (hasAnswer || !(hasCalls || NeedsProbe || _probeAge is not null))
         {
             EndSuspicion();
             return;
@@ -110,7 +119,7 @@ internal sealed class HomeWatch(int shard, IShardNetwork network) : ICallRoute
 
     private void Probe()
     {
-        _hasNotice = false;
+        (_hasNotice, _isDoubted) = (false, false);
         _probeAge ??= 0;
         _isProbeBuffered = IsSuspected && !_hasHome;
         network.Probe(shard);

@@ -21,6 +21,7 @@ internal sealed class ShardRouter
     // An idle class has no timer.
     private bool _isTicking;
     private bool _wasUsed;
+    private bool _hadSilentShard;
 
     public ShardRouter(EngineServices services, CallTable calls, IShardNetwork network)
     {
@@ -117,12 +118,22 @@ internal sealed class ShardRouter
             if (shard.Home.IsSilent || !shard.HasOneWay) diverted.Add(shard);
         }
 
+        DoubtAllAtFirstSilence();
         _standIns.Tick(_shards.Where(shard => shard.Home.IsSuspected || diverted.Contains(shard))
             .Max(shard => (TimeSpan?)shard.Home.Patience));
         foreach (var shard in _shards)
             if (diverted.Contains(shard) && shard.Update(_standIns, FindCallsOf)) Rerouted?.Invoke();
         MissingHomes.Tick(_shards);
         return called.Count > 0 || diverted.Count > 0 || Array.Exists(_shards, shard => !shard.Home.IsIdle);
+    }
+
+    // The silent instance has further shards. If it was also the leader, their messages only come after the
+    // election, and should then find their stand-ins at once.
+    private void DoubtAllAtFirstSilence()
+    {
+        var hasSilentShard = Array.Exists(_shards, shard => shard.Home.IsSilent);
+        if (hasSilentShard && !_hadSilentShard) Array.ForEach(_shards, shard => shard.Home.Doubt());
+        _hadSilentShard = hasSilentShard;
     }
 
     private ShardRoute? ShardOf(ICallRoute? route) => route switch

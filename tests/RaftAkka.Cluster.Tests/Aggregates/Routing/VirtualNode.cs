@@ -28,7 +28,7 @@ internal sealed class VirtualNode : IShardNetwork, IShardRoute, IDisposable
     {
         (_sharding, Name, Clock) = (sharding, name, new PausableClock(sharding.Clock));
         Journal = new PausableJournal(journal, Clock);
-        var settings = ReminderSettings.Read(Akka.Configuration.Config.Empty);
+        var settings = sharding.Reminders;
         var services = VirtualSharding.Instance.ServicesOf(sharding.Type, Journal, Clock, random);
         _store = VirtualSharding.Instance.StoreOf(Journal, Clock, settings);
         (_home, _standIn, _calls) = (new(services), new(services), new(services.Scheduler));

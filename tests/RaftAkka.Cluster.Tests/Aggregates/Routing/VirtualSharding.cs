@@ -1,11 +1,13 @@
+using Akka.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Cluster.Reminders;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Routing;
 
 /// <summary>Takes the place of Akka: the homes of the shards, and links that keep their order.</summary>
-internal sealed class VirtualSharding(TimeProvider clock, Type aggregate)
+internal sealed class VirtualSharding(TimeProvider clock, Type aggregate, ReminderSettings? reminders = null)
 {
     public const int Shards = 6;
     public const string Region = "/region";
@@ -14,6 +16,8 @@ internal sealed class VirtualSharding(TimeProvider clock, Type aggregate)
         new(type => type.Namespace == typeof(Logbook).Namespace);
 
     private readonly List<(VirtualNode From, int Shard, Action<VirtualNode> Arrive)> _buffered = [];
+
+    public ReminderSettings Reminders { get; } = reminders ?? ReminderSettings.Read(Config.Empty);
 
     public TimeProvider Clock => clock;
 
