@@ -1,5 +1,7 @@
 using Akka.Hosting;
+using RaftAkka.Cluster.Groups;
 using RaftAkka.Settings;
+using RaftAkka.Tls;
 
 namespace RaftAkka.Cluster;
 
@@ -27,9 +29,16 @@ internal static class ApplicationTransport
         }
         """;
 
-    /// <exception cref="RaftConfigurationException">The application uses Akka's TLS.</exception>
-    public static void AddTo(AkkaConfigurationBuilder builder)
+    /// <summary>Chooses the transport if the option or a secret asks for it.</summary>
+    /// <param name="builder">The builder of the application's actor system.</param>
+    /// <param name="section">The node's settings.</param>
+    /// <param name="option">The option's value.</param>
+    /// <exception cref="RaftConfigurationException">Other settings exclude the transport.</exception>
+    public static void AddTo(AkkaConfigurationBuilder builder, ClusterSection section, bool? option)
     {
+        if (SecretSettings.IsSet(section.Secret.Config)) AddSecret(builder, section, option);
+        else if (option != true) return;
+
         // The transport also refuses a setting that comes later, but Akka wraps that exception three times.
         if (builder.Configuration.Value.GetBoolean(SslKey))
             throw new RaftConfigurationException("The option UseRaftTransport", [
@@ -38,5 +47,22 @@ internal static class ApplicationTransport
             ]);
 
         builder.AddHocon(Choice, HoconAddMode.Prepend).AddHocon(Defaults, HoconAddMode.Append);
+    }
+
+    private static void AddSecret(AkkaConfigurationBuilder builder, ClusterSection section, bool? option)
+    {
+        var mistakes = new List<string>();
+        if (option == false)
+            mistakes.Add(
+                "UseRaftTransport is false, but only RaftAkka's transport can secure Akka.Remote's port with "
+                + "a secret. Remove that option, or the secret.");
+        if (builder.Configuration.Value.GetBoolean(SslKey))
+            mistakes.Add(
+                $"{SslKey} is on, but a secret brings its own TLS. Turn it off, or remove the secret.");
+        SettingRules.Require("The secret", mistakes);
+
+        // The transport reads the top level. Akka would wrap its exceptions, so the check comes now.
+        builder.AddHocon(section.Secret.Config, HoconAddMode.Prepend);
+        TlsSettings.From(builder.Configuration.Value);
     }
 }

@@ -116,7 +116,8 @@ public static class RaftClusterHosting
         if (!Inspection.IsRunning) configure?.Invoke(options);
         builder.AddHocon(options.Values.At(ClusterPlan.Section), HoconAddMode.Prepend);
 
-        var location = new NodeLocation(new ClusterSection(builder.Configuration.Value));
+        var section = new ClusterSection(builder.Configuration.Value);
+        var location = new NodeLocation(section);
         builder.AddSetup(location).AddHocon(location.Published, HoconAddMode.Prepend);
         if (location.DataDirectory is { } directory)
             builder.AddHocon(
@@ -124,7 +125,7 @@ public static class RaftClusterHosting
         if (location.IsEmbedded) builder.AddHocon(LoneNode.BreakerSettings, HoconAddMode.Append);
         if (location.HasOnlyIPv6())
             builder.AddHocon("akka.remote.dot-netty.tcp.dns-use-ipv6 = true", HoconAddMode.Append);
-        if (options.UseRaftTransport == true) ApplicationTransport.AddTo(builder);
+        ApplicationTransport.AddTo(builder, section, options.UseRaftTransport);
         DeclareServers(builder, location);
         var (bound, reached) = location.RemotingHosts();
         var published = bound == reached ? "" : $", public-hostname = \"{reached}\"";

@@ -1,6 +1,7 @@
 using Akka.Persistence.Hosting;
 using Microsoft.Extensions.Configuration;
 using RaftAkka.Cluster.Groups;
+using RaftAkka.Hocon;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Settings;
 
@@ -28,7 +29,12 @@ public sealed class RaftClusterOptions
         .Text("backup.restore", o => o.BackupRestore, (o, x) => o.BackupRestore = x)
         .Switch("auto-initialize", o => o.AutoInitialize, (o, x) => o.AutoInitialize = x)
         .Switch(key: null, o => o.UseRaftTransport, (o, x) => o.UseRaftTransport = x)
-        .Switch(SettingKeys.ReadBack, o => o.ReadBack, (o, x) => o.ReadBack = x);
+        .Switch(SettingKeys.ReadBack, o => o.ReadBack, (o, x) => o.ReadBack = x)
+        .Switch(ClusterPlan.RequireTls, o => o.RequireTls, (o, x) => o.RequireTls = x)
+        .Text(key: null, o => o.Secret, (o, x) => o.Secret = x)
+        .Text(key: null, o => o.SecretFile, (o, x) => o.SecretFile = x)
+        .Value(o => EvenIfEmpty(SettingKeys.Secret, nameof(Secret), o.Secret))
+        .Value(o => EvenIfEmpty(SettingKeys.SecretFile, nameof(SecretFile), o.SecretFile));
 
     private readonly SectionValues _configured = new();
 
@@ -75,9 +81,26 @@ public sealed class RaftClusterOptions
     /// <summary>
     /// Whether the application's Akka.Remote uses RaftAkka's transport, which takes less CPU time than
     /// DotNetty. Instances with and without it work together. With Akka's <c>enable-ssl</c>, the start fails.
-    /// Default false.
+    /// Default false, but true with a <see cref="Secret"/>.
     /// </summary>
     public bool? UseRaftTransport { get; set; }
+
+    /// <summary>
+    /// The output of <c>raftakka secret</c>, the same on all instances. It turns on mutual TLS for Raft's
+    /// port and Akka.Remote's, and each holder is an administrator. To rotate it, list several with commas:
+    /// the first signs, and all are trusted. The start fails with an empty text, with <c>raft.tls</c>, with
+    /// Akka's <c>enable-ssl</c>, or if <see cref="UseRaftTransport"/> is false. Default: none.
+    /// </summary>
+    public string? Secret { get; set; }
+
+    /// <summary>A file with the <see cref="Secret"/>, which is read at the start. Default: none.</summary>
+    public string? SecretFile { get; set; }
+
+    /// <summary>
+    /// If true, a node with <see cref="Servers"/> starts only if both Raft's port and Akka.Remote's have TLS.
+    /// If false, it does not warn that neither has. Default: it starts, and warns.
+    /// </summary>
+    public bool? RequireTls { get; set; }
 
     /// <summary>Adds event adapters and a health check to the journal. Default: none.</summary>
     public Action<AkkaPersistenceJournalBuilder>? Journal { get; set; }
@@ -94,4 +117,8 @@ public sealed class RaftClusterOptions
             .OfGroup().Read(section);
         return new SectionCheck(section, _configured, root).RequireValidValues();
     }
+
+    // An empty variable must not turn TLS off, so its reader gets the value, and refuses it.
+    private static NamedValue? EvenIfEmpty(string key, string name, string? text) =>
+        text is null ? null : new(key, name, HoconTree.FromText(text));
 }

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using RaftAkka.Hocon;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Settings;
@@ -55,8 +56,9 @@ internal sealed class CompanionOptions(IServiceProvider services, Config applica
         var chosen = Choose(
             nameof(RaftClientOptions), ofGroup?.GetSection(ConfiguredOptions.Client), code.ConfigFile, Read,
             plan => (plan.Config, $"{plan.Settings.Cluster}, {plan.Settings.Group}"));
-        if (ofGroup is not null && !TlsSettings.IsOn(chosen.Config) && LosesTls(ofGroup, chosen.Config))
-            warn($"The client runs without TLS. {ofGroup.Path}:Tls is for a server; use Client:Tls.");
+        if (ofGroup is not null && !TlsSettings.IsOn(chosen.Config)
+            && LostTls(ofGroup, chosen.Config) is { } key)
+            warn($"The client runs without TLS. {ofGroup.Path}:{key} is for a server; use Client:{key}.");
         return chosen;
 
         ClientPlan? Read(IConfigurationSection? section, List<string> mistakes)
@@ -90,7 +92,7 @@ internal sealed class CompanionOptions(IServiceProvider services, Config applica
             mistakes.Add($"{section.Path} says {describe(plan).Identity}, but HOCON says {identity}.");
 
         // The section's file may turn TLS on, too.
-        if (LosesTls(section, config) || (section["ConfigFile"] is not null && fileInCode is null))
+        if (LostTls(section, config) is not null || (section["ConfigFile"] is not null && fileInCode is null))
             throw new RaftConfigurationException(owner, mistakes);
 
         warn($"Raft ignores the whole section {section.Path} of the configuration, because code and HOCON "
@@ -98,7 +100,13 @@ internal sealed class CompanionOptions(IServiceProvider services, Config applica
         return without;
     }
 
-    // Whether the section has settings of TLS that a start with only this HOCON would lack.
+    // The section's key with a secret or settings of TLS that a start with only this HOCON would lack.
+    private static string? LostTls(IConfigurationSection section, Config hocon) =>
+        section.GetSection("Secret").AsEnumerable().Any(one => SecretMask.IsIn(one.Value ?? "")) ? "Secret"
+        : section.GetSection("SecretFile").Exists() ? "SecretFile"
+        : LosesTls(section, hocon) ? "Tls"
+        : null;
+
     private static bool LosesTls(IConfigurationSection section, Config hocon)
     {
         var tls = section.GetSection("Tls");

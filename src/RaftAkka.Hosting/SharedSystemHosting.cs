@@ -240,11 +240,13 @@ public static class SharedSystemHosting
         return builder.WithStart((system, _) => NodeRuntime.Of(system).Groups.StartInside(settings(system), drainTimeout));
     }
 
-    // The transport reads raft.tls from the configuration of the actor system, and not from the file of a server or client.
-    private static AkkaConfigurationBuilder WithTlsOf(this AkkaConfigurationBuilder builder, Config config) =>
-        config.HasPath("raft.tls")
-            ? builder.AddHocon(ConfigSections.Part(config, "raft.tls"), HoconAddMode.Prepend)
-            : builder;
+    // The transport reads these from the configuration of the actor system, and not from the file of a server or client.
+    private static AkkaConfigurationBuilder WithTlsOf(this AkkaConfigurationBuilder builder, Config config)
+    {
+        foreach (var path in SettingKeys.OfSecret.Append("tls").Select(key => $"raft.{key}").Where(config.HasPath))
+            builder.AddHocon(ConfigSections.Part(config, path), HoconAddMode.Prepend);
+        return builder;
+    }
 
     private static Config ConfigOf(AkkaConfigurationBuilder builder) =>
         builder.Configuration.HasValue ? builder.Configuration.Value : Config.Empty;

@@ -45,7 +45,8 @@ internal static class JournalProgram
                 read.Ids(), read.Events(), read.Snapshots(), read.LastOffset(), ReminderVerb.Make(console),
                 new ProjectionVerbs(console).Make(), new ViewVerbs(console).Make(),
                 EraseVerbs.Erase(console), EraseVerbs.Purge(console),
-                CopyVerbs.Export(console), CopyVerbs.Import(console), CertificateVerbs.Make(console, Name),
+                CopyVerbs.Export(console), CopyVerbs.Import(console),
+                SecretVerb.Make(console, Name), CertificateVerbs.Make(console, Name),
             ],
             [$"{Name} node hocon/node1.conf", $"{Name} events --seed 127.0.0.1:4051 account-7"])
         {

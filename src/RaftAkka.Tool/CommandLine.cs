@@ -55,6 +55,7 @@ internal sealed class CommandLine
         _root.Add(DataVerbs.Restore(console));
         _root.Add(BackupsVerbs.Make(console, "raftakka", journal: null, BackupsTakeVerb.Make(console)));
         _root.Add(RecoverVerb.Make(console));
+        _root.Add(SecretVerb.Make(console, "raftakka"));
         _root.Add(CertificateVerbs.Make(console, "raftakka"));
         _root.Add(BenchVerb.Make(services));
         _root.Add(CompletionVerb.Make(console, _root));

@@ -9,6 +9,9 @@ public sealed class CheckVerbTests : IDisposable
     private const string Node =
         """raft { cluster-id = c, id = n1, data-directory = d, members += { id = n1, address = "h:1" } }""";
 
+    private const string Digits = "000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f";
+    private const string Secret = $"raftakka1_{Digits}7a9035fb";
+
     private readonly string _folder = Directory.CreateTempSubdirectory("raftakka-check-").FullName;
 
     private string FilePath => Path.Combine(_folder, "n.conf");
@@ -120,6 +123,62 @@ public sealed class CheckVerbTests : IDisposable
 
         Assert.Contains("raft.tls.password = \"(hidden)\"", called.Out, StringComparison.Ordinal);
         Assert.DoesNotContain("sesame", called.Out + called.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData($"raft.secret = {Secret}", 0, "TLS is on, with the secret's fingerprint 6dbbc905.")]
+    [InlineData($"s = {Secret}, raft.secret = [${{s}}]", 0, "raft.secret = \"(hidden)\"")]
+    [InlineData("raft.secret-file = secret", 0, "fingerprint 6dbbc905")]
+    [InlineData($"raft.secret = {Secret}, raft.tls.certificate = n1.pem", 0, "certificate has no effect")]
+    [InlineData($"raft.backup.target = {Secret}", 0, "raftakka1_(hidden)")]
+    [InlineData($"raft {{ secret = {Secret}, etcd {{ listen = \"h:2\", insecure = on }} }}", 0, "TLS is on")]
+    [InlineData($"raft {{ secret = {Secret}, etcd.listen = \"h:2\" }}", 2, "raft.etcd.insecure = on")]
+    [InlineData($"raft.secret = {Secret}, {Tcp}.enable-ssl = on", 2, "enable-ssl is on")]
+    [InlineData($"secret = {Secret}", 2, "secret is outside raft, so TLS would be off")]
+    [InlineData($"raft.secrets = {Secret}", 2, "Did you mean raft.secret?")]
+    [InlineData($"raft.secret {Secret}", 2, "is a key without a value")]
+    [InlineData($"raft.secret = ${{{Secret}}}", 2, "neither a key of the file")]
+    [InlineData($"include \"{Secret}\"", 2, "does not exist")]
+    [InlineData("raft.secret-file = n.conf", 2, "is not a secret")]
+    public void A_clusters_secret_is_checked_and_never_shown(string line, int status, string expected)
+    {
+        File.WriteAllText(Path.Combine(_folder, "secret"), $"{Secret}\r\n");
+
+        var called = Check(line);
+
+        Assert.Contains(expected, called.Out + called.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain(Digits[..16], called.Out + called.Error, StringComparison.Ordinal);
+        Assert.Equal(status, called.Status);
+    }
+
+    [Fact]
+    public void A_secret_is_refused_as_an_argument()
+    {
+        File.WriteAllText(FilePath, Node);
+
+        var called = new Calling().With("check", FilePath, "--set", $"raft.secret={Secret}");
+
+        Assert.Equal(2, called.Status);
+        Assert.StartsWith("raftakka: --set takes no secret", called.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("keys = ${?NO_SUCH_PREFIX}", true)]
+    [InlineData("keys = ${?prefix}", false)]
+    [InlineData("", false)]
+    public void A_rule_that_has_lost_its_keys_with_a_variable_causes_a_warning(string keys, bool warns)
+    {
+        new Calling().With("cert", "ca", "--dir", _folder);
+        new Calling().With("cert", "node", "n1", "h", "--dir", _folder);
+
+        var called = Check($$"""
+            prefix = "orders/"
+            raft.tls { enabled = on, certificate = n1.pem, key = n1.key, authorities = [ca.pem] }
+            raft.tls.access = [{ names = ["CN=orders"], roles = [read], {{keys}} }]
+            """);
+
+        Assert.Equal(0, called.Status);
+        Assert.Equal(warns, called.Error.Contains("rule 1, permits all keys", StringComparison.Ordinal));
     }
 
     [Fact]

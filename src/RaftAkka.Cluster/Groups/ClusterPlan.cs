@@ -13,6 +13,7 @@ internal sealed class ClusterPlan
     public const string Section = "akka.raft-cluster";
     public const string Owner = $"The section {Section} (here called raft)";
     public const string StopDelay = "stop-delay";
+    public const string RequireTls = "require-tls";
     public const string JournalFolder = JournalDirectory.JournalFolder;
     public const string StoreGroup = JournalDirectory.StoreFolder;
 
@@ -41,6 +42,9 @@ internal sealed class ClusterPlan
     }
 
     public string ClusterId { get; }
+
+    /// <inheritdoc cref="ClusterSection.RequiresTls"/>
+    public bool? RequiresTls => _section.RequiresTls;
 
     /// <inheritdoc cref="NodeLocation.Address"/>
     public string? Address => _location.Address;

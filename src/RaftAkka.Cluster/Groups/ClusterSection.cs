@@ -1,10 +1,12 @@
 using Akka.Configuration;
+using RaftAkka.Hocon;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
+using RaftAkka.Tls;
 
 namespace RaftAkka.Cluster.Groups;
 
@@ -19,6 +21,7 @@ internal sealed class ClusterSection
     private static readonly Config InspectedNode = $$"""
         {{ClusterPlan.Section}} {
           servers = ["127.0.0.1:1"], id = "", data-directory = "", address = "", listen = "", config-file = ""
+          secret = off, secret-file = off
         }
         """;
 
@@ -31,10 +34,14 @@ internal sealed class ClusterSection
         var section = application.GetConfig(ClusterPlan.Section)?.Root;
         var own = new SettingReader(section, SettingKeys.Root, mistakes);
 
-        // The empty defaults must not hide the values of the file.
-        Values = SettingValues.InSection(section)
-            .Without(key => key == ClusterPlan.StopDelay || !own.Has(key));
         var file = (files ?? new()).Load(own.Text("config-file"), mistakes);
+        Secret = SecretAmong(SettingValues.InSection(section), file, new(application));
+
+        // The empty defaults must not hide the values of the file.
+        var chosen = SettingValues.InSection(section)
+            .Without(key => key is ClusterPlan.StopDelay or ClusterPlan.RequireTls || !own.Has(key));
+        Values = new(new SettingLayers(Secret, chosen).Config);
+        RequiresTls = own.Has(ClusterPlan.RequireTls) ? own.Boolean(ClusterPlan.RequireTls, true) : null;
         var inFile = new SettingReader(file.Section, SettingKeys.Root, mistakes);
         Servers = ServerList.Split(Source("servers").Texts("servers"));
         (ClusterId, Address, Listen) = (Text("cluster-id"), Text("address"), Text("listen"));
@@ -63,6 +70,12 @@ internal sealed class ClusterSection
     /// <summary>The values of the section for both groups.</summary>
     public SettingValues Values { get; }
 
+    /// <summary>The two settings of the secret, for both groups and for Akka.Remote.</summary>
+    public SettingValues Secret { get; }
+
+    /// <summary>Whether both ports must have TLS; null if the user has not decided.</summary>
+    public bool? RequiresTls { get; }
+
     public IReadOnlyList<string> Servers { get; }
 
     public string? ClusterId { get; }
@@ -77,4 +90,14 @@ internal sealed class ClusterSection
 
     /// <summary>Whether servers that are all empty may begin a new journal.</summary>
     public bool MayBegin { get; }
+
+    // Both settings come from the first source that has one, so that a secret replaces a weaker secret-file.
+    private static SettingValues SecretAmong(params SettingValues[] sources)
+    {
+        foreach (var section in sources.Select(source => source.Section))
+            if (SettingKeys.OfSecret.Any(key => HoconTree.Find(section, key) is not null))
+                return SettingValues.InSection(HoconTree.FromPaths(SettingKeys.OfSecret.Select(key =>
+                    (key, HoconTree.Find(section, key) ?? HoconTree.FromText(SecretSettings.Off)))));
+        return SettingValues.None;
+    }
 }

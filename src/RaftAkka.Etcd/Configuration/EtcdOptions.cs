@@ -172,6 +172,15 @@ public sealed partial class EtcdOptions
             && host != "localhost"
             && !(IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address)))
             reader.Refuse("skip-auth", $"is on, which would open {Listen} to all. Listen on 127.0.0.1.");
+        if (SecretSettings.IsSet(config) && !Insecure)
+        {
+            reader.Refuse(
+                "listen",
+                "is set, but etcd's clients cannot use a secret. Use raft.tls in place of the secret, or set "
+                + "raft.etcd.insecure = on, which opens the endpoint to all who can reach it.");
+            return;
+        }
+
         if (ClientCertificates) return;
 
         if (Insecure)

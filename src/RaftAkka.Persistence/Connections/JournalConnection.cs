@@ -192,6 +192,11 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         var files = new ConfigFiles();
         var plan = GroupPlan.Read(Settings, plugin, files);
         var node = NodePlan.OfJournal(plugin, [plan.Server], application, files);
+        if (!plan.IsEmbedded)
+            new ApplicationPorts(application, plan.Client.Config, plan.Server?.Settings)
+            {
+                CureOfRaft = $"Set secret or tls in the section {plugin}.",
+            }.Watch();
         var started = StartHost(plan.Within(node), files);
         if (plan.IsEmbedded && application.Settings.HasCluster)
             SettingWarnings.Log(application, [

@@ -4,12 +4,13 @@ using RaftAkka.Hosting.Plans;
 using RaftAkka.Settings;
 using RaftAkka.Tcp;
 using RaftAkka.Tls;
+using RaftAkka.Tool.Cli;
 
 namespace RaftAkka.Tool.Cluster;
 
 /// <summary>The settings of a client: its file, with the overrides of the command line.</summary>
 /// <param name="Settings">The client's settings.</param>
-/// <param name="Config">The whole file, including Akka's settings; empty without a file.</param>
+/// <param name="Config">The whole file, including Akka's settings, and the environment's secret.</param>
 internal sealed record ClientFile(RaftClientSettings Settings, Config Config)
 {
     /// <summary>What is suspicious in the settings, but may be meant.</summary>
@@ -18,6 +19,7 @@ internal sealed record ClientFile(RaftClientSettings Settings, Config Config)
     /// <exception cref="RaftAkka.Settings.RaftConfigurationException">The file has mistakes.</exception>
     public static ClientFile Load(ClientTarget target)
     {
+        var secret = SecretVariables.Read();
         if (target.ConfigFile is null)
             return new ClientFile(
                 new RaftClientSettings
@@ -27,10 +29,10 @@ internal sealed record ClientFile(RaftClientSettings Settings, Config Config)
                     Seeds = target.Seeds,
                     ReadFrom = target.ReadFrom ?? default,
                 },
-                Config.Empty);
+                secret.Config);
 
         Config defaults = target.FallbackCluster is { } name ? $"raft.cluster-id = {name}" : Config.Empty;
-        return From(RaftConfigFile.Load(target.ConfigFile, defaults), target);
+        return From(RaftConfigFile.Load(target.ConfigFile, defaults).Below(secret), target);
     }
 
     public static ClientFile From(RaftConfigFile file, ClientTarget target)

@@ -54,7 +54,7 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool U
     {
         var defaults = machine.Defaults.WithFallback("raft.schedule-collections = on");
         var file = RaftConfigFile.Load(arguments.File, defaults);
-        return file.Below(NodeOverrides.Read(arguments, file.Config));
+        return file.Below(SecretVariables.Read()).Below(NodeOverrides.Read(arguments, file.Config));
     }
 
     public static NodeFile From(RaftConfigFile file, NodeArguments arguments, NodeMachine machine)

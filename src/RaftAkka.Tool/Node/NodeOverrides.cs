@@ -41,8 +41,14 @@ internal static partial class NodeOverrides
             if (setting.Split('=', 2) is not [var key, var value] || string.IsNullOrWhiteSpace(key))
                 throw ToolException.Usage("--set needs a key and a value, such as --set snapshots.keep=3.");
 
+            var name = NameOf(key.Trim());
+            if (name.Split(':')[0].Equals(SettingKeys.Secret, StringComparison.OrdinalIgnoreCase))
+                throw ToolException.Usage(
+                    "--set takes no secret, because other users can see a process's arguments. Set the "
+                    + $"variable {SecretVariables.Secret}, or use --set secret-file=FILE.");
+
             // A password may begin with a space, so only the form "key = value" loses it.
-            given[$"{Section}:{NameOf(key.Trim())}"] = char.IsWhiteSpace(key[^1]) ? value.TrimStart() : value;
+            given[$"{Section}:{name}"] = char.IsWhiteSpace(key[^1]) ? value.TrimStart() : value;
         }
 
         var configuration = arguments.Configuration ?? ReadConfiguration(Environment.CurrentDirectory);

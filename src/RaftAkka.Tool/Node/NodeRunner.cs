@@ -170,7 +170,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
 
         Log(format, LogLevel.WarningLevel,
             $"Server {file.Settings.Server} listens on {open} without TLS, so everyone who can connect may read and change all data. "
-            + "Turn on raft.tls, or let only trusted machines reach the port.");
+            + "Set a secret or turn on raft.tls, or let only trusted machines reach the port.");
     }
 
     private void SayReady(RaftNodeSettings settings)

@@ -3,6 +3,7 @@ using Akka.Configuration.Hocon;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Settings;
+using RaftAkka.Tls;
 
 namespace RaftAkka.Tool.Output;
 
@@ -14,7 +15,8 @@ internal static class EffectiveSettings
     public static IEnumerable<string> Lines(Config config, IEnumerable<string> keys)
     {
         var defaults = AkkaValues.Defaults;
-        var ofRaft = keys.Select(key => $"raft.{key}").Concat(PathsBelow(defaults, "raft.tls"));
+        var ofRaft = keys.Concat(SettingKeys.OfSecret).Select(key => $"raft.{key}")
+            .Concat(PathsBelow(defaults, "raft.tls"));
 
         // Keys without a default belong to plugins or the application, and may hold any secret.
         var ofAkka = SettingKeys.OfAkka.Select(key => $"raft.{key}").Append("akka")
@@ -26,9 +28,9 @@ internal static class EffectiveSettings
             var written = HoconTree.Find(config.Root, path);
             var isSet = written is not null && !IsEmpty(written);
             var value = isSet ? written! : HoconTree.Find(defaults, path)!;
-            var text = isSet && path.EndsWith("password", StringComparison.Ordinal)
-                ? "\"(hidden)\""
-                : HoconWriter.Write(value);
+            var isHidden = (isSet && path.EndsWith("password", StringComparison.Ordinal))
+                || (path == $"raft.{SettingKeys.Secret}" && SecretSettings.IsSet(value));
+            var text = isHidden ? "\"(hidden)\"" : SecretMask.Apply(HoconWriter.Write(value));
             yield return HoconTree.OriginOf(value) is { } origin
                 ? $"{path} = {text}   # {MessageText.Line(origin.ToString())}"
                 : $"{path} = {text}";

@@ -50,9 +50,9 @@ internal static class CheckVerb
         var verb = new Verb(
             "check",
             "Checks a settings file and its certificates, without starting anything. The command prints the "
-                + "effective settings, except for passwords. It also shows how a server with these settings "
-                + "would divide its memory. Exit status 0: the file is valid, possibly with warnings; 2: the "
-                + "file has errors.",
+                + "effective settings, except for passwords and secrets. It also shows how a server with "
+                + "these settings would divide its memory. Exit status 0: the file is valid, possibly with "
+                + "warnings; 2: the file has errors.",
             $"{program} check hocon/node1.conf",
             $"{program} check hocon/cluster.conf --id n2 --data /var/lib/raft/n2")
         {
@@ -95,12 +95,15 @@ internal static class CheckVerb
         if (uses.Count > 0)
             console.Error.WriteLine(MessageText.Line(
                 $"{file.Path} is valid for {string.Join(" and ", uses.Select(use => use.Name))}. "
-                + $"TLS is {(TlsSettings.IsOn(file.Config) ? "on" : "off")}."));
+                + $"TLS is {Describe(TlsSettings.From(uses[0].Config))}."));
         foreach (var journal in journals)
             console.Error.WriteLine($"Only the memory of {journal.Name} was planned. The application checks "
                 + "its settings when it starts.");
         return ExitCode.Done;
     }
+
+    private static string Describe(TlsSettings? tls) =>
+        tls is null ? "off" : tls.HasSecret ? $"on, with the secret's fingerprint {tls.Fingerprints}" : "on";
 
     // An application's file starts a server for each section of our plugin that has a data directory.
     private static List<PlannedGroup> JournalsIn(RaftConfigFile file)

@@ -23,6 +23,9 @@ internal sealed class TcpForwarder : IDisposable
     /// <summary>Whether new connections pass through a <see cref="SlowLink"/>.</summary>
     public bool IsSlow { get; init; }
 
+    /// <summary>Gets the bytes of both directions, a list of chunks for each; null to keep none.</summary>
+    public ConcurrentBag<ConcurrentQueue<byte[]>>? Capture { get; init; }
+
     public int Connections => _callers.Count;
 
     /// <summary>Breaks the open connections. New ones are passed on again.</summary>
@@ -58,7 +61,20 @@ internal sealed class TcpForwarder : IDisposable
     }
 
     private Task CopyAsync(Stream from, Stream to, CancellationToken stop) =>
-        IsSlow ? SlowLink.CopyAsync(from, to, stop) : from.CopyToAsync(to, stop);
+        IsSlow ? SlowLink.CopyAsync(from, to, stop)
+        : Capture is null ? from.CopyToAsync(to, stop)
+        : CaptureAsync(from, to, stop);
+
+    private async Task CaptureAsync(Stream from, Stream to, CancellationToken stop)
+    {
+        var (chunks, buffer) = (new ConcurrentQueue<byte[]>(), new byte[64 << 10]);
+        Capture!.Add(chunks);
+        while (await from.ReadAsync(buffer, stop) is > 0 and var count)
+        {
+            chunks.Enqueue(buffer[..count]);
+            await to.WriteAsync(buffer.AsMemory(0, count), stop);
+        }
+    }
 
     private async Task PassOnAsync(TcpClient caller, CancellationToken stop)
     {

@@ -168,7 +168,7 @@ public sealed class TlsCredentialTests : StillTestKit
     [Fact]
     public void Clients_can_have_another_certificate_and_the_password_is_not_printed()
     {
-        const string Servers = """enabled = on, certificate = "n1.pem", password = secret, authorities = "ca.pem" """;
+        const string Servers = """enabled = on, certificate = "n1.pem", password = sesame, authorities = "ca.pem" """;
 
         var same = TlsSettings.From(ConfigurationFactory.ParseString($"raft.tls {{ {Servers} }}"))!;
         var other = TlsSettings.From(ConfigurationFactory.ParseString(
@@ -179,7 +179,7 @@ public sealed class TlsCredentialTests : StillTestKit
         Assert.EndsWith("/clients.pem", Assert.Single(other.ForClients().Authorities), StringComparison.Ordinal);
         Assert.Null(other.ForClients().Password);
         Assert.EndsWith("/n1.pem", other.Certificate, StringComparison.Ordinal);
-        Assert.DoesNotContain("secret", $"{other}", StringComparison.Ordinal);
+        Assert.DoesNotContain("sesame", $"{other}", StringComparison.Ordinal);
     }
 
     private TlsCredentialStore Store(string name, CertificateFolder? files = null)

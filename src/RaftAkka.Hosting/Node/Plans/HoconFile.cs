@@ -1,6 +1,7 @@
 using Akka.Configuration.Hocon;
 using RaftAkka.Hocon;
 using RaftAkka.Settings;
+using RaftAkka.Tls;
 
 namespace RaftAkka.Hosting.Plans;
 
@@ -18,6 +19,7 @@ internal static class HoconFile
         if (NativeLimits.IsNative) NativeLimits.Check(root, findings);
         SettingRules.Require(path, findings.Mistakes);
         AnchorTls(root, HomeOf(path));
+        AnchorSecretFile(root, HomeOf(path));
         return new(root.ToConfig()) { Home = HomeOf(path), Warnings = findings.Warnings };
     }
 
@@ -82,5 +84,13 @@ internal static class HoconFile
         if (written is null || written.IsString())
             tls.Items["directory"] = HoconTree.FromText(
                 Path.Combine(home, written?.GetString() ?? ""), HoconTree.OriginOf(written));
+    }
+
+    private static void AnchorSecretFile(HoconValue root, string home)
+    {
+        var written = HoconTree.Find(root, $"raft.{SettingKeys.SecretFile}");
+        if (SecretSettings.IsSet(written) && HoconTree.ExactText(written!)?.Trim() is { Length: > 0 } path)
+            root.GetChildObject("raft").GetObject().Items[SettingKeys.SecretFile] =
+                HoconTree.FromText(Path.Combine(home, path), HoconTree.OriginOf(written));
     }
 }

@@ -70,7 +70,7 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
 
     /// <summary>Adds the settings of a server, and of TLS.</summary>
     public SettingsSection OfServer() => Section(nameof(RaftNodeSettings.Members), ReadMembers)
-        .Section("Tls", ReadTls).Rows(SettingTables.Node.Settings);
+        .OfTls().Rows(SettingTables.Node.Settings);
 
     /// <summary>Adds the settings of etcd's endpoint.</summary>
     public SettingsSection OfEtcd() =>
@@ -78,7 +78,7 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
 
     /// <summary>Adds the settings of a client, and of TLS.</summary>
     public SettingsSection OfClient() => Add(nameof(RaftClientSettings.Seeds), ReadSeeds)
-        .Section("Tls", ReadTls).Rows(SettingTables.Client.Settings);
+        .OfTls().Rows(SettingTables.Client.Settings);
 
     /// <summary>
     /// Adds the settings of a server, and below <c>Client</c> those that only its client has.
@@ -135,7 +135,8 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
     private void Refuse(IConfigurationSection section, string mistake) =>
         found.Mistakes.Add($"{section.Path} {mistake}");
 
-    private void ReadTls(IConfigurationSection section) => TakeOver(section, "tls");
+    private SettingsSection OfTls() => Section("Tls", section => TakeOver(section, "tls"))
+        .Value("Secret", SettingKeys.Secret).Value("SecretFile", SettingKeys.SecretFile);
 
     // The reader of that section of HOCON checks the keys.
     private void TakeOver(IConfigurationSection section, string key)

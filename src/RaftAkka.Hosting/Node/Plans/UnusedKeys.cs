@@ -32,6 +32,8 @@ internal static class UnusedKeys
                 findings.Refuse(value, $"{name} has no effect. Write raft, in lower case.");
             else if (key == "tls" && IsOnlyTls(value, root))
                 findings.Refuse(value, "tls is outside raft, so TLS would be off. Write raft.tls.");
+            else if (SettingKeys.OfSecret.Contains(key) && IsOnlySecret(value, root))
+                findings.Refuse(value, $"{key} is outside raft, so TLS would be off. Write raft.{key}.");
             else
                 findings.Warn(value, $"Neither RaftAkka nor Akka reads {name}. {Advice(key, value)}");
         }
@@ -41,12 +43,16 @@ internal static class UnusedKeys
     }
 
     private static string Advice(string key, HoconValue value) =>
-        IsSetting(key) ? $"Did you mean raft.{key}?"
+        IsSetting(key) || SettingKeys.OfSecret.Contains(key) ? $"Did you mean raft.{key}?"
         : HasSettings(value) ? "Did you mean raft?"
         : "Remove it, unless your application reads it.";
 
     private static bool IsOnlyTls(HoconValue section, HoconValue root) =>
         section.GetChildObject("authorities") is not null && HoconTree.Find(root, "raft.tls.enabled") is null;
+
+    private static bool IsOnlySecret(HoconValue value, HoconValue root) =>
+        SecretMask.IsIn(HoconWriter.Write(value))
+        && SettingKeys.OfSecret.All(key => HoconTree.Find(root, $"raft.{key}") is null);
 
     private static bool HasSettings(HoconValue value) => value.GetObject()?.Items.Keys.Any(IsSetting) is true;
 

@@ -6,6 +6,7 @@ using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Settings;
+using RaftAkka.Tls;
 
 namespace RaftAkka.Hosting.Runtime;
 
@@ -41,6 +42,8 @@ internal sealed class DeclaredGroups(Func<IServiceProvider, Config, ConfigFiles,
 
     public void AddTo(AkkaConfigurationBuilder builder)
     {
+        // Akka logs its settings before any of these groups starts, so only the builder can prevent that.
+        SecretSettings.RequireUnlogged(builder.Configuration.GetOrElse(Config.Empty));
         OfBuilder.GetOrCreateValue(builder).Add(this);
         builder.AddSetup(new HasCalls());
     }

@@ -67,6 +67,10 @@ internal sealed class SystemGroups(ActorSystem application, NodeRuntime runtime)
     public void StartBeside(ServerPlan plan)
     {
         RequireFirstServer(plan.Settings.Group);
+        new ApplicationPorts(application, plan.Config, plan.Settings)
+        {
+            CureOfRaft = "Set Secret or Tls in the server's section of the configuration.",
+        }.Watch();
 
         var server = new HostedServer(() => plan, Services,
             () => Task.WhenAll(_beside.OfType<HostedClient>().Select(client => client.Stopped)))

@@ -54,11 +54,12 @@ internal static class ApplicationSystem
     public static void RequireTransportForTls(ActorSystem system)
     {
         var config = system.Settings.Config;
-        if (TlsSettings.From(config) is null || HasOwnTransport(config)) return;
+        if (TlsSettings.From(config) is not { } tls || HasOwnTransport(config)) return;
 
+        var (set, ignored) = tls.HasSecret ? ("A secret is set", "it") : ("raft.tls.enabled is on", "raft.tls");
         throw new RaftConfigurationException($"The actor system '{system.Name}'",
         [
-            $"raft.tls.enabled is on, but the transport {config.GetString(TransportKey)} ignores raft.tls and would encrypt "
+            $"{set}, but the transport {config.GetString(TransportKey)} ignores {ignored} and would encrypt "
                 + $"nothing. Set {TransportKey} = \"{OwnTransport}\", or host Raft in an actor system of its own with services.AddRaft.",
         ]);
     }

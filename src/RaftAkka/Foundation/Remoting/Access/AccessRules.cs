@@ -25,11 +25,17 @@ internal sealed class AccessRules
 
     public AccessRules(IReadOnlyList<AccessRule> rules, IKeyPolicy? policy) => (_rules, _policy) = (rules, policy);
 
+    /// <summary>The rules that go with a secret: each trusted certificate has all roles.</summary>
+    public static AccessRules Administrators { get; } =
+        new([new(["*"], Roles.Peer | Roles.Client, Keys: [])], policy: null);
+
+    public bool IsEmpty => _rules.Count == 0;
+
     /// <summary>Whether any certificate can have a role.</summary>
     public bool Give(Roles role) => _rules.Any(rule => rule.Roles.HasFlag(role));
 
     /// <summary>Whether no certificate can send the commands of administrators with the role write.</summary>
-    public bool LimitsWriters => _policy is not null || !Give(Roles.Write);
+    public bool LimitsWriters => _policy is not null || !Give(Roles.Write) || this == Administrators;
 
     /// <summary>What the owner of a certificate may do.</summary>
     public Grant GrantOf(X509Certificate2 certificate)
@@ -62,6 +68,15 @@ internal sealed class AccessRules
                 + "requests, or remove keys from the rules.");
         return read;
     }
+
+    /// <summary>Warns of each rule that has lost its keys, as with <c>keys = ${?PREFIX}</c>.</summary>
+    /// <param name="access">The list of rules; null if there is none.</param>
+    public static IEnumerable<string> Warnings(HoconValue? access) =>
+        from rule in (access?.GetArray() ?? []).Index()
+        where HoconTree.UnsetKeysOf(rule.Item).Contains("keys")
+        select $"{Key}, rule {rule.Index + 1}, permits all keys, because the variable in its field keys is not "
+            + "set. Set the variable, or remove the field if you mean all keys. With ${NAME} in place of "
+            + $"${{?NAME}}, a missing variable stops the start.{HoconTree.Where(rule.Item)}";
 
     private static AccessRule? ReadRule(HoconValue item, string name, List<string> mistakes)
     {

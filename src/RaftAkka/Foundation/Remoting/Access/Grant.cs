@@ -19,6 +19,9 @@ internal sealed class Grant(string certificate, IReadOnlyList<AccessRule> rules,
     /// <summary>The certificate's first name, such as <c>CN=orders</c>.</summary>
     public string Certificate => certificate;
 
+    /// <summary>Whether it can read and change all data anyway: as a server, or as a client.</summary>
+    public bool HasAllData => Has(Roles.Peer) || _rolesForAllKeys.HasFlag(Roles.Read | Roles.Write);
+
     /// <summary>Whether it has the required role, at least for some keys.</summary>
     /// <param name="required">The role; of several, any one. None is always there.</param>
     public bool Has(Roles required) => required == Roles.None || (_roles & required) != 0;

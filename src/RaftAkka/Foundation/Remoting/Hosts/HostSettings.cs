@@ -27,6 +27,7 @@ internal static class HostSettings
         var values = Dispatchers.Prepend("akka.remote")
             .SelectMany(key => Leaves(key, config.GetConfig(key)?.Root)).ToList();
         if (TlsSettings.From(config) is not { } tls) return values;
+        if (tls.HasSecret) return [.. values, ("raft.secret", tls.Fingerprints)];
 
         // The access rules and the key policy belong to each group.
         return

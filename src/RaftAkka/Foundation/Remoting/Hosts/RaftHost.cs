@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
+using RaftAkka.Access;
 using RaftAkka.AkkaInternals;
 using RaftAkka.Memory;
 using RaftAkka.Protocol.Membership;
@@ -22,6 +24,7 @@ internal sealed class RaftHost : IExtension
         Aliases = new AddressAliases(system.EventStream.Publish, () => system.Scheduler.MonotonicClock);
         BusyLinks = new BusyLinks(() => system.Scheduler.MonotonicClock);
         Certificates = new SystemCertificates(system.Scheduler);
+        RoleWarnings = new RoleWarnings(Logging.GetLogger(system, typeof(RoleWarnings)));
         Dials = new DialFailures
         {
             NeedsEvents = !system.Settings.Config.GetString("akka.remote.dot-netty.tcp.transport-class", "")
@@ -50,6 +53,8 @@ internal sealed class RaftHost : IExtension
     public LocalGroups Groups { get; } = new();
 
     public SystemCertificates Certificates { get; }
+
+    public RoleWarnings RoleWarnings { get; }
 
     public AddressAliases Aliases { get; }
 

@@ -22,7 +22,7 @@ namespace RaftAkka.Tcp;
 /// An Akka.Remote transport over plain TCP sockets. It replaces the DotNetty transport and has the same wire
 /// format, so the two can talk to each other. It has no threads of its own: the thread that a socket's event
 /// arrives on handles the message, runs the actors that it reaches and sends their output together (<see
-/// cref="Dispatch.RunQueue"/>). With <c>raft.tls</c>, every connection starts with a mutual TLS handshake.
+/// cref="Dispatch.RunQueue"/>). With a secret or <c>raft.tls</c>, connections start with a mutual TLS handshake.
 /// </summary>
 /// <remarks>Akka.Remote creates it, by its name in <c>akka.remote.dot-netty.tcp.transport-class</c>.</remarks>
 internal class TcpTransport : Transport, IDisposable
@@ -68,6 +68,7 @@ internal class TcpTransport : Transport, IDisposable
     /// <param name="isForClients">Whether only clients may connect.</param>
     protected TcpTransport(ActorSystem system, Config config, TlsSettings? tls, bool isForClients)
     {
+        SecretSettings.RequireUnlogged(system.Settings.Config);
         (System, Config, _isForClients) = (system, config, isForClients);
         Log = Logging.GetLogger(system, typeof(TcpTransport));
         _claims = RaftHost.Of(system).Claims;
@@ -223,7 +224,8 @@ internal class TcpTransport : Transport, IDisposable
             _files.Keep(socket);
         }
 
-        if (_tls is null || connection.Origin is not { } origin || _rules!.IsServer(origin)) return null;
+        if (_tls is not { TellsIdentity: true } || connection.Origin is not { } origin || _rules!.IsServer(origin))
+            return null;
 
         var refusal = _claims.TryClaim(origin, connection, connection.Identity, connection.Host);
         if (!_connections.ContainsKey(connection)) _claims.Release(origin, connection);   // It has closed meanwhile.
@@ -378,7 +380,10 @@ internal class TcpTransport : Transport, IDisposable
         var caller = isIncoming ? ((IPEndPoint)socket.RemoteEndPoint!).Address : null;
         var certificate = tls?.RemoteCertificate as X509Certificate2;
         var grant = certificate is null ? null : _access?.GrantOf(certificate);
-        var identity = grant?.Certificate ?? host.ToString();
+        var isNamed = grant is not null && _tls!.TellsIdentity;
+        var identity = isNamed ? grant!.Certificate : host.ToString();
+        if (isNamed && isIncoming && !Settings.OnlyRaft)
+            RaftHost.Of(System).RoleWarnings.OnAccepted(certificate!, $"{caller}");
         var access = new AccessCheck(identity, grant, _isForClients) { Certificate = certificate };
         var gate = _rules is null
             ? null

@@ -99,8 +99,11 @@ internal sealed record OwnCertificate(X509Certificate2 Leaf, X509Certificate2Col
             var other => certificate.PublicKey.Oid.FriendlyName ?? other,
         };
 
-    // The TLS of Windows runs in another process, and cannot use a key that exists only in this one's memory.
-    private static X509Certificate2 WithUsableKey(X509Certificate2 certificate)
+    /// <summary>
+    /// The TLS of Windows runs in another process, and cannot use a key that exists only in this one's
+    /// memory.
+    /// </summary>
+    public static X509Certificate2 WithUsableKey(X509Certificate2 certificate)
     {
         if (!OperatingSystem.IsWindows()) return certificate;
         using (certificate)

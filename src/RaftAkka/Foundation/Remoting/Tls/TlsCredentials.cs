@@ -6,7 +6,7 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Tls;
 
-/// <summary>The certificates, key and revocation lists in the files of <see cref="TlsSettings"/>.</summary>
+/// <summary>The certificates, key and revocation lists that <see cref="TlsSettings"/> give.</summary>
 internal sealed class TlsCredentials
 {
     // For certificates and keys. All public CAs together take a quarter of a MiB.
@@ -88,6 +88,8 @@ internal sealed class TlsCredentials
     /// <exception cref="TlsFileException">A file is invalid; the message names it.</exception>
     public static TlsCredentials Read(TlsSettings settings, IReadOnlyDictionary<string, byte[]> files)
     {
+        if (settings.HasSecret) return OfSecrets(settings);
+
         var authorities = settings.Authorities
             .SelectMany(file => Open(file).Certificates().Select(one => (File: file, Certificate: one)))
             .ToList();
@@ -120,6 +122,22 @@ internal sealed class TlsCredentials
         });
 
         TlsFile Open(string file) => new(file, files[file]);
+    }
+
+    private static TlsCredentials OfSecrets(TlsSettings settings)
+    {
+        var own = new OwnCertificate(SecretCertificates.Issue(settings.Secrets[0]), Issuers: []);
+        var authorities = settings.Secrets
+            .Select(secret => (File: $"{settings}", Certificate: SecretCertificates.AuthorityOf(secret))).ToList();
+        var trusted = new TrustedAuthorities([.. authorities.Select(one => one.Certificate)]);
+        var revoked = new RevocationList();
+        return new TlsCredentials
+        {
+            Own = SslStreamCertificateContext.Create(own.Leaf, own.Issuers, offline: true),
+            Authorities = trusted,
+            Revoked = revoked,
+            Review = new CertificateReview(settings, own, trusted, authorities, revoked),
+        };
     }
 
     private static byte[] Read(Stream stream, string file, bool isLimited)

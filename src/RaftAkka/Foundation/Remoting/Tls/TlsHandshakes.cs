@@ -20,12 +20,18 @@ internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore cre
     /// <summary>Whether a server's certificate must name the server's host.</summary>
     public bool ChecksHost => settings.ChecksHost;
 
+    /// <summary>Whether a certificate tells who its owner is. All holders of a secret are alike.</summary>
+    public bool TellsIdentity => !settings.HasSecret;
+
     /// <summary>Warns if this process's certificate expires soon. Call it once a day.</summary>
     public void WarnOfExpiry() => credentials.WarnOfExpiry();
 
     /// <summary>What this process knows about why a server may have refused it.</summary>
     public string DescribeRefusal()
     {
+        if (settings.Secrets is [var signing, ..])
+            return $"It may not trust the secret with which this process signs ({signing.Fingerprint})";
+
         var current = credentials.Current;
         return current.Review.SuspicionAt(credentials.Now)?.TrimEnd('.')
             ?? $"It may have refused the certificate in {settings.Certificate}, from the issuer "
@@ -134,7 +140,9 @@ internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore cre
         var usage = isDial ? "serverAuth" : "clientAuth";
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors)
             && current.Authorities.RefusalOf(chain, usage, credentials.Now) is { } refusal)
-            return $"{described} is not trusted: {refusal}";
+            return settings.HasSecret
+                ? SecretCertificates.DescribeRefusal(certificate, settings.Secrets)
+                : $"{described} is not trusted: {refusal}";
 
         if (chain.ChainElements.Any(element => current.Revoked.Contains(element.Certificate)))
             return $"{described} is revoked";

@@ -6,7 +6,7 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Tls;
 
-/// <summary>The settings below <c>raft.tls</c>; see <c>reference.conf</c>.</summary>
+/// <summary>The settings below <c>raft.tls</c>, or those that a secret implies; see <c>tls.conf</c>.</summary>
 /// <param name="Certificate">The file with this process's certificate and the intermediate certificates.</param>
 /// <param name="Key">The file with the private key; null if the certificate file contains it.</param>
 /// <param name="Password">The password of the private key; null if it is not encrypted.</param>
@@ -33,16 +33,26 @@ internal sealed record TlsSettings(
     /// <summary>Whether a web server's clients need a certificate.</summary>
     public bool AsksForCertificate { get; private init; } = true;
 
+    /// <summary>The secrets that take the place of all files, and of which the first signs; or none.</summary>
+    public IReadOnlyList<ClusterSecret> Secrets { get; private init; } = [];
+
+    public bool HasSecret => Secrets.Count > 0;
+
+    /// <summary>Names the secrets in their order; empty without any.</summary>
+    public string Fingerprints => string.Join(", ", Secrets.Select(secret => secret.Fingerprint));
+
     private TlsSettings? Clients { get; init; }
 
     /// <summary>The settings for connections at <c>raft.listen-clients</c>. Those that are not set are the same.</summary>
     public TlsSettings ForClients() => Clients ?? this;
 
     /// <summary>All files in the settings.</summary>
-    public IEnumerable<string> Files => [Certificate, .. Key is null ? Array.Empty<string>() : [Key], .. Authorities, .. Revoked];
+    public IEnumerable<string> Files => HasSecret
+        ? []
+        : [Certificate, .. Key is null ? Array.Empty<string>() : [Key], .. Authorities, .. Revoked];
 
     // A record would print all members, also the password.
-    public override string ToString() => $"{Section} with {Certificate}";
+    public override string ToString() => HasSecret ? $"the secret {Fingerprints}" : $"{Section} with {Certificate}";
 
     /// <summary>Reads the settings; null if TLS is off.</summary>
     /// <exception cref="RaftConfigurationException">The settings have mistakes; the message lists them.</exception>
@@ -62,7 +72,15 @@ internal sealed record TlsSettings(
         var access = section?.IsObject() is true ? AccessRules.Read(section.ToConfig(), mistakes) : new([], null);
         var home = tls.Text("directory") ?? "";
         var settings = new TlsSettings("", null, null, [], [], tls.Boolean("check-host", true), access);
-        if (isOn)
+        var secrets = SecretSettings.From(config);
+        if (isOn && secrets.Count > 0)
+        {
+            tls.Refuse(
+                "enabled",
+                "is on, but this process also has a secret, which brings its own certificates. Turn it off, or "
+                + "remove the secret if you need roles.");
+        }
+        else if (isOn)
         {
             if (tls.Text("certificate") is null)
                 tls.Refuse(
@@ -81,6 +99,10 @@ internal sealed record TlsSettings(
 
         RefuseWithoutEffect(clients);
         SettingRules.Require(Section, mistakes);
+
+        // Each holder of a secret can sign a certificate for any name, so names prove nothing.
+        if (secrets.Count > 0)
+            return settings with { Secrets = secrets, ChecksHost = false, Access = AccessRules.Administrators };
         return isOn ? settings : null;
     }
 
@@ -102,15 +124,29 @@ internal sealed record TlsSettings(
 
     /// <summary>Whether a configuration turns TLS on, even if other settings of TLS are missing.</summary>
     public static bool IsOn(Config config) =>
-        new SettingReader(SectionOf(config), Section, []).Boolean("enabled", false);
+        SecretSettings.IsSet(config) || new SettingReader(SectionOf(config), Section, []).Boolean("enabled", false);
 
-    /// <summary>Warns of a configuration that prepares TLS and says neither on nor off.</summary>
+    /// <summary>Warns of settings that have no effect, or that permit more than they seem to.</summary>
     public static IEnumerable<string> Warnings(Config config)
     {
         var tls = new SettingReader(SectionOf(config), Section, []);
-        if (tls.Find("enabled") is null && KeysOfClients.FirstOrDefault(key => tls.Texts(key).Count > 0) is { } set)
+        if (SecretSettings.IsSet(config))
+        {
+            string[] ofFiles = [.. KeysOfClients, "access", .. KeysOfClients.Select(key => $"clients.{key}")];
+            if (ofFiles.FirstOrDefault(tls.Has) is { } unused)
+                yield return $"{tls.NameOf(unused)} has no effect: with a secret, each holder makes its own "
+                    + $"certificate, and has all roles. Remove the setting, or the secret.{tls.Where(unused)}";
+        }
+        else if (tls.Boolean("enabled", false))
+        {
+            foreach (var warning in AccessRules.Warnings(tls.Find("access"))) yield return warning;
+        }
+        else if (tls.Find("enabled") is null
+            && KeysOfClients.FirstOrDefault(key => tls.Texts(key).Count > 0) is { } set)
+        {
             yield return $"TLS is off: {tls.NameOf(set)} is set, but {Section}.enabled is not. Set it to on, or "
                 + $"to off if you mean that.{tls.Where(set)}";
+        }
     }
 
     // GetConfig includes all fallbacks, but throws if the value is not a section.

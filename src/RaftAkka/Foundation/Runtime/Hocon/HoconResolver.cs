@@ -43,6 +43,7 @@ internal sealed class HoconResolver(SectionSyntax root, Func<string, string?> va
         {
             Spend(key.Length, value);
             if (Field(layers, key) is { } field) section.GetObject().Items.Add(key, Expand(field, depth + 1));
+            else HoconTree.UnsetKeysOf(section).Add(key);
         }
 
         return section;

@@ -5,8 +5,11 @@ namespace RaftAkka.Hocon;
 /// <summary>Builds and inspects Akka's tree of values. Values from a file know their line.</summary>
 internal static class HoconTree
 {
+    /// <summary>
+    /// A text. Only <see cref="ExactText"/> returns a secret in it, so that Akka prints and logs none.
+    /// </summary>
     public static HoconValue FromText(string? text, HoconOrigin? origin = null) =>
-        Holding(new LocatedText { Value = text ?? "null", Exact = text, Origin = origin });
+        Holding(new LocatedText { Value = SecretMask.Apply(text ?? "null"), Exact = text, Origin = origin });
 
     public static HoconValue FromItems(IEnumerable<HoconValue> items, HoconOrigin? origin = null)
     {
@@ -17,6 +20,10 @@ internal static class HoconTree
 
     public static HoconValue EmptySection(HoconOrigin? origin = null) =>
         Holding(new LocatedSection { Origin = origin });
+
+    /// <summary>The keys that a section lacks because their optional substitutions have no value.</summary>
+    public static ICollection<string> UnsetKeysOf(HoconValue section) =>
+        section.Values is [LocatedSection located] ? located.UnsetKeys : [];
 
     /// <summary>A section with values at paths, whose keys have dots between them.</summary>
     public static HoconValue FromPaths(IEnumerable<(string Path, HoconValue Value)> values)
@@ -105,6 +112,8 @@ internal static class HoconTree
 
     private sealed class LocatedSection : HoconObject
     {
+        public List<string> UnsetKeys { get; } = [];
+
         public HoconOrigin? Origin { get; init; }
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using RaftAkka.Hocon;
 
 namespace RaftAkka.Settings;
 
@@ -10,9 +11,10 @@ internal static class MessageText
 
     private const int LengthMax = 2_000;
 
-    /// <summary>One line without control characters. A very long one loses its middle.</summary>
+    /// <summary>One line without control characters or secrets. A very long one loses its middle.</summary>
     public static string Line(string message)
     {
+        message = SecretMask.Apply(message);
         if (message.Length > LengthMax)
             message = $"{message[..(LengthMax / 2)]}…{message[^(LengthMax / 4)..]}";
         if (!message.AsSpan().ContainsAnyExceptInRange(' ', '~')) return message;

@@ -1,3 +1,5 @@
+using RaftAkka.Hocon;
+
 namespace RaftAkka.Settings;
 
 /// <summary>
@@ -10,7 +12,7 @@ public sealed class RaftConfigurationException : Exception
     /// <param name="source">The name of the configuration, such as a file name.</param>
     /// <param name="mistakes">At least one mistake, each described in one or two sentences.</param>
     public RaftConfigurationException(string source, IReadOnlyList<string> mistakes)
-        : base(Describe(source, mistakes)) => Mistakes = mistakes;
+        : base(Describe(source, mistakes)) => Mistakes = [.. mistakes.Select(SecretMask.Apply)];
 
     /// <summary>The description of each mistake.</summary>
     public IReadOnlyList<string> Mistakes { get; }

@@ -9,6 +9,12 @@ internal static class SettingKeys
     /// <summary>Only an application's journal reads this key, but servers and tools may share its file.</summary>
     public const string ReadBack = "read-back";
 
+    public const string Secret = "secret";
+    public const string SecretFile = "secret-file";
+
+    /// <summary>Like the section <c>tls</c>, these belong to the transport, and so have no row.</summary>
+    public static readonly IReadOnlyList<string> OfSecret = [Secret, SecretFile];
+
     /// <summary>Sections below <c>raft</c> that are read elsewhere: the dispatchers by Akka, the rest by their users.</summary>
     public static readonly IReadOnlySet<string> OfAkka = new HashSet<string>
     {
@@ -29,7 +35,8 @@ internal static class SettingKeys
     /// <summary>The known key that is most similar to a misspelt one; null if none is similar.</summary>
     public static string? Nearest(string key)
     {
-        var candidates = All.Concat(Sections).Concat(OfAkka).Distinct().Order(StringComparer.Ordinal)
+        var candidates = All.Concat(Sections).Concat(OfAkka).Concat(OfSecret)
+            .Distinct().Order(StringComparer.Ordinal)
             .Select(known => (Known: known, Distance: Math.Min(
                 // A truncated key, or the right key in the wrong section, is similar, too.
                 known.StartsWith(key, StringComparison.Ordinal) ? 1 : Spelling.Distance(key, known),

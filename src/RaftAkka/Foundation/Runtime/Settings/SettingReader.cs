@@ -287,7 +287,7 @@ internal sealed class SettingReader
             // In quotes, "snapshots.keep" is one key, and not the setting with this path.
             var key = prefix + (word.Contains('.', StringComparison.Ordinal) ? $"\"{word}\"" : word);
             if (SettingKeys.All.Contains(key) || SettingKeys.OfAkka.Contains(key)) continue;
-            if (key == SettingKeys.ReadBack) continue;
+            if (key == SettingKeys.ReadBack || SettingKeys.OfSecret.Contains(key)) continue;
 
             if (!SettingKeys.IsSection(key)) _mistakes.Add(Unknown(key) + HoconTree.Where(value));
             else if (AsSection(value, NameOf(key)) is { } inner) FindUnknown(inner.GetObject(), key + ".");

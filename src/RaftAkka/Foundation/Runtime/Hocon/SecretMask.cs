@@ -1,0 +1,23 @@
+using System.Text.RegularExpressions;
+
+namespace RaftAkka.Hocon;
+
+/// <summary>
+/// Hides a cluster's secret in a text. It goes by the secret's prefix, so it also works where a user has put
+/// the secret by mistake, or has mistyped it.
+/// </summary>
+internal static partial class SecretMask
+{
+    /// <summary>The beginning of each secret. The digit is the version of its form and derivation.</summary>
+    public const string Prefix = "raftakka1_";
+
+    public static bool IsIn(string text) =>
+        text.Contains(Prefix, StringComparison.OrdinalIgnoreCase) && Secret().IsMatch(text);
+
+    public static string Apply(string text) =>
+        IsIn(text) ? Secret().Replace(text, $"{Prefix}(hidden)") : text;
+
+    // The minimum length spares names such as raftakka1_data.
+    [GeneratedRegex($"{Prefix}[0-9a-z]{{32,}}", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex Secret();
+}
