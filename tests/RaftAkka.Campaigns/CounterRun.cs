@@ -11,6 +11,7 @@ internal static class CounterRun
     private const string Unconfirmed = "unconfirmed";
     private const string OnlyEntities = "entities";
     private const string Timed = "timed";
+    private const string Secret = "secret";
 
     private static readonly Dictionary<string, PlannedFault> Faults = (
         from fault in Enum.GetValues<CounterFault>()
@@ -21,7 +22,7 @@ internal static class CounterRun
     private enum VictimRole { Follower, Leader }
 
     public static bool Accepts(string[] words) =>
-        words.Except([Unconfirmed, OnlyEntities, Timed]).ToList() is [_, ..] faults
+        words.Except([Unconfirmed, OnlyEntities, Timed, Secret]).ToList() is [_, ..] faults
         && faults.All(word => Faults.ContainsKey(word) || CountIn(word) > 0);
 
     public static Task<int> RunAsync(int seed, string[] words) =>
@@ -34,6 +35,7 @@ internal static class CounterRun
         var setup = SetUp(network, DeploySetup.Servers, seed);
         var hasAggregates = !words.Contains(OnlyEntities);
         setup = hasAggregates ? setup.AsTemplate() : setup.WithTemplateRuntime();
+        if (words.Contains(Secret)) setup = setup.WithSecret();
         await using var campaign =
             new CounterCampaign(setup, network, !words.Contains(Unconfirmed), hasAggregates);
         using var leaders = new GroupLeaders(setup, NodeNetwork.OwnHost);

@@ -35,7 +35,7 @@ internal static class CampaignVerbs
                                     deploys, region, singleton, daemon, projection, view (these not with
                                     stock), scale, kill, kill-all, pause, partition and events (default: 20,
                                     and all)
-          counters SEED [entities] [unconfirmed] [timed] FAULT...
+          counters SEED [entities] [unconfirmed] [timed] [secret] FAULT...
                                     that service's entities and aggregates, judged for linearizability; the
                                     faults are kill, pause, drop, reject, deploy, or a number of mixed ones;
                                     kill:leader or kill:follower chooses the victim's role in the journal

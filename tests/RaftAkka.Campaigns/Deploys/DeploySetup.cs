@@ -1,4 +1,5 @@
 using System.Reflection;
+using RaftAkka.Testing;
 using RaftAkka.Testing.Harness;
 using RaftAkka.Tool.Up;
 
@@ -49,6 +50,9 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
     /// <summary>A folder of builds, in place of the one that the variable <c>WALLETS</c> names.</summary>
     public string? Builds { get; init; }
 
+    /// <summary>The file with the copies' secret; null if they have none.</summary>
+    public string? SecretFile { get; private init; }
+
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     public static CopyHost[] OnNetwork(NodeNetwork network, int copies) =>
@@ -72,6 +76,18 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
     /// <summary>Adds those, and the template's collector, election timeouts, logger and transport.</summary>
     public DeploySetup AsTemplate() => (this with { Hocon = $"{Hocon}\n{ElectionTimeouts}" })
         .WithTemplateRuntime().WithVariables(TemplateVariables);
+
+    /// <summary>Makes a secret, and gives it to all copies.</summary>
+    public DeploySetup WithSecret()
+    {
+        var file = Path.Combine(Folder, "secret");
+        File.WriteAllText(file, Secrets.New());
+        return this with
+        {
+            SecretFile = file,
+            Hocon = $"{Hocon}\nakka.raft-cluster.secret-file = {HoconPath.Quoted(file)}",
+        };
+    }
 
     /// <param name="variables">Each has the form NAME=VALUE.</param>
     public DeploySetup WithVariables(params string[] variables) => this with

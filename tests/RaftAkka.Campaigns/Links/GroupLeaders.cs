@@ -17,6 +17,7 @@ internal sealed class GroupLeaders(DeploySetup setup, string ownHost) : IDisposa
     private readonly ActorSystem _system = ActorSystem.Create("admin", ConfigurationFactory.ParseString($$"""
         akka { loglevel = OFF, actor.provider = remote }
         akka.remote.dot-netty.tcp { hostname = {{ownHost}}, port = 0 }
+        raft.secret-file = {{(setup.SecretFile is { } file ? HoconPath.Quoted(file) : "off")}}
         """).WithFallback(ReferenceConfig.Default));
 
     public async Task MoveAsync(string group, int copy)

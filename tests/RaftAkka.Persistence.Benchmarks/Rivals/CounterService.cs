@@ -16,6 +16,7 @@ internal sealed class CounterService : IDisposable
     private readonly TempFolder _folder = new();
     private readonly ReplicatedPostgres _postgres = new();
     private readonly NodeGroup _instances = new();
+    private readonly string _secret = Secrets.New();
     private readonly IPEndPoint[] _ports =
         [.. FreePorts.Find(6).Select(port => new IPEndPoint(IPAddress.Loopback, port))];
 
@@ -47,8 +48,10 @@ internal sealed class CounterService : IDisposable
             ];
 
             // As in the template's files for deployments.
-            _instances.Start(
-                number, new(command) { Log = LogOf(number), Variables = { ["MALLOC_ARENA_MAX"] = "2" } });
+            var launch =
+                new Launch(command) { Log = LogOf(number), Variables = { ["MALLOC_ARENA_MAX"] = "2" } };
+            if (contender.HasSecret) launch.Variables["RaftCluster__Secret"] = _secret;
+            _instances.Start(number, launch);
         }
 
         foreach (var address in Addresses)
