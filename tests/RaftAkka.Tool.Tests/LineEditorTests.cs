@@ -10,6 +10,7 @@ public sealed class LineEditorTests
     [InlineData("tr\tn2\n", "transfer n2")]
     [InlineData("help me\t\n", "help members ")]
     [InlineData("kill \t↓\t\n", "kill n2")]
+    [InlineData("kill l\t\n", "kill leader ")]
     [InlineData("get n\t\n", "get n")]
     public void Tab_completes_commands_and_servers(string keys, string line) => Assert.Equal(line, Typing(keys)());
 

@@ -121,6 +121,29 @@ public sealed class ShellSessionTests
         Assert.Equal(["kill n2", "start n2"], _nodes.Asked);
     }
 
+    [Theory, InlineData("n3"), InlineData("n3.gen2")]
+    public async Task The_leader_is_killed_whichever_node_it_is(string leader)
+    {
+        _call.Cluster.Report = new ClusterReport(leader, 3, Quorum: true, []);
+
+        var session = await Run("kill leader");
+
+        Assert.Equal((0, "n3 was killed\n"), (session.Status, session.Error));
+        Assert.Equal(["kill n3"], _nodes.Asked);
+    }
+
+    [Theory, InlineData(null), InlineData("n3")]
+    public async Task Without_a_quorum_there_is_no_leader_to_kill(string? formerLeader)
+    {
+        _call.Cluster.Report = new ClusterReport(formerLeader, 3, Quorum: false, []);
+
+        var session = await Run("kill leader");
+
+        Assert.Equal(1, session.Status);
+        Assert.StartsWith("Nothing was killed", session.Error, StringComparison.Ordinal);
+        Assert.Empty(_nodes.Asked);
+    }
+
     [Theory]
     [InlineData("kill n9")]
     [InlineData("remove n9")]
@@ -211,7 +234,7 @@ public sealed class ShellSessionTests
         var damage = new DamageCommand(_call.Cluster, _nodes, console);
         var session = new ShellSession(
             LineSource.Of(console, "not shown", new LineEditor(_ => [])),
-            new ShellCommands(keys, members, damage, _nodes, console), console);
+            new ShellCommands(_call.Cluster, keys, members, damage, _nodes, console), console);
 
         var status = await session.RunAsync(CancellationToken.None);
         return (status, Encoding.UTF8.GetString(output.ToArray()), Encoding.UTF8.GetString(error.ToArray()));

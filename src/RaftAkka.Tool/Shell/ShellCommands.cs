@@ -9,8 +9,11 @@ namespace RaftAkka.Tool.Shell;
 
 /// <summary>The commands of the shell that <c>raftakka up</c> opens.</summary>
 internal sealed class ShellCommands(
-    KeyCommands keys, MemberCommands members, DamageCommand damage, ILocalNodes nodes, ToolConsole console)
+    IClusterCommands cluster, KeyCommands keys, MemberCommands members, DamageCommand damage,
+    ILocalNodes nodes, ToolConsole console)
 {
+    private const string Leader = "leader";
+
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromMinutes(1);
 
     private const string Help = """
@@ -20,7 +23,7 @@ internal sealed class ShellCommands(
         cas KEY OLD NEW   write NEW if the value is OLD          cas greeting hello goodbye
         list [PREFIX]     keys that start with PREFIX            list user/
         status            state of every server                  status
-        kill NODE         kill a server (kill -9), like a crash  kill n2
+        kill NODE         kill -9 a server by id, or the leader  kill leader
         start NODE        start it again                         start n2
         damage NODE       damage its log, and watch the repair   damage n2
         members           members of the cluster                 members
@@ -36,7 +39,8 @@ internal sealed class ShellCommands(
     public static IEnumerable<string> ChoicesAfter(string[] words, IEnumerable<string> servers) => words switch
     {
         [] or ["help"] => Help.Split('\n').Where(line => char.IsLower(line[0])).Select(line => line.Split(' ')[0]),
-        ["kill" or "start" or "damage" or "remove" or "transfer"] => servers,
+        ["kill"] => servers.Append(Leader),
+        ["start" or "damage" or "remove" or "transfer"] => servers,
         _ => [],
     };
 
@@ -51,6 +55,7 @@ internal sealed class ShellCommands(
         }
 
         words = WithoutMark(words);
+        if (words is ["kill", Leader]) words = ["kill", await FindLeaderAsync(stop)];
         if (words is ["kill" or "start" or "damage" or "remove" or "transfer", var id])
             words = [words[0], NodeOf(id)];
         switch (words)
@@ -76,6 +81,12 @@ internal sealed class ShellCommands(
             default: return UsageError(words);
         }
     }
+
+    private async Task<string> FindLeaderAsync(CancellationToken stop) =>
+        await cluster.StatusAsync(stop) is { Quorum: true, Leader: { } leader }
+            ? leader
+            : throw ToolException.Failed(
+                "Nothing was killed: no majority follows a leader now. 'status' shows the servers.");
 
     private async Task<int> KillAsync(string node)
     {

@@ -52,7 +52,8 @@ internal sealed class UpRunner(ToolConsole console, Func<ClientTarget, Task<IClu
         var results = new TextResults(console, valueEndsLine: true);
         var (keys, members) = (new KeyCommands(cluster, results), new MemberCommands(cluster, results, console));
         var editor = new LineEditor(words => ShellCommands.ChoicesAfter(words, directory.Ids));
-        var commands = new ShellCommands(keys, members, new DamageCommand(cluster, nodes, console), nodes, console);
+        var damage = new DamageCommand(cluster, nodes, console);
+        var commands = new ShellCommands(cluster, keys, members, damage, nodes, console);
         var shell = new ShellSession(LineSource.Of(console, "raftakka> ", editor), commands, console);
         return await shell.RunAsync(stop);
     }
