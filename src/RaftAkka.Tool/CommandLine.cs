@@ -23,6 +23,7 @@ internal sealed class CommandLine
         : this(console, program, description)
     {
         foreach (var verb in verbs) _root.Add(verb);
+        _root.Add(CompletionVerb.Make(console, _root));
         AddExamples(examples);
     }
 

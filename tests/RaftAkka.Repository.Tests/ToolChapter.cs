@@ -7,7 +7,7 @@ namespace RaftAkka.Repository.Tests;
 /// <summary>One tool's part of the command reference. What its help repeats stands there once.</summary>
 internal sealed partial class ToolChapter
 {
-    // An option or an exit status of more verbs than this is described once.
+    // An option, a long sentence or an exit status of more verbs than this is described once.
     private const int RepeatsMax = 3;
 
     private readonly RootCommand _tool;
@@ -15,6 +15,7 @@ internal sealed partial class ToolChapter
     private readonly List<NamedVerb> _verbs;
     private readonly List<IGrouping<string, NamedVerb>> _sharedOptions;
     private readonly List<IGrouping<string, NamedVerb>> _sharedStatuses;
+    private readonly List<IGrouping<string, NamedVerb>> _sharedSentences;
 
     /// <param name="tool">The tool to describe.</param>
     /// <param name="earlier">The chapter to which verbs refer if they have the same help there.</param>
@@ -26,6 +27,8 @@ internal sealed partial class ToolChapter
         _sharedOptions = Repeated(named => OptionsOf(named.Verb).Select(Item));
         _sharedStatuses = Repeated(named =>
             ExitStatus().Matches(Escaped(named.Verb.Description)).Select(status => status.Groups[1].Value));
+        _sharedSentences = Repeated(named =>
+            LongSentence().Matches(Escaped(named.Verb.Description)).Select(sentence => sentence.Value));
     }
 
     public IEnumerable<string> Paragraphs() =>
@@ -33,18 +36,27 @@ internal sealed partial class ToolChapter
         $"## {_tool.HelpName}",
         $"{Escaped(_tool.Description)} Many commands accept these common options:",
         .. SharedOptions(),
-        "| commands | exit status |\n|---|---|\n"
-            + string.Join('\n', _sharedStatuses.Select(status => $"| {Names(status)} | {status.Key} |")),
+        .. Table("common options", _verbs.GroupBy(named => Labels(OptionsOf(named.Verb).Where(IsShared)))
+            .Where(options => options.Key.Length > 0)),
+        .. Table("exit status", _sharedStatuses),
+        .. Table("note", _sharedSentences),
         .. NoteOnTwins(),
-        .. _verbs.SelectMany(Describe),
+        .. _verbs.Where(named => !IsLikeTwin(named)).SelectMany(Describe),
     ];
+
+    private IEnumerable<string> Table(string column, IEnumerable<IGrouping<string, NamedVerb>> rows) =>
+        rows.Select(row => $"\n| {Names(row)} | {row.Key.Trim()} |").ToList() is [_, ..] lines
+            ? [$"| commands | {column} |\n|---|---|{string.Concat(lines)}"]
+            : [];
 
     private IEnumerable<string> NoteOnTwins()
     {
         if (_earlier is null) yield break;
 
-        yield return $"Some commands link to the command of the same name in `{_earlier._tool.HelpName}`. "
-            + $"When you run an example from there, call `{_tool.HelpName}` instead.";
+        var twins = string.Join(", ", _verbs.Where(IsLikeTwin).Select(named => $"`{named.Name}`"));
+        yield return $"These commands work like those of the same name in `{_earlier._tool.HelpName}`, and "
+            + $"have no section below: {twins}. When you run an example from there, call `{_tool.HelpName}` "
+            + "instead.";
     }
 
     // One name can have two meanings. The rarer meanings follow, with the verbs that have them.
@@ -52,7 +64,16 @@ internal sealed partial class ToolChapter
     {
         var usual = _sharedOptions.GroupBy(option => option.Key.Split(':')[0])
             .Select(meanings => meanings.MaxBy(meaning => meaning.Count())!).ToList();
-        yield return string.Join('\n', usual.Select(option => option.Key));
+        var known = usual.Select(option => option.Key)
+            .Where(item => _earlier?._sharedOptions.Exists(option => option.Key == item) == true).ToList();
+        var items = usual.Select(option => option.Key).Except(known).ToList();
+        if (known.Count > 0)
+        {
+            var labels = string.Join(", ", known.Select(item => item[2..].Split(':')[0]));
+            items.Add($"- For {labels}, see [`{_earlier!._tool.HelpName}`](#{_earlier._tool.HelpName}).");
+        }
+
+        yield return string.Join('\n', items);
 
         foreach (var others in _sharedOptions.Except(usual).GroupBy(Names))
         {
@@ -63,49 +84,52 @@ internal sealed partial class ToolChapter
 
     private IEnumerable<string> Describe(NamedVerb named)
     {
-        var twin = _earlier?._verbs.Find(other => other.Name == named.Name)?.Verb;
         yield return $"### {_tool.HelpName} {named.Name}";
-        yield return DescriptionOf(named, twin);
-
-        var ofTwin = twin is null ? [] : SymbolsOf(twin).Select(Item).ToList();
-        var shared = SymbolsOf(named.Verb).Where(IsShared).ToList();
-        var others = SymbolsOf(named.Verb).Except(shared).ToList();
-        var inherited = others.FindAll(symbol => ofTwin.Contains(Item(symbol)));
-
-        var items = others.Except(inherited).Select(Item).ToList();
-        var common = $"[common options](#{_tool.HelpName})";
-        if (inherited.Count > 0)
-            items.Add($"- For {Labels(inherited)}, see {_earlier!.LinkTo(named)}.");
-        if (SharedByAllIn(named.Verb) is { } ofAll)
-            items.Add($"- All its subcommands accept these {common}: {ofAll}.");
-        else if (shared.Count > 0 && SharedByAllIn(named.Parent) is null)
-            items.Add($"- The command accepts these {common}: {Labels(shared)}.");
-        if (items.Count > 0) yield return string.Join('\n', items);
+        yield return AdditionToTwin(named) is { } addition
+            ? $"This command works like {_earlier!.LinkTo(named)}.{addition}"
+            : WithoutShared(Escaped(named.Verb.Description));
+        if (ItemsOf(named) is [_, ..] items) yield return string.Join('\n', items);
     }
 
-    private string DescriptionOf(NamedVerb named, Verb? twin)
+    private List<string> ItemsOf(NamedVerb named)
     {
-        var text = Escaped(named.Verb.Description);
-        if (twin is not null)
+        var ofTwin = TwinOf(named) is { } twin ? SymbolsOf(twin).ToList() : [];
+        var own = SymbolsOf(named.Verb).Where(symbol => !IsShared(symbol)).ToList();
+        var inherited = own.FindAll(symbol => ofTwin.Exists(other => Item(other) == Item(symbol)));
+        var lacking = ofTwin.Where(other => !_earlier!.IsShared(other))
+            .ExceptBy(SymbolsOf(named.Verb).Select(Label), Label).ToList();
+
+        var items = own.Except(inherited).Select(Item).ToList();
+        if (AdditionToTwin(named) is not null)
         {
-            var ofTwin = Escaped(twin.Description)
-                .Replace($"'{_earlier!._tool.HelpName} ", $"'{_tool.HelpName} ", StringComparison.Ordinal);
-            string[] spellings = [ofTwin, Escaped(twin.Description)];
-            var start = Array.Find(spellings, same => text.StartsWith(same, StringComparison.Ordinal));
-            if (start is not null)
-                return $"This command works like {_earlier.LinkTo(named)}.{text[start.Length..]}";
+            if (lacking.Count > 0) items.Add($"- It has no {Labels(lacking)}.");
         }
+        else if (inherited.Count > 0) items.Add($"- For {Labels(inherited)}, see {_earlier!.LinkTo(named)}.");
 
-        return ExitStatus().Replace(text, status =>
-            _sharedStatuses.Exists(shared => shared.Key == status.Groups[1].Value) ? "" : status.Value);
+        return items;
     }
 
-    // The shared options of a group's verbs; null unless all of them have the same ones.
-    private string? SharedByAllIn(Verb group)
+    private Verb? TwinOf(NamedVerb named) => _earlier?._verbs.Find(other => other.Name == named.Name)?.Verb;
+
+    private bool IsLikeTwin(NamedVerb named) => AdditionToTwin(named) is "" && ItemsOf(named) is [];
+
+    // What the description says after that of the twin; null unless it begins with that one.
+    private string? AdditionToTwin(NamedVerb named)
     {
-        var lists = group.Subcommands.Select(verb => Labels(OptionsOf(verb).Where(IsShared))).Distinct();
-        return lists.ToList() is [{ Length: > 0 } only] ? only : null;
+        if (TwinOf(named) is not { } twin) return null;
+
+        var (text, ofTwin) = (Escaped(named.Verb.Description), Escaped(twin.Description));
+        var (their, our) = ($"'{_earlier!._tool.HelpName} ", $"'{_tool.HelpName} ");
+        string[] spellings = [ofTwin.Replace(their, our, StringComparison.Ordinal), ofTwin];
+        return Array.Find(spellings, same => text.StartsWith(same, StringComparison.Ordinal)) is { } start
+            ? WithoutShared(text[start.Length..])
+            : null;
     }
+
+    private string WithoutShared(string text) => ExitStatus().Replace(
+        _sharedSentences.Aggregate(
+            text, (rest, sentence) => rest.Replace(sentence.Key, "", StringComparison.Ordinal)),
+        status => _sharedStatuses.Exists(shared => shared.Key == status.Groups[1].Value) ? "" : status.Value);
 
     private bool IsShared(Symbol symbol) => _sharedOptions.Exists(option => option.Key == Item(symbol));
 
@@ -139,7 +163,7 @@ internal sealed partial class ToolChapter
         from verb in parent.Subcommands
         where !verb.Hidden
         let name = prefix + verb.Name
-        from found in Below($"{name} ", verb).Prepend(new NamedVerb(name, verb, parent))
+        from found in Below($"{name} ", verb).Prepend(new NamedVerb(name, verb))
         select found;
 
     private static IEnumerable<Option> OptionsOf(Verb verb) => verb.Options.Where(option => !option.Hidden);
@@ -159,5 +183,9 @@ internal sealed partial class ToolChapter
     [GeneratedRegex(@" Exit status (0: [^.]*)\.")]
     private static partial Regex ExitStatus();
 
-    private sealed record NamedVerb(string Name, Verb Verb, Verb Parent);
+    // After another sentence, so that each verb keeps its first one.
+    [GeneratedRegex(@"(?<=\.) (?!Exit status)[A-Z][^.]{100,}\.")]
+    private static partial Regex LongSentence();
+
+    private sealed record NamedVerb(string Name, Verb Verb);
 }

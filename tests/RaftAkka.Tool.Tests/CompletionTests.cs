@@ -1,14 +1,13 @@
 using System.Diagnostics;
 using RaftAkka.Testing;
+using RaftAkka.Tool.Tests.Help;
 
 namespace RaftAkka.Tool.Tests;
 
 /// <summary>What the Tab key offers in a shell.</summary>
-[Needs(Need.Processes)]
+[Needs(Need.Processes | Need.RealTime | Need.Sockets)]
 public sealed class CompletionTests
 {
-    private readonly Calling _call = new();
-
     [TheoryOn(Systems.Unix)]
     [InlineData("sta", "status")]
     [InlineData("member a", "add")]
@@ -17,27 +16,37 @@ public sealed class CompletionTests
     [InlineData("get --config member --se", "--seed")]   // "member" is a file here.
     [InlineData("node ", "")]   // A file, which the shell completes itself.
     public async Task A_word_is_completed_where_it_stands(string line, string expected) =>
-        Assert.Equal(expected, await CompleteAsync(line.Split(' ')));
+        Assert.Equal(expected, await CompleteAsync(BothTools.Store, line.Split(' ')));
 
     [FactOn(Systems.Unix)]
     public async Task All_commands_are_offered_first()
     {
-        var offered = await CompleteAsync("");
+        var offered = await CompleteAsync(BothTools.Store, "");
 
         Assert.StartsWith("up node init put get ", offered, StringComparison.Ordinal);
         Assert.DoesNotContain("--", offered, StringComparison.Ordinal);
     }
 
-    private async Task<string> CompleteAsync(params string[] words)
+    [TheoryOn(Systems.Unix)]
+    [InlineData("proj", "projections")]
+    [InlineData("projections res", "resume reset")]
+    [InlineData("events --plain", "--plain-json")]
+    [InlineData("put", "")]
+    public async Task The_journals_tool_completes_its_own_words(string line, string expected) =>
+        Assert.Equal(expected, await CompleteAsync(BothTools.Journal, line.Split(' ')));
+
+    // With the scripts of both tools, as in an operator's startup file.
+    private static async Task<string> CompleteAsync(string program, params string[] words)
     {
-        var script = _call.With("completion", "bash").Out;
+        var script = (await BothTools.RunAsync([BothTools.Journal, "completion", "bash"])).Out
+            + (await BothTools.RunAsync([BothTools.Store, "completion", "bash"])).Out;
         var start = new ProcessStartInfo("bash") { RedirectStandardInput = true, RedirectStandardOutput = true };
         using var bash = Process.Start(start)!;
         await bash.StandardInput.WriteAsync($$"""
             {{script}}
-            COMP_WORDS=(raftakka {{string.Join(' ', words.Select(word => $"'{word}'"))}})
+            COMP_WORDS=({{program}} {{string.Join(' ', words.Select(word => $"'{word}'"))}})
             COMP_CWORD={{words.Length}}
-            _raftakka
+            $(complete -p {{program}} | sed 's/.* -F //; s/ .*//')
             echo "${COMPREPLY[*]}"
 
             """);

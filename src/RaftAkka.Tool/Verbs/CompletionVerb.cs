@@ -7,8 +7,8 @@ using RaftAkka.Tool.Output;
 namespace RaftAkka.Tool.Verbs;
 
 /// <summary>
-/// <c>raftakka completion</c>: a script with which a shell completes commands and options. It contains all names, so the Tab
-/// key does not have to start a process.
+/// <c>completion</c> of both tools: a script with which a shell completes commands and options. It contains
+/// all names, so the Tab key does not have to start a process.
 /// </summary>
 internal static class CompletionVerb
 {
@@ -20,8 +20,8 @@ internal static class CompletionVerb
             "completion",
             "Prints a shell script for tab completion of commands and options. Load the script in your "
                 + "shell's startup file.",
-            "source <(raftakka completion bash)",
-            "source <(raftakka completion zsh)")
+            $"source <({root.HelpName} completion bash)",
+            $"source <({root.HelpName} completion zsh)")
         {
             shell,
         };
@@ -36,9 +36,10 @@ internal static class CompletionVerb
     private static string Script(RootCommand root)
     {
         var commands = Below(root, "").ToList();
-        var script = new StringBuilder(
+        var function = $"_{root.HelpName?.Replace('-', '_')}";
+        var script = new StringBuilder(function).Append(
             """
-            _raftakka() {
+            () {
               local current=${COMP_WORDS[COMP_CWORD]} command='' word commands='' options=''
               for word in "${COMP_WORDS[@]:1:$((COMP_CWORD - 1))}"; do
                 case "$command/$word" in
@@ -58,9 +59,9 @@ internal static class CompletionVerb
               if [[ $current == -* ]]; then commands=$options; fi
               COMPREPLY=($(compgen -W "$commands" -- "$current"))
             }
-            complete -o default -F _raftakka raftakka
 
-            """).ToString();
+            """).Append("complete -o default -F ").AppendJoin(' ', function, root.HelpName).Append('\n')
+            .ToString();
     }
 
     private static IEnumerable<(string Path, Command Command)> Below(Command command, string path) =>
