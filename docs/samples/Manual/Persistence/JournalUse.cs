@@ -13,7 +13,7 @@ public static class JournalUse
     public static async Task ProjectAsync(ActorSystem system, long lastOffset)
     {
         var queries = system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier);
-        await queries.EventsByTag("order", Offset.Sequence(lastOffset))
+        await queries.EventsByTag("payment", Offset.Sequence(lastOffset))
             .RunForeach(stored => Console.WriteLine(stored.Event), system.Materializer());
     }
 

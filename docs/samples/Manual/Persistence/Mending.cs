@@ -20,5 +20,5 @@ public static class Mending
 
     private sealed record OldLabeled(string Labels);
 
-    private sealed record Labeled(IReadOnlyList<string> Labels);
+    internal sealed record Labeled(IReadOnlyList<string> Labels);
 }

@@ -9,7 +9,7 @@ public static class SalesProjection
 {
     public static void AddTo(AkkaConfigurationBuilder akka)
     {
-        akka.WithProjection<Sales>("sales", options => options.Tag = "order");
+        akka.WithProjection<Sales>("sales");
     }
 }
 
