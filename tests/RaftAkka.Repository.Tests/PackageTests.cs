@@ -89,7 +89,7 @@ public sealed partial class PackageTests(PackedFeed feed)
         TutorialReader.RequireCurl();
         var (folder, ports) = (feed.NewFolder("tutorial/reader"), FreePorts.Find(7));
         AddAkkaClusterAbove(folder);
-        var page = MarkdownPage.Read(TutorialScript.StateMachinePage).Text;
+        var page = MarkdownPage.Read(TutorialScript.ActorsPage).Text;
         var steps = TutorialScript.Steps(TutorialScript.Adapted(page, feed.Packages, ports));
 
         using var reader = await TutorialReader.FollowAsync(
@@ -97,24 +97,14 @@ public sealed partial class PackageTests(PackedFeed feed)
 
         Assert.EndsWith(
             "3 of 3 servers answer", await reader.RestOfLineAsync("leader n"), StringComparison.Ordinal);
+        Assert.Matches("Failed: +0, Passed: +1,", await reader.RestOfLineAsync("Passed!"));
         Assert.All(["n1.log", "n2.log", "n3.log"], log => Assert.Contains("Packed order A-1", File.ReadLines(Path.Combine(folder, log))));
-        Assert.Empty(Directory.EnumerateFiles(Path.Combine(folder, "v2"), "*.dll"));
+        Assert.Empty(Directory.EnumerateFiles(Path.Combine(folder, "bin/web"), "*.dll"));
         Assert.Contains(
             VersionOf("RaftAkka.Tool"), feed.Run(Path.Combine(folder, "tools/raftakka"), "--version"), StringComparison.Ordinal);
         Assert.Contains(
             "RaftAkka does not work in a trimmed application",
-            feed.FailDotNet("publish", Path.Combine(folder, "seats"), "--no-build", "-p:PublishTrimmed=true"), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task The_tutorial_for_nodes_a_client_and_probes_runs_word_for_word()
-    {
-        var page = MarkdownPage.Read(TutorialScript.ActorsPage).Text;
-        var steps = TutorialScript.Steps(TutorialScript.Adapted(page, feed.Packages, FreePorts.Find(3)));
-
-        using var reader = await TutorialReader.FollowAsync(feed, feed.NewFolder("actors/reader"), steps);
-
-        Assert.Matches("Failed: +0, Passed: +1,", await reader.RestOfLineAsync("Passed!"));
+            feed.FailDotNet("publish", Path.Combine(folder, "web"), "--no-build", "-p:PublishTrimmed=true"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -132,7 +122,7 @@ public sealed partial class PackageTests(PackedFeed feed)
     // From outside the reader's folder, so that it holds only what the tutorial writes.
     private static void AddAkkaClusterAbove(string folder) => File.WriteAllText(Path.Combine(folder, "../Directory.Build.props"), $"""
         <Project>
-          <ItemGroup Condition="'$(MSBuildProjectName)' == 'seats'">
+          <ItemGroup Condition="'$(MSBuildProjectName)' == 'web'">
             <PackageReference Include="Akka.Cluster" Version="{PinnedVersionOf("Akka.Cluster")}" />
             <Compile Include="{Repository.PathOf("tests/RaftAkka.Repository.Tests/Examples/ShopCluster.cs")}" />
           </ItemGroup>

@@ -8,12 +8,11 @@ namespace RaftAkka.Repository.Tests;
 internal static partial class TutorialScript
 {
     public const string TemplatePage = "docs/learning/tutorial.md";
-    public const string StateMachinePage = "docs/learning/tutorial-state-machine.md";
     public const string ActorsPage = "docs/learning/tutorial-actors.md";
 
     private const string Pack = "dotnet pack ../RaftAkka/RaftAkka.sln -c Release -o packages\n";
 
-    public static string[] Pages => [TemplatePage, StateMachinePage, ActorsPage];
+    public static string[] Pages => [TemplatePage, ActorsPage];
 
     /// <summary>The commands for each block. The sentence before a file's block ends with its name.</summary>
     public static List<string> Steps(string page) =>

@@ -61,7 +61,7 @@ tutorial() {
 }
 
 template() { tutorial docs/learning/tutorial.md "$work/RaftAkka"; }
-state_machine() { tutorial docs/learning/tutorial-state-machine.md "$work/tutorial"; }
+state_machine() { tutorial docs/learning/tutorial-actors.md "$work/tutorial"; }
 
 downloaded=${NUGET_PACKAGES:-$HOME/.nuget/packages}
 work=$(mktemp -d)
