@@ -41,14 +41,14 @@ add_page() {
   mkdir -p "$pages/$(dirname "$page")"
 
   # Each target gets the ending of a page. Pages and pictures then lose it again.
-  sed -E -e "s/$link/\1\2.md\3/g" -e 's/\.(md|png|svg)\.md/.\1/g' "$page" >"$pages/$page"
+  sed -E -e "s/$link/\1\2.md\3/g" -e 's/\.(md|png|svg|gif)\.md/.\1/g' "$page" >"$pages/$page"
 
   for target in $(grep -oE "$link" "$page" | sed -E "s/$link/\2/" | sort -u); do
     file=$(realpath -m --relative-to=. "$(dirname "$page")/$target")
     [ -f "$file" ] || fail "$page links to $target, which is no file. Correct the link."
     case $file in
       *.md) add_page "$file" ;;
-      *.png | *.svg) cp --parents "$file" "$pages" ;;
+      *.png | *.svg | *.gif) cp --parents "$file" "$pages" ;;
       *) add_source "$file" ;;
     esac
   done
@@ -59,6 +59,14 @@ manual_contents() {
   sed -n '/^## The manual$/,$p' README.md |
     grep -oE '\*\*[^*]+\*\*|\[[^]]+\]\(docs/[^)#]+\)' |
     sed -E -e 's/^\*\*(.*)\*\*$/# \1/' -e 's/^(\[.*\]\()docs\//## \1/'
+}
+
+# The index for language models (llmstxt.org) has the same chapters. It links to the pages' Markdown.
+llms_index() {
+  echo '# RaftAkka'
+  echo
+  awk 'NR > 2 { if ($0 == "") exit; print "> " $0 }' README.md
+  manual_contents | sed -E -e 's/^# (.*)/\n## \1\n/' -e t -e 's/^## (\[.*\]\()/- \1docs\//'
 }
 
 add_navigation() {
@@ -77,6 +85,11 @@ add_page CHANGELOG.md
 add_navigation
 mv "$pages/README.md" "$pages/index.md"
 cp --parents src/icon.png "$pages"
+
+# DocFX adds its files to these.
+mkdir -p out/site
+llms_index >out/site/llms.txt
+(cd "$pages" && find . -name '*.md' -exec cp --parents -t ../../../../out/site {} +)
 
 dotnet tool restore
 dotnet build docs/site -c Release --nologo -v q
