@@ -13,13 +13,12 @@ internal sealed class BacklogMeter
     private const long BufferedBytesMax = 5L * RocksLibrary.MemtableBytes;
 
     private readonly Database _database;
-    private readonly MemtableSizing _sizing;
     private PendingWork _ofCheckpoint;
     private long _writtenBytes;
 
     public BacklogMeter(Database database)
     {
-        (_database, _sizing, _ofCheckpoint) = (database, new MemtableSizing(database), database.PendingWork);
+        (_database, _ofCheckpoint) = (database, database.PendingWork);
         Measure();
     }
 
@@ -31,10 +30,7 @@ internal sealed class BacklogMeter
     public void OnWritten(int bytes)
     {
         _writtenBytes += bytes;
-        if (_writtenBytes < BytesBetweenMeasurements) return;
-
-        _sizing.Adjust();
-        if (Measure().BufferedBytes < BufferedBytesMax) return;
+        if (_writtenBytes < BytesBetweenMeasurements || Measure().BufferedBytes < BufferedBytesMax) return;
 
         _database.Flush();
         Measure();

@@ -92,17 +92,6 @@ internal sealed unsafe class Database : IDisposable
         StorageErrors.Check(error, "configure", Location);
     }
 
-    /// <summary>Sets the size at which each column family's memtable is flushed.</summary>
-    public void ResizeMemtables(long bytes)
-    {
-        foreach (var family in _families.All)
-        {
-            rocksdb_set_options_cf(
-                Handle, family, 1, [RocksLibrary.MemtableSize], [$"{bytes}"], out var error);
-            StorageErrors.Check(error, "configure", Location);
-        }
-    }
-
     public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         rocksdb_put_cf(

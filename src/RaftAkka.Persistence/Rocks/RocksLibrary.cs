@@ -14,14 +14,8 @@ internal sealed class RocksLibrary
     /// <summary>The size at which a table ends.</summary>
     public const int TableBytes = 64 * 1024 * 1024;
 
-    /// <summary>The size at which a memtable is flushed.</summary>
+    /// <summary>The size at which a memtable is flushed. Two column families get half each.</summary>
     public const int MemtableBytes = 32 * 1024 * 1024;
-
-    /// <summary>The most for each of two column families: see <see cref="MemtableSizing"/>.</summary>
-    public const int MemtableBytesOfTwoFamilies = MemtableBytes / 2;
-
-    /// <summary>The name of the setting for the size of a column family's memtable.</summary>
-    public const string MemtableSize = "write_buffer_size";
 
     /// <summary>The name of the setting that limits the open tables of a database.</summary>
     public const string OpenTables = "max_open_files";
@@ -52,7 +46,7 @@ internal sealed class RocksLibrary
 
         // Memory: three memtables for each working copy, and one cache that also holds indexes and filters.
         // Those are partitioned, so a read needs only small parts of them.
-        $"{MemtableSize}={MemtableBytes}",
+        $"write_buffer_size={MemtableBytes}",
         """
         block_based_table_factory={
           block_cache={capacity=64M;num_shard_bits=2;high_pri_pool_ratio=0.5};block_size=8K;format_version=6;
@@ -129,7 +123,7 @@ internal sealed class RocksLibrary
     public static IReadOnlyDictionary<string, string> ChangesForTwoFamilies { get; } =
         new Dictionary<string, string>
         {
-            [MemtableSize] = $"{MemtableBytesOfTwoFamilies}",
+            ["write_buffer_size"] = $"{MemtableBytes / 2}",
 
             // Without the ascending keys, flushed tables are small, so their number decides.
             ["level0_file_num_compaction_trigger"] = "8",

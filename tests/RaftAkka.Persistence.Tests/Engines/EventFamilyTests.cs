@@ -124,24 +124,6 @@ public sealed class EventFamilyTests : IDisposable
         Assert.Contains(expected, OptionsInUse());
     }
 
-    [Theory]
-    [InlineData(0, 4), InlineData(127, 4), InlineData(128, 8), InlineData(256, 16), InlineData(1_000_000, 16)]
-    public void A_large_journal_has_the_largest_memtables(long tableMiB, long memtableMiB) =>
-        Assert.Equal(memtableMiB * MiB, MemtableSizing.BytesFor(tableMiB * MiB));
-
-    [Fact]
-    public void The_memtables_of_both_families_grow_with_the_tables()
-    {
-        _state.AllAreUpgraded();
-        Copy.Put("O0"u8, NoiseOf(0, MiB));
-        Assert.Equal(2, OptionsInUse().Count(line => line == $"  write_buffer_size={4 * MiB}"));
-
-        Repeat.Times(130, number => Copy.Put([(byte)'O', (byte)number, 0], NoiseOf(number, MiB)));
-        Copy.Flush();
-        Copy.Put("O1"u8, NoiseOf(0, MiB));
-        Assert.Equal(2, OptionsInUse().Count(line => line == $"  write_buffer_size={8 * MiB}"));
-    }
-
     [Fact]
     [Needs(Need.RealTime)]
     public async Task A_purge_removes_deleted_bytes_from_both_families()
