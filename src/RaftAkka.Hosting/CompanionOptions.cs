@@ -102,7 +102,7 @@ internal sealed class CompanionOptions(IServiceProvider services, Config applica
 
     // The section's key with a secret or settings of TLS that a start with only this HOCON would lack.
     private static string? LostTls(IConfigurationSection section, Config hocon) =>
-        section.GetSection("Secret").AsEnumerable().Any(one => SecretMask.IsIn(one.Value ?? "")) ? "Secret"
+        section.AsEnumerable().Any(one => SecretMask.IsIn(one.Value ?? "")) ? "Secret"
         : section.GetSection("SecretFile").Exists() ? "SecretFile"
         : LosesTls(section, hocon) ? "Tls"
         : null;

@@ -145,7 +145,7 @@ public sealed class SecretClusterTests : IAsyncLifetime, IDisposable
         var (own, behind) = (_ports[number], _isForwarded ? 1 : 0);
         var forwarded = $"akka.remote.dot-netty.tcp {{ public-port = {own[2]}, port = {own[3]} }}";
         var hocon = $$"""
-            {{PatientApplication.Elections}}
+            akka.raft-cluster.election-timeout { min = 1 s, max = 1500 ms }   # As in the template.
             akka.cluster { gossip-interval = 100 ms, leader-actions-interval = 100 ms }
             akka.cluster.periodic-tasks-initial-delay = 100 ms
             akka.remote.retry-gate-closed-for = 200 ms

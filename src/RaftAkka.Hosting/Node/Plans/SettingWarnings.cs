@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using RaftAkka.Hocon;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 using RaftAkka.Tls;
@@ -18,7 +19,7 @@ internal static class SettingWarnings
 
     public static void Log(ActorSystem system, IEnumerable<string> warnings)
     {
-        foreach (var warning in warnings)
+        foreach (var warning in warnings.Select(SecretMask.Apply))
             Logging.GetLogger(system, typeof(SettingWarnings)).Warning(LogId.SettingDoubtful, "{0}", warning);
     }
 
