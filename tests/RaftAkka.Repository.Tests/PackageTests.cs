@@ -65,7 +65,7 @@ public sealed partial class PackageTests(PackedFeed feed)
             needed => needed.Attribute("id")!.Value.Split('.')[0], needed => needed.Attribute("version")!.Value);
 
         Assert.All(ranges["RaftAkka"], range => Assert.Equal($"[{version}]", range));
-        Assert.All(ranges["Akka"], range => Assert.EndsWith(", 1.6.0)", range, StringComparison.Ordinal));
+        Assert.All(ranges["Akka"], range => Assert.Equal("[1.5.74, 1.6.0)", range));
     }
 
     [Fact]
@@ -137,7 +137,7 @@ public sealed partial class PackageTests(PackedFeed feed)
         .Groups[2].Value;
 
     private static string PinnedVersionOf(string name) => XDocument.Load(Repository.PathOf("Directory.Packages.props"))
-        .Descendants("PackageVersion").Single(package => package.Attribute("Include")!.Value == name).Attribute("Version")!.Value;
+        .Descendants("PackageVersion").Single(package => package.Attribute("Include")?.Value == name).Attribute("Version")!.Value;
 
     private static XDocument Specification(string package)
     {

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 
@@ -16,6 +17,18 @@ public sealed class TemplateFilesTests
         Assert.All(shared, package => Assert.Equal(ours[package.Key], package.Value));
     }
 
+    [Theory]
+    [InlineData("RaftAkka.Tool"), InlineData("RaftAkka.Persistence.Server")]
+    public void A_tool_contains_the_versions_that_we_test(string project)
+    {
+        var ours = VersionsIn(Repository.Root);
+        var file = JsonNode.Parse(File.ReadAllText(Repository.PathOf("src", project, "packages.lock.json")))!;
+        var locked = file["dependencies"]!["net10.0"]!.AsObject().Where(one => ours.ContainsKey(one.Key));
+
+        Assert.Contains(locked, package => package.Key == "Akka");
+        Assert.All(locked, package => Assert.Equal(ours[package.Key], $"{package.Value!["resolved"]}"));
+    }
+
     // A file of variables from Windows ends each value with a carriage return, which the library removes.
     [Fact]
     public void The_template_trims_each_setting_that_the_library_reads_too()
@@ -29,5 +42,6 @@ public sealed class TemplateFilesTests
 
     private static Dictionary<string, string> VersionsIn(string folder) =>
         XDocument.Load(Path.Combine(folder, "Directory.Packages.props")).Descendants("PackageVersion")
+            .Where(one => one.Attribute("Include") is not null)
             .ToDictionary(one => one.Attribute("Include")!.Value, one => one.Attribute("Version")!.Value);
 }

@@ -322,7 +322,8 @@ public sealed class TelemetryTests : CopyTest
             Sample = (ref span) => span.Parent switch
             {
                 var parent when parent == default => ActivitySamplingResult.AllDataAndRecorded,
-                { TraceFlags: ActivityTraceFlags.Recorded } => ActivitySamplingResult.AllDataAndRecorded,
+                { TraceFlags: var flags } when flags.HasFlag(ActivityTraceFlags.Recorded) =>
+                    ActivitySamplingResult.AllDataAndRecorded,
                 { IsRemote: true } => ActivitySamplingResult.PropagationData,
                 _ => ActivitySamplingResult.None,
             },
