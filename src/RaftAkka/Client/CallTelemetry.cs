@@ -58,7 +58,7 @@ internal sealed class CallTelemetry(RaftClientSettings settings, ITimeProvider c
         {
             foreach (var (name, value) in _tags) trace.SetTag(name, value);
             trace.SetTag(TelemetryNames.Outcome, outcome);
-            if (outcome != "done") trace.SetStatus(ActivityStatusCode.Error, ended.Exception!.InnerException!.Message);
+            if (outcome != "done") Traces.Fail(trace, outcome, ended.Exception!.InnerException!.Message);
             Traces.End(trace);
         }
 

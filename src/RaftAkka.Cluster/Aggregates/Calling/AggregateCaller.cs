@@ -73,7 +73,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
     private async Task<Task<TAnswer>> MeasureAsync<TAnswer>(
         InputKind kind, string id, object input, string? key, CancellationToken token)
     {
-        var (start, span) = (services.Scheduler.Now, StartSpan(input));
+        var (start, span) = (services.Scheduler.Now, StartSpan(kind, input));
         var failures = new CallFailures(Type, kind, id, input, key is not null);
         Task<TAnswer>? result = null;
         try
@@ -142,13 +142,13 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         if (span is null) return;
 
         if (thrown is not null && failure != AggregateFailure.Refused)
-            span.SetStatus(ActivityStatusCode.Error, thrown.Message);
+            Traces.Fail(span, outcome, thrown.Message);
         Traces.End(span.SetTag("raft.outcome", outcome));
     }
 
-    private Activity? StartSpan(object input) => Traces.IsListening
-        ? Traces.Start($"{Type.Name} {input.GetType().Display()}", ActivityKind.Client)
-            ?.SetTag("raft.aggregate", Type.Name)
+    private Activity? StartSpan(InputKind kind, object input) => Traces.IsListening
+        ? Spans.Describe(
+            Traces.Start($"{Type.Name} {input.GetType().Display()}", ActivityKind.Client), Type.Name, kind)
         : null;
 
     private (TypedBytes Body, byte[] Fingerprint) Encode(

@@ -82,7 +82,7 @@ internal sealed class CopyLoop
     private async Task LoadAsync(LocalQuery first)
     {
         SizedState? loaded;
-        using (Spans.Start("read", [first], static query => query.Trace))
+        using (Spans.Start("read", Services.Type.Name, [first]))
             loaded = await CopyStates.LoadAsync(Services, _id, Table.ShareMax).ConfigureAwait(false);
 
         lock (Table.Gate)
@@ -135,7 +135,7 @@ internal sealed class CopyLoop
         {
             if (await ReadAsync(query).ConfigureAwait(false) is not { State: var state }) return;
 
-            Spans.Record("read", query.Trace, query.WaitsSince!.Value, Services.Scheduler);
+            Spans.Record("read", Services.Type.Name, query, query.WaitsSince!.Value, Services.Scheduler);
             var handler = new HandlerRun(_id, query, Services);
             lock (Table.Gate)
             {

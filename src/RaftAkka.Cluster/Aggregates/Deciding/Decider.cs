@@ -78,7 +78,7 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
     // Returns null if the state was outdated.
     private async Task<CommittedState?> PrepareAsync(List<Work> works, bool looksUp)
     {
-        using var spans = Spans.Start("read", works, static work => work.Trace);
+        using var spans = Spans.Start("read", services.Type.Name, works);
         try
         {
             var (state, _) = await cache.ReplaceAsync(outdated: null).ConfigureAwait(false);
@@ -135,7 +135,7 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
         var write = batch.ToWrite(cache.Name, services.Type.Options.AnswerRetention);
         progress.Enter(Phase.Writing);
         using var spans =
-            Traces.IsListening ? Spans.Start("write", batch.Works, static work => work.Trace) : null;
+            Traces.IsListening ? Spans.Start("write", services.Type.Name, batch.Works) : null;
         try
         {
             OnReply(batch, await cache.WriteAsync(write, batch.State).ConfigureAwait(false));

@@ -147,7 +147,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
     }
 
     private Spans? StartSpan() => Spans.Start(
-        $"handle {services.Type.Name} {work.Name}", [work], static one => one.Trace,
+        $"handle {services.Type.Name} {work.Name}", services.Type.Name, [work],
         work.Kind == InputKind.Message ? ActivityKind.Consumer : ActivityKind.Server);
 
     private void RecordWait()
@@ -156,6 +156,6 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
 
         work.WaitsSince = null;
         services.Metrics.OnWait(work.Kind, _start - since);
-        Spans.Record("wait", work.Trace, since, services.Scheduler);
+        Spans.Record("wait", services.Type.Name, work, since, services.Scheduler);
     }
 }

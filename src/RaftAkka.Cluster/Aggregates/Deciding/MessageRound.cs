@@ -49,8 +49,7 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
         List<Work> works = IsAsync
             ? [first]
             : [.. _pending.SelectMany(one => one.Messages.TakeWhile(message => !message.IsAsync))];
-        var duration = services.Scheduler.Now - began;
-        Spans.Record("read", works, static work => work.Trace, duration, services.Scheduler.Clock);
+        Spans.Record("read", services.Type.Name, works, began, services.Scheduler);
         await decider.RunAsync(works).ConfigureAwait(false);
     }
 

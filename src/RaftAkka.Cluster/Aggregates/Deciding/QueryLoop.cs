@@ -21,7 +21,7 @@ internal sealed class QueryLoop(StateCache cache, EngineServices services, Lock 
         try
         {
             CommittedState state;
-            using (var spans = Spans.Start("read", queries, static query => query.Trace))
+            using (var spans = Spans.Start("read", Services.Type.Name, queries))
             {
                 try
                 {

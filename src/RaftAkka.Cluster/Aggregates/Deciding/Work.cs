@@ -12,7 +12,7 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
 /// <summary>A command, query or message that waits for its handler.</summary>
-internal abstract class Work(InputKind kind, ActivityContext trace, TimeSpan arrival)
+internal abstract class Work(InputKind kind, ActivityContext trace, TimeSpan arrival) : ITracedRequest
 {
     public InputKind Kind => kind;
 

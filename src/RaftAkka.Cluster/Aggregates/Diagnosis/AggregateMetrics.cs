@@ -7,7 +7,7 @@ namespace RaftAkka.Cluster.Aggregates.Diagnosis;
 /// <summary>The metrics of one class of aggregates at one instance. No id becomes an attribute.</summary>
 internal sealed class AggregateMetrics(string system, string name)
 {
-    private const string KindTag = "raft.request.type";
+    public const string AggregateTag = "raft.aggregate";
 
     private static readonly ConcurrentDictionary<AggregateMetrics, Func<int>> Live = new();
 
@@ -33,7 +33,7 @@ internal sealed class AggregateMetrics(string system, string name)
         "raft.aggregate.messages", "{message}", "The messages and reminders that were handled, or failed.");
 
     private readonly KeyValuePair<string, object?> _system = new("akka.system", system);
-    private readonly KeyValuePair<string, object?> _name = new("raft.aggregate", name);
+    private readonly KeyValuePair<string, object?> _name = new(AggregateTag, name);
 
     public static string NameOf(AggregateFailure? failure) => failure switch
     {
@@ -46,6 +46,13 @@ internal sealed class AggregateMetrics(string system, string name)
         AggregateFailure.Overloaded => "overloaded",
         AggregateFailure.Unavailable => "unavailable",
         _ => "unknown",
+    };
+
+    public static string NameOf(InputKind kind) => kind switch
+    {
+        InputKind.Command => "command",
+        InputKind.Query => "query",
+        _ => "message",
     };
 
     public void ObserveLive(Func<int> count) => Live[this] = count;
@@ -90,20 +97,20 @@ internal sealed class AggregateMetrics(string system, string name)
 
     private static KeyValuePair<string, object?> OutcomeOf(string outcome) => new("raft.outcome", outcome);
 
-    private static KeyValuePair<string, object?> KindOf(InputKind kind) => new(KindTag, kind switch
-    {
-        InputKind.Command => "command",
-        InputKind.Query => "query",
-        _ => "message",
-    });
+    private static KeyValuePair<string, object?> KindOf(InputKind kind) =>
+        new(TelemetryNames.RequestType, NameOf(kind));
+
+    private static IEnumerable<Measurement<int>> CountLive() =>
+        Live.Select(one => new Measurement<int>(one.Value(), one.Key._system, one.Key._name));
 
     private static Meter CreateMeter()
     {
         var meter = new Meter(RaftTelemetry.MeterName);
-        meter.CreateObservableGauge(
-            "raft.aggregate.live",
-            () => Live.Select(one => new Measurement<int>(one.Value(), one.Key._system, one.Key._name)),
-            "{aggregate}", "The aggregates whose state is in this instance's memory.");
+        const string InMemory = "The aggregates whose state is in this instance's memory.";
+        meter.CreateObservableUpDownCounter("raft.aggregate.count", CountLive, "{aggregate}", InMemory);
+
+        // OpenTelemetry wants no gauge for a value that is summed, but 0.7.0 has released this one.
+        meter.CreateObservableGauge("raft.aggregate.live", CountLive, "{aggregate}", InMemory);
         return meter;
     }
 }

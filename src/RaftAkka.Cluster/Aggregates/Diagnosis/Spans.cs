@@ -29,39 +29,44 @@ internal sealed class Spans : IDisposable
     public ActivityContext Context => _all[^1].Context;
 
     /// <returns>Null unless a request has a trace, and this instance has a listener.</returns>
-    public static Spans? Start<T>(
-        string name, IEnumerable<T> requests, Func<T, ActivityContext> traceOf,
+    public static Spans? Start(
+        string name, string aggregate, IEnumerable<ITracedRequest> requests,
         ActivityKind kind = ActivityKind.Internal)
     {
         if (!Traces.IsListening) return null;
 
-        // A lambda would allocate its closure before that check.
         var all = new List<Activity>();
-        foreach (var parent in requests.Select(traceOf))
-            if (parent != default && Traces.Start(name, kind, parent) is { } span) all.Add(span);
+        foreach (var request in requests)
+            if (StartFor(request, name, aggregate, kind) is { } span) all.Add(span);
         return all is [] ? null : new Spans(all);
     }
 
     /// <summary>Records a step that has just ended, and that has found the requests which share it.</summary>
-    public static void Record<T>(
-        string name, IEnumerable<T> requests, Func<T, ActivityContext> traceOf, TimeSpan duration,
-        TimeProvider clock)
+    public static void Record(
+        string name, string aggregate, IEnumerable<ITracedRequest> requests, TimeSpan start,
+        WorkScheduler scheduler)
     {
         if (!Traces.IsListening) return;
 
-        var now = clock.GetUtcNow();
-        foreach (var parent in requests.Select(traceOf))
-            if (parent != default) Traces.Record(name, parent, now - duration, now);
+        foreach (var request in requests) Record(name, aggregate, request, start, scheduler);
     }
 
     /// <summary>Records a step of one request that has just ended, and began at a monotonic time.</summary>
-    public static void Record(string name, ActivityContext trace, TimeSpan start, WorkScheduler scheduler)
+    public static void Record(
+        string name, string aggregate, ITracedRequest request, TimeSpan start, WorkScheduler scheduler)
     {
-        if (trace == default) return;
+        if (!Traces.IsListening) return;
 
         var now = scheduler.Clock.GetUtcNow();
-        Traces.Record(name, trace, now - (scheduler.Now - start), now);
+        var began = now - (scheduler.Now - start);
+        if (StartFor(request, name, aggregate, ActivityKind.Internal, began) is { } span)
+            Traces.End(span, now);
     }
+
+    /// <summary>Adds the attributes that all spans of aggregates share with their metrics.</summary>
+    public static Activity? Describe(Activity? span, string aggregate, InputKind kind) => span
+        ?.SetTag(AggregateMetrics.AggregateTag, aggregate)
+        .SetTag(TelemetryNames.RequestType, AggregateMetrics.NameOf(kind));
 
     /// <summary>
     /// The context that a request carries. A sampler may create no span for a call. Its handler still needs
@@ -86,7 +91,7 @@ internal sealed class Spans : IDisposable
         if (root is null) return default;
 
         if (scheduled != default) root.AddLink(new ActivityLink(scheduled));
-        Traces.End(root);
+        Traces.End(Describe(root, aggregate, InputKind.Message)!);
         return AsRemote(root.Context);
     }
 
@@ -123,7 +128,7 @@ internal sealed class Spans : IDisposable
         try
         {
             foreach (var span in _all)
-                span.SetStatus(ActivityStatusCode.Error, cause.Message).AddException(cause);
+                Traces.Fail(span, cause.GetType().ToString(), cause.Message).AddException(cause);
         }
         catch (Exception)
         {
@@ -135,7 +140,7 @@ internal sealed class Spans : IDisposable
     public void Abandon(string reason)
     {
         if (!Interlocked.Exchange(ref _hasEnded, true))
-            _all.ForEach(span => Traces.End(span.SetStatus(ActivityStatusCode.Error, reason)));
+            _all.ForEach(span => Traces.End(Traces.Fail(span, "timeout", reason)));
     }
 
     public void Dispose()
@@ -143,6 +148,13 @@ internal sealed class Spans : IDisposable
         if (!Interlocked.Exchange(ref _hasEnded, true)) _all.ForEach(span => Traces.End(span));
         Activity.Current = _outer;
     }
+
+    private static Activity? StartFor(
+        ITracedRequest request, string name, string aggregate, ActivityKind kind,
+        DateTimeOffset at = default) =>
+        request.Trace is var parent && parent != default
+            ? Describe(Traces.Start(name, kind, parent, at), aggregate, request.Kind)
+            : null;
 
     // OpenTelemetry passes an unsampled trace on only below a remote parent. Local calls must do the same.
     private static ActivityContext AsRemote(ActivityContext trace) =>

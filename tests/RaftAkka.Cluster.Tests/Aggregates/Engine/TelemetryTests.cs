@@ -48,6 +48,7 @@ public sealed class TelemetryTests : CopyTest
         Assert.Matches($"{span.TraceId}", Services.Warnings.FindRecent(LogId.AggregateHandlerHangs));
         Do(() => Provider.Calls[0].End.SetCanceled());
         Assert.Matches("has not ended within 10 s", Ended("handle cart Pay").Single().StatusDescription);
+        Assert.Equal("timeout", span.GetTagItem("error.type"));
     }
 
     [Fact]
@@ -65,6 +66,63 @@ public sealed class TelemetryTests : CopyTest
         Assert.Matches(
             $"\"cart/bob\" and that key.*{Ended("cart Give").Single().TraceId}",
             End(Services.FailingMessages.FindPendingAsync(default)));
+    }
+
+    [Fact]
+    public void Only_a_failed_span_has_the_type_of_its_error()
+    {
+        using var listener = Listen();
+
+        End(Send(new Add("tea")));
+        Fails(Send(new Err(Mistake.Throws)), AggregateFailure.Faulted);
+
+        var thrown = Ended("handle cart Err").Single().Events.Single().Tags.ToDictionary()["exception.type"];
+        Assert.Equal(
+            ["cart Err: faulted", $"handle cart Err: {thrown}"],
+            _ended.Where(span => span.GetTagItem("error.type") is not null)
+                .Select(span => $"{span.DisplayName}: {span.GetTagItem("error.type")}").Order());
+    }
+
+    [Fact]
+    public void Each_span_names_the_class_of_its_aggregate_and_the_type_of_its_request()
+    {
+        using var listener = Listen();
+
+        Execute(new Give("bob", "tea"));
+        AssertNames("command", "cart Give", "wait", "read", "handle cart Give", "write");
+        Notify(Pending());
+        AssertNames("message", "wait", "read", "handle cart Gift", "write");
+        ItemsOf();
+        AssertNames("query", "cart GetItems", "wait", "read", "handle cart GetItems");
+
+        void AssertNames(string type, params string[] names)
+        {
+            Assert.All(names, name => Assert.Equal(("cart", type), Ended(name).Select(span =>
+                (span.GetTagItem("raft.aggregate"), span.GetTagItem("raft.request.type"))).First()));
+            _ended.Clear();
+        }
+    }
+
+    [Fact]
+    public void The_aggregates_in_memory_are_an_up_down_counter_and_the_gauge_of_0_7_0()
+    {
+        Services.Metrics.ObserveLive(() => 3);
+        var measured = new List<string>();
+        using var meters = new MeterListener();
+        meters.InstrumentPublished = (metric, own) =>
+        {
+            if (metric.Name is "raft.aggregate.count" or "raft.aggregate.live")
+                own.EnableMeasurementEvents(metric);
+        };
+        meters.SetMeasurementEventCallback<int>(
+            (metric, count, _, _) => measured.Add($"{metric.Name} {metric.GetType().Name} {count}"));
+        meters.Start();
+
+        meters.RecordObservableInstruments();
+        Services.Metrics.StopObserving();
+
+        Assert.Contains("raft.aggregate.count ObservableUpDownCounter`1 3", measured);
+        Assert.Contains("raft.aggregate.live ObservableGauge`1 3", measured);
     }
 
     [Fact]
@@ -156,7 +214,8 @@ public sealed class TelemetryTests : CopyTest
         using var listener = Listen();
         var sampled = NewTrace(ActivityTraceFlags.Recorded);
 
-        using var write = Spans.Start("write", [sampled, NewTrace(ActivityTraceFlags.None)], trace => trace);
+        using var write = Spans.Start(
+            "write", "cart", [new Command(sampled), new Command(NewTrace(ActivityTraceFlags.None))]);
 
         Assert.Equal(sampled.TraceId, Activity.Current?.TraceId);
     }
@@ -176,7 +235,7 @@ public sealed class TelemetryTests : CopyTest
     [Fact, Needs(Need.Machine)]
     public void Without_a_listener_spans_and_metrics_allocate_nothing()
     {
-        ActivityContext[] traces = [NewTrace(ActivityTraceFlags.Recorded)];
+        Command[] commands = [new(NewTrace(ActivityTraceFlags.Recorded))];
         Observe();
         var before = GC.GetAllocatedBytesForCurrentThread();
 
@@ -186,7 +245,7 @@ public sealed class TelemetryTests : CopyTest
 
         void Observe()
         {
-            using var spans = Spans.Start("write", traces, static trace => trace);
+            using var spans = Spans.Start("write", "cart", commands);
             Spans.Decode(Spans.Encode(default));
             Services.Metrics.OnCall(InputKind.Command, "done", default);
             Services.Metrics.OnWait(InputKind.Command, default);
@@ -331,5 +390,10 @@ public sealed class TelemetryTests : CopyTest
         };
         ActivitySource.AddActivityListener(listener);
         return listener;
+    }
+
+    private sealed record Command(ActivityContext Trace) : ITracedRequest
+    {
+        public InputKind Kind => InputKind.Command;
     }
 }

@@ -60,6 +60,13 @@ internal static class Traces
         }
     }
 
+    /// <summary>Marks an activity as failed, as OpenTelemetry's conventions for errors ask.</summary>
+    /// <param name="activity">The activity.</param>
+    /// <param name="type">One of few values, such as an outcome or an exception's class.</param>
+    /// <param name="description">The error's message.</param>
+    public static Activity Fail(Activity activity, string type, string description) =>
+        activity.SetStatus(ActivityStatusCode.Error, description).SetTag("error.type", type);
+
     /// <summary>Records a finished activity.</summary>
     public static void Record(string name, ActivityContext parent, DateTimeOffset began, DateTimeOffset ended)
     {
