@@ -236,6 +236,7 @@ internal sealed class Applicant
         var waits = Damage is null ? HealingTexts.WaitsForLeader : HealingTexts.WaitsForLeaderWithDamage;
         var step = decision.Reason == StartReason.KnowsCluster ? waits
             : !_members.Current.IsEmpty ? HealingTexts.Founds(_members.Current)
+            : decision.Reason == StartReason.AnotherIsRestored ? HealingTexts.WaitsForRestoredServer
             : _server.Settings.Founder == FounderKind.Application ? HealingTexts.WaitsForAllServers
             : HealingTexts.WaitsForInit;
         return (Damage is null ? HealingStep.Searching : HealingStep.AwaitingAdmission, WithUnanswered(step));

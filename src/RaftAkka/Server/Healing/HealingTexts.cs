@@ -13,6 +13,10 @@ internal static class HealingTexts
         "It belongs to no cluster, and has found none. If this is a new cluster, start all of its "
         + "servers: the application then bootstraps it.";
 
+    public const string WaitsForRestoredServer =
+        "Another server has restored a backup. It waits until that server has bootstrapped the cluster, and "
+        + "then gets the data from there.";
+
     public const string WaitsForLeader =
         "It waits for a leader, which must run 0.3.0 or later. An election needs a majority of voters with "
         + "sound data. If that majority is lost for good, a survivor needs a forced recovery ('recover').";

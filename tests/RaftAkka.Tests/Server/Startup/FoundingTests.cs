@@ -54,6 +54,19 @@ public sealed class FoundingTests : ServerStory
     }
 
     [Fact]
+    public void A_server_that_waits_for_a_restored_one_does_not_advise_init()
+    {
+        HasListened(ofBea: IsEmpty(Bea));
+        Assert.Contains(Status().Problems, problem => problem.Contains(" init'", StringComparison.Ordinal));
+
+        Bea.Says(IsEmpty(Bea) with { IsRestored = true });
+
+        var problems = string.Join('\n', Status().Problems);
+        Assert.DoesNotContain(" init'", problems, StringComparison.Ordinal);
+        Assert.Contains("Another server has restored a backup", problems, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_damaged_log_counts_as_data_of_an_earlier_cluster()
     {
         NextStart = NextStart with { Damage = new(DamageKind.InvalidBytes, "byte 7 is damaged.") };
