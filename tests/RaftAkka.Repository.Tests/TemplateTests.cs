@@ -29,7 +29,8 @@ public sealed class TemplateTests(PackedFeed feed)
             "ExecStart=/opt/corner-store/Corner.Store",
             File.ReadLines(Path.Combine(folder, "deploy/application.service")));
 
-        using (var first = Run(folder, payWithin: "01:00:00"))
+        var privatePort = FreePorts.Find(1)[0];
+        using (var first = Run(folder, payWithin: "01:00:00", $"--PrivatePort={privatePort}"))
         {
             using var http = await ClientOfReadyAsync(first);
             Assert.Contains("<h1>Corner.Store</h1>", await http.GetStringAsync(""), StringComparison.Ordinal);
@@ -37,7 +38,7 @@ public sealed class TemplateTests(PackedFeed feed)
             Assert.Equal(HttpStatusCode.NotFound, (await PayAsync(http, "apples")).StatusCode);
             Assert.Equal(HttpStatusCode.OK, (await PlaceAsync(http, "apples", 30)).StatusCode);
             Assert.Equal(HttpStatusCode.Conflict, (await PlaceAsync(http, "apples", 31)).StatusCode);
-            Assert.Contains("raft-reminders", await http.GetStringAsync("health"), StringComparison.Ordinal);
+            await AssertReasonsArePrivateAsync(http, privatePort);
             Assert.Equal(Paid, await (await PayAsync(http, "apples")).Content.ReadAsStringAsync());
             await AssertErrorsHaveReasonsAsync(http);
             await AssertKeysHaveOneOutcomeAsync(http);
@@ -67,21 +68,30 @@ public sealed class TemplateTests(PackedFeed feed)
     }
 
     [Fact]
-    public async Task A_new_application_without_a_quorum_asks_for_a_retry()
+    public async Task A_new_application_with_servers_needs_tls_and_asks_for_a_retry_without_a_quorum()
     {
         var folder = NewApplication("Lonely", inPlaceOfNuGetOrg: feed.Downloaded);
         feed.RunDotNet("build", Path.Combine(folder, "app"), "-m:1");
         var servers = FreePorts.Find(3).Select(port => $"127.0.0.1:{port}").ToList();
-        using var alone = Run(
-            folder, payWithin: "01:00:00", $"--RaftCluster:Servers={string.Join(',', servers)}",
-            $"--RaftCluster:Address={servers[0]}");
+        string[] settings =
+            [$"--RaftCluster:Servers={string.Join(',', servers)}", $"--RaftCluster:Address={servers[0]}"];
+        using (var open = Run(folder, payWithin: "01:00:00", settings))
+        {
+            var ended = await open.EndedAsync(WaitMax);
+            Assert.NotEqual(0, ended.Status);
+            Assert.Contains("raftakka secret", ended.Out + ended.Error, StringComparison.Ordinal);
+        }
+
+        using var alone = Run(folder, payWithin: "01:00:00", [.. settings, "--RaftCluster:RequireTls=false"]);
         using var http = await ClientOfAsync(alone);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await http.GetAsync("ready")).StatusCode);
 
         var answers = await Task.WhenAll(PlaceAsync(http, "apples", 30), http.GetAsync("orders"));
 
         Assert.All(answers, answer => Assert.Equal(
             (HttpStatusCode.ServiceUnavailable, TimeSpan.FromSeconds(1)),
             (answer.StatusCode, answer.Headers.RetryAfter?.Delta)));
+        Assert.DoesNotContain("HealthCheckService", alone.Out, StringComparison.Ordinal);   // The probe.
     }
 
     [Fact]
@@ -103,7 +113,8 @@ public sealed class TemplateTests(PackedFeed feed)
         TutorialReader.RequireCurl();
         var folder = NewApplication("Shop", inPlaceOfNuGetOrg: feed.Downloaded);
         var page = MarkdownPage.Read(TutorialScript.TemplatePage).Text;
-        page = TutorialScript.WithPortsOfCopies(page, FreePorts.Find(6));
+        page = TutorialScript.WithPortsOfCopies(page, FreePorts.Find(9));
+        page = TutorialScript.WithBuiltTool(page, typeof(FreePorts).Assembly.Location);
 
         // tests/operations/lost-volumes.sh names a bucket.
         var bucket = Environment.GetEnvironmentVariable("TUTORIAL_TARGET");
@@ -114,6 +125,17 @@ public sealed class TemplateTests(PackedFeed feed)
         using var reader = await TutorialReader.FollowAsync(feed, folder, TutorialScript.Steps(page)[1..]);
 
         Assert.Equal(bucket is null, Directory.Exists(Path.Combine(folder, "../shop-site/backups")));
+    }
+
+    private static async Task AssertReasonsArePrivateAsync(HttpClient http, int privatePort)
+    {
+        var reasons = await http.GetStringAsync($"http://127.0.0.1:{privatePort}/health");
+        Assert.Contains("raft-reminders", reasons, StringComparison.Ordinal);
+
+        using var request = new HttpRequestMessage(HttpMethod.Get, "health");
+        request.Headers.Host = $"127.0.0.1:{privatePort}";
+        using var answer = await http.SendAsync(request);
+        Assert.Matches("^(Healthy|Degraded|Unhealthy)$", await answer.Content.ReadAsStringAsync());
     }
 
     private static async Task AssertErrorsHaveReasonsAsync(HttpClient http)
@@ -225,7 +247,8 @@ public sealed class TemplateTests(PackedFeed feed)
         feed.LaunchDotNet(folder,
         [
             "run", "--no-build", "--project", "app", "--", "--urls=http://127.0.0.1:0",
-            $"--PayWithin={payWithin}", "--RaftCluster:BackupTarget=../backups", .. settings,
+            $"--PayWithin={payWithin}", "--RaftCluster:BackupTarget=../backups",
+            $"--PrivatePort={FreePorts.Find(1)[0]}", .. settings,
         ]);
 
     private string NewApplication(string name, string inPlaceOfNuGetOrg)

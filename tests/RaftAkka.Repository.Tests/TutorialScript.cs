@@ -30,13 +30,19 @@ internal static partial class TutorialScript
             .Replace(Pack, $"ln -s '{packages}' packages\n", StringComparison.Ordinal);
     }
 
-    /// <summary>The main tutorial with free ports for its three copies: for Raft, then for HTTP.</summary>
+    /// <summary>The main tutorial with free ports for its three copies: for Raft, HTTP and private.</summary>
     public static string WithPortsOfCopies(string page, IReadOnlyList<int> ports) =>
         PortOfCopy().Replace(page, port =>
         {
-            var ofCopies = port.Groups["kind"].Value == "406" ? ports.Take(3) : ports.Skip(3);
+            var first = port.Groups["kind"].Value switch { "406" => 0, "500" => 3, _ => 6 };
+            var ofCopies = ports.Skip(first).Take(3);
             return $"$(echo {string.Join(' ', ofCopies)} | cut -d' ' -f{port.Groups["copy"].Value})";
         });
+
+    /// <summary>The main tutorial with this build's assembly of raftakka, in place of its project.</summary>
+    public static string WithBuiltTool(string page, string assembly) => page.Replace(
+        "dotnet run --project \"$clone/src/RaftAkka.Tool\" --", $"dotnet '{assembly}'",
+        StringComparison.Ordinal);
 
     /// <summary>
     /// The main tutorial with a wait for the backups in place of its pause, which is too short for a
@@ -85,6 +91,6 @@ internal static partial class TutorialScript
     [GeneratedRegex(@"\b(406|500)\d\b")]
     private static partial Regex Port();
 
-    [GeneratedRegex(@"\b(?<kind>406|500)(?<copy>[123]\b|\$2)")]
+    [GeneratedRegex(@"\b(?<kind>406|500|510)(?<copy>[123]\b|\$2)")]
     private static partial Regex PortOfCopy();
 }

@@ -56,7 +56,7 @@ tutorial() {
     >Program.cs
   dotnet run -- "$work/RaftAkka/$1" tutorial.sh
   mkdir -p "$2" && cd "$2"
-  free '406[123]|500[123]'
+  free '406[123]|5[01]0[123]'
   bash -ex "$work/steps/tutorial.sh" || { tail -n 40 "$work"/*/*.log; exit 1; }
 }
 

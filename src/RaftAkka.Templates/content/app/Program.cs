@@ -11,24 +11,27 @@ using Shop;
 
 var builder = WebApplication.CreateBuilder(args);
 
-// The section RaftCluster has the RaftClusterOptions, such as Servers and BackupTarget.
+// The section RaftCluster has the RaftClusterOptions, such as Servers, Secret and BackupTarget.
 // Without Servers, this instance is a cluster of its own, for development.
 // The election timeouts in appsettings.json outlast the garbage collections of an overloaded instance.
 // CacheBytesMax keeps 2 MiB of the log in memory instead of 32. Raise it for very large events.
 var viewDirectory = Path.Combine(builder.Configuration["RaftCluster:DataDirectory"]?.Trim() ?? "", "views");
 var payWithin = builder.Configuration.GetValue<TimeSpan?>("PayWithin") ?? throw new InvalidOperationException(
     "The setting PayWithin is missing. Start in the folder with appsettings.json, or set --contentRoot.");
+var akkaPort = builder.Configuration.GetValue<int>("AkkaPort");   // Set it for a firewall; 0 takes any.
 
 // It treats timers as Akka's scheduler does, but sleeps until one is due. Akka's wakes 100 times a second.
 const string Scheduler = "RaftAkka.Dispatch.ApplicationScheduler, RaftAkka";
 
 builder.Services.AddAkka("shop", akka => akka
     .AddHocon($"akka.scheduler.implementation = \"{Scheduler}\"", HoconAddMode.Append)
+    .AddHocon($"akka.remote.dot-netty.tcp.port = {akkaPort}", HoconAddMode.Append)
     .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLogger<RaftLogger>())
     .WithTypedValues(typeof(Order).Assembly)   // Each stored value reaches its member, or is refused by name.
     .WithRaftCluster(builder.Configuration, "RaftCluster", options =>
     {
         options.UseRaftTransport ??= true;   // It is faster than Akka's, but excludes Akka's enable-ssl.
+        options.RequireTls ??= true;   // With Servers, it needs a Secret, or certificates for both ports.
 
         // Without a directory, this instance would only be a client of the others.
         if (options.DataDirectory is "")
@@ -83,6 +86,7 @@ if (!string.IsNullOrWhiteSpace(builder.Configuration["OTEL_EXPORTER_OTLP_ENDPOIN
         .UseOtlpExporter();
 
 var app = builder.Build();
+var privatePort = app.ListenOnPrivatePort();
 app.UseStatusCodePages();
 app.Use(HttpErrors.AnswerErrorsAsync);
 app.UseFileServer();
@@ -92,9 +96,10 @@ app.MapOrders(payWithin);
 app.MapHealthChecks("/ready", new() { Predicate = check => check.Name == "raft-cluster" });
 app.MapHealthChecks("/live", new() { Predicate = _ => false });
 
-// For your monitoring: all checks with their reasons, also those of the aggregates and the view.
-// The reasons name directories and errors, so keep this route from the public.
-app.MapHealthChecks("/health", new()
+// For your monitoring: all checks, also those of the aggregates and the view. Their reasons can quote
+// customers' data, so only the private port has them. The public gets one word.
+app.MapHealthChecks("/health");
+app.UseHealthChecks("/health", privatePort, new()
 {
     ResponseWriter = (http, report) => http.Response.WriteAsJsonAsync(report.Entries.ToDictionary(
         check => check.Key, check => new { Status = $"{check.Value.Status}", check.Value.Description })),

@@ -110,7 +110,7 @@ internal sealed partial class HealthWatch : IAsyncDisposable
         var began = DateTime.UtcNow;
         try
         {
-            using var response = await _http.GetAsync(new Uri($"http://{machine.HttpAddress}/health"));
+            using var response = await _http.GetAsync(new Uri($"http://{machine.HealthAddress}/health"));
             var checks = (await response.Content.ReadFromJsonAsync<Dictionary<string, ShownCheck>>())!;
             HealthProblem[] problems =
             [

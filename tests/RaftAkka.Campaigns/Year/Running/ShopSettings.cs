@@ -1,6 +1,6 @@
 namespace RaftAkka.Campaigns.Year.Running;
 
-/// <summary>The files of "A whole configuration" in the production checklist.</summary>
+/// <summary>The files of a site whose instances and operator have certificates with roles.</summary>
 internal static class ShopSettings
 {
     public const string OperatorFile = "operator.conf";

@@ -11,6 +11,9 @@ internal sealed class ShopSite : IAsyncDisposable
     /// <summary>In the bucket that tests/year/run.sh has made.</summary>
     public const string Target = "s3://backups/shop";
 
+    /// <summary>The release with the present template's code, which has a private port.</summary>
+    public const int PresentTemplate = 8;
+
     // Longer than the template's, so that users see its answer.
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(40);
 
@@ -75,12 +78,18 @@ internal sealed class ShopSite : IAsyncDisposable
         Say($"$ start {machine.Name} with release {Release}");
         File.WriteAllText(Path.Combine(machine.Etc, "node.conf"), ShopSettings.OfServer(machine, Servers));
         var release = Path.Combine(_build, "releases", $"{Release}");
+
+        // The year's certificates protect only Raft's port, as they did at its first start.
+        var isPresent = Release == PresentTemplate;
+        string[] ofPresent = [$"--PrivateAddress={machine.Host}", "--RaftCluster:RequireTls=false"];
+        machine.HealthAddress = isPresent ? $"{machine.Host}:5100" : machine.HttpAddress;
         machine.Start(
         [
             "env", .. Variables.Concat(machine.Variables).Select(pair => $"{pair.Key}={pair.Value}"),
             Path.Combine(release, "Shop"), $"--contentRoot={release}", $"--urls=http://{machine.HttpAddress}",
             $"--RaftCluster:ConfigFile={machine.Etc}/node.conf",
             $"--RaftCluster:Address={machine.RaftAddress}", $"--RaftCluster:DataDirectory={machine.Data}",
+            .. isPresent ? ofPresent : [],
         ]);
     }
 

@@ -13,7 +13,7 @@ internal static class ReleaseSteps
     /// <summary>The first release whose commands have ids, and so outlast a crash.</summary>
     public const int WithCommandIds = 4;
 
-    public const int Last = 8;
+    public const int Last = ShopSite.PresentTemplate;
 
     private const int CustomersSnapshotInterval = 20;
 
