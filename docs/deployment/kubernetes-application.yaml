@@ -1,5 +1,8 @@
 # Three instances of the application Shop, as 'dotnet new raftakka' makes it. Push its image, and name that below:
-#   dotnet publish app -t:PublishContainer -p:ContainerRegistry=REGISTRY -p:ContainerRepository=shop
+#   dotnet publish app -t:PublishContainer -p:ContainerRegistry=REGISTRY -p:ContainerRepository=shop -p:ContainerImageTag=1.0.0
+# Before you apply this file, create the secret, which turns on TLS between the instances:
+#   raftakka secret | kubectl create secret generic shop-secret --from-file=secret=/dev/stdin
+# The private port is only on each pod's loopback: kubectl port-forward shop-0 5100
 
 apiVersion: v1
 kind: ConfigMap
@@ -20,7 +23,6 @@ data:
   backup-target: ""
 ---
 # Gives each instance a name. The instances need each other's names before they are ready.
-# Akka.Remote takes a free port, so a network policy must allow all ports between them, unless you call WithRemoting.
 apiVersion: v1
 kind: Service
 metadata:
@@ -43,6 +45,25 @@ spec:
     app: shop
   ports:
     - { name: http, port: 80, targetPort: http }
+---
+# Only HTTP is open to all. To run raftakka-journal, give its pod the label shop-operator: "true".
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: shop
+spec:
+  podSelector:
+    matchLabels:
+      app: shop
+  policyTypes: [Ingress]
+  ingress:
+    - ports: [{ port: 8080 }]
+    - ports: [{ port: 4051 }, { port: 4052 }]
+      from:
+        - podSelector: { matchLabels: { app: shop } }
+    - ports: [{ port: 4051 }]
+      from:
+        - podSelector: { matchLabels: { shop-operator: "true" } }
 ---
 # Three servers survive the loss of one.
 apiVersion: policy/v1
@@ -116,9 +137,13 @@ spec:
       # A stop usually takes under 10 s. Raise this if you raise stop-delay or the host's ShutdownTimeout.
       # No preStop hook is needed: an instance serves for 5 s after SIGTERM (akka.raft-cluster.stop-delay).
       terminationGracePeriodSeconds: 90
+      automountServiceAccountToken: false
+      # With the container's settings below, this meets the Pod Security Standard "restricted".
       securityContext:
+        seccompProfile: { type: RuntimeDefault }
         runAsNonRoot: true
         runAsUser: 1654
+        runAsGroup: 1654
         fsGroup: 1654
         fsGroupChangePolicy: OnRootMismatch   # Otherwise each mount opens the data to the group.
       affinity:
@@ -128,11 +153,26 @@ spec:
               labelSelector:
                 matchLabels:
                   app: shop
+      # With one server in each of three zones, the cluster survives the loss of a zone. If all nodes have this label,
+      # DoNotSchedule makes that a rule.
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app: shop
       containers:
         - name: shop
-          image: shop
+          image: shop:1.0.0
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: { drop: [ALL] }
+            readOnlyRootFilesystem: true
           env:
             - { name: ASPNETCORE_HTTP_PORTS, value: "8080" }
+            - { name: AkkaPort, value: "4052" }
+            - { name: RaftCluster__SecretFile, value: /run/secrets/shop/secret }
             - { name: RaftCluster__ConfigFile, value: /etc/shop/node.conf }
             - { name: RaftCluster__DataDirectory, value: /data/raft }
             # The heap gets 50% of the limit, because RocksDB needs memory beside it.
@@ -153,6 +193,7 @@ spec:
               value: shop-nodes.$(POD_NAMESPACE).svc.cluster.local
           ports:
             - { name: raft, containerPort: 4051 }
+            - { name: akka, containerPort: 4052 }
             - { name: http, containerPort: 8080 }
           # Without a request for the processor, busy neighbours could starve an instance until its leases end.
           resources:
@@ -179,10 +220,16 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: config, mountPath: /etc/shop }
+            - { name: secret, mountPath: /run/secrets/shop, readOnly: true }
+            - { name: tmp, mountPath: /tmp }
       volumes:
         - name: config
           configMap:
             name: shop-settings
+        - name: secret
+          secret: { secretName: shop-secret, defaultMode: 0440 }
+        - name: tmp
+          emptyDir: {}
   volumeClaimTemplates:
     - metadata:
         name: data

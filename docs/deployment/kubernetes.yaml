@@ -1,4 +1,6 @@
 # Three servers in Kubernetes. Push the image (see Containerfile), and replace its name below.
+# Create the secret, which turns on TLS:
+#   raftakka secret | kubectl create secret generic raftakka-secret --from-file=secret=/dev/stdin
 # Apply this file. The pods are not ready until you found the cluster, once and by hand:
 #   kubectl exec raftakka-0 -- raftakka init
 # docs/operating/kubernetes.md says why no Job may do that, and how to scale and upgrade.
@@ -34,6 +36,27 @@ spec:
   ports:
     - { name: raft, port: 4051 }
     - { name: http, port: 9101 }
+---
+# Give your clients' pods the label raftakka-client: "true", in any namespace. The HTTP port has no login, so name the
+# namespace of your monitoring here. Kubernetes' own probes always pass.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: raftakka
+spec:
+  podSelector:
+    matchLabels:
+      app: raftakka
+  policyTypes: [Ingress]
+  ingress:
+    - ports: [{ port: 4051 }]
+      from:
+        - podSelector: { matchLabels: { app: raftakka } }
+        - podSelector: { matchLabels: { raftakka-client: "true" } }
+          namespaceSelector: {}
+    - ports: [{ port: 9101 }]
+      from:
+        - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: monitoring } }
 ---
 # Three servers survive the loss of one.
 apiVersion: policy/v1
@@ -108,9 +131,13 @@ spec:
         prometheus.io/port: "9101"
     spec:
       terminationGracePeriodSeconds: 10
+      automountServiceAccountToken: false
+      # With the container's settings below, this meets the Pod Security Standard "restricted".
       securityContext:
+        seccompProfile: { type: RuntimeDefault }
         runAsNonRoot: true
         runAsUser: 1654
+        runAsGroup: 1654
         fsGroup: 1654
         fsGroupChangePolicy: OnRootMismatch   # Otherwise each mount opens the data to the group.
       affinity:
@@ -120,11 +147,25 @@ spec:
               labelSelector:
                 matchLabels:
                   app: raftakka
+      # With one server in each of three zones, the cluster survives the loss of a zone. If all nodes have this label,
+      # DoNotSchedule makes that a rule.
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app: raftakka
       containers:
         - name: raftakka
-          image: raftakka
+          image: raftakka:0.8.0
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: { drop: [ALL] }
+            readOnlyRootFilesystem: true
           args: ["node", "/etc/raftakka/node.conf", "--http", "0.0.0.0:9101", "--log-format", "json"]
           env:
+            - { name: RAFTAKKA_SECRET_FILE, value: /run/secrets/raftakka/secret }
             # For commands through 'kubectl exec'.
             - { name: RAFTAKKA_CONFIG, value: /etc/raftakka/node.conf }
             - name: POD_NAMESPACE
@@ -154,10 +195,16 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: config, mountPath: /etc/raftakka }
+            - { name: secret, mountPath: /run/secrets/raftakka, readOnly: true }
+            - { name: tmp, mountPath: /tmp }
       volumes:
         - name: config
           configMap:
             name: raftakka-settings
+        - name: secret
+          secret: { secretName: raftakka-secret, defaultMode: 0440 }
+        - name: tmp
+          emptyDir: {}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -32,6 +32,56 @@ public sealed class DeploymentTests
         Assert.Equal("[Deny]", Value(binding, "validationActions: "));
     }
 
+    // tests/operations/rollout.sh asks a real API server.
+    [Theory]
+    [InlineData(Servers), InlineData(Application)]
+    public void A_pod_is_restricted_and_spread_over_zones(string file)
+    {
+        string[] lines =
+        [
+            "runAsNonRoot: true", "seccompProfile: { type: RuntimeDefault }",
+            "allowPrivilegeEscalation: false", "capabilities: { drop: [ALL] }",
+            "- topologyKey: topology.kubernetes.io/zone",
+        ];
+
+        Assert.Empty(lines.Except(Resource(file, "StatefulSet").Split('\n', StringSplitOptions.TrimEntries)));
+    }
+
+    [Theory]
+    [InlineData(Servers), InlineData(Application)]
+    public void The_network_policy_has_a_rule_for_each_port_of_a_pod(string file)
+    {
+        var (set, policy) = (Resource(file, "StatefulSet"), Resource(file, "NetworkPolicy"));
+
+        Assert.Equal(Value(set, "app: "), Value(policy, "app: "));
+        Assert.Equal(Ports(set, "containerPort"), Ports(policy, "port"));
+
+        static IEnumerable<string> Ports(string text, string key) =>
+            Regex.Matches(text, $@" {key}: (\d+)").Select(found => found.Groups[1].Value).Distinct().Order();
+    }
+
+    [Theory]
+    [InlineData(Servers, "RAFTAKKA_SECRET_FILE"), InlineData(Application, "RaftCluster__SecretFile")]
+    public void A_pod_reads_the_secret_that_the_manifests_command_creates(string file, string variable)
+    {
+        var text = Read(file);
+
+        Assert.Equal(Value(text, "create secret generic "), Value(text, "secretName: "));
+        Assert.Equal(
+            $"{Value(text, "name: secret, mountPath: ")}/{Value(text, "--from-file=").Split('=')[0]}",
+            Value(text, $"name: {variable}, value: "));
+    }
+
+    [Fact]
+    public void The_image_of_the_servers_has_our_version() => Assert.Equal(
+        $"raftakka:{typeof(RaftCluster).Assembly.GetName().Version!.ToString(3)}",
+        Value(Read(Servers), "image: "));
+
+    [Fact]
+    public void Both_units_have_the_same_sandbox() => Assert.Equal(
+        Read("raftakka.service").Split("CapabilityBoundingSet=")[1],
+        Read(Unit).Split("CapabilityBoundingSet=")[1]);
+
     [Fact]
     public void Both_manifests_have_the_same_policy() => Assert.Equal(
         Resource(Servers, "ValidatingAdmissionPolicy").Replace("raftakka", "shop", StringComparison.Ordinal),

@@ -24,9 +24,21 @@ for n in 1 2 3; do echo "10.0.0.$n n$n raftakka-$((n - 1)).$service $service"; d
 echo 'multi on' >/etc/host.conf
 echo 'hosts: files' >/etc/nsswitch.conf
 
+# The secret is where the manifests mount it. systemd would pass it in a folder of its own, which a unit calls %d.
+mkdir -p /run/secrets/{raftakka,shop}
+"$RAFTAKKA" secret | tee /run/secrets/{raftakka,shop}/secret >/dev/null
+
 # The volume is at /var/lib/raftakka in all cases, because this machine may have no /data to mount it on.
 move_volume() { sed -i 's#= /data#= /var/lib/raftakka#' "/etc/raftakka/$1"; }
 words_after() { sed -n "s/^ *$1//p" "$files/$2" | tr -d '[]",'; }
+variables_of_pod() { sed -n 's/^ *- { name: \(.*\), value: \(.*\) }/\1=\2/p' "$files/$1" | tr -d '"'; }
+variables_of_unit() { words_after Environment= "$1" | sed 's#%d#/run/secrets/shop#'; }
+
+# check_unit FILE: systemd rates its exposure from 0 to 10, and the threshold is in tenths.
+check_unit() {
+  systemd-analyze verify "$files/$1"
+  systemd-analyze security --offline=true --threshold 15 "$files/$1" | tail -n 1
+}
 
 # contain N HOSTNAME VOLUME [VARIABLE=VALUE] COMMAND...
 contain() {
@@ -37,7 +49,9 @@ contain() {
   nodes[$1]=$!
 }
 
-inside() { ip netns exec n1 env "SERVICE=$service" RAFTAKKA_CONFIG=/etc/raftakka/node.conf "$RAFTAKKA" "$@"; }
+# The servers' variables, which a command also has in their container.
+variables=""
+inside() { ip netns exec n1 env "SERVICE=$service" RAFTAKKA_CONFIG=/etc/raftakka/node.conf $variables "$RAFTAKKA" "$@"; }
 
 IFS=: read -r source target _ < <(words_after 'x-settings: &settings ' compose.yaml)
 cp "$files/$source" "$target"
@@ -50,12 +64,15 @@ for n in 1 2 3; do stop "$n"; done
 ok "compose.yaml, with the command of Containerfile"
 
 # pod N ORDINAL
-pod() { contain "$1" "raftakka-$2" "pod$2" "SERVICE=$service" /opt/raftakka/raftakka $(words_after args: kubernetes.yaml); }
+pod() {
+  contain "$1" "raftakka-$2" "pod$2" "SERVICE=$service" $variables /opt/raftakka/raftakka $(words_after args: kubernetes.yaml)
+}
 admin() { eventually inside "$@" --seed "$service:4051"; }
 
 awk '/^---/ { exit } /\.conf: \|$/ { file = "/etc/raftakka/" substr($1, 1, length($1) - 1) }
   file && /^    / { print >file }' "$files/kubernetes.yaml"
 move_volume node.conf
+variables=$(variables_of_pod kubernetes.yaml)
 for n in 1 2 3; do pod "$n" $((n - 1)); done
 eventually answers 1 /health/live
 if answers 1 /health/ready >/dev/null; then fail "a pod is ready before init"; fi
@@ -67,6 +84,7 @@ pod 4 2
 ready 4
 admin transfer raftakka-2
 admin put greeting hello
+if variables="" inside get greeting --timeout 3s 2>/dev/null; then fail "a client without the secret has read a key"; fi
 ok "kubernetes.yaml, also after a pod has got a new IP address"
 
 # From here on, the steps of docs/operating/kubernetes.md.
@@ -101,7 +119,8 @@ members=$(for n in 0b 1 2; do echo "{ id = raftakka-$n, address = \"raftakka-${n
 echo "raft { cluster-id = demo, data-directory = /var/lib/raftakka/raft, members = [$members] }" >/etc/raftakka/old.conf
 for place in 1:0b 2:1 4:2; do
   id=${place#*:}
-  contain "${place%:*}" "raftakka-${id%b}" "pod${id%b}" /opt/raftakka/raftakka node /etc/raftakka/old.conf --id "raftakka-$id"
+  contain "${place%:*}" "raftakka-${id%b}" "pod${id%b}" $variables \
+    /opt/raftakka/raftakka node /etc/raftakka/old.conf --id "raftakka-$id"
 done
 admin put greeting before
 for place in 4:2 2:1 1:0; do
@@ -115,19 +134,21 @@ for n in 1 2 4; do stop "$n"; done
 sed -i '/raftakka-3/d; s/^10.0.0.4 /10.0.0.3 /' /etc/hosts
 ok "kubernetes.yaml, over a cluster with ids in its files"
 
-systemd-analyze verify "$files/raftakka.service"
+check_unit raftakka.service
+variables=$(variables_of_unit raftakka.service)
 echo 'raft { cluster-id = demo, id = n1, members = [{ id = n1, address = "n1:4051" }] }' >/etc/raftakka/node.conf
-contain 1 n1 service $(words_after ExecStart= raftakka.service)
+contain 1 n1 service $variables $(words_after ExecStart= raftakka.service)
 eventually inside put --seed n1:4051 greeting hello
 stop 1
 ok "raftakka.service"
 
 # The same with the files that make it a journal.
 cp -r "$(dirname "$RAFTAKKA_JOURNAL")" /opt/raftakka-journal
-journal() { eventually ip netns exec n1 /opt/raftakka-journal/raftakka-journal "$@" --seed n1:4051; }
+journal() { eventually ip netns exec n1 env $variables /opt/raftakka-journal/raftakka-journal "$@" --seed n1:4051; }
 
 cp "$files/$source" "$target"
 move_volume node.conf
+variables=""
 for n in 1 2 3; do
   contain "$n" "n$n" "journal$n" CLUSTER_ID=journal \
     "/opt/raftakka-journal/$(words_after entrypoint:. compose-journal.yaml)" $(words_after command: compose-journal.yaml)
@@ -139,7 +160,8 @@ for n in 1 2 3; do stop "$n"; done
 ok "compose-journal.yaml"
 
 echo 'raft { id = n1, members = [{ id = n1, address = "n1:4051" }] }' >/etc/raftakka/node.conf
-contain 1 n1 journal-service $(words_after ExecStart= raftakka-journal.conf)
+variables=$(variables_of_unit raftakka.service)
+contain 1 n1 journal-service $variables $(words_after ExecStart= raftakka-journal.conf)
 journal last-offset
 stop 1
 ok "raftakka-journal.conf"
@@ -149,7 +171,7 @@ cp -r "$(dirname "$SHOP")" /opt/shop
 mkdir /etc/shop
 manifest=$files/kubernetes-application.yaml
 service=$(sed -n 's/^ *value: //p' "$manifest" | sed 's/$(POD_NAMESPACE)/prod/')
-variables=$(sed -n 's/^ *- { name: \(.*\), value: \(.*\) }/\1=\2/p' "$manifest" | tr -d '"' | sed 's#=/data#=/var/lib/raftakka#')
+variables=$(variables_of_pod kubernetes-application.yaml | sed 's#=/data#=/var/lib/raftakka#')
 for n in 1 2 3 4; do echo "10.0.0.$n shop$n shop-$((n - 1)).$service"; done >>/etc/hosts
 sed -n '/^---/q; /^    /p' "$manifest" >/etc/shop/node.conf
 
@@ -164,12 +186,23 @@ copy() {
     env --chdir /opt/shop ./Shop
 }
 
+# check_ports N: the network reaches only the ports that the manifest's policy names, and loopback has the private port.
+check_ports() {
+  local open policy
+  open=$(ip netns exec "n$1" ss -Hltn | awk '$4 !~ /^127/ { sub(/.*:/, "", $4); print $4 }' | sort -u | xargs)
+  policy=$(grep -oP '\{ port: \K\d+' "$manifest" | sort -u | xargs)
+  [ "$open" = "$policy" ] || fail "the open ports are $open, and the policy has $policy"
+  ip netns exec "n$1" curl --silent --noproxy '*' 127.0.0.1:5100/health | grep raft-cluster >/dev/null ||
+    fail "the private port has no reasons"
+}
+
 for n in 1 2; do copy "$n" true; done
 for n in 1 2; do eventually probe "$n" startup; done
 probe 1 liveness >/dev/null || fail "a copy without a quorum is not live"
 if probe 1 readiness >/dev/null; then fail "a copy is ready before all three run"; fi
 for n in 3 4; do copy "$n" true; done
 for n in 1 2 3 4; do eventually probe "$n" readiness; done
+check_ports 1
 stop 4
 for n in 3 2 1; do
   stop "$n"
@@ -183,13 +216,14 @@ for n in 1 2 3; do eventually probe "$n" readiness; done
 for n in 1 2 3; do stop "$n"; done
 ok "kubernetes-application.yaml: a first start, a fourth copy, a rollout, a lost volume, and a crash of all"
 
-systemd-analyze verify "$files/application.service"
+check_unit application.service
 sed -n 's/^#   \(raft {\)/\1/p' "$files/application.service" >/etc/shop/node.conf
-variables=$(words_after Environment= application.service | sed 's#/var/lib/shop#/var/lib/raftakka#')
+variables=$(variables_of_unit application.service | sed 's#/var/lib/shop#/var/lib/raftakka#')
 for n in 1 2 3; do
   contain "$n" "shop$n" "unit$n" $variables env --chdir "$(words_after WorkingDirectory= application.service)" \
     $(words_after ExecStart= application.service)
 done
 for n in 1 2 3; do eventually probe "$n" readiness; done
+check_ports 1
 for n in 1 2 3; do stop "$n"; done
 ok "application.service"

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # No rollout of a manifest in docs/deployment stops a server while another is down, and starts, restarts and scaling still work.
+# The namespaces enforce the Pod Security Standard "restricted".
 # The API server and the controller are real. There is no kubelet: the script reports the pods' states in its place.
 #
 #   tests/operations/rollout.sh [FLAG...]
@@ -31,10 +32,10 @@ set_has() { [ "$(kubectl get statefulset "$name" -o "jsonpath={$1}")" = "$2" ]; 
 change() { kubectl patch statefulset "$name" --patch "{ \"spec\": { $1 } }" >/dev/null; }
 image() { echo "\"template\": { \"spec\": { \"containers\": [{ \"name\": \"$name\", \"image\": \"$1\" }] } }"; }
 
-# Prints each pod's image. A pod that was created after its last report gets a star.
+# Prints each pod's image, without its tag. A pod that was created after its last report gets a star.
 pods() {
   kubectl get pods -o jsonpath='{range .items[*]}{.spec.containers[0].image}{.status.phase} {end}' |
-    sed 's/Running//g; s/Pending/*/g; s/ $//'
+    sed 's/Running//g; s/Pending/*/g; s/:[0-9.]*//g; s/ $//'
 }
 
 # The controller stops a pod before it writes the status. So once it has corrected a wrong status, it has had its turn.
@@ -126,9 +127,11 @@ is_guarded() {
 check() {
   manifest=$1 name=$2
   kubectl create namespace "${manifest%.yaml}" >/dev/null
+  kubectl label namespace "${manifest%.yaml}" pod-security.kubernetes.io/{enforce,warn}=restricted >/dev/null
   kubectl config set-context --current --namespace "${manifest%.yaml}" >/dev/null
   eventually kubectl get serviceaccount default
-  kubectl apply --validate=strict "${@:3}" >/dev/null
+  if kubectl run plain --image plain --dry-run=server &>/dev/null; then fail "the namespace admits an unrestricted pod"; fi
+  kubectl apply --validate=strict --warnings-as-errors "${@:3}" >/dev/null
   expect "$name* $name* $name*" "a first start has all pods before any is ready"
   report down 0
   if kubectl get validatingadmissionpolicy "$name-rollouts" &>/dev/null; then eventually is_guarded; fi
