@@ -14,7 +14,8 @@ namespace RaftAkka.Persistence;
 public sealed class JournalExport(ActorSystem system, string sourcePluginId = RaftPersistence.JournalPluginId)
 {
     /// <summary>
-    /// Leaves out what the SQL tables cannot hold: adapters' manifests, writer ids, and a restore's gap.
+    /// Leaves out what the SQL tables cannot hold: adapters' manifests, writer ids, headers, and a restore's
+    /// gap.
     /// </summary>
     public bool DropMetadata { get; init; }
 

@@ -28,7 +28,8 @@ public sealed class JournalPolicy : IKeyPolicy
             using var copy = Packer.CopyOf(request);
             return RequestDecoder.Decode(copy.WrittenMemory) switch
             {
-                PingJournal or ProbeWrite or AdoptRules or PollErases => prefixes.Count > 0,
+                PingJournal or ProbeWrite or AdoptRules or PollErases or ReadUseOfHeaders =>
+                    prefixes.Count > 0,
                 ChangeReminders change => CoversRecipients(prefixes, change.Edits.Span),
                 WriteWithReminders write =>
                     Covers(prefixes, write.Id.Span) && CoversRecipients(prefixes, write.Edits.Span),

@@ -8,13 +8,14 @@ using Akka.Event;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
 using Akka.Streams.Dsl;
+using Decider = Akka.Streams.Supervision.Decider;
+using Of = RaftAkka.Persistence.Formats.Source;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Headers;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Telemetry;
-using Decider = Akka.Streams.Supervision.Decider;
-using Of = RaftAkka.Persistence.Formats.Source;
 
 namespace RaftAkka.Persistence;
 
@@ -168,9 +169,11 @@ public sealed class RaftReadJournal :
         {
             var adapted =
                 _adapters.Get(stored.Payload.GetType()).FromJournal(stored.Payload, stored.Manifest);
-            return [.. adapted.Events.Select(payload => new EventEnvelope(
+            EventEnvelope[] parts = [.. adapted.Events.Select(payload => new EventEnvelope(
                 new Sequence(offset), stored.PersistenceId, stored.SequenceNr, payload, stored.Timestamp,
                 tags))];
+            foreach (var part in parts) part.Attach(EventDecoder.HeadersOf(record));
+            return parts;
         }
         catch (Exception e)
         {

@@ -32,7 +32,8 @@ public sealed partial class FolderTests
         ["RaftAkka.Etcd"] = ". Http Services Calls Import Auth Configuration",
         ["RaftAkka.Persistence"] = """
             . Handling Connections Inspecting Entities Moving Queries Calls Storage Wire Copying Erasing Views
-            Projections Decisions Reminders Snapshots Events State Formats Json Mending Rocks AkkaInternals
+            Projections Decisions Reminders Snapshots Events State Headers Formats Json Mending Rocks
+            AkkaInternals
             """,
         ["RaftAkka.Persistence.Server"] = ". Groups",
         ["RaftAkka.Views"] = ". Checking Models Following Reading Files",

@@ -3,6 +3,7 @@ using System.Text;
 using Akka.Persistence;
 using RaftAkka.Persistence.AkkaInternals;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Headers;
 using RaftAkka.Persistence.Mending;
 
 namespace RaftAkka.Persistence.Calls;
@@ -26,6 +27,12 @@ internal sealed class EventDecoder(Payloads payloads)
         return [.. all];
     }
 
+    /// <param name="record">One that has been decoded without a failure.</param>
+    public static EventHeaders HeadersOf(ReadOnlySpan<byte> record) =>
+        EventFields.OfRecord(record, out _).Content is [EventEncoder.FormatWithHeaders, ..] content
+            ? HeaderCodec.Decode(EventContent.Of(content).Headers)
+            : EventHeaders.Empty;
+
     /// <returns>Null if the event mender has returned none.</returns>
     /// <exception cref="SerializationException">The event cannot be read; the message names it.</exception>
     public IPersistentRepresentation? Read(ReadOnlySpan<byte> record) => Decode(record).OrThrow();
@@ -37,14 +44,11 @@ internal sealed class EventDecoder(Payloads payloads)
         var id = _id.Read(name);
         try
         {
-            var fields = new Unpacker(stored.Content);
-            if (fields.Number() is var format and not EventEncoder.Format)
-                throw new InvalidDataException($"It has format {format}: upgrade RaftAkka.Persistence.");
-
+            var content = EventContent.Of(stored.Content);
             var header = new Header(
-                id, stored.SequenceNr, Timestamp: fields.Number(), Writer: _writer.Read(fields.Bytes()),
-                AdapterManifest: _adapterManifest.Read(fields.Bytes()));
-            return Deserialize(header, fields);
+                id, stored.SequenceNr, content.Ticks, _writer.Read(content.Writer),
+                _adapterManifest.Read(content.AdapterManifest));
+            return Deserialize(header, new Unpacker(content.Value));
         }
         catch (Exception e)
         {

@@ -5,19 +5,22 @@ using RaftAkka.Persistence.Formats;
 namespace RaftAkka.Persistence.Calls;
 
 /// <summary>
-/// Encodes events. Their content is its format, the timestamp, the writer, the event adapter's manifest, and
-/// what <see cref="Payloads"/> writes.
+/// Encodes events. The value in their <see cref="EventContent"/> is what <see cref="Payloads"/> writes.
 /// </summary>
 internal sealed class EventEncoder(Payloads payloads, Func<DateTimeOffset> clock)
 {
     public const int Format = 1;
+
+    /// <summary>Releases up to 0.7.0 cannot read it, so only an event with headers has it.</summary>
+    public const int FormatWithHeaders = 2;
 
     /// <summary>
     /// Appends the events of one atomic write. After an exception, a part of them is written.
     /// </summary>
     /// <exception cref="ArgumentException">The events are beyond a limit.</exception>
     /// <exception cref="Exception">A serializer has thrown it, or cannot read an event back.</exception>
-    public void Write(Packer to, IEnumerable<IPersistentRepresentation> events)
+    public void Write(
+        Packer to, IEnumerable<IPersistentRepresentation> events, ReadOnlySpan<byte> headers = default)
     {
         using var tags = new Packer();
         using var content = new Packer();
@@ -30,8 +33,9 @@ internal sealed class EventEncoder(Payloads payloads, Func<DateTimeOffset> clock
                     + $"expected more than {last}.");
 
             last = next.SequenceNr;
-            content.Clear().Number(Format).Number(next.Timestamp > 0 ? next.Timestamp : now);
-            content.Text(next.WriterGuid ?? "").Text(next.Manifest ?? "");
+            var ticks = next.Timestamp > 0 ? next.Timestamp : now;
+            EventContent.WriteStart(
+                content.Clear(), ticks, next.WriterGuid ?? "", next.Manifest ?? "", headers);
             var value = Untag(next.Payload, tags.Clear());
             var payload = payloads.Write(content, value);
             if (bytes + payload.Length > JournalLimits.WriteBytesMax)

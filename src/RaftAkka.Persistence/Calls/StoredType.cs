@@ -19,13 +19,7 @@ internal readonly record struct StoredType(int Serializer, string Name)
     {
         try
         {
-            var fields = new Unpacker(EventFields.OfRecord(record, out _).Content);
-            if (fields.Number() != EventEncoder.Format) return new(0, "");
-
-            // The timestamp, the writer and the adapter's manifest.
-            fields.Number();
-            fields.Bytes();
-            fields.Bytes();
+            var fields = new Unpacker(EventContent.Of(EventFields.OfRecord(record, out _).Content).Value);
             return Of((int)fields.SignedNumber(), fields.Text(), fields.Rest);
         }
         catch (InvalidDataException)

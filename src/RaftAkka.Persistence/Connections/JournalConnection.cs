@@ -38,6 +38,9 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     /// </summary>
     public JournalClient Client => Start().Client;
 
+    /// <summary>The client of the journal's servers, for their status.</summary>
+    public RaftClient Raft => Start().Host.Client;
+
     /// <summary>The journal's server in this process; null if there is none.</summary>
     public IRaftServer? Server => Start().Host.Server;
 

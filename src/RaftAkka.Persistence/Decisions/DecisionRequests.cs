@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
 
@@ -8,12 +9,31 @@ namespace RaftAkka.Persistence.Decisions;
 /// <param name="Revision">The number of decisions that the id must have.</param>
 /// <param name="Highest">The highest sequence number that it must have. Actors may write it, too.</param>
 /// <param name="Decisions">One or more <see cref="StoredDecision"/>s.</param>
-internal sealed record StoreDecisions(
+internal record StoreDecisions(
     ReadOnlyMemory<byte> Id, long Revision, long Highest, ReadOnlyMemory<byte> Decisions) : ActorCommand(Id)
 {
     /// <summary>How long the outcomes for callers' keys are kept, in ticks.</summary>
     public required long Retention { get; init; }
 }
+
+/// <summary>
+/// A write in which an event or a message has headers. Servers apply it as any other, but it has feature
+/// level 6. So it waits for all of them, and then marks the state as one that only new releases can use.
+/// </summary>
+internal sealed record StoreDecisionsWithHeaders : StoreDecisions
+{
+    [SetsRequiredMembers]
+    public StoreDecisionsWithHeaders(StoreDecisions write)
+        : base(write)
+    {
+    }
+}
+
+/// <summary>Raises the state to feature level 6, before an import stores headers.</summary>
+internal sealed record AdoptHeaders : JournalCommand;
+
+/// <summary>Asks whether the state has feature level 6, which the first use of headers brings.</summary>
+internal sealed record ReadUseOfHeaders : JournalQuery<bool>;
 
 /// <summary>A decision is about a message that is acknowledged, canceled or replaced.</summary>
 internal sealed record MessageNotPending : JournalRefusal;

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Akka.Event;
 using Akka.Persistence.Query;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Headers;
 using RaftAkka.Telemetry;
 
 namespace RaftAkka.Persistence.Handling;
@@ -96,7 +97,7 @@ internal abstract class ScopedHandler(HandlerPlan plan, int worker)
             _cancellation.Token.ThrowIfCancellationRequested();
             yield return new EventEnvelope(
                 new Sequence(pending.Offset), stored.PersistenceId, stored.SequenceNr, payload,
-                stored.Timestamp, tags);
+                stored.Timestamp, tags).Attach(EventDecoder.HeadersOf(pending.Record.Span));
         }
     }
 

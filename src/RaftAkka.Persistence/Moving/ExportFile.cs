@@ -26,6 +26,9 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
     // Likewise for releases up to 0.6.0, and the keys of aggregates.
     private const int VersionWithAggregates = 3;
 
+    // Likewise for releases up to 0.7.0, and headers.
+    private const int VersionWithHeaders = 4;
+
     private readonly string _partial = !Path.Exists(path) ? $"{path}.{Guid.NewGuid():N}.partial"
         : throw new InvalidOperationException($"{path} exists. Nothing was copied. Choose another name.");
 
@@ -45,9 +48,9 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
             .ToBlockingEnumerable().GetEnumerator();
         var number = 0L;
         if (Next() is not RawHeader { Format: Kind, Version: >= FirstVersion } header
-            || header.Version > VersionWithAggregates)
+            || header.Version > VersionWithHeaders)
             throw Invalid(
-                $"expected the header of version {FirstVersion} to {VersionWithAggregates} of the format");
+                $"expected the header of version {FirstVersion} to {VersionWithHeaders} of the format");
 
         while (true)
         {
@@ -58,7 +61,8 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
             if (VersionFor(record) > header.Version)
                 throw Invalid(
                     $"version {header.Version} of the format has no "
-                    + (record is RawAggregate ? "aggregates" : "command ids"));
+                    + (record.HasHeaders() ? "headers"
+                        : record is RawAggregate ? "aggregates" : "command ids"));
 
             yield return record;
         }
@@ -121,6 +125,7 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
 
     private static int VersionFor(RawRecord record) => record switch
     {
+        _ when record.HasHeaders() => VersionWithHeaders,
         RawAggregate => VersionWithAggregates,
         RawEvent { CommandId: not null } => VersionWithIds,
         _ => FirstVersion,

@@ -1,8 +1,10 @@
 using System.Text;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Headers;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Views;
 
@@ -15,6 +17,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
     private const int CallsAtOnce = 16;
 
     private long _lastOffset;
+    private bool _getsHeaders;
 
     public IEnumerable<RawRecord> Export() => Events().Concat(Snapshots());
 
@@ -59,6 +62,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         try
         {
             Encode(record);
+            _getsHeaders |= record.HasHeaders();
             return record;
         }
         catch (Exception e) when (e is ArgumentException or InvalidDataException)
@@ -69,6 +73,9 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
 
     public void Write(IEnumerable<RawRecord> records)
     {
+        // A copy has admitted all records by now, so older servers refuse it before they store any.
+        if (_getsHeaders) Execute(new AdoptHeaders());
+
         using Packer items = new(), reminders = new(), projections = new(), views = new();
         using Packer commandIds = new(), keys = new();
         var (saves, edits) = (new List<Task>(), 0);
@@ -169,8 +176,10 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
             ArgumentOutOfRangeException.ThrowIfGreaterThan(stored.Tags.Length, JournalLimits.TagsMax);
             if (stored.CommandId is { } commandId) _ = CommandIdText.Encode(commandId);
             foreach (var tag in stored.Tags) tags.Bytes(Packer.Name(tag, "tag", JournalLimits.TagBytesMax));
-            content.Number(EventEncoder.Format).Number(stored.Timestamp.Ticks).Text(stored.Writer)
-                .Text(stored.AdapterManifest).Number(stored.SerializerId).Text(stored.Manifest);
+            var headers = HeaderCodec.Encode(stored.Headers ?? EventHeaders.Empty);
+            EventContent
+                .WriteStart(content, stored.Timestamp.Ticks, stored.Writer, stored.AdapterManifest, headers)
+                .Number(stored.SerializerId).Text(stored.Manifest);
             before = ImportItem.WriteStart(item, stored.Offset, NameOf(stored.PersistenceId)).Length;
             EventFields.Write(item, stored.SequenceNr, tags.Written, content.Raw(stored.Payload).Written);
         }

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Headers;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Persistence.Moving;
@@ -24,9 +25,12 @@ internal abstract record RawRecord
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
         AllowOutOfOrderMetadataProperties = true,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+        Converters = { new HeadersConverter() },
     };
 
     public static RawRecord? FromJson(JsonElement line) => line.Deserialize<RawRecord>(Json);
+
+    public bool HasHeaders() => this is RawEvent { Headers: not null } or RawReminder { Headers: not null };
 
     /// <summary>One line of UTF-8, without its line break.</summary>
     public byte[] ToJson() => JsonText.EscapeInvisible(JsonSerializer.SerializeToUtf8Bytes(this, Json));
@@ -41,24 +45,36 @@ internal sealed record RawEvent(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? CommandId { get; init; }
 
+    /// <summary>Null if the event has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public EventHeaders? Headers { get; init => field = value is { Count: > 0 } ? value : null; }
+
     /// <summary>Decodes an item of a page.</summary>
     public static RawEvent Decode(long offset, ReadOnlySpan<byte> record)
     {
         var stored = EventFields.OfRecord(record, out var id);
-        var fields = Content(stored.Content, EventEncoder.Format);
+        Content(stored.Content, EventEncoder.FormatWithHeaders);
+        var content = EventContent.Of(stored.Content);
+        var value = new Unpacker(content.Value);
         return new(
-            offset, Encoding.UTF8.GetString(id), stored.SequenceNr, new(fields.Number(), DateTimeKind.Utc),
-            fields.Text(), EventDecoder.TagsOf(record), fields.Text(), (int)fields.SignedNumber(),
-            fields.Text(), fields.Rest.ToArray());
+            offset, Encoding.UTF8.GetString(id), stored.SequenceNr, new(content.Ticks, DateTimeKind.Utc),
+            Encoding.UTF8.GetString(content.Writer), EventDecoder.TagsOf(record),
+            Encoding.UTF8.GetString(content.AdapterManifest), (int)value.SignedNumber(), value.Text(),
+            value.Rest.ToArray())
+        {
+            Headers = HeaderCodec.Decode(content.Headers),
+        };
     }
 
     public override string ToString() => $"event {SequenceNr} of \"{PersistenceId}\" at offset {Offset}";
 
-    internal static Unpacker Content(ReadOnlySpan<byte> bytes, int format)
+    internal static Unpacker Content(ReadOnlySpan<byte> bytes, int formatMax)
     {
         var fields = new Unpacker(bytes);
-        return fields.Number() == format ? fields : throw new InvalidDataException(
-            "The journal has data in a later format: upgrade RaftAkka.Persistence.");
+        return fields.Number() is > 0 and var format && format <= formatMax
+            ? fields
+            : throw new InvalidDataException(
+                "The journal has data in a later format: upgrade RaftAkka.Persistence.");
     }
 }
 

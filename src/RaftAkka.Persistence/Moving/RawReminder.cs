@@ -1,5 +1,7 @@
 using System.Globalization;
+using System.Text.Json.Serialization;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Headers;
 using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Persistence.Moving;
@@ -10,14 +12,21 @@ internal sealed record RawReminder(
     DateTime? LastAttempt, DateTime NextAttempt, string? PersistenceId, int SerializerId, string Manifest,
     byte[] Payload) : RawRecord
 {
+    /// <summary>Null if the message has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public EventHeaders? Headers { get; init => field = value is { Count: > 0 } ? value : null; }
+
     public static RawReminder Of(StoredReminder stored)
     {
-        var message = new Unpacker(stored.Message);
+        var message = new Unpacker(MessageHeaders.Split(stored.Message, out var headers));
         return new(
             stored.Recipient, stored.Key, $"{stored.Token:x16}", Utc(stored.Due),
             stored.Interval == 0 ? null : new TimeSpan(stored.Interval), stored.Attempts,
             stored.Claimed == 0 ? null : Utc(stored.Claimed), Utc(stored.Next), stored.Writer,
-            (int)message.SignedNumber(), message.Text(), message.Rest.ToArray());
+            (int)message.SignedNumber(), message.Text(), message.Rest.ToArray())
+        {
+            Headers = HeaderCodec.Decode(headers),
+        };
     }
 
     /// <summary>The <see cref="ReminderEdit"/> that imports it.</summary>
@@ -34,7 +43,9 @@ internal sealed record RawReminder(
             Claimed = LastAttempt?.Ticks ?? 0,
             Next = NextAttempt.Ticks,
             Writer = PersistenceId,
-            Message = message.Number(SerializerId).Text(Manifest).Raw(Payload).ToArray(),
+            Message = MessageHeaders.Join(
+                HeaderCodec.Encode(Headers ?? EventHeaders.Empty),
+                message.Number(SerializerId).Text(Manifest).Raw(Payload).ToArray()),
         };
         var edit = ReminderEdit.Encode([new ReminderEdit(ReminderAction.Import, stored)]);
         ReminderEdit.ReadAll(edit);

@@ -46,6 +46,10 @@ internal sealed class SqlTarget(SqlLayout journal, SqlLayout snapshots, bool dro
                 + "would run again. Let the callers finish their retries, and set DropMetadata.");
         if (record is not RawEvent stored) return record;
 
+        if (stored.Headers is not null && !dropsMetadata)
+            throw new InvalidDataException(
+                $"The tables have no column for the headers of {stored}. Keep them in an export to a file, "
+                + "and set DropMetadata.");
         if (!_writesTagTable
             && stored.Tags.Any(tag => tag == "" || tag.Contains(_tables.Separator, StringComparison.Ordinal)))
             throw new InvalidDataException(
@@ -55,6 +59,7 @@ internal sealed class SqlTarget(SqlLayout journal, SqlLayout snapshots, bool dro
         var admitted = stored with
         {
             CommandId = null,
+            Headers = null,
             Tags = [.. stored.Tags.Order(StringComparer.Ordinal)],
             Writer = _tables.HasWriters ? stored.Writer : "",
             AdapterManifest = stored.Manifest,

@@ -8,7 +8,7 @@ internal sealed class Counters
 {
     // The format is the feature level plus 1, so that a release cannot open a state beyond its level.
     // No state has level 3, which has no commands.
-    private const int FormatMax = 6;
+    private const int FormatMax = 7;
 
     private (long, long, long, int, byte) _stored;
     private IReadOnlyList<Gap> _gaps = [];
@@ -32,6 +32,9 @@ internal sealed class Counters
 
     /// <summary>False until the first command of level 5, which brings the decisions of aggregates.</summary>
     public bool MayHaveDecisions => Level >= 5;
+
+    /// <summary>False until the first command of level 6, which brings the headers of events.</summary>
+    public bool MayHaveHeaders => Level >= 6;
 
     /// <summary>False until the first command changes one of them.</summary>
     public bool AreStored => _stored != default;

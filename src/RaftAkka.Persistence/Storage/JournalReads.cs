@@ -34,6 +34,7 @@ internal static class JournalReads
             ExportCommandIds query =>
                 AnswerCodec.Encode(CommandIdTable.Read(view, query.After, end.LastOffset, items)),
             ReadOutcomes query => DecisionAnswers.Encode(DecisionReads.StatusOf(query, view, end)),
+            ReadUseOfHeaders => [Counters.Read(view).MayHaveHeaders ? (byte)1 : (byte)0],
             ReadMessages query => DecisionAnswers.Encode(
                 ReminderReads.List(new ListReminders(query.Prefix, query.CountMax), view)),
             ExportKeys query => DecisionAnswers.Encode(KeyCopies.Read(query, view, items)),

@@ -151,7 +151,7 @@ internal sealed class JournalState
         ImportViews import => _viewPairs.Import(import),
         ImportKeys import => _keyCopies.Import(import),
         EndImport end => _import.End(end),
-        AdoptRules => Done.Instance,
+        AdoptRules or AdoptHeaders => Done.Instance,
 
         // Its bytes are those of an empty chunk, which every release refuses.
         ProbeWrite => new UploadGone(),

@@ -38,6 +38,7 @@ internal static class AnswerCodec
             ReadView => DecodeViewPage(bytes),
             FindDeleted => DecodeSearch(bytes),
             PingJournal => bytes.IsEmpty,
+            ReadUseOfHeaders => bytes.Span is [1],
             _ => throw new ArgumentException($"{query.GetType().Name} has no answer.", nameof(query)),
         };
         return (TAnswer)answer!;

@@ -12,6 +12,7 @@ internal static class DecisionFrames
     {
         StoreDecisions write => new(FrameKind.StoreDecisions, Source.Id, write.Id)
         {
+            Level = write is StoreDecisionsWithHeaders ? RequestFrame.LevelOfHeaders : default,
             N1 = write.Revision,
             N2 = write.Highest,
             N3 = write.KnownOffset ?? 0,
@@ -23,20 +24,22 @@ internal static class DecisionFrames
         ExportKeys export =>
             new(FrameKind.ExportKeys, Source.All, default) { N1 = export.Owner, Data = export.From },
         ImportKeys import => new(FrameKind.ImportKeys, Source.All, default) { Data = import.Groups },
+        AdoptHeaders => new(FrameKind.AdoptHeaders, Source.Id, default),
+        ReadUseOfHeaders => new(FrameKind.ReadUseOfHeaders, Source.Id, default),
         _ => null,
     };
 
     public static JournalRequest? Decode(in RequestFrame frame) => frame.Kind switch
     {
-        FrameKind.StoreDecisions => new StoreDecisions(frame.Name, frame.N1, frame.N2, frame.Data)
-        {
-            KnownOffset = frame.N3,
-            Retention = frame.N4,
-        },
+        FrameKind.StoreDecisions when frame.Level == RequestFrame.LevelOfHeaders =>
+            new StoreDecisionsWithHeaders(WriteOf(frame)),
+        FrameKind.StoreDecisions => WriteOf(frame),
         FrameKind.ReadOutcomes => new ReadOutcomes(frame.Name, DecodeKeys(frame.Data.Span)),
         FrameKind.ReadMessages => new ReadMessages(frame.Name, CountMax: frame.N1),
         FrameKind.ExportKeys => new ExportKeys(Owner: frame.N1, From: frame.Data),
         FrameKind.ImportKeys => new ImportKeys(frame.Data),
+        FrameKind.AdoptHeaders => new AdoptHeaders(),
+        FrameKind.ReadUseOfHeaders => new ReadUseOfHeaders(),
         _ => null,
     };
 
@@ -64,6 +67,9 @@ internal static class DecisionFrames
                 $"a write has at most {JournalLimits.WriteEventsMax} events, and changes at most "
                 + $"{JournalLimits.ReminderEditsMax} reminders");
     }
+
+    private static StoreDecisions WriteOf(in RequestFrame frame) =>
+        new(frame.Name, frame.N1, frame.N2, frame.Data) { KnownOffset = frame.N3, Retention = frame.N4 };
 
     private static long CheckEvents(ReadOnlySpan<byte> bytes, long last)
     {

@@ -73,6 +73,9 @@ internal enum FrameKind
     ImportKeys = 100,
     ListMessages = 101,
     ListClaimedOnce = 102,
+
+    AdoptHeaders = 112,
+    ReadUseOfHeaders = 113,
 }
 
 /// <summary>
@@ -87,7 +90,9 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
     /// The highest feature level of a request. No request has level 3, which servers report for the layout
     /// of their files.
     /// </summary>
-    public const byte FeatureLevelMax = 5;
+    public const byte FeatureLevelMax = 6;
+
+    public const byte LevelOfHeaders = 6;
 
     private const byte LevelOfCommandIds = 4;
     private const byte LevelOfDecisions = 5;
@@ -96,7 +101,7 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
     // The format's version at feature level 0. Each level adds 1, so older servers ask for an upgrade.
     private const byte Version = 1;
 
-    /// <summary>The level of its kind, or a higher one that its edits, effects or command ids need.</summary>
+    /// <summary>The level of its kind, or a higher one that its content needs.</summary>
     public byte Level
     {
         get => CommandIds is null ? Math.Max(field, LevelOf(Kind)) : LevelOfCommandIds;
@@ -160,7 +165,8 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
         var source = (Source)fields.Number((long)Source.Ids);
         var level = (byte)(version - Version);
         var hasIds = level == LevelOfCommandIds && MayHaveCommandIds(kind);
-        var hasLevel = level == LevelOf(kind) || (level == 2 && HasContentLevel(kind)) || hasIds;
+        var hasLevel = level == LevelOf(kind) || (level == 2 && HasContentLevel(kind)) || hasIds
+            || (level, kind) is (LevelOfHeaders, FrameKind.StoreDecisions);
 
         // Later clients recognize a server that lacks a query by these words, too.
         if (!Enum.IsDefined(kind) || !Fits(kind, source) || !hasLevel)
@@ -208,7 +214,8 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
         <= FrameKind.PollSlices => 1,
         <= FrameKind.ExportViews => 2,
         <= FrameKind.ExportCommandIds => LevelOfCommandIds,
-        _ => LevelOfDecisions,
+        < FrameKind.AdoptHeaders => LevelOfDecisions,
+        _ => LevelOfHeaders,
     };
 
     private static bool Fits(FrameKind kind, Source source) => kind switch

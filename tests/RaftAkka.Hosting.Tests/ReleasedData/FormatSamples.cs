@@ -16,6 +16,7 @@ public sealed class FormatSamples : IDisposable
     [
         $"{ThisBuild}/target", $"{ThisBuild}/journal-views", $"{ThisBuild}/typed-fields",
         $"{ThisBuild}/journal-typed", $"{ThisBuild}/journal-command-ids", $"{ThisBuild}/journal-decisions",
+        $"{ThisBuild}/journal-headers",
     ];
 
     public static IEnumerable<string> All =>

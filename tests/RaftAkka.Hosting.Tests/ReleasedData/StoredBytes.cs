@@ -4,6 +4,7 @@ using RaftAkka.KeyValue;
 using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
@@ -89,6 +90,10 @@ internal sealed class StoredBytes
 
     public IEnumerable<int> Events =>
         ValuesOfJournal('O').Select(record => (int)EventFields.OfRecord(record, out _).Content[0]);
+
+    // A snapshot with chunks has its version in the first of them.
+    public IEnumerable<int> ActorSnapshots => ValuesOfJournal('S').SelectMany(record =>
+        SnapshotHeader.Read(record, out var bytes).Chunks == 0 ? [record[^bytes]] : Array.Empty<int>());
 
     public IEnumerable<int> Exports => Files("*.jsonl")
         .Select(file => JsonElement.Parse(File.ReadLines(file).First()).GetProperty("version").GetInt32());

@@ -165,7 +165,10 @@ public sealed class ExportFileTests : Moving
     [InlineData("\"tags\":[]", "\"tags\":[null]", "is invalid")]
     [InlineData("\"writer\"", "\"author\"", "Line 2")]
     [InlineData("{\"type\":\"lastOffset\",\"offset\":2}\n", "", "too low. Correct it. Nothing was copied")]
-    [InlineData("\"version\":1", "\"version\":4", "version 1 to 3")]
+    [InlineData("\"version\":1", "\"version\":5", "version 1 to 4")]
+    [InlineData("\"writer\"", "\"headers\":{\"a\":\"b\"},\"writer\"", "has no headers")]
+    [InlineData("\"writer\"", "\"headers\":{\"a\":null},\"writer\"", "lacks its name or its value")]
+    [InlineData("\"writer\"", "\"headers\":{\"a\":\"b\",\"a\":\"c\"},\"writer\"", "Line 2")]
     [InlineData("\"writer\"", "\"commandId\":\"c\",\"writer\"", "has no command ids")]
     [InlineData("\"highestSequenceNr\":2", "\"highestSequenceNr\":1", "correct it. Nothing was copied")]
     public async Task A_wrong_file_with_a_right_hash_is_refused(string right, string wrong, string reason)

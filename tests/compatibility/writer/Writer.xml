@@ -14,6 +14,7 @@
     <DefineConstants Condition="'$(ReleaseName)' == '460a43d6'">RELEASE_460A43D6</DefineConstants>
     <DefineConstants Condition="'$(ReleaseName)' == '16e8e4ab'">RELEASE_16E8E4AB</DefineConstants>
     <DefineConstants Condition="'$(ReleaseName)' == '1783075d'">RELEASE_1783075D</DefineConstants>
+    <DefineConstants Condition="'$(ReleaseName)' == '4fad736b'">RELEASE_4FAD736B</DefineConstants>
     <IsEarly Condition="'$(ReleaseName)' == 'aed9852' Or '$(ReleaseName)' == '70fefb1'">true</IsEarly>
     <HasViews Condition="'$(IsEarly)' != 'true' And '$(ReleaseName)' != '0fb5db39' And '$(ReleaseName)' != 'd949f0fb'">true</HasViews>
   </PropertyGroup>
@@ -28,6 +29,7 @@
     <Compile Remove="Since1783075d/**"
              Condition="'$(HasViews)' != 'true' Or '$(ReleaseName)' == '460a43d6' Or '$(ReleaseName)' == '16e8e4ab'" />
     <Compile Remove="Since4fad736b/**" Condition="!Exists('$(ReleaseSources)/src/RaftAkka.Persistence/Decisions')" />
+    <Compile Remove="SinceHeaders/**" Condition="!Exists('$(ReleaseSources)/src/RaftAkka.Persistence/Headers')" />
     <ProjectReference Include="$(ReleaseSources)/src/RaftAkka.Views/RaftAkka.Views.csproj"
                       Condition="'$(HasViews)' == 'true'" />
   </ItemGroup>

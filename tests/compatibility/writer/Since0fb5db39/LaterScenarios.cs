@@ -35,6 +35,9 @@ internal static class LaterScenarios
         Baskets.Scenario,
 #if !RELEASE_1783075D
         Decisions.Scenario,
+#if !RELEASE_4FAD736B
+        WithHeaders.Scenario,
+#endif
 #endif
 #endif
     ];
