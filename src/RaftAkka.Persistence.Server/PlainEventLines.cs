@@ -39,6 +39,13 @@ internal sealed class PlainEventLines(ToolConsole console)
         json.WriteNumber("sequenceNr", stored.SequenceNr);
         json.WriteString("timestamp", stored.Timestamp);
         if (stored.CommandId is { } commandId) json.WriteString("commandId", commandId);
+        if (stored.Headers is { } headers)
+        {
+            json.WriteStartObject("headers");
+            foreach (var (name, value) in headers) json.WriteString(name, value);
+            json.WriteEndObject();
+        }
+
         json.WriteStartArray("tags");
         foreach (var tag in stored.Tags.Order(StringComparer.Ordinal)) json.WriteStringValue(tag);
         json.WriteEndArray();

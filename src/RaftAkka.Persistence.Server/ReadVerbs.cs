@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Json;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Headers;
 using RaftAkka.Persistence.Moving;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Tool.Cli;
@@ -67,8 +68,8 @@ internal sealed class ReadVerbs(ToolConsole console)
             "Shows the events of one persistence id, the events with a tag, or all events. Each line has "
                 + "these tab-separated fields: offset, id, sequence number, time, tags, manifest and "
                 + "payload. If a command had an idempotency key, the key is shown with the last event that "
-                + "the command stored. The key appears only in output to a terminal and in JSON "
-                + "output." + Statuses,
+                + "the command stored. The key and an event's headers appear only in output to a terminal "
+                + "and in JSON output." + Statuses,
             "raftakka-journal events --seed 127.0.0.1:4051 account-7",
             "raftakka-journal events --seed 127.0.0.1:4051 --tag order --after 1200 --follow")
         {
@@ -101,7 +102,8 @@ internal sealed class ReadVerbs(ToolConsole console)
             // Scripts take the last column of a line as its payload, so a pipe gets no further one.
             if (run.IsJson || plainLines is not null || console.OutIsTerminal)
                 events = new EventCommandIds(run.Journal, feed, console).AddToAsync(events, run.Stop);
-            return await WriteAsync(run, events.Select(one => plainLines?.Format(one) ?? Line(run, one)));
+            return await WriteAsync(run, events.Select(one =>
+                plainLines?.Format(one) ?? Line(run, one) + HeadersColumn(console, run, one.Headers)));
         });
 
         static bool IsFormat(SymbolResult given) =>
@@ -162,6 +164,12 @@ internal sealed class ReadVerbs(ToolConsole console)
             Columns(s.PersistenceId, s.SequenceNr, s.Timestamp, s.Manifest, Shown(s.SerializerId, s.Payload)),
         _ => Encoding.UTF8.GetString(record.ToJson()),
     };
+
+    /// <summary>A further column for a terminal. Scripts take the last one as the payload.</summary>
+    public static string HeadersColumn(ToolConsole console, VerbRun run, EventHeaders? headers) =>
+        headers is null || run.IsJson || !console.OutIsTerminal
+            ? ""
+            : $"\theaders: {string.Join(", ", headers.Select(one => Columns($"{one.Key}={one.Value}")))}";
 
     /// <summary>The white space behind a typed value only matters to its reader.</summary>
     public static byte[] Shown(int serializer, byte[] payload) =>

@@ -110,7 +110,8 @@ internal sealed class ReminderVerb(ToolConsole console)
                 ? Encoding.UTF8.GetString(raw.ToJson())
                 : ReadVerbs.Columns(
                     raw.Recipient, raw.Key, raw.Due, $"{raw.Interval}", raw.Attempts, raw.Manifest,
-                    ReadVerbs.Shown(raw.SerializerId, raw.Payload)));
+                    ReadVerbs.Shown(raw.SerializerId, raw.Payload))
+                + ReadVerbs.HeadersColumn(console, run, raw.Headers));
             console.RequireReader();
         }
 
