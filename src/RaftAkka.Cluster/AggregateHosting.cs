@@ -5,6 +5,7 @@ using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Sharding;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
+using RaftAkka.Persistence.Headers;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster;
@@ -40,6 +41,26 @@ public static class AggregateHosting
         return services.AddSingleton(added).AddSingleton<IAggregateClient<TAggregate>>(provider =>
             new AggregateClient<TAggregate>(
                 provider.GetRequiredService<AggregateHost>(), added.Options.CallTimeout));
+    }
+
+    /// <summary>
+    /// Says which headers each command of every aggregate gets. They are stored with its events, and pass on
+    /// to its messages and reminders between aggregates, and to their events. The first stored header
+    /// prevents a downgrade to 0.7.0. A later call replaces an earlier one.
+    /// </summary>
+    /// <param name="services">The application's services.</param>
+    /// <param name="headers">
+    /// Runs once for each command, in the async context of its caller. It gets the root provider, so it
+    /// reaches a request's scoped services through <c>IHttpContextAccessor</c>. The names and values may have
+    /// 1,024 bytes in UTF-8. If it throws, the command fails as <see cref="AggregateFailure.Faulted"/>.
+    /// </param>
+    /// <returns>The same services.</returns>
+    public static IServiceCollection AddEventHeaders(
+        this IServiceCollection services, Func<IServiceProvider, EventHeaders> headers)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentNullException.ThrowIfNull(headers);
+        return services.AddSingleton(new HeaderRegistration(headers));
     }
 
     // After the application's own regions, because only the first one can make Akka's replicator durable.

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Diagnostics.Contracts;
+using System.Runtime.CompilerServices;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Typed;
 using RaftAkka.Typed.Shapes;
@@ -268,7 +269,18 @@ public abstract class Aggregate<TState> : Aggregate
         public Decision<TAnswer> ThenAnswer<TAnswer>(Func<TState, TAnswer> answer)
         {
             ArgumentNullException.ThrowIfNull(answer);
-            return new(_handlers.Track(new AnswerStep(state => answer((TState)state)), Last));
+            return new(_handlers.Track(new AnswerStep((state, _) => answer((TState)state)), Last));
+        }
+
+        /// <summary>Ends the chain with an answer that has the new version, as for an ETag.</summary>
+        /// <param name="answer">Computes it from the state and the version after the events.</param>
+        [Pure]
+        [OverloadResolutionPriority(-1)]   // A released call with a method group must keep its overload.
+        public Decision<TAnswer> ThenAnswer<TAnswer>(Func<TState, long, TAnswer> answer)
+        {
+            ArgumentNullException.ThrowIfNull(answer);
+            var step = new AnswerStep((state, version) => answer((TState)state, version));
+            return new(_handlers.Track(step, Last));
         }
 
         private Changes With(Step step) => new(_handlers, _handlers.Track(step, Last));

@@ -26,6 +26,15 @@ public enum AggregateFailure
 
     /// <summary>The aggregate cannot serve now. This call has stored nothing, and may be retried.</summary>
     Unavailable = 7,
+
+    /// <summary>A read of the history, or a query at a version, needs events that are deleted.</summary>
+    EventsDeleted = 8,
+
+    /// <summary>
+    /// During a read of the history, or a query at a version, the aggregate was erased or the journal was
+    /// restored. The same versions can now stand for other events.
+    /// </summary>
+    HistoryReplaced = 9,
 }
 
 /// <summary>A command or a query to an aggregate has no answer.</summary>

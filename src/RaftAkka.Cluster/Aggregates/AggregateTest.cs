@@ -1,4 +1,5 @@
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Headers;
 using RaftAkka.Typed;
 
 namespace RaftAkka.Cluster.Aggregates;
@@ -14,6 +15,7 @@ public sealed class AggregateTest<TState>
     private readonly Func<Aggregate<TState>> _create;
     private readonly Recipient _self;
     private readonly Dictionary<string, (object Message, DateTimeOffset Due)> _reminders = [];
+    private readonly Dictionary<string, EventHeaders> _headersOfReminders = [];
     private readonly Dictionary<object, int> _runsOfUnhandled = [];
     private int _decisions;
 
@@ -33,6 +35,21 @@ public sealed class AggregateTest<TState>
     /// <summary>The time that handlers get. It begins at 1 January 2030, and only you move it.</summary>
     public DateTimeOffset Now { get; set; } = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
+    /// <summary>
+    /// The version that the next handler gets. It begins at 0, and each given or stored event raises it.
+    /// </summary>
+    public long Version { get; set; }
+
+    /// <summary>
+    /// The headers of all further commands and delivered messages. A fired reminder has those with which it
+    /// was scheduled, and a query has none.
+    /// </summary>
+    public EventHeaders Headers
+    {
+        get;
+        set => field = value ?? throw new ArgumentNullException(nameof(value));
+    } = EventHeaders.Empty;
+
     /// <summary>The state after all events so far.</summary>
     public TState State { get; private set; }
 
@@ -49,7 +66,9 @@ public sealed class AggregateTest<TState>
     /// <returns>The same test.</returns>
     public AggregateTest<TState> Given(params IEnumerable<object> events)
     {
-        State = After(events);
+        List<object> all = [.. events];
+        State = After(all);
+        Version += all.Count;
         return this;
     }
 
@@ -62,8 +81,11 @@ public sealed class AggregateTest<TState>
     public Task ExecuteAsync(ICommand command) => DecideAsync(InputKind.Command, command);
 
     /// <summary>Runs a query.</summary>
-    public async Task<TAnswer> QueryAsync<TAnswer>(IQuery<TAnswer> query) =>
-        (TAnswer)((AnswerStep)(await RunAsync(InputKind.Query, query).ConfigureAwait(false))[0]).From(State)!;
+    public async Task<TAnswer> QueryAsync<TAnswer>(IQuery<TAnswer> query)
+    {
+        var steps = await RunAsync(InputKind.Query, query, EventHeaders.Empty).ConfigureAwait(false);
+        return (TAnswer)((AnswerStep)steps[0]).From(State, Version)!;
+    }
 
     /// <summary>
     /// Runs the handler of a message, and applies its decision. If the handler throws, the next delivery of
@@ -89,11 +111,11 @@ public sealed class AggregateTest<TState>
         (TState)events.Aggregate((object)State, _create().Fold);
 
     // As in production, a run after an exception gets the same key again.
-    private ValueTask<List<Step>> RunAsync(InputKind kind, object input)
+    private ValueTask<List<Step>> RunAsync(InputKind kind, object input, EventHeaders headers)
     {
         ArgumentNullException.ThrowIfNull(input);
-        var key = $"{_self.EntityId}-{_decisions + 1}";
-        var context = new HandlerContext(_self.EntityId!, Now, () => key, CancellationToken.None)
+        var given = new GivenInput($"{_self.EntityId}-{_decisions + 1}", headers);
+        var context = new HandlerContext(_self.EntityId!, Version, Now, given, CancellationToken.None)
         {
             Attempt = kind == InputKind.Message
                 ? _runsOfUnhandled[input] = _runsOfUnhandled.GetValueOrDefault(input) + 1
@@ -105,7 +127,8 @@ public sealed class AggregateTest<TState>
     private async Task<object?> DecideAsync(InputKind kind, object input, string? fired = null)
     {
         (Events, Messages) = ([], []);
-        var steps = await RunAsync(kind, input).ConfigureAwait(false);
+        var headers = fired is null ? Headers : _headersOfReminders[fired];
+        var steps = await RunAsync(kind, input, headers).ConfigureAwait(false);
         _decisions++;
         _runsOfUnhandled.Remove(input);
         if (steps is [RefuseStep refusal])
@@ -113,18 +136,27 @@ public sealed class AggregateTest<TState>
 
         var events = steps.OfType<StoreStep>().SelectMany(store => store.Events).ToList();
         var after = After(events);
-        var answer = steps is [.., AnswerStep last] ? last.From(after) : null;
+        var answer = steps is [.., AnswerStep last] ? last.From(after, Version + events.Count) : null;
         var changes = steps.OfType<ReminderStep>().Select(step => step.For(_self)).ToList();
 
         (State, Events) = (after, events);
+        Version += events.Count;
         Messages = [.. steps.OfType<SendStep>().Select(send => (IdOf(send), send.Message))];
         if (fired is not null) _reminders.Remove(fired);
         foreach (var change in changes)
         {
+            _headersOfReminders[change.Key] = headers;
             if (change.Message is null) _reminders.Remove(change.Key);
             else _reminders[change.Key] = (change.Message, change.Due ?? Now + change.Delay);
         }
 
         return answer;
+    }
+
+    private sealed class GivenInput(string key, EventHeaders headers) : IHandlerInput
+    {
+        public string MakeKey() => key;
+
+        public EventHeaders ReadHeaders() => headers;
     }
 }

@@ -1,15 +1,38 @@
+using RaftAkka.Persistence.Headers;
+
 namespace RaftAkka.Cluster.Aggregates;
+
+/// <summary>What a <see cref="HandlerContext"/> only computes if its handler asks.</summary>
+internal interface IHandlerInput
+{
+    string MakeKey();
+
+    EventHeaders ReadHeaders();
+}
 
 /// <summary>What a handler knows besides the state and its command or message.</summary>
 public sealed class HandlerContext
 {
-    private readonly Func<string> _key;
+    private readonly IHandlerInput _input;
 
-    internal HandlerContext(string id, DateTimeOffset now, Func<string> key, CancellationToken token) =>
-        (Id, Now, _key, CancellationToken) = (id, now, key, token);
+    internal HandlerContext(
+        string id, long version, DateTimeOffset now, IHandlerInput input, CancellationToken token) =>
+        (Id, Version, Now, _input, CancellationToken) = (id, version, now, input, token);
 
     /// <summary>The aggregate's id, as its callers name it.</summary>
     public string Id { get; }
+
+    /// <summary>
+    /// The number of the last event in the state that the handler has got; 0 without events. Numbers can
+    /// repeat after an erase or a restore.
+    /// </summary>
+    public long Version { get; }
+
+    /// <summary>
+    /// The headers of the command, or of the decision that has sent the message or scheduled the reminder.
+    /// The handler's events and messages get them, too. They are empty for a query.
+    /// </summary>
+    public EventHeaders Headers => field ??= _input.ReadHeaders();
 
     /// <summary>
     /// This instance's time in UTC when the handler began. For a reminder, it is at least the due time, even
@@ -31,7 +54,7 @@ public sealed class HandlerContext
     /// After a restore, a decision that is made again sends its messages with new keys. For a payment, pass
     /// on a key from your own data instead, such as the subscription's id and the number of its period.
     /// </remarks>
-    public string IdempotencyKey => field ??= _key();
+    public string IdempotencyKey => field ??= _input.MakeKey();
 
     /// <summary>Is canceled at the handler's time limit, after which its result is ignored.</summary>
     public CancellationToken CancellationToken { get; }

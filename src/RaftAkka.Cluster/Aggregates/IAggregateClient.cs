@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using RaftAkka.Typed;
 
 namespace RaftAkka.Cluster.Aggregates;
@@ -30,6 +31,38 @@ public interface IAggregateClient<TAggregate>
     Task<TAnswer> QueryAsync<TAnswer>(
         string id, IQuery<TAnswer> query, CancellationToken cancellationToken = default);
 
+    /// <summary>Answers from an earlier state, which this instance computes from the events.</summary>
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="version">The number of the last event to apply; 0 for the initial state.</param>
+    /// <param name="query">The query. Its handler gets that version, and the current time.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <exception cref="AggregateCallException">The query has failed. It is safe to repeat.</exception>
+    Task<TAnswer> QueryAtVersionAsync<TAnswer>(
+        string id, long version, IQuery<TAnswer> query, CancellationToken cancellationToken = default) =>
+        throw NotImplemented();
+
+    /// <summary>
+    /// Reads the events that were stored before the enumeration began, oldest first, and as <c>Apply</c> gets
+    /// them. An id without events has an empty history.
+    /// </summary>
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="afterVersion">The number of the last event to leave out, up to the id's version.</param>
+    /// <param name="cancellationToken">Ends the read.</param>
+    /// <exception cref="AggregateCallException">The enumeration throws it if the read fails.</exception>
+    IAsyncEnumerable<AggregateEvent> ReadEventsAsync(
+        string id, long afterVersion = 0, CancellationToken cancellationToken = default) =>
+        throw NotImplemented();
+
+    /// <summary>
+    /// As <see cref="ReadEventsAsync"/>, but then waits for new events, without a time limit and through
+    /// outages of the journal. An erase or a restore ends it with
+    /// <see cref="AggregateFailure.HistoryReplaced"/>.
+    /// </summary>
+    /// <inheritdoc cref="ReadEventsAsync"/>
+    IAsyncEnumerable<AggregateEvent> FollowEventsAsync(
+        string id, long afterVersion = 0, CancellationToken cancellationToken = default) =>
+        throw NotImplemented();
+
     /// <summary>
     /// Removes an aggregate's events, snapshots, keys, answers and reminders. It then has its initial state.
     /// </summary>
@@ -40,4 +73,8 @@ public interface IAggregateClient<TAggregate>
     /// </remarks>
     /// <exception cref="AggregateCallException">The erase is not finished. Call again.</exception>
     Task EraseAsync(string id, CancellationToken cancellationToken = default);
+
+    // The members that 0.8.0 has added have bodies, so that the implementations of earlier programs load.
+    private NotSupportedException NotImplemented([CallerMemberName] string method = "") =>
+        new($"{GetType().Name} does not implement {method}. Add that method to the class.");
 }

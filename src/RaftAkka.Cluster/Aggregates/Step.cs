@@ -44,9 +44,9 @@ internal sealed class ReminderStep(object? message, Func<Recipient, ReminderChan
     public ReminderChange For(Recipient self) => change(self);
 }
 
-internal sealed class AnswerStep(Func<object, object?> answer) : Step("Answer")
+internal sealed class AnswerStep(Func<object, long, object?> answer) : Step("Answer")
 {
-    public object? From(object state) => answer(state);
+    public object? From(object state, long version) => answer(state, version);
 }
 
 internal sealed class RefuseStep(string code, string reason) : Step("Refuse")

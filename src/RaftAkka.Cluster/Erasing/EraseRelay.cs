@@ -12,7 +12,7 @@ namespace RaftAkka.Cluster.Erasing;
 /// </remarks>
 internal sealed class EraseRelay(EraseWatch watch) : UntypedActor
 {
-    private const string Name = "raft-erases";
+    public const string Name = "raft-erases";
 
     private static readonly TimeSpan Timeout = EraseWatch.RestartTimeout + TimeSpan.FromSeconds(1);
 

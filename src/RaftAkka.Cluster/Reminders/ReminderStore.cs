@@ -3,6 +3,7 @@ using Akka.Event;
 using RaftAkka.Cluster.Capturing;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Headers;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
@@ -162,7 +163,7 @@ internal sealed class ReminderStore(
         try
         {
             var manifest = default(RepeatedText);
-            return payloads.Read(new Unpacker(stored.Message), ref manifest)
+            return payloads.Read(new Unpacker(MessageHeaders.Split(stored.Message, out _)), ref manifest)
                 ?? throw new SerializationException("The serializer returns null.");
         }
         catch (Exception e)

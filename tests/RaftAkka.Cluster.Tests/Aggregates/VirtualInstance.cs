@@ -36,7 +36,7 @@ internal sealed class VirtualInstance : IDisposable
         if (mend is not null) setup = setup.And(new EventMenderSetup(mend));
         System = TimerlessSystem.Create("virtual", setup);
         (Payloads, Values) = (new Payloads(System, null), new InputValues(System));
-        _adapters = EventAdapters.Create(System, Config.Empty);
+        _adapters = EventAdapters.Create(System, System.Settings.Config);
         _code = new ApplicationCode(Payloads, Config.Empty, entry: null);
     }
 
@@ -49,7 +49,8 @@ internal sealed class VirtualInstance : IDisposable
     public EngineServices ServicesOf(
         AggregateType type, IRaftClient journal, TimeProvider clock, Random random,
         Func<bool>? isStopping = null, Func<bool>? isShortOfMemory = null,
-        Func<ReminderChange, DueTime>? dueOf = null, ILoggingAdapter? log = null)
+        Func<ReminderChange, DueTime>? dueOf = null, ILoggingAdapter? log = null,
+        HeaderSource? headers = null)
     {
         var scheduler = new WorkScheduler(
             clock, action => clock.CreateTimer(_ => action(), null, default, Timeout.InfiniteTimeSpan),
@@ -66,6 +67,7 @@ internal sealed class VirtualInstance : IDisposable
             EncodeReminders = changes =>
                 ReminderEdit.Encode(changes.Select(one => EditOf(one, type, random, dueOf))),
             IsStopping = isStopping ?? (() => false),
+            Headers = headers,
         };
         return new EngineServices(type, instance) { Snapshots = { Interval = 3 } };
     }

@@ -8,6 +8,7 @@ using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Headers;
 using RaftAkka.Telemetry;
 using RaftAkka.Typed.Shapes;
 
@@ -49,6 +50,36 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
     public Task<TAnswer> CallAsync<TAnswer>(
         InputKind kind, string id, object input, string? key, CancellationToken token) =>
         MeasureAsync<TAnswer>(kind, id, input, key, token).Unwrap();
+
+    /// <summary>Answers a query here, from the state after the event with a number.</summary>
+    public async Task<TAnswer> QueryAtAsync<TAnswer>(
+        string id, long version, object input, CancellationToken token)
+    {
+        var (start, span) = (services.Scheduler.Now, StartSpan(InputKind.Query, input));
+        var failures = new CallFailures(Type, InputKind.Query, id, input, hasKey: false);
+        try
+        {
+            var (body, _) = Encode(InputKind.Query, id, input, key: null, failures);
+            var query = new LocalQuery(body, Spans.ContextOf(span), services);
+            var outcome = await RunAsync(new EarlierQuery(services, id, version, query), token)
+                .ConfigureAwait(false);
+            if (token.IsCancellationRequested) throw failures.OfCancellation(mayCount: false, token);
+            if (outcome is Failed failed) throw failures.Of(failed.Failure, failed.Reason);
+
+            var answer = await AnswerOf<TAnswer>((Answered)outcome, failures).ConfigureAwait(false);
+            Record(InputKind.Query, thrown: null, start, span);
+            return answer;
+        }
+        catch (Exception e)
+        {
+            Record(InputKind.Query, e, start, span);
+            throw;
+        }
+    }
+
+    public IAsyncEnumerable<AggregateEvent> ReadEventsAsync(
+        string id, long after, bool follows, CancellationToken token) =>
+        new HistoryReader(services, id, follows, token).ReadAsync(after);
 
     /// <summary>Runs a call that goes to the journal directly, and counts it among the open ones.</summary>
     /// <param name="subject">Begins the sentence of a refusal.</param>
@@ -102,7 +133,8 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
                 var request = new AggregateRequest(
                     callId, kind, id, key is null ? calls.NewKey(firstId, timeout) : new CommandKey(key),
                     fingerprint, start + timeout, Spans.ContextOf(span));
-                using var call = new OpenCall(request, send, services.Scheduler)
+                using var call = new OpenCall(
+                    request, body is CommandWithHeaders ? SendWithHeaders : send, services.Scheduler)
                 {
                     QueueTime = calls.Budget.Share * QueueTimeMax,
                 };
@@ -154,6 +186,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
     private (TypedBytes Body, byte[] Fingerprint) Encode(
         InputKind kind, string id, object input, string? key, CallFailures failures)
     {
+        var headers = kind == InputKind.Command ? ReadHeaders(failures) : null;
         try
         {
             AggregateType.RequireId(id);
@@ -163,12 +196,35 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
             var body = TypedBytes.Of(input, Values);
             Values.RequireNoIgnoredValue(input);
             services.Warnings.CheckSize("The", body.Name, body.Bytes.Length, TypedBytes.BytesMax);
+            if (headers is { Count: > 0 }) body = new CommandWithHeaders(body, HeaderCodec.Encode(headers));
             return (body, key is null ? [] : Fingerprint.Of(input, Values.Serializer));
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             throw failures.Of(AggregateFailure.Invalid, Outcome.ReasonOf(e));
         }
+    }
+
+    private EventHeaders? ReadHeaders(CallFailures failures)
+    {
+        try
+        {
+            return services.Instance.Headers?.Read();
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            throw failures.Of(
+                AggregateFailure.Faulted,
+                $"The function of AddEventHeaders has thrown {e.GetType().Name}: {Outcome.ReasonOf(e)}");
+        }
+    }
+
+    private void SendWithHeaders(AggregateRequest request)
+    {
+        if (services.Instance.Headers!.FindObstacle() is { } obstacle)
+            calls.OnReply(new(request.CallId, Attempts: 1, new Postponed(obstacle)));
+        else
+            send(request);
     }
 
     /// <returns>Null, or a query that counts among the open calls until its result is taken.</returns>
@@ -221,6 +277,20 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         {
             calls.Remove(request.CallId);
             calls.Budget.Return(body.Bytes.Length);
+        }
+    }
+
+    private async Task<Outcome> RunAsync(EarlierQuery query, CancellationToken token)
+    {
+        if (!calls.Budget.TryTake(query.Bytes)) return Refuse();
+
+        try
+        {
+            return await query.RunAsync(token).ConfigureAwait(false);
+        }
+        finally
+        {
+            calls.Budget.Return(query.Bytes);
         }
     }
 

@@ -11,6 +11,7 @@ internal sealed class DecisionBatch(CommittedState before)
     private readonly List<(Work Work, Proposal Proposal)> _all = new(1);
     private int _bytes;
     private int _changes;
+    private bool _hasHeaders;
 
     public CommittedState State => _all is [.., var last] ? last.Proposal.After : before;
 
@@ -39,18 +40,25 @@ internal sealed class DecisionBatch(CommittedState before)
             || proposal.After.Highest - before.Highest > JournalLimits.WriteEventsMax)
             return false;
 
+        // A refusal, and any other decision without changes, stores no headers.
+        var hasChanges = proposal.After.Highest > State.Highest || proposal.Changes.Count > 0;
+        _hasHeaders |= hasChanges && !work.Headers.IsEmpty;
         _all.Add((work, proposal));
         (_bytes, _changes) = (bytes, changes);
         HasFailures |= proposal.Bytes is [];
         return true;
     }
 
-    public StoreDecisions ToWrite(byte[] name, TimeSpan retention) =>
-        new(name, before.Revision, before.Highest, _all is [var only] ? only.Proposal.Bytes : Concatenate())
+    public StoreDecisions ToWrite(byte[] name, TimeSpan retention)
+    {
+        var decisions = _all is [var only] ? only.Proposal.Bytes : Concatenate();
+        var write = new StoreDecisions(name, before.Revision, before.Highest, decisions)
         {
             KnownOffset = before.KnownOffset,
             Retention = retention.Ticks,
         };
+        return _hasHeaders ? new StoreDecisionsWithHeaders(write) : write;
+    }
 
     /// <summary>
     /// Call it when the journal has the decisions, and has confirmed the state before them.

@@ -7,6 +7,7 @@ using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Headers;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Typed.Shapes;
 
@@ -35,7 +36,7 @@ internal readonly struct DecisionEncoder(
     public Proposal Encode(Work work, List<Step> steps, CommittedState before, ActivityContext trace)
     {
         if (work.Kind == InputKind.Query)
-            return new Proposal(OutcomeOf(work, steps, before.Value), before);
+            return new Proposal(OutcomeOf(work, steps, before), before);
 
         var (events, changes) = (new List<object>(1), new List<ReminderChange>());
         foreach (var step in steps)
@@ -52,18 +53,18 @@ internal readonly struct DecisionEncoder(
         }
 
         var (encoded, state) =
-            services.Instance.Events.EncodeAndApply(aggregate, _persistenceId, before, events);
-        var outcome = OutcomeOf(work, steps, state);
-        var isTraced = changes.Count > 0 && trace.TraceFlags.HasFlag(ActivityTraceFlags.Recorded);
-        var decision = new StoredDecision(
-            work.CauseWith(outcome), encoded, EncodeChanges(work, changes),
-            isTraced ? Spans.Encode(trace) : []);
+            services.Instance.Events.EncodeAndApply(aggregate, _persistenceId, before, events, work.Headers);
         var after = before with
         {
             Value = state,
             Revision = before.Revision + 1,
             Highest = before.Highest + events.Count,
         };
+        var outcome = OutcomeOf(work, steps, after);
+        var isTraced = changes.Count > 0 && trace.TraceFlags.HasFlag(ActivityTraceFlags.Recorded);
+        var decision = new StoredDecision(
+            work.CauseWith(outcome), encoded, EncodeChanges(work, changes),
+            isTraced ? Spans.Encode(trace) : []);
         var bytes = BytesOf(decision, events.Count);
         services.Warnings.CheckSize(
             "The decision for a", work.Name, bytes.Length, JournalLimits.WriteBytesMax);
@@ -87,12 +88,12 @@ internal readonly struct DecisionEncoder(
             : throw new ArgumentException(
                 $"The refusal has {bytes} bytes; the limit is {TypedBytes.BytesMax}. Shorten its reason.");
 
-    private Outcome OutcomeOf(Work work, List<Step> steps, object state)
+    private Outcome OutcomeOf(Work work, List<Step> steps, CommittedState after)
     {
         Outcome outcome = steps switch
         {
             [RefuseStep refusal] => RefusalOf(refusal),
-            [.., AnswerStep answer] => AnswerOf(work, answer.From(state)),
+            [.., AnswerStep answer] => AnswerOf(work, answer.From(after.Value, after.Highest)),
             _ => new Answered(TypedBytes.Null),
         };
         services.Storing.InitialState.RequireUnchanged();
@@ -116,12 +117,35 @@ internal readonly struct DecisionEncoder(
         }
 
         var edits = changes is [] ? [] : services.Instance.EncodeReminders(changes);
+        if (edits is not [] && !work.Headers.IsEmpty) edits = WithHeaders(edits, work.Headers);
         if (edits.Length > JournalLimits.ReminderBytesMax / 2)
             services.Warnings.CheckSize(
                 "A message or reminder of the decision for a", work.Name,
                 ReminderEdit.ReadAll(edits).Max(edit => edit.Reminder.Message.Length),
                 JournalLimits.ReminderBytesMax);
         return edits;
+    }
+
+    // Only aggregates pass headers on, and other recipients may run where nobody can read them.
+    private byte[] WithHeaders(byte[] encoded, ReadOnlySpan<byte> headers)
+    {
+        var edits = ReminderEdit.ReadAll(encoded);
+        for (var at = 0; at < edits.Count; at++)
+        {
+            var reminder = edits[at].Reminder;
+            if (!edits[at].Schedules
+                || !services.Instance.Types.Values.Any(type => reminder.Queue == $"{type.Options.Region}/"))
+                continue;
+
+            var message = MessageHeaders.Join(headers, reminder.Message);
+            if (message.Length > JournalLimits.ReminderBytesMax)
+                throw new ArgumentException(
+                    $"A message or reminder has {message.Length} bytes with its headers; the limit is "
+                    + $"{JournalLimits.ReminderBytesMax}. Make it smaller.");
+            edits[at] = edits[at] with { Reminder = reminder with { Message = message } };
+        }
+
+        return ReminderEdit.Encode(edits);
     }
 
     private ReminderChange MessageOf(SendStep send, long revision, int index) => ReminderChange.Schedule(

@@ -34,6 +34,9 @@ internal sealed record InstanceServices(
     public required Func<IEnumerable<ReminderChange>, byte[]> EncodeReminders { get; init; }
 
     public required Func<bool> IsStopping { get; init; }
+
+    /// <summary>Null if the application gives its commands no headers.</summary>
+    public HeaderSource? Headers { get; init; }
 }
 
 /// <summary>What the aggregates of one class share at one instance.</summary>

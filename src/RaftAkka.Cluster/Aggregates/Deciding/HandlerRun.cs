@@ -3,13 +3,14 @@ using System.Diagnostics.CodeAnalysis;
 using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Storing;
+using RaftAkka.Persistence.Headers;
 using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
 /// <summary>One run of the application's code: its constructor, a handler, and <c>Apply</c>.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and handlers may outlast it.")]
-internal sealed class HandlerRun(string id, Work work, EngineServices services)
+internal sealed class HandlerRun(string id, Work work, EngineServices services) : IHandlerInput
 {
     private static readonly AsyncLocal<HandlerRun?> Current = new();
 
@@ -51,7 +52,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
         {
             input = work.ReadInput();
             await using var scoped = await services.Type.CreateAsync().ConfigureAwait(false);
-            var context = MakeContext();
+            var context = MakeContext(state.Highest);
             var steps = await scoped.Aggregate.Handlers.RunAsync(work.Kind, state.Value, input, context)
                 .ConfigureAwait(false);
             if (_hasErasedSender && steps is not []) WarnOfLostDecision();
@@ -74,6 +75,10 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
     /// Call it if the handler erases the sender of its message, which removes that message.
     /// </summary>
     public void OnSenderErased() => _hasErasedSender = true;
+
+    public string MakeKey() => work.KeyFor(services.Type.PersistenceIdOf(id));
+
+    public EventHeaders ReadHeaders() => HeaderCodec.Decode(work.Headers);
 
     /// <summary>Cancels the token. Its callbacks are the application's, so they run elsewhere.</summary>
     public void Cancel() => services.Scheduler.Post(() =>
@@ -108,12 +113,12 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
 
     // Another instance may have claimed the reminder. If Now were before its due time, a handler that
     // schedules the next occurrence of a job would schedule the same one again.
-    private HandlerContext MakeContext()
+    private HandlerContext MakeContext(long version)
     {
         var now = services.Instance.Now();
-        if (work is not PendingMessage message) return new(id, now, MakeKey, _limit.Token);
+        if (work is not PendingMessage message) return new(id, version, now, this, _limit.Token);
 
-        return new(id, message.PassedDue is { } due && due > now ? due : now, MakeKey, _limit.Token)
+        return new(id, version, message.PassedDue is { } due && due > now ? due : now, this, _limit.Token)
         {
             Attempt = services.Attempts.OnRun(message.Stored.Token, message.Stored.Due),
         };
@@ -124,8 +129,6 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services)
         $"{Subject} has called the erase of its message's sender. A successful erase removes that message, "
         + "so the handler's decision is then not stored, and a failed run is not repeated. Let the handler "
         + "send a message to its own aggregate, and erase in the handler of that message.");
-
-    private string MakeKey() => work.KeyFor(services.Type.PersistenceIdOf(id));
 
     private Outcome FailureOf(Exception cause, object? input)
     {

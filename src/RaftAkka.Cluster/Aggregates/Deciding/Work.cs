@@ -5,6 +5,7 @@ using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Headers;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Telemetry;
 using RaftAkka.Typed.Shapes;
@@ -30,6 +31,9 @@ internal abstract class Work(InputKind kind, ActivityContext trace, TimeSpan arr
     /// <summary>Whether its handler awaits.</summary>
     public abstract bool IsAsync { get; }
 
+    /// <summary>What <see cref="HeaderCodec"/> has written; empty without headers.</summary>
+    public virtual ReadOnlySpan<byte> Headers => [];
+
     /// <summary>The handler's argument. A handler may change it, so no two runs share one.</summary>
     public abstract object ReadInput();
 
@@ -54,6 +58,8 @@ internal sealed class WaitingRequest(AggregateRequest first, TypedBytes body, En
 
     public override bool IsAsync { get; } =
         services.Type.IsAsync(first.Kind, services.Instance.Values.Serializer.Names.Find(body.Name));
+
+    public override ReadOnlySpan<byte> Headers => (body as CommandWithHeaders)?.Headers;
 
     public CommandKey Key => first.Key;
 
@@ -124,6 +130,15 @@ internal sealed class PendingMessage : Work
     public override string Name { get; }
 
     public override bool IsAsync { get; }
+
+    public override ReadOnlySpan<byte> Headers
+    {
+        get
+        {
+            MessageHeaders.Split(Stored.Message, out var headers);
+            return headers;
+        }
+    }
 
     /// <summary>
     /// The due time, if a claim has seen it pass. A message can also run unclaimed, behind an earlier one of

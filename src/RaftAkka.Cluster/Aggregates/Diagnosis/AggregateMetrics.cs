@@ -45,6 +45,8 @@ internal sealed class AggregateMetrics(string system, string name)
         AggregateFailure.Faulted => "faulted",
         AggregateFailure.Overloaded => "overloaded",
         AggregateFailure.Unavailable => "unavailable",
+        AggregateFailure.EventsDeleted => "events_deleted",
+        AggregateFailure.HistoryReplaced => "history_replaced",
         _ => "unknown",
     };
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Aggregates.Calling;
 using RaftAkka.Cluster.Aggregates.Delivering;
@@ -29,6 +30,24 @@ internal sealed class AggregateClient<TAggregate>(AggregateHost host, TimeSpan t
     public Task<TAnswer> QueryAsync<TAnswer>(
         string id, IQuery<TAnswer> query, CancellationToken cancellationToken = default) =>
         CallAsync<TAnswer>(InputKind.Query, id, query, key: null, cancellationToken);
+
+    public async Task<TAnswer> QueryAtVersionAsync<TAnswer>(
+        string id, long version, IQuery<TAnswer> query, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(id);
+        ArgumentNullException.ThrowIfNull(query);
+        var region = _region ?? await FindRegionAsync(cancellationToken).ConfigureAwait(false);
+        return await region.Caller.QueryAtAsync<TAnswer>(id, version, query, cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    public IAsyncEnumerable<AggregateEvent> ReadEventsAsync(
+        string id, long afterVersion = 0, CancellationToken cancellationToken = default) =>
+        ReadAsync(id, afterVersion, follows: false, cancellationToken);
+
+    public IAsyncEnumerable<AggregateEvent> FollowEventsAsync(
+        string id, long afterVersion = 0, CancellationToken cancellationToken = default) =>
+        ReadAsync(id, afterVersion, follows: true, cancellationToken);
 
     public async Task EraseAsync(string id, CancellationToken cancellationToken = default)
     {
@@ -74,6 +93,16 @@ internal sealed class AggregateClient<TAggregate>(AggregateHost host, TimeSpan t
             var region = await FindRegionAsync(token).ConfigureAwait(false);
             return await region.Caller.CallAsync<TAnswer>(kind, id, input, key, token).ConfigureAwait(false);
         }
+    }
+
+    private async IAsyncEnumerable<AggregateEvent> ReadAsync(
+        string id, long after, bool follows, [EnumeratorCancellation] CancellationToken token)
+    {
+        ArgumentNullException.ThrowIfNull(id);
+        var region = _region ?? await FindRegionAsync(token).ConfigureAwait(false);
+        await foreach (var one in region.Caller.ReadEventsAsync(id, after, follows, token)
+            .ConfigureAwait(false))
+            yield return one;
     }
 
     private async Task<AggregateRegion> FindRegionAsync(CancellationToken token)

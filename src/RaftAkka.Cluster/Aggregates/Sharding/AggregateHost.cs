@@ -42,10 +42,11 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         if (Regions.IsCompleted) return;
 
         system.Settings.InjectTopLevelFallback(Defaults);
+        var headers = services.GetService<HeaderRegistration>()?.Start(system, services);
         var (stages, closed) = (new StartStages(system), new ClosedConnections(system));
         var akkaRegions = StartRegions(system, stages, closed);
         var heap = new HeapWatch(() => WorkScheduler.OfThreadPool.Post(DropIdleAggregates));
-        var instance = ServicesOf(system, heap);
+        var instance = ServicesOf(system, heap, headers);
         var types = instance.Types.Values.ToList();
         types.ForEach(instance.Values.RequireTypesOf);
         foreach (var warning in types.Select(type => ChangedFields.FindIn(type.Class)).OfType<string>())
@@ -145,7 +146,7 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
     }
 
     // One write has the events and the messages, so aggregates use the journal of the reminders.
-    private InstanceServices ServicesOf(ExtendedActorSystem system, HeapWatch heap)
+    private InstanceServices ServicesOf(ExtendedActorSystem system, HeapWatch heap, HeaderSource? headers)
     {
         var (reminders, shutdown) = (RaftReminders.Get(system), CoordinatedShutdown.Get(system));
         var (plugin, scheduler) = (reminders.Settings.Journal, WorkScheduler.OfThreadPool);
@@ -165,6 +166,7 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
             Now = () => reminders.Store.Now,
             EncodeReminders = reminders.Encode,
             IsStopping = () => shutdown.ShutdownReason is not null,
+            Headers = headers,
         };
     }
 }

@@ -112,6 +112,6 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
         CommandKey.Read(ref fields), fields.Bytes(JournalLimits.FingerprintBytesMax).ToArray(),
         Now + new TimeSpan(fields.Number(TimeSpan.TicksPerDay)), Spans.Decode(fields.Bytes()))
     {
-        Body = fields.Number(1) == 1 ? TypedBytes.Read(ref fields) : null,
+        Body = fields.Number(1) == 1 ? CommandWithHeaders.Unwrap(TypedBytes.Read(ref fields)) : null,
     };
 }

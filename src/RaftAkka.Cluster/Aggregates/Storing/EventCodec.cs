@@ -20,12 +20,14 @@ internal sealed class EventCodec(Payloads payloads, EventAdapters adapters, Time
 
     /// <summary>Encodes new events, and applies them as a replay will.</summary>
     public (byte[] Bytes, object State) EncodeAndApply(
-        Aggregate aggregate, string persistenceId, CommittedState before, List<object> events)
+        Aggregate aggregate, string persistenceId, CommittedState before, List<object> events,
+        ReadOnlySpan<byte> headers = default)
     {
         if (events is []) return ([], before.Value);
 
         using Packer all = new(), record = new();
-        _encoder.Write(all, events.Select((one, at) => Adapt(one, persistenceId, before.Highest + 1 + at)));
+        _encoder.Write(
+            all, events.Select((one, at) => Adapt(one, persistenceId, before.Highest + 1 + at)), headers);
         var (decoder, state) = (new EventDecoder(payloads), before.Value);
         for (var written = new Unpacker(all.Written); written.HasMore;)
         {
@@ -47,10 +49,13 @@ internal sealed class EventCodec(Payloads payloads, EventAdapters adapters, Time
     {
         if (stored is null) return state;
 
-        var adapted = adapters.Get(stored.Payload.GetType()).FromJournal(stored.Payload, stored.Manifest);
-        foreach (var one in adapted.Events) state = aggregate.Fold(state, one);
+        foreach (var one in PartsOf(stored)) state = aggregate.Fold(state, one);
         return state;
     }
+
+    /// <summary>What the adapters make of a stored event.</summary>
+    public IEnumerable<object> PartsOf(IPersistentRepresentation stored) =>
+        adapters.Get(stored.Payload.GetType()).FromJournal(stored.Payload, stored.Manifest).Events;
 
     private IPersistentRepresentation Adapt(object value, string persistenceId, long sequenceNr)
     {

@@ -66,8 +66,8 @@ internal sealed class History
     public bool Continues(CommittedState earlier) =>
         earlier.Highest <= Highest && CommittedState.IsSameHistory(Gaps, earlier.KnownOffset);
 
-    public Task<FoundSnapshot> FindSnapshotAsync() => Journal.QueryAsync(
-        new FindSnapshot(_name, new(0, long.MaxValue), SnapshotExtras.LastOffsetAndEvents), default);
+    public Task<FoundSnapshot> FindSnapshotAsync(long to = long.MaxValue) => Journal.QueryAsync(
+        new FindSnapshot(_name, new(0, to), SnapshotExtras.LastOffsetAndEvents), default);
 
     /// <summary>Continues where the application's code may run.</summary>
     public async Task<StoredSnapshot> ReadSnapshotAsync(SnapshotHeader header, ReadOnlyMemory<byte> lastBytes)
@@ -147,6 +147,10 @@ internal sealed class History
             || (snapshotNr > Highest && now.Highest != Highest))
             throw Changed();
     }
+
+    /// <summary>Whether the id was erased, or the journal restored, since this history was opened.</summary>
+    public async Task<bool> IsReplacedAsync() => !CommittedState.IsSameHistory(
+        await Journal.QueryAsync(new ReadGaps(_name), default).ConfigureAwait(false), Gaps.LastOffset);
 
     private static InvalidOperationException Changed() =>
         new("The aggregate's history has changed while it was loaded.");

@@ -206,7 +206,8 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
         return Array.Find(known, state => state is not null && history.Continues(state));
     }
 
-    private object? ReadState(string id, StoredSnapshot snapshot, bool isNeeded)
+    /// <returns>Null if the snapshot is unreadable, and the events can take its place.</returns>
+    public object? ReadState(string id, StoredSnapshot snapshot, bool isNeeded)
     {
         try
         {

@@ -1,6 +1,7 @@
 using System.Runtime.Serialization;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Headers;
 using RaftAkka.Persistence.Mending;
 
 namespace RaftAkka.Cluster.Aggregates.Values;
@@ -15,15 +16,15 @@ internal static class StoredMessage
     /// <exception cref="Exception">It is unreadable, so it must stay pending.</exception>
     public static object Read(byte[] bytes, string persistenceId, Payloads payloads)
     {
+        var fields = new Unpacker(MessageHeaders.Split(bytes, out _));
         try
         {
             var manifest = default(RepeatedText);
-            return payloads.Read(new Unpacker(bytes), ref manifest)
+            return payloads.Read(fields, ref manifest)
                 ?? throw new SerializationException("The serializer returns null.");
         }
         catch (Exception e) when (payloads.Mender is { } mend && !MemoryLack.HasCaused(e))
         {
-            var fields = new Unpacker(bytes);
             var type = StoredType.Of((int)fields.SignedNumber(), fields.Text(), fields.Rest);
             var unreadable = new UnreadableEvent(
                 persistenceId, SequenceNr: 0, type.Serializer, type.Name, fields.Rest.ToArray(), e);

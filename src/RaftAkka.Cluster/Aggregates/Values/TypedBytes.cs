@@ -6,7 +6,7 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Cluster.Aggregates.Values;
 
 /// <summary>A command, query or answer as a typed value. Null has no name.</summary>
-internal sealed record TypedBytes(string Name, byte[] Bytes)
+internal record TypedBytes(string Name, byte[] Bytes)
 {
     /// <summary>Such a value fits Akka.Remote's frame together with its id, key and addresses.</summary>
     public const int BytesMax = 120_000;
@@ -25,7 +25,7 @@ internal sealed record TypedBytes(string Name, byte[] Bytes)
 
     public static TypedBytes Read(ref Unpacker fields) => new(fields.Text(), fields.Bytes().ToArray());
 
-    public Packer WriteTo(Packer fields) => fields.Text(Name).Bytes(Bytes);
+    public virtual Packer WriteTo(Packer fields) => fields.Text(Name).Bytes(Bytes);
 
     /// <exception cref="SerializationException">This release cannot read it as that type.</exception>
     public TAnswer ToAnswer<TAnswer>(TypedValueSerializer serializer) =>

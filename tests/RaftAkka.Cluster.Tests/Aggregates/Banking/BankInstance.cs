@@ -9,6 +9,7 @@ using RaftAkka.Cluster.Aggregates.Delivering;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Headers;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Banking;
 
@@ -41,6 +42,8 @@ internal sealed class BankInstance : IShardRoute, IDisposable
     private readonly AggregateCaller _caller;
     private readonly ITimer _ticks;
     private readonly DeliveryBug _bug;
+    private EventHeaders? _headers;
+    private int _commands;
 
     public BankInstance(BankSetup setup, IRaftClient journal, TimeProvider clock, Random random)
     {
@@ -48,7 +51,8 @@ internal sealed class BankInstance : IShardRoute, IDisposable
         var provider = new ServiceCollection().AddSingleton(setup.Services).BuildServiceProvider();
         _store = setup.Instance.StoreOf(journal, clock, setup.Reminders);
         Services = setup.Instance.ServicesOf(
-            new(typeof(Account), "account", setup.Options, provider), journal, clock, random, dueOf: DueOf);
+            new(typeof(Account), "account", setup.Options, provider), journal, clock, random, dueOf: DueOf,
+            headers: new(() => _headers, () => null));
         Shard = new AggregateShard(Services);
         _calls = new CallTable(Services.Scheduler);
         _caller = new AggregateCaller(Services, _calls, request =>
@@ -82,8 +86,14 @@ internal sealed class BankInstance : IShardRoute, IDisposable
         return answer;
     }
 
-    public Task ExecuteAsync(string id, ICommand command) =>
-        _caller.CallAsync<NoAnswer>(InputKind.Command, id, command, key: null, default);
+    // Each transfer and every other deposit has headers, so some writes mix decisions with and without them.
+    public Task ExecuteAsync(string id, ICommand command)
+    {
+        _headers = ++_commands % 4 < 2 && command is Deposit
+            ? null
+            : new() { [BankJudge.Origin] = $"{command.GetType().Name} {id}", ["number"] = $"{_commands}" };
+        return _caller.CallAsync<NoAnswer>(InputKind.Command, id, command, key: null, default);
+    }
 
     /// <summary>Erases as <c>RaftPersistence</c> does.</summary>
     /// <returns>The text that names the dropped messages; null if it drops none.</returns>

@@ -4,6 +4,8 @@ using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Headers;
+using RaftAkka.Persistence.Moving;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Protocol.Engines;
 
@@ -19,6 +21,10 @@ internal sealed class BankJudge(
     public const string MoneyAddsUp = "the money adds up";
     public const string IsOnTime = "no message is late";
     public const string RunsOnce = "a nightly job runs once for each night";
+    public const string NamesOrigin = "each event and message has the headers of the command behind it";
+
+    /// <summary>The header with a command's class and id.</summary>
+    public const string Origin = "origin";
 
     /// <summary>The time of one fraud check.</summary>
     public static readonly TimeSpan CheckTime = TimeSpan.FromMilliseconds(40);
@@ -131,12 +137,30 @@ internal sealed class BankJudge(
                 ? 0
                 : ((Booked)new EventDecoder(payloads).Read([0, .. decision.Events.Span])!.Payload).Amount;
             _balances[id] = _balances.GetValueOrDefault(id) + amount;
+            if (amount != 0 || decision.Cause is HandledMessage) CheckHeaders(write, decision, amount);
             if (decision.Cause is HandledMessage(var message)) handled.Add((message.Recipient, message.Key));
             else _deposited += Math.Max(amount, 0);
         }
 
         return handled;
     }
+
+    private void CheckHeaders(StoreDecisions write, StoredDecision decision, int amount)
+    {
+        var stored = ReminderEdit.ReadAll(decision.Edits.Span).ConvertAll(edit => HeadersOf(edit.Reminder));
+        if (amount != 0) stored.Add(EventDecoder.HeadersOf([0, .. decision.Events.Span]));
+        var isRight = decision.Cause is HandledMessage(var message)
+            ? stored.TrueForAll(one => MessageKeys.IsMessage(message.Key)
+                ? one.Equals(_pending[(message.Recipient, message.Key)].Headers)
+                : one[Origin] == $"{nameof(StartInterest)} {IdOf(write.Id)}")
+            : stored.TrueForAll(one => one.Equals(stored[0]) && (amount > 0 && one.Count == 0
+                || one[Origin] == $"{(amount > 0 ? nameof(Deposit) : nameof(Transfer))} {IdOf(write.Id)}"));
+        var hasLevel = write is StoreDecisionsWithHeaders || stored.TrueForAll(one => one.Count == 0);
+        require(NamesOrigin, isRight && hasLevel, $"{IdOf(write.Id)}: {stored[0][Origin]}, {hasLevel}");
+    }
+
+    private static EventHeaders HeadersOf(StoredReminder message) =>
+        RawReminder.Of(message).Headers ?? EventHeaders.Empty;
 
     private void FollowMessages(IStateReader state, List<(string Recipient, string Key)> handled)
     {
@@ -160,9 +184,12 @@ internal sealed class BankJudge(
     private Pending PendingOf(StoredReminder message)
     {
         var manifest = default(RepeatedText);
-        var credit = (Credit)payloads.Read(new Unpacker(message.Message), ref manifest);
+        var credit = (Credit)payloads.Read(new(MessageHeaders.Split(message.Message, out _)), ref manifest);
         var recipient = message.Recipient["account/".Length..];
-        return new Pending(credit.From, recipient, message.Key, credit is CheckedCredit, sentAt: now());
+        return new Pending(credit.From, recipient, message.Key, credit is CheckedCredit, sentAt: now())
+        {
+            Headers = HeadersOf(message),
+        };
     }
 
     // An erase may drop a message that is newer than itself, and one that it has waited for in vain.
@@ -193,6 +220,8 @@ internal sealed class BankJudge(
         public bool IsChecked => isChecked;
 
         public TimeSpan SentAt => sentAt;
+
+        public required EventHeaders Headers { get; init; }
 
         /// <summary>
         /// When it became its sender's oldest, or when its last back-off ends at the latest.

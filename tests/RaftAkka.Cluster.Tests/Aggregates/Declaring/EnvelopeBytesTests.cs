@@ -18,6 +18,10 @@ public sealed class EnvelopeBytesTests
         (new RequestEnvelope("7", Late with { Body = Value }),
             "Q 0137 0101 0161 016B02 01FF 0000 01 016E01DD"),
         (new RequestEnvelope("7", Late), "Q 0137 0101 0161 016B02 01FF 0000 00"),
+        (new RequestEnvelope("7", Late with { Body = new CommandWithHeaders(Value, [1, 0x75, 1, 0x76]) }),
+            "Q 0137 0101 0161 016B02 01FF 0000 01 31"
+            + Convert.ToHexString("a command with headers, which need RaftAkka 0.8.0"u8)
+            + "08 016E01DD 01750176"),
         (new NoticeEnvelope("7", new("a", "k", Token: 1, Due: 2)), "N 0137 0161 016B 0102"),
         (new RetryQuestion("7", new("a", "k", Token: 3, Due: 2)), "N 0137 0161 016B 0002 0103"),
         (new RetryAnswer(AwaitsRetry: true), "A 01"),
@@ -43,6 +47,19 @@ public sealed class EnvelopeBytesTests
         Assert.Equal(bytes, _serializer.ToBinary(golden.Message));
         Assert.Equal(bytes, _serializer.ToBinary(_serializer.FromBinary(bytes, golden.Bytes[..1])));
     });
+
+    [Fact]
+    public void A_command_arrives_with_its_headers()
+    {
+        var sent = new RequestEnvelope("7", Late with { Body = new CommandWithHeaders(Value, [1, 0x75, 0]) });
+
+        var arrived = (RequestEnvelope)_serializer.FromBinary(_serializer.ToBinary(sent), "Q");
+
+        var body = Assert.IsType<CommandWithHeaders>(arrived.Request.Body);
+        Assert.Equal("n", body.Name);
+        Assert.Equal([0xDD], body.Bytes);
+        Assert.Equal([1, 0x75, 0], body.Headers);
+    }
 
     [Fact]
     public void Without_its_last_field_a_probe_is_a_query_past_its_deadline()

@@ -5,6 +5,7 @@ using RaftAkka.Cluster.Aggregates.Calling;
 using RaftAkka.Cluster.Aggregates.Deciding;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Tests.Formation;
+using RaftAkka.Persistence.Headers;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Tests.Machine;
 using RaftAkka.TestKit.Engine;
@@ -22,7 +23,7 @@ public abstract class CartTest : IDisposable
     // Its mender drops what it cannot read.
     private protected static readonly VirtualInstance Instance = new(
         type => type.Namespace == typeof(Cart).Namespace && type != typeof(Beep), mend: _ => null,
-        BeepSerializer.Settings);
+        $"{BeepSerializer.Settings}\n{PairSplitter.Settings}");
 
     private readonly EventLoop _loop = new(seed: 1);
     private readonly Random _random = new(1);
@@ -63,6 +64,11 @@ public abstract class CartTest : IDisposable
     private protected bool IsStopping { get; set; }
 
     private protected bool IsShortOfMemory { get; set; }
+
+    /// <summary>Stands for the function of <c>AddEventHeaders</c>.</summary>
+    private protected Func<EventHeaders?> Headers { get; set; } = () => null;
+
+    private protected string? HeaderObstacle { get; set; }
 
     /// <summary>What the shards have replied to the attempts.</summary>
     private protected List<Outcome> Replies { get; } = [];
@@ -123,6 +129,19 @@ public abstract class CartTest : IDisposable
         Caller.CallAsync<T>(InputKind.Query, id, query, null, default);
 
     private protected ImmutableList<string> ItemsOf(string id = "ann") => End(Ask(new GetItems(), id));
+
+    /// <summary>Adds events to a list as they come. The task ends with the read.</summary>
+    private protected async Task<List<AggregateEvent>> ReadInto(
+        List<AggregateEvent> seen, long after = 0, bool follows = false, string id = "ann",
+        CancellationToken token = default)
+    {
+        await Services.Scheduler.Switch();
+        await foreach (var one in Caller.ReadEventsAsync(id, after, follows, token).ConfigureAwait(false))
+            seen.Add(one);
+        return seen;
+    }
+
+    private protected List<AggregateEvent> HistoryOf(string id = "ann") => End(ReadInto([], id: id));
 
     /// <summary>Each item is its command's key, too.</summary>
     private protected void AddEach(params string[] items) =>
@@ -194,7 +213,7 @@ public abstract class CartTest : IDisposable
         var services = new ServiceCollection().AddSingleton(Provider).BuildServiceProvider();
         return Instance.ServicesOf(
             new(typeof(TCart), "cart", Options, services), Link, Clock, _random, () => IsStopping,
-            () => IsShortOfMemory, log: Log);
+            () => IsShortOfMemory, log: Log, headers: new(() => Headers(), () => HeaderObstacle));
     }
 
     private void Tick()

@@ -59,7 +59,18 @@ internal sealed class JournalLink(DirectJournal journal, TimeProvider clock) : I
 
     public Task<ReadOnlyMemory<byte>> LongPollAsync(
         ReadOnlyMemory<byte> query, ReadConsistency consistency = ReadConsistency.Linearizable,
-        CancellationToken cancellationToken = default) => throw new NotSupportedException();
+        CancellationToken cancellationToken = default) =>
+        CarryAsync(query, async _ =>
+        {
+            var woken = new TaskCompletionSource();
+            using var poll = journal.Machine.BeginPoll(
+                query, () => clock.CreateTimer(_ => woken.TrySetResult(), null, default, period: default))!;
+            for (; ; woken = new())
+            {
+                if (poll.TryAnswer(out var answer)) return answer;
+                await woken.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+            }
+        });
 
     private static Action HoldIn(Dictionary<Type, Func<Task>> steps, Type request)
     {

@@ -126,6 +126,25 @@ public sealed class TelemetryTests : CopyTest
     }
 
     [Fact]
+    public void No_span_and_no_warning_has_a_header()
+    {
+        using var listener = Listen();
+        Headers = () => new() { ["secret-name"] = "secret-value" };
+
+        Execute(new Give("bob", "bad"));
+        Notify(Pending());
+        Fails(Send(new Err(Mistake.Throws)), AggregateFailure.Faulted);
+        Headers = () => new() { ["secret-name"] = string.Concat(Enumerable.Repeat("secret", 200)) };
+        Fails(Send(new Add("tea")), AggregateFailure.Invalid);
+
+        var texts = _ended.SelectMany(span => span.TagObjects.Concat(span.Events.SelectMany(one => one.Tags))
+            .Select(tag => $"{tag}").Append($"{span.DisplayName} {span.StatusDescription}"));
+        Assert.Equal(2, Log.Lines.Count);
+        Assert.Equal(ActivityStatusCode.Error, Ended("cart Add").Single().Status);
+        Assert.DoesNotMatch("secret", string.Join('\n', texts.Concat(Log.Lines)));
+    }
+
+    [Fact]
     public void A_failed_load_fails_the_read_of_a_command_and_of_a_query()
     {
         End(Send(new Add("poison")));

@@ -1,0 +1,107 @@
+using RaftAkka.Cluster.Aggregates.Copies;
+using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Storing;
+
+namespace RaftAkka.Cluster.Aggregates.Calling;
+
+/// <summary>
+/// A query of the state at an earlier version. Its caller's instance computes that state as one of its
+/// limited loads, and keeps nothing of it.
+/// </summary>
+internal sealed class EarlierQuery(EngineServices services, string id, long version, LocalQuery query)
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
+
+    private volatile string? _lastReason;
+
+    public int Bytes => query.Bytes;
+
+    /// <returns><see cref="Answered"/> or <see cref="Failed"/>, at the latest when the token ends.</returns>
+    public async Task<Outcome> RunAsync(CancellationToken token)
+    {
+        var timeout = services.Type.Options.CallTimeout;
+        using var limit = new CancellationTokenSource(timeout, services.Scheduler.Clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(token, limit.Token);
+
+        // The application's code cannot be ended, so the caller leaves a replay or a handler that hangs.
+        var ended = RetryAsync(either.Token).WaitAsync(either.Token);
+        await ((Task)ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return ended.IsCompletedSuccessfully ? await ended.ConfigureAwait(false) : new Failed(
+            AggregateFailure.Unavailable,
+            FormattableString.Invariant($"It had no answer within {timeout.TotalSeconds} s. ")
+            + (_lastReason ?? $"Its replay of up to {version} events, or its handler, has not ended."));
+    }
+
+    private async Task<Outcome> RetryAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            try
+            {
+                stop.ThrowIfCancellationRequested();
+                return await AttemptAsync(stop).ConfigureAwait(false);
+            }
+            catch (Exception e)
+            {
+                stop.ThrowIfCancellationRequested();
+                if (services.OutcomeOf(e) is Failed failed) return failed;
+                if (services.Instance.IsStopping())
+                    return new Failed(AggregateFailure.Unavailable, Outcome.ReasonOf(e));
+
+                _lastReason = Outcome.ReasonOf(e);
+            }
+
+            await Task.Delay(RetryDelay, services.Scheduler.Clock, stop).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<Outcome> AttemptAsync(CancellationToken stop)
+    {
+        using var ticket = new LoadLimiter.Ticket(services.Instance.Loads);
+        var history = await History.OpenAsync(services.Storing, id, ContinueAsync).ConfigureAwait(false);
+        if (HistoryFailures.OfVersion(version, history.Highest) is { } unknown) return unknown;
+
+        ticket.OnCaller();
+        await ticket.WaitAsync(weight: services.Storing.IsShort(version) ? 0 : 1).ConfigureAwait(false);
+        stop.ThrowIfCancellationRequested();
+
+        // An erase or a restore also explains any failure of the replay.
+        var answering = AnswerAsync(history);
+        await ((Task)answering).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return await history.IsReplacedAsync().ConfigureAwait(false)
+            ? HistoryFailures.Replaced
+            : await answering.ConfigureAwait(false);
+
+        Task ContinueAsync() =>
+            stop.IsCancellationRequested ? Task.FromCanceled(stop) : ticket.ContinueAsync();
+    }
+
+    private async Task<Outcome> AnswerAsync(History history)
+    {
+        var (value, after, deletedTo) = await FindStartAsync(history).ConfigureAwait(false);
+        if (after < Math.Min(version, deletedTo))
+            return HistoryFailures.OfDeleted(deletedTo, "Only the states from a snapshot on remain.");
+
+        value = await history.ReplayAsync(value, after, version).ConfigureAwait(false);
+        var state = history.StateOf(value, mark: default) with { Highest = version };
+        return (await new HandlerRun(id, query, services).RunAsync(state).ConfigureAwait(false)).Outcome;
+    }
+
+    // As in a load, another build's snapshot counts only if the events before it are deleted.
+    private async Task<(object Value, long After, long DeletedTo)> FindStartAsync(History history)
+    {
+        var found = await history.FindSnapshotAsync(to: version).ConfigureAwait(false);
+        var page = found.Events ?? await history.ReadPageAsync(after: version).ConfigureAwait(false);
+        if (found.Header is { } header)
+        {
+            var snapshot = await history.ReadSnapshotAsync(header, found.LastBytes).ConfigureAwait(false);
+            var isNeeded = page.DeletedTo > 0;
+            if ((isNeeded || snapshot.Stamp == services.Storing.Stamp)
+                && services.Loader.ReadState(id, snapshot, isNeeded) is { } value)
+                return (value, header.SequenceNr, page.DeletedTo);
+        }
+
+        return (await history.NewInitialStateAsync().ConfigureAwait(false), 0, page.DeletedTo);
+    }
+}

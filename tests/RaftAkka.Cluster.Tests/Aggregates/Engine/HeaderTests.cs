@@ -1,0 +1,221 @@
+using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Cluster.Aggregates.Values;
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Erasing;
+using RaftAkka.Persistence.Headers;
+using RaftAkka.Persistence.Moving;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.Wire;
+using static RaftAkka.Cluster.Aggregates.AggregateFailure;
+
+namespace RaftAkka.Cluster.Tests.Aggregates.Engine;
+
+public sealed class HeaderTests : CartTest
+{
+    public HeaderTests()
+    {
+        Start<SignedCart>();
+        Caller = NewCaller<SignedCart>();
+    }
+
+    private bool AreInUse => End(Journal.Client.QueryAsync(new ReadUseOfHeaders(), default));
+
+    [Fact]
+    public void Headers_pass_through_messages_and_reminders_to_their_events()
+    {
+        Headers = () => new() { ["user"] = "ann", ["größe"] = "" };
+        Execute(new Sign(["bob", "later", "cy"]));
+        var sent = Headers()!;
+
+        As("somebody else");
+        for (var step = 0; step < 3; step++) Notify(Pending());
+
+        Assert.Equal(["ann at 0", "ann at 1"], ItemsOf("bob"));
+        Assert.Equal(
+            [sent, sent, sent, sent], [.. HeadersOf("ann"), .. HeadersOf("bob"), .. HeadersOf("cy")]);
+        Assert.Equal("nobody at 1", End(Ask(new Sign([]))));
+    }
+
+    [Fact]
+    public void The_commands_of_one_write_keep_their_own_headers()
+    {
+        string?[] users = [null, "ann", "bob", null];
+
+        End(Task.WhenAll(users.Select(user =>
+        {
+            As(user);
+            return Send(new AddEvents(["a", "b"]));
+        })));
+
+        Assert.Equal([4], Link.Writes);
+        Assert.Equal(users.SelectMany(user => new[] { user, user }), UsersOf("ann"));
+        Assert.True(AreInUse);
+    }
+
+    [Fact]
+    public void A_retry_with_other_headers_gets_the_stored_answer_and_changes_none()
+    {
+        As("first");
+        Link.LosesNextReply = true;
+        var first = Send(new Add("tea"), "key");
+        As("joined");
+        var joined = Send(new Add("tea"), "key");
+        Pass(seconds: 1);
+        As(null);
+
+        Assert.Equal([1, 1, 1], [End(first), End(joined), End(Send(new Add("tea"), "key"))]);
+        Assert.Equal(["first"], UsersOf("ann"));
+    }
+
+    [Fact]
+    public void A_call_asks_for_its_headers_once_and_a_query_never()
+    {
+        var (calls, attempts) = (0, 0);
+        Headers = () => new() { ["user"] = $"{++calls}" };
+        OnTheWay = request => ++attempts == 1 ? null : request;
+
+        var added = Send(new Add("tea"));
+        Pass(seconds: 2);
+
+        Assert.Equal((1, 1), (End(added), ItemsOf().Count));
+        Assert.Equal((1, 3), (calls, attempts));
+        Assert.Equal(["1"], UsersOf("ann"));
+    }
+
+    [Fact]
+    public void Empty_headers_and_a_refusal_leave_the_journal_as_older_releases_know_it()
+    {
+        As(null);
+        Execute(new Sign(["bob"]));
+        AddEach("tea");
+        As("ann");
+        Fails(Send(new Add("tea")), Refused);
+
+        Assert.All(Link.Requests, request => Assert.InRange(request.Encode()[1], 1, 6));
+        Assert.DoesNotMatch(Convert.ToHexString("headers"u8), Convert.ToHexString(Pending()[0].Message));
+        Assert.False(AreInUse);
+    }
+
+    [Fact]
+    public void A_message_alone_is_a_use_of_headers_and_a_restore_takes_that_back()
+    {
+        var restore = Journal.Backup();
+        As("ann");
+
+        Execute(new Give("bob", "tea"));
+        Assert.True(AreInUse);
+
+        restore();
+        Assert.False(AreInUse);
+    }
+
+    [Fact]
+    public void An_older_server_refuses_the_first_headers()
+    {
+        Journal.LevelOfMembers = 5;
+        AddEach("tea");
+        As("ann");
+
+        Fails(Send(new Add("jam")), Faulted, "A member is older.");
+
+        Assert.Equal(["tea"], ItemsOf());
+    }
+
+    [Fact]
+    public void A_command_with_headers_waits_for_the_upgrade_and_others_do_not()
+    {
+        HeaderObstacle = "One is older.";
+        AddEach("plain");
+        As("ann");
+        var failing = Send(new Add("early"));
+        Pass(seconds: 29);
+        var waiting = Send(new Add("late"));
+        Pass(seconds: 2);
+
+        Fails(failing, Unavailable, "One is older. This call has stored nothing.");
+        HeaderObstacle = null;
+        Pass(seconds: 1);
+
+        Assert.Equal(2, End(waiting));
+        Assert.Equal([null, "ann"], UsersOf("ann"));
+    }
+
+    [Fact]
+    public void Names_and_values_may_have_1024_bytes()
+    {
+        As(new string('ä', 510));
+        AddEach("fits");
+        As(new string('ä', 510) + "a");
+        Fails(Send(new Add("long")), Invalid, "1025 bytes in UTF-8; the limit is 1024");
+        As("\ud800");
+        Fails(Send(new Add("broken")), Invalid, "no valid Unicode");
+        Headers = () => throw new IOException("No session.");
+        Fails(Send(new Add("thrown")), Faulted, "AddEventHeaders has thrown IOException: No session.");
+
+        Assert.Equal(["fits"], ItemsOf());
+    }
+
+    [Fact]
+    public void A_message_that_only_fits_without_its_headers_fails_its_own_decision()
+    {
+        Execute(new Mail(65_000));
+        As(new string('a', 1000));
+
+        var failure = Assert.Throws<AggregateCallException>(() => Execute(new Mail(65_000)));
+
+        Assert.Equal(Faulted, failure.Failure);
+        Assert.Contains("bytes with its headers", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_message_to_an_entity_has_no_headers()
+    {
+        var queue = new StoredReminder("nobody/x", "k") { Message = [4, 0] };
+        Journal.Apply(new ChangeReminders(ReminderEdit.Encode([new(ReminderAction.ScheduleKnown, queue)])));
+        As("ann");
+
+        End(Send(new Err(Mistake.SendsToNobody)));
+
+        Assert.Equal([null, null], Pending().Select(message => RawReminder.Of(message).Headers));
+        Assert.Equal(["ann"], UsersOf("ann"));
+    }
+
+    [Fact]
+    public void An_erase_removes_the_headers_of_its_id_and_leaves_their_copies()
+    {
+        As("ann");
+        Execute(new Sign(["bob"]));
+        Notify(Pending());
+        Execute(new Sign(["later"]));
+        Assert.Equal(4, CountStored("user\u0003ann"u8));
+
+        Journal.Apply(new EraseId(Ann));
+
+        Assert.Equal(1, CountStored("user\u0003ann"u8));
+        Assert.Equal(["ann"], UsersOf("bob"));
+    }
+
+    [Fact]
+    public void The_upcaster_gets_a_message_without_its_headers()
+    {
+        var stored = MessageHeaders.Join(HeaderCodec.Encode(new() { ["user"] = "ann" }), [99, 1, 0x47, 7]);
+        using var instance = new VirtualInstance(_ => false, mend: old => old.Manifest);
+
+        Assert.Equal("G", StoredMessage.Read(stored, "cart-ann", instance.Payloads));
+    }
+
+    private void As(string? user) => Headers = () => new() { ["user"] = user };
+
+    private IEnumerable<EventHeaders> HeadersOf(string id) => HistoryOf(id).Select(one => one.Headers);
+
+    private IEnumerable<string?> UsersOf(string id) => HeadersOf(id).Select(headers => headers["user"]);
+
+    private int CountStored(ReadOnlySpan<byte> bytes)
+    {
+        using var view = Journal.OpenView();
+        using var all = view.Scan([], []);
+        var count = 0;
+        while (all.MoveNext()) count += all.Value.Count(bytes);
+        return count;
+    }
+}
