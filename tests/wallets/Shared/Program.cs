@@ -10,7 +10,7 @@ using Wallets;
 
 // An ordinary service: it keeps all defaults, and never retries. Do not work around a failed request here.
 // Settings: --urls and --Address; optionally --Servers, either --Data or --Postgres, --Hocon, --Jobs, --Adds,
-// --Reloads, --AsTemplate, and --SlowService.
+// --Reloads, --AsTemplate, --Headers, and --SlowService.
 var builder = WebApplication.CreateBuilder(args);
 builder.Logging
     .AddSimpleConsole(console => (console.SingleLine, console.TimestampFormat) = (true, "HH:mm:ss.fff "))
@@ -36,6 +36,9 @@ if (adds.Contains("awaiting")) builder.Services.AddAwaitingCounter();
 if (adds.Contains("awaiting-tickets")) builder.Services.AddAwaitingTickets();
 if (builder.Configuration.GetValue("AsTemplate", defaultValue: false))
     backend = new TemplateBackend(builder.Configuration["Data"] ?? "data", servers ?? address, address);
+#endif
+#if HEADERS
+if (builder.Configuration.GetValue("Headers", defaultValue: false)) builder.Services.AddUserHeader();
 #endif
 
 using var reloads = builder.Configuration.GetValue("Reloads", defaultValue: false)
@@ -89,6 +92,9 @@ if (hasAggregates) app.MapAggregates(backend);
 if (adds.Contains("couriers")) app.MapCouriers();
 if (adds.Contains("awaiting")) app.MapCounter<AwaitingCounter>("awaiting", AwaitingCounter.Name, backend);
 if (adds.Contains("awaiting-tickets")) app.MapTickets<AwaitingTickets>();
+#endif
+#if HEADERS
+if (hasAggregates) app.MapUsers();
 #endif
 
 // The input closes when the campaign dies.

@@ -74,6 +74,23 @@ internal static class AggregateApi
         app.MapGet("/version", () => Results.Json(typeof(Aggregate).Assembly.GetName().Version?.ToString(3)));
     }
 
+#if HEADERS
+    public static void AddUserHeader(this IServiceCollection services) =>
+        services.AddHttpContextAccessor().AddEventHeaders(root => new()
+        {
+            ["user"] = root.GetRequiredService<IHttpContextAccessor>().HttpContext?.Request.Headers["User"],
+        });
+
+    public static void MapUsers(this WebApplication app) => app.MapGet("/aggregates/{id}/users", UsersAsync);
+
+    // Akka.Persistence.Sql brings System.Linq.Async, which makes LINQ's operators ambiguous here.
+    private static async IAsyncEnumerable<string?> UsersAsync(
+        string id, IAggregateClient<CounterAggregate> counters)
+    {
+        await foreach (var one in counters.ReadEventsAsync(id)) yield return one.Headers["user"];
+    }
+#endif
+
     private static string? KeyOf(HttpContext http) => http.Request.Headers["Idempotency-Key"];
 
     // Results.Text sets Content-Length, which the load generator needs.
