@@ -1,5 +1,3 @@
-using RaftAkka.Cluster.Aggregates.Requests;
-
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
 /// <summary>Decides the commands and messages of one aggregate. The two take turns.</summary>
@@ -26,7 +24,7 @@ internal sealed class CommandLoop(StateCache cache, EngineServices services, Loc
     /// <summary>Whether the messages of a sender wait for a round, or are in the open one.</summary>
     public bool HasSender(string prefix) => _senders?.Has(prefix) == true || _messages?.Has(prefix) == true;
 
-    protected override Func<ValueTask>? TakeRound(Progress progress)
+    protected override Func<ValueTask<RoundOutcomes>>? TakeRound(Progress progress)
     {
         var decider = _decider ??= new Decider(Cache, progress, Services);
         _isTurnOfMessages = _senders is { IsEmpty: false } && (!_isTurnOfMessages || Requests.IsEmpty);
@@ -37,15 +35,14 @@ internal sealed class CommandLoop(StateCache cache, EngineServices services, Loc
         var countMax = _wasAsync ? 1 : Math.Min(decider.RoundMax, MessageRound.MessagesMax);
         var senders = _senders!.Take(Math.Min(countMax, MessageRound.SendersMax));
         var round = _messages = new MessageRound(Cache, senders, Services);
-        return () => new ValueTask(round.RunAsync(decider, countMax, Permit));
+        return () => round.RunAsync(decider, countMax, Permit);
     }
 
-    protected override void Settle(Func<Work, Outcome?> outcomeOf)
+    protected override void SettleMessages(RoundOutcomes outcomes)
     {
-        base.Settle(outcomeOf);
         if (_messages is null) return;
 
-        _messages.Settle(_senders!, outcomeOf);
+        _messages.Settle(_senders!, outcomes);
         (_wasAsync, _messages) = (_messages.IsAsync, null);
     }
 

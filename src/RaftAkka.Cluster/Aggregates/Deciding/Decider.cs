@@ -3,6 +3,7 @@ using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
@@ -28,8 +29,9 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
     public int RoundMax => SingleRounds > 0 ? 1 : JournalLimits.DecisionsMax;
 
     /// <summary>Never throws. Call it from a work item that may block.</summary>
-    public async ValueTask RunAsync(List<Work> works)
+    public async ValueTask<RoundOutcomes> RunAsync(List<Work> works)
     {
+        var outcomes = new RoundOutcomes();
         SingleRounds = Math.Max(SingleRounds - 1, 0);
         try
         {
@@ -37,28 +39,29 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
             var looksUp = _hasMetUsedKey || services.Type.HasServices || works[0].IsAsync;
             var state = !looksUp && cache.Current is { } cached
                 ? cached
-                : await PrepareAsync(works, looksUp).ConfigureAwait(false);
-            if (state is null) return;
+                : await PrepareAsync(works, looksUp, outcomes).ConfigureAwait(false);
+            if (state is null) return outcomes;
 
-            var batch = await DecideAsync(works, state).ConfigureAwait(false);
+            var batch = await DecideAsync(works, state, outcomes).ConfigureAwait(false);
 
             // An exception counts only if its command is no retry, and its state was not outdated.
             if (batch.HasFailures && !looksUp
-                && (!await LookUpAsync(works, state).ConfigureAwait(false) || batch.Works.Any(HasOutcome)))
-                return;
+                && (!await LookUpAsync(works, state, outcomes).ConfigureAwait(false)
+                    || batch.Works.Any(outcomes.Has)))
+                return outcomes;
 
-            if (batch.NeedsWrite) await WriteAsync(batch).ConfigureAwait(false);
-            else batch.Confirm();
+            return outcomes.Add(
+                batch.NeedsWrite ? await WriteAsync(batch).ConfigureAwait(false) : batch.Proposed);
         }
         catch (Exception e)
         {
             services.WarnOfFailedRead(cache.Id, e);
-            var outcome = services.OutcomeOf(e);
-            foreach (var work in works) work.Outcome ??= outcome;
+            return outcomes.Add(works, services.OutcomeOf(e));
         }
     }
 
-    private static bool HasOutcome(Work work) => work.Outcome is not null;
+    private static IEnumerable<(Work, Outcome)> Fail(DecisionBatch batch, Outcome failure) =>
+        batch.Written.Select(work => (work, failure));
 
     // A disk stays full for long, and each quick retry would run the handler again. A message has a back-off.
     private static Failed OfFullDisk(Exception refusal) =>
@@ -76,13 +79,13 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
     }
 
     // Returns null if the state was outdated.
-    private async Task<CommittedState?> PrepareAsync(List<Work> works, bool looksUp)
+    private async Task<CommittedState?> PrepareAsync(List<Work> works, bool looksUp, RoundOutcomes outcomes)
     {
         using var spans = Spans.Start("read", services.Type.Name, works);
         try
         {
             var (state, _) = await cache.ReplaceAsync(outdated: null).ConfigureAwait(false);
-            if (looksUp && !await LookUpAsync(works, state).ConfigureAwait(false)) return null;
+            if (looksUp && !await LookUpAsync(works, state, outcomes).ConfigureAwait(false)) return null;
 
             await services.Scheduler.Switch();
             return state;
@@ -93,16 +96,17 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
             if (e is not UnusableHistoryException) throw;
 
             // A retry needs no state to get its stored outcome.
-            await KeyLookup.RunAsync(services.Journal, cache.Name, works).ConfigureAwait(false);
+            outcomes.Add((await FindKeysAsync(works).ConfigureAwait(false)).Found);
             throw;
         }
     }
 
     // Returns whether the state is current.
-    private async Task<bool> LookUpAsync(List<Work> works, CommittedState state)
+    private async Task<bool> LookUpAsync(List<Work> works, CommittedState state, RoundOutcomes outcomes)
     {
         progress.Enter(Phase.Reading);
-        var status = await KeyLookup.RunAsync(services.Journal, cache.Name, works).ConfigureAwait(false);
+        var (status, found) = await FindKeysAsync(works).ConfigureAwait(false);
+        outcomes.Add(found);
         if (works[0].Kind == InputKind.Command) _hasMetUsedKey = false;
         if (state.Matches(status)) return true;
 
@@ -110,7 +114,12 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
         return false;
     }
 
-    private async ValueTask<DecisionBatch> DecideAsync(List<Work> works, CommittedState state)
+    private Task<(DecisionStatus Status, List<(Work, Outcome)> Found)> FindKeysAsync(
+        IEnumerable<Work> works) =>
+        KeyLookup.RunAsync(services.Journal, cache.Name, works);
+
+    private async ValueTask<DecisionBatch> DecideAsync(
+        List<Work> works, CommittedState state, RoundOutcomes known)
     {
         var (batch, start) = (new DecisionBatch(state), services.Scheduler.Now);
         var decidingMax = DecidingTimeOf(works[0], start);
@@ -119,7 +128,7 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
             // A request past its deadline gets no outcome here, because a later attempt may still join it.
             var now = services.Scheduler.Now;
             if (batch.Count > 0 && now - start > decidingMax) break;
-            if (HasOutcome(work) || (work as WaitingRequest)?.Deadline <= now) continue;
+            if (known.Has(work) || (work as WaitingRequest)?.Deadline <= now) continue;
             if (work is PendingMessage message && batch.Excludes(message)) continue;
 
             var run = new HandlerRun(cache.Id, work, services);
@@ -130,7 +139,7 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
         return batch;
     }
 
-    private async ValueTask WriteAsync(DecisionBatch batch)
+    private async ValueTask<IEnumerable<(Work, Outcome)>> WriteAsync(DecisionBatch batch)
     {
         var write = batch.ToWrite(cache.Name, services.Type.Options.AnswerRetention);
         progress.Enter(Phase.Writing);
@@ -138,39 +147,41 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
             Traces.IsListening ? Spans.Start("write", services.Type.Name, batch.Works) : null;
         try
         {
-            OnReply(batch, await cache.WriteAsync(write, batch.State).ConfigureAwait(false));
+            return OutcomesOf(batch, await cache.WriteAsync(write, batch.State).ConfigureAwait(false));
         }
         catch (Exception e)
         {
             spans?.Fail(e);
+            if (e is NotPermittedException) return FailOrSplit(batch, services.OutcomeOf(e));
+            if (e is not CommandNotAppliedException refusal)
+                return Fail(batch, new InDoubt(Outcome.ReasonOf(e)));
+            if (refusal.Kind != FailureKind.DiskReserved) return Fail(batch, services.OutcomeOf(e));
 
             // A full disk refuses the write before its keys are checked, but a retry has its outcome.
-            var isDiskFull = e is CommandNotAppliedException { Kind: FailureKind.DiskReserved };
-            if (isDiskFull)
-                await KeyLookup.RunAsync(services.Journal, cache.Name, [.. batch.Works]).ConfigureAwait(
-                    false);
-            var isNotApplied = e is CommandNotAppliedException or NotPermittedException;
-            if (e is NotPermittedException) FailOrSplit(batch, services.OutcomeOf(e));
-            else if (isDiskFull && batch.Works.First() is WaitingRequest) batch.Fail(OfFullDisk(e));
-            else batch.Fail(isNotApplied ? services.OutcomeOf(e) : new InDoubt(Outcome.ReasonOf(e)));
+            var (_, found) = await FindKeysAsync(batch.Works).ConfigureAwait(false);
+            return found.Concat(
+                Fail(batch, batch.Works.First() is WaitingRequest ? OfFullDisk(e) : services.OutcomeOf(e)));
         }
     }
 
     // After any other reply, the next round begins with a new state or new messages.
-    private void OnReply(DecisionBatch batch, JournalReply reply)
+    private IEnumerable<(Work, Outcome)> OutcomesOf(DecisionBatch batch, JournalReply reply)
     {
-        if (reply is Done) batch.Confirm();
+        if (reply is Done) return batch.Proposed;
         if (reply is CommandAlreadyStored) _hasMetUsedKey = true;
-        if (reply is not (UnknownRecipient or TooManyReminders)) return;
+        if (reply is not (UnknownRecipient or TooManyReminders)) return [];
 
         var cause = ReminderRefusedException.Of((JournalRefusal)reply);
-        FailOrSplit(batch, new Failed(AggregateFailure.Faulted, Outcome.ReasonOf(cause)) { Cause = cause });
+        return FailOrSplit(
+            batch, new Failed(AggregateFailure.Faulted, Outcome.ReasonOf(cause)) { Cause = cause });
     }
 
     // The journal refuses a whole write for one decision's recipient. The others must not fail with it.
-    private void FailOrSplit(DecisionBatch batch, Outcome failure)
+    private IEnumerable<(Work, Outcome)> FailOrSplit(DecisionBatch batch, Outcome failure)
     {
-        if (batch.Count > 1) SingleRounds = batch.Count;
-        else batch.Fail(failure);
+        if (batch.Count <= 1) return Fail(batch, failure);
+
+        SingleRounds = batch.Count;
+        return [];
     }
 }

@@ -61,16 +61,14 @@ internal sealed class DecisionBatch(CommittedState before)
     }
 
     /// <summary>
-    /// Call it when the journal has the decisions, and has confirmed the state before them.
+    /// The outcomes, once the journal has the decisions, and has confirmed the state before them.
     /// </summary>
-    public void Confirm() => _all.ForEach(static one => one.Work.Outcome = one.Proposal.Outcome);
+    public IEnumerable<(Work, Outcome)> Proposed =>
+        _all.Select(static one => (one.Work, one.Proposal.Outcome));
 
-    /// <summary>A handler that has thrown has no part in the write, and is left for the next round.</summary>
-    public void Fail(Outcome outcome)
-    {
-        foreach (var (work, proposal) in _all)
-            if (proposal.Bytes is not []) work.Outcome ??= outcome;
-    }
+    /// <summary>A handler that has thrown has no part in the write, so it does not fail with it.</summary>
+    public IEnumerable<Work> Written =>
+        _all.Where(static one => one.Proposal.Bytes is not []).Select(static one => one.Work);
 
     private byte[] Concatenate()
     {

@@ -5,7 +5,7 @@ using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
-/// <summary>Gives the commands whose keys are used their outcomes, without their handlers.</summary>
+/// <summary>Finds the outcomes of the commands whose keys are used, without their handlers.</summary>
 internal static class KeyLookup
 {
     private static readonly Failed OfEntity = new(
@@ -19,24 +19,27 @@ internal static class KeyLookup
 
     private static readonly Postponed Later = new("The answers of earlier retries fill its round.");
 
-    /// <returns>The id's status at the last read.</returns>
-    public static async Task<DecisionStatus> RunAsync(JournalClient journal, byte[] name, List<Work> works)
+    /// <returns>The id's status at the last read, and the outcomes.</returns>
+    public static async Task<(DecisionStatus Status, List<(Work, Outcome)> Found)> RunAsync(
+        JournalClient journal, byte[] name, IEnumerable<Work> works)
     {
-        var open = works.OfType<WaitingRequest>().Where(command => command.Outcome is null).ToList();
+        var open = works.OfType<WaitingRequest>().ToList();
+        List<(Work, Outcome)> found = [];
         for (var bytes = 0; ;)
         {
             var query = new ReadOutcomes(name, open.ConvertAll(command => command.Key));
             var status = await journal.QueryAsync(query, default).ConfigureAwait(false);
             foreach (var (command, used) in open.Zip(status.Keys))
-                command.Outcome = OutcomeOf(command, used, status.ExpiredThrough);
+                if (OutcomeOf(command, used, status.ExpiredThrough) is { } outcome)
+                    found.Add((command, outcome));
             open.RemoveRange(0, status.Keys.Count);
 
             // The outcomes stay in memory until the round ends, and no budget counts them.
             bytes += status.Keys.Sum(static used => used?.Outcome?.Length ?? 0);
             if (open is [] || bytes > JournalLimits.WriteBytesMax)
             {
-                open.ForEach(static command => command.Outcome = Later);
-                return status;
+                found.AddRange(open.Select(static command => ((Work)command, (Outcome)Later)));
+                return (status, found);
             }
         }
     }

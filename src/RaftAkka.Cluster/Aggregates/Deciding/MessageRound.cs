@@ -30,7 +30,7 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
     /// <param name="decider">Runs the handlers.</param>
     /// <param name="countMax">The most messages to read.</param>
     /// <param name="permit">It is disposed before a handler runs.</param>
-    public async Task RunAsync(Decider decider, int countMax, IDisposable? permit)
+    public async ValueTask<RoundOutcomes> RunAsync(Decider decider, int countMax, IDisposable? permit)
     {
         var began = services.Scheduler.Now;
 
@@ -43,22 +43,22 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
         foreach (var (sender, list) in senders.Zip(lists).Where(one => one.Second.Count > 0))
             _pending.Add(
                 (sender, [.. list.Select(one => new PendingMessage(cache.Id, one, sender.Since, services))]));
-        if (_pending is not [(_, [var first, ..]), ..]) return;
+        if (_pending is not [(_, [var first, ..]), ..]) return new();
 
         IsAsync = first.IsAsync;
         List<Work> works = IsAsync
             ? [first]
             : [.. _pending.SelectMany(one => one.Messages.TakeWhile(message => !message.IsAsync))];
         Spans.Record("read", services.Type.Name, works, began, services.Scheduler);
-        await decider.RunAsync(works).ConfigureAwait(false);
+        return await decider.RunAsync(works).ConfigureAwait(false);
     }
 
     /// <summary>Returns the senders that have more to the queue. Call it under the shard's lock.</summary>
-    public void Settle(SenderQueue queue, Func<Work, Outcome?> outcomeOf)
+    public void Settle(SenderQueue queue, RoundOutcomes outcomes)
     {
         foreach (var (sender, messages) in Enumerable.Reverse(_pending))
         {
-            var handled = messages.TakeWhile(message => outcomeOf(message) is Answered).ToList();
+            var handled = messages.TakeWhile(message => outcomes.Of(message) is Answered).ToList();
             var hasBlocked = handled is [var first, ..]
                 && (first.Stored.Attempts > 1 || HasFailed(first.Stored));
             var returned = hasBlocked ? sender.WithAllLater() : sender;
@@ -70,7 +70,7 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
             }
 
             var next = messages.ElementAtOrDefault(handled.Count);
-            var outcome = next is null ? null : outcomeOf(next);
+            var outcome = next is null ? null : outcomes.Of(next);
             if (outcome is Failed failed)
                 OnFailed(next!, failed, queue);
             else if (outcome is null && (next is not null || HasLater(returned, handled[^1])))

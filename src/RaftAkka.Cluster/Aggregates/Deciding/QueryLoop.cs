@@ -13,11 +13,12 @@ internal sealed class QueryLoop(StateCache cache, EngineServices services, Lock 
     // Their answers are in memory together.
     private const int RoundMax = 128;
 
-    protected override Func<ValueTask>? TakeRound(Progress progress) =>
+    protected override Func<ValueTask<RoundOutcomes>>? TakeRound(Progress progress) =>
         Requests.Take(RoundMax) is [_, ..] queries ? () => AnswerAsync(queries, progress) : null;
 
-    private async ValueTask AnswerAsync(List<Work> queries, Progress progress)
+    private async ValueTask<RoundOutcomes> AnswerAsync(List<Work> queries, Progress progress)
     {
+        var outcomes = new RoundOutcomes();
         try
         {
             CommittedState state;
@@ -39,14 +40,15 @@ internal sealed class QueryLoop(StateCache cache, EngineServices services, Lock 
             {
                 var run = new HandlerRun(Cache.Id, query, Services);
                 progress.Enter(Phase.Deciding, run);
-                query.Outcome = (await run.RunAsync(state).ConfigureAwait(false)).Outcome;
+                outcomes.Add(query, (await run.RunAsync(state).ConfigureAwait(false)).Outcome);
             }
+
+            return outcomes;
         }
         catch (Exception e)
         {
             Services.WarnOfFailedRead(Cache.Id, e);
-            var outcome = Services.OutcomeOf(e);
-            foreach (var query in queries) query.Outcome ??= outcome;
+            return outcomes.Add(queries, Services.OutcomeOf(e));
         }
     }
 }

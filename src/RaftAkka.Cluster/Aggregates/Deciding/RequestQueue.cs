@@ -23,6 +23,9 @@ internal sealed class RequestQueue(string id, EngineServices services)
 
     public bool IsEmpty => _all.Count == 0;
 
+    /// <summary>The requests of the open round.</summary>
+    public IEnumerable<Work> Taken => _all.Where(static request => request.IsTaken);
+
     /// <summary>Adds an attempt, lets it join an equal request, or refuses it as overload.</summary>
     public void Add(AggregateRequest request, TypedBytes body, Action<AggregateReply> reply)
     {
@@ -65,9 +68,9 @@ internal sealed class RequestQueue(string id, EngineServices services)
     }
 
     /// <summary>Ends a round. Its requests without an outcome stay first in the queue.</summary>
-    public void Settle(Func<Work, Outcome?> outcomeOf)
+    public void Settle(RoundOutcomes outcomes)
     {
-        Finish(request => request.IsTaken ? outcomeOf(request) : null);
+        Finish(outcomes.Of);
         _all.ForEach(static request => request.IsTaken = false);
     }
 

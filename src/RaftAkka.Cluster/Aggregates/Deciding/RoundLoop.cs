@@ -44,7 +44,7 @@ internal abstract class RoundLoop(StateCache cache, EngineServices services, Loc
         // The abandoned round still has the other requests, so their callers send them again.
         var failure = overdue.TimeOut();
         Abandon();
-        Settle(work => work == overdue.Work ? failure : work is WaitingRequest ? BesideHang : null);
+        Settle(new RoundOutcomes().Add(overdue.Work, failure).Add(Requests.Taken, BesideHang));
         StartIfIdle();
     }
 
@@ -65,9 +65,11 @@ internal abstract class RoundLoop(StateCache cache, EngineServices services, Loc
     }
 
     /// <returns>The round, which never throws; null if all that waited has expired.</returns>
-    protected abstract Func<ValueTask>? TakeRound(Progress progress);
+    protected abstract Func<ValueTask<RoundOutcomes>>? TakeRound(Progress progress);
 
-    protected virtual void Settle(Func<Work, Outcome?> outcomeOf) => Requests.Settle(outcomeOf);
+    protected virtual void SettleMessages(RoundOutcomes outcomes)
+    {
+    }
 
     protected virtual void OnAbandoned(Progress next)
     {
@@ -99,23 +101,30 @@ internal abstract class RoundLoop(StateCache cache, EngineServices services, Loc
 
     private async Task RunRoundAsync(Progress progress)
     {
+        RoundOutcomes? outcomes = null;
         try
         {
-            Func<ValueTask>? round;
+            Func<ValueTask<RoundOutcomes>>? round;
             lock (gate) round = _isDraining ? null : TakeRound(progress);
-            if (round is not null) await round().ConfigureAwait(false);
+            if (round is not null) outcomes = await round().ConfigureAwait(false);
         }
         finally
         {
             lock (gate)
-                if (progress.Phase != Phase.Abandoned) EndRound();
+                if (progress.Phase != Phase.Abandoned) EndRound(outcomes ?? new());
         }
     }
 
-    private void EndRound()
+    private void EndRound(RoundOutcomes outcomes)
     {
         _progress.Enter(Phase.Idle);
-        Settle(static work => work.Outcome);
+        Settle(outcomes);
         StartIfIdle();
+    }
+
+    private void Settle(RoundOutcomes outcomes)
+    {
+        Requests.Settle(outcomes);
+        SettleMessages(outcomes);
     }
 }

@@ -22,9 +22,6 @@ internal abstract class Work(InputKind kind, ActivityContext trace, TimeSpan arr
     /// <summary>Null once its handler has begun for the first time.</summary>
     public TimeSpan? WaitsSince { get; set; } = arrival;
 
-    /// <summary>Null until the journal has confirmed an outcome, or has failed.</summary>
-    public Outcome? Outcome { get; set; }
-
     /// <summary>The name of its type.</summary>
     public abstract string Name { get; }
 
