@@ -1,16 +1,13 @@
 using System.Diagnostics;
 using System.Runtime.Serialization;
-using RaftAkka.Client;
 using RaftAkka.Cluster.Aggregates.Copies;
 using RaftAkka.Cluster.Aggregates.Deciding;
-using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Headers;
 using RaftAkka.Telemetry;
-using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Aggregates.Calling;
 
@@ -35,6 +32,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         $"A request was refused as overload: {TooManyCalls.Reason}";
 
     private readonly FullAggregates _full = new(services.Scheduler);
+    private readonly CallMeter _meter = new(services);
 
     /// <summary>Whether this instance may run the handlers of the class now.</summary>
     public Func<bool> MayHost { get; init; } = () => false;
@@ -48,34 +46,24 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
 
     /// <summary>Serializes the input before it returns.</summary>
     public Task<TAnswer> CallAsync<TAnswer>(
-        InputKind kind, string id, object input, string? key, CancellationToken token) =>
-        MeasureAsync<TAnswer>(kind, id, input, key, token).Unwrap();
+        InputKind kind, string id, object input, string? key, CancellationToken token)
+    {
+        if (token.IsCancellationRequested || FindOverload(id, input) is not { } overload)
+            return _meter.MeasureAsync(
+                kind, input, trace => AskAsync<TAnswer>(kind, id, input, key, trace, token));
+
+        // In an overload, a refusal must cost far less than a call. So nothing is thrown for it here.
+        var refusal = new CallFailures(Type, kind, id, input, key is not null)
+            .Of(AggregateFailure.Overloaded, overload.Reason);
+        _meter.OnRefused(kind, input, refusal);
+        return Task.FromException<TAnswer>(refusal);
+    }
 
     /// <summary>Answers a query here, from the state after the event with a number.</summary>
-    public async Task<TAnswer> QueryAtAsync<TAnswer>(
-        string id, long version, object input, CancellationToken token)
-    {
-        var (start, span) = (services.Scheduler.Now, StartSpan(InputKind.Query, input));
-        var failures = new CallFailures(Type, InputKind.Query, id, input, hasKey: false);
-        try
-        {
-            var (body, _) = Encode(InputKind.Query, id, input, key: null, failures);
-            var query = new LocalQuery(body, Spans.ContextOf(span), services);
-            var outcome = await RunAsync(new EarlierQuery(services, id, version, query), token)
-                .ConfigureAwait(false);
-            if (token.IsCancellationRequested) throw failures.OfCancellation(mayCount: false, token);
-            if (outcome is Failed failed) throw failures.Of(failed.Failure, failed.Reason);
-
-            var answer = await AnswerOf<TAnswer>((Answered)outcome, failures).ConfigureAwait(false);
-            Record(InputKind.Query, thrown: null, start, span);
-            return answer;
-        }
-        catch (Exception e)
-        {
-            Record(InputKind.Query, e, start, span);
-            throw;
-        }
-    }
+    public Task<TAnswer> QueryAtAsync<TAnswer>(
+        string id, long version, object input, CancellationToken token) =>
+        _meter.MeasureAsync(
+            InputKind.Query, input, trace => AskAtAsync<TAnswer>(id, version, input, trace, token));
 
     public IAsyncEnumerable<AggregateEvent> ReadEventsAsync(
         string id, long after, bool follows, CancellationToken token) =>
@@ -100,88 +88,60 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         }
     }
 
-    // A failure is a task, and is not thrown here. In an overload, a refusal must cost far less than a call.
-    private async Task<Task<TAnswer>> MeasureAsync<TAnswer>(
-        InputKind kind, string id, object input, string? key, CancellationToken token)
+    private Failed? FindOverload(string id, object input) =>
+        calls.Budget.IsFull ? Refuse() : _full.FindRefusal(id, input.GetType());
+
+    private async ValueTask<TAnswer> AskAsync<TAnswer>(
+        InputKind kind, string id, object input, string? key, ActivityContext trace, CancellationToken token)
     {
-        var (start, span) = (services.Scheduler.Now, StartSpan(kind, input));
+        var timeout = Type.Options.CallTimeout;
+        var deadline = services.Scheduler.Now + timeout;
         var failures = new CallFailures(Type, kind, id, input, key is not null);
-        Task<TAnswer>? result = null;
-        try
+        if (token.IsCancellationRequested) throw failures.OfCancellation(mayCount: false, token);
+
+        var (body, fingerprint) = Encode(kind, id, input, key, failures);
+        if (kind == InputKind.Query && TryAskHere(id, body, trace) is { } query)
         {
-            if (token.IsCancellationRequested) throw failures.OfCancellation(mayCount: false, token);
-            if ((calls.Budget.IsFull ? Refuse() : _full.FindRefusal(id, input.GetType())) is { } overload)
-            {
-                var refusal = failures.Of(AggregateFailure.Overloaded, overload.Reason);
-                Record(kind, refusal, start, span);
-                return Task.FromException<TAnswer>(refusal);
-            }
-
-            var (body, fingerprint) = Encode(kind, id, input, key, failures);
-            if (kind == InputKind.Query && TryAskHere(id, body, span) is { } query)
-            {
-                // After a timeout or a cancellation, the attempt below ends at once, and words the failure.
-                await ((Task)query.Ended.WaitAsync(Type.Options.CallTimeout, services.Scheduler.Clock, token))
-                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                result = ResultOf<TAnswer>(query, id, input, failures);
-            }
-
-            var firstId = calls.NextId();
-            for (var callId = firstId; result is null; callId = calls.NextId())
-            {
-                var timeout = Type.Options.CallTimeout;
-                var request = new AggregateRequest(
-                    callId, kind, id, key is null ? calls.NewKey(firstId, timeout) : new CommandKey(key),
-                    fingerprint, start + timeout, Spans.ContextOf(span));
-                using var call = new OpenCall(
-                    request, body is CommandWithHeaders ? SendWithHeaders : send, services.Scheduler)
-                {
-                    QueueTime = calls.Budget.Share * QueueTimeMax,
-                };
-                var outcome = await RunAsync(call, request, body, token).ConfigureAwait(false);
-                if (outcome is not null && !ReferenceEquals(outcome, TooManyCalls))
-                    _full.OnOutcome(id, input.GetType(), outcome);
-                if (outcome is KeyExpired expired) calls.OnKeyExpired(expired);
-                if (outcome is Failed { Failure: AggregateFailure.Invalid } unread)
-                    outcome = JudgeUnread(unread, body);
-
-                // A command that surely is not stored can begin again with a later expiry.
-                if (outcome is not KeyExpired || call.MayCount)
-                    result = ResultOf<TAnswer>(outcome, call, failures, token);
-            }
-
-            Record(kind, result.Exception?.InnerException, start, span);
-            return result;
+            // After a timeout or a cancellation, the attempt below ends at once, and words the failure.
+            await ((Task)query.Ended.WaitAsync(timeout, services.Scheduler.Clock, token))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (TakeOutcome(query, id, input) is { } local) return AnswerOf<TAnswer>(local, failures);
         }
-        catch (Exception e)
+
+        var firstId = calls.NextId();
+        for (var callId = firstId; ; callId = calls.NextId())
         {
-            Record(kind, e, start, span);
-            throw;
+            var request = new AggregateRequest(
+                callId, kind, id, key is null ? calls.NewKey(firstId, timeout) : new CommandKey(key),
+                fingerprint, deadline, trace);
+            using var call = new OpenCall(
+                request, body is CommandWithHeaders ? SendWithHeaders : send, services.Scheduler)
+            {
+                QueueTime = calls.Budget.Share * QueueTimeMax,
+            };
+            var outcome = await RunAsync(call, request, body, token).ConfigureAwait(false);
+            if (outcome is not null && !ReferenceEquals(outcome, TooManyCalls))
+                _full.OnOutcome(id, input.GetType(), outcome);
+            if (outcome is KeyExpired expired) calls.OnKeyExpired(expired);
+            if (outcome is Failed { Failure: AggregateFailure.Invalid } unread)
+                outcome = JudgeUnread(unread, body);
+
+            // A command that surely is not stored can begin again with a later expiry.
+            if (outcome is not KeyExpired || call.MayCount)
+                return AnswerOf<TAnswer>(outcome, call, failures, token);
         }
     }
 
-    private void Record(InputKind kind, Exception? thrown, TimeSpan start, Activity? span)
+    private async ValueTask<TAnswer> AskAtAsync<TAnswer>(
+        string id, long version, object input, ActivityContext trace, CancellationToken token)
     {
-        var failure = thrown is null or AggregateCallException
-            ? (thrown as AggregateCallException)?.Failure
-            : AggregateFailure.OutcomeUnknown;
-
-        // A caller with a thread of its own does not flood the pool.
-        if (failure == AggregateFailure.Overloaded && Thread.CurrentThread.IsThreadPoolThread)
-            services.Scheduler.Floods?.OnRefusal();
-        var outcome = thrown is CallCanceledException ? "canceled" : AggregateMetrics.NameOf(failure);
-        services.Metrics.OnCall(kind, outcome, services.Scheduler.Now - start);
-        if (span is null) return;
-
-        if (thrown is not null && failure != AggregateFailure.Refused)
-            Traces.Fail(span, outcome, thrown.Message);
-        Traces.End(span.SetTag("raft.outcome", outcome));
+        var failures = new CallFailures(Type, InputKind.Query, id, input, hasKey: false);
+        var (body, _) = Encode(InputKind.Query, id, input, key: null, failures);
+        var query = new EarlierQuery(services, id, version, new LocalQuery(body, trace, services));
+        var outcome = await RunAsync(query, token).ConfigureAwait(false);
+        if (token.IsCancellationRequested) throw failures.OfCancellation(mayCount: false, token);
+        return AnswerOf<TAnswer>(outcome, failures);
     }
-
-    private Activity? StartSpan(InputKind kind, object input) => Traces.IsListening
-        ? Spans.Describe(
-            Traces.Start($"{Type.Name} {input.GetType().Display()}", ActivityKind.Client), Type.Name, kind)
-        : null;
 
     private (TypedBytes Body, byte[] Fingerprint) Encode(
         InputKind kind, string id, object input, string? key, CallFailures failures)
@@ -228,12 +188,12 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
     }
 
     /// <returns>Null, or a query that counts among the open calls until its result is taken.</returns>
-    private LocalQuery? TryAskHere(string id, TypedBytes body, Activity? span)
+    private LocalQuery? TryAskHere(string id, TypedBytes body, ActivityContext trace)
     {
         if (Local is not { } local || !MayHost() || calls.IsClosed || services.Instance.IsStopping())
             return null;
 
-        var query = new LocalQuery(body, Spans.ContextOf(span), services);
+        var query = new LocalQuery(body, trace, services);
         if (!calls.Budget.TryTake(query.Bytes)) return null;
 
         try
@@ -249,16 +209,14 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
     }
 
     /// <returns>Null if the aggregate's home must answer.</returns>
-    private Task<TAnswer>? ResultOf<TAnswer>(LocalQuery query, string id, object input, CallFailures failures)
+    private Outcome? TakeOutcome(LocalQuery query, string id, object input)
     {
         query.Abandon();
         calls.Budget.Return(query.Bytes);
         if (query.Ended is not { IsCompleted: true, Result: { } outcome }) return null;
 
         _full.OnOutcome(id, input.GetType(), outcome);
-        return outcome is Failed failed
-            ? Task.FromException<TAnswer>(failures.Of(failed.Failure, failed.Reason))
-            : AnswerOf<TAnswer>((Answered)outcome, failures);
+        return outcome;
     }
 
     private async ValueTask<Outcome?> RunAsync(
@@ -319,23 +277,24 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         return TooManyCalls;
     }
 
-    private Task<TAnswer> ResultOf<TAnswer>(
+    private TAnswer AnswerOf<TAnswer>(
         Outcome? outcome, OpenCall call, CallFailures failures, CancellationToken token)
     {
-        if (typeof(TAnswer) == typeof(NoAnswer) && outcome is Answered or AnswerExpired)
-            return Task.FromResult<TAnswer>(default!);
+        if (typeof(TAnswer) == typeof(NoAnswer) && outcome is Answered or AnswerExpired) return default!;
         if (outcome is null && token.IsCancellationRequested)
             throw failures.OfCancellation(call.MayCount, token);
-        return outcome is Answered answered
-            ? AnswerOf<TAnswer>(answered, failures)
-            : Task.FromException<TAnswer>(failures.Of(outcome, call, calls.IsClosed));
+        return outcome is Answered
+            ? AnswerOf<TAnswer>(outcome, failures)
+            : throw failures.Of(outcome, call, calls.IsClosed);
     }
 
-    private Task<TAnswer> AnswerOf<TAnswer>(Answered answered, CallFailures failures)
+    private TAnswer AnswerOf<TAnswer>(Outcome outcome, CallFailures failures)
     {
+        if (outcome is Failed failed) throw failures.Of(failed.Failure, failed.Reason);
+
         try
         {
-            return Task.FromResult(answered.Answer.ToAnswer<TAnswer>(Values.Serializer));
+            return ((Answered)outcome).Answer.ToAnswer<TAnswer>(Values.Serializer);
         }
         catch (SerializationException e)
         {
