@@ -7,6 +7,7 @@ using RaftAkka.Hosting.Systems;
 using RaftAkka.Hosts;
 using RaftAkka.Memory;
 using RaftAkka.Protocol;
+using RaftAkka.Tls;
 
 namespace RaftAkka.Persistence.Connections;
 
@@ -28,6 +29,7 @@ internal sealed class GroupNode
         Client = new RaftClient(plan.Client.Settings.Timeout) { BeginsTrace = TraceRoots.Contains };
         if (Inspection.IsRunning && !plan.RunsInInspection) return;
 
+        LoggedSecrets.Report(application);
         SettingWarnings.Log(application, plan.Client.Warnings.Union(plan.Server?.Warnings ?? []));
         if (plan.Server is { Settings: var settings, Config: var config })
         {

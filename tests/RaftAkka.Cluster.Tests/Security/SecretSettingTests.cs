@@ -1,7 +1,10 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Hosting;
 using Microsoft.Extensions.Configuration;
+using RaftAkka.Client;
 using RaftAkka.Cluster.Tests.Guarantees;
 using RaftAkka.Hosts;
 using RaftAkka.Persistence;
@@ -64,7 +67,7 @@ public sealed class SecretSettingTests : IDisposable
     [InlineData("Secret=SECRET", "raft.tls.enabled = on", "raft.tls.enabled is on, but")]
     [InlineData("Secret=SECRET Tls:Enabled=true", "", "raft.tls.enabled is on, but")]
     [InlineData("", "akka.persistence.journal.raft.secret = SECRET", "has a secret of its own")]
-    [InlineData("", $"raft.secret = SECRET\n{LogsAll}", "Akka would log the secret")]
+    [InlineData("", $"shop.copy = SECRET\n{LogsAll}", "Akka would log the secret")]
     [InlineData("Servers=SECRET", "", "raftakka1_(hidden)")]
     [InlineData("RequireTls=true", "", "RequireTls is on, but there is no TLS on Raft's port 127.0.0.1:")]
     public async Task A_mistake_fails_the_start_by_name_before_anything_is_stored(
@@ -102,6 +105,57 @@ public sealed class SecretSettingTests : IDisposable
         await Within.Eventually(
             "the store has a leader", () => RaftCluster.Get(system).StoreClient.StatusAsync(),
             status => status.HasQuorum);
+        await system.Terminate();
+    }
+
+    [Theory]
+    [InlineData("raft.secret = SECRET")]
+    [InlineData("akka.raft-cluster.secret = [SECRET]")]
+    public async Task Akkas_log_of_its_settings_hides_a_secret_that_came_before_the_call(string hocon)
+    {
+        await using var node = await HostedNode.StartAsync(akka => akka
+            .AddHocon(hocon.Replace("SECRET", _secret), HoconAddMode.Prepend)
+            .WithRaftCluster(_folder["data"], _address).AddHocon(LogsAll, HoconAddMode.Prepend));
+
+        var log = await node.ReadLogAsync();
+        Assert.Contains("raftakka1_(hidden)", log, StringComparison.Ordinal);
+        Assert.DoesNotContain(_secret, log, StringComparison.Ordinal);
+        Assert.NotNull(RaftHost.Of(node.System).Certificates.Own);
+    }
+
+    [Fact]
+    public void RaftAkkas_transport_stops_the_start_before_Akka_logs_a_secret()
+    {
+        var hocon = $$"""
+            {{LogsAll}}
+            akka { stdout-loglevel = DEBUG, actor.provider = remote, loggers = [${akka.stdout-logger-class}] }
+            akka.stdout-logger-class = "{{typeof(Recorder).AssemblyQualifiedName}}"
+            akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
+            akka.remote.dot-netty.tcp.transport-class = "RaftAkka.Tcp.TcpTransport, RaftAkka"
+            raft.secret = {{_secret}}
+            """;
+
+        var failure = Assert.ThrowsAny<Exception>(() => ActorSystem.Create("shop", hocon));
+
+        Assert.Contains("Akka would log the secret", $"{failure}", StringComparison.Ordinal);
+        Assert.NotEmpty(Recorder.Lines);
+        Assert.DoesNotContain(Recorder.Lines, line => line.Contains(_secret, StringComparison.Ordinal));
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Without_Akka_Hosting_a_secret_that_Akka_has_logged_is_refused(bool isJournal)
+    {
+        var client = $$"""cluster-id = shop, client.seeds = ["{{_address}}"], secret = {{_secret}}""";
+        using var system = ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""
+            akka { loggers = [], stdout-loglevel = OFF, log-config-on-start = on }
+            {{(isJournal ? RaftPersistence.JournalPluginId : "raft")}} { {{client}} }
+            """).WithFallback(RaftPersistence.DefaultConfiguration()));
+
+        var failure = Assert.Throws<RaftConfigurationException>(() => isJournal
+            ? RaftPersistence.Get(system).GetClient()
+            : RaftClient.StartBeside(system, system.Settings.Config));
+
+        Assert.Contains("Rotate the secret", failure.Message, StringComparison.Ordinal);
         await system.Terminate();
     }
 
@@ -143,5 +197,13 @@ public sealed class SecretSettingTests : IDisposable
             .WithRaftCluster(root, "RaftCluster"));
 
         string Filled(string text) => text.Replace("SECRET", _secret).Replace("FOLDER", _folder.Path);
+    }
+
+    // Akka calls such a logger on the thread that logs.
+    private sealed class Recorder : MinimalLogger
+    {
+        public static ConcurrentQueue<string> Lines { get; } = new();
+
+        protected override void Log(object message) => Lines.Enqueue($"{message}");
     }
 }

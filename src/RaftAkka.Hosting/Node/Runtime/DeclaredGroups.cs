@@ -43,7 +43,9 @@ internal sealed class DeclaredGroups(Func<IServiceProvider, Config, ConfigFiles,
     public void AddTo(AkkaConfigurationBuilder builder)
     {
         // Akka logs its settings before any of these groups starts, so only the builder can prevent that.
-        SecretSettings.RequireUnlogged(builder.Configuration.GetOrElse(Config.Empty));
+        var copies = LoggedSecrets.HiddenCopiesOf(builder.Configuration.GetOrElse(Config.Empty));
+        if (!copies.IsEmpty) builder.AddHocon(copies, HoconAddMode.Prepend);
+        LoggedSecrets.Prevent(builder.Configuration.GetOrElse(Config.Empty));
         OfBuilder.GetOrCreateValue(builder).Add(this);
         builder.AddSetup(new HasCalls());
     }

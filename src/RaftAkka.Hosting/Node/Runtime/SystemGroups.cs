@@ -67,6 +67,7 @@ internal sealed class SystemGroups(ActorSystem application, NodeRuntime runtime)
     public void StartBeside(ServerPlan plan)
     {
         RequireFirstServer(plan.Settings.Group);
+        LoggedSecrets.Report(application);
         new ApplicationPorts(application, plan.Config, plan.Settings)
         {
             CureOfRaft = "Set Secret or Tls in the server's section of the configuration.",
@@ -98,6 +99,7 @@ internal sealed class SystemGroups(ActorSystem application, NodeRuntime runtime)
             ]);
 
         RequireFirstClient(plan.Settings.Group);
+        LoggedSecrets.Report(application);
         var client = new HostedClient(() => plan, Services) { Application = application };
         Start(client);
         _clients[plan.Settings.Group.Value] = client.Client;

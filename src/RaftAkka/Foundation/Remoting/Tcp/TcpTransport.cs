@@ -68,7 +68,7 @@ internal class TcpTransport : Transport, IDisposable
     /// <param name="isForClients">Whether only clients may connect.</param>
     protected TcpTransport(ActorSystem system, Config config, TlsSettings? tls, bool isForClients)
     {
-        SecretSettings.RequireUnlogged(system.Settings.Config);
+        LoggedSecrets.Prevent(system.Settings.Config);
         (System, Config, _isForClients) = (system, config, isForClients);
         Log = Logging.GetLogger(system, typeof(TcpTransport));
         _claims = RaftHost.Of(system).Claims;

@@ -63,20 +63,6 @@ internal static class SecretSettings
             HoconTree.Find(section, key) is var value && IsSet(value) ? value : null;
     }
 
-    /// <summary>
-    /// Refuses an actor system whose log would get a secret. Only values from Akka's own parser show it.
-    /// </summary>
-    /// <exception cref="RaftConfigurationException">Akka would log a secret.</exception>
-    public static void RequireUnlogged(Config system)
-    {
-        const string Key = "akka.log-config-on-start";
-        if (Units.TryBoolean(system.GetString(Key) ?? "", out var isOn) && isOn
-            && SecretMask.IsIn(system.Root.ToString()))
-            throw Mistake(
-                $"{Key} is on, so Akka would log the secret that is written in the actor system's HOCON. "
-                + "Turn it off, or put the secret into a file, and set secret-file.");
-    }
-
     /// <summary>Whether the value of one of the two settings is anything but off.</summary>
     public static bool IsSet(HoconValue? value) =>
         value is not null && !(Units.TryBoolean(value.GetString() ?? "", out var isOn) && !isOn);

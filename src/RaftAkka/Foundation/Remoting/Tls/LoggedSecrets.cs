@@ -1,0 +1,54 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Configuration.Hocon;
+using RaftAkka.Hocon;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Tls;
+
+/// <summary>
+/// Keeps secrets from <c>akka.log-config-on-start</c>. Only values from Akka's own parser show one there.
+/// Akka logs after it has started its transports and extensions.
+/// </summary>
+internal static class LoggedSecrets
+{
+    private const string Key = "akka.log-config-on-start";
+    private const string Cure = "Turn it off, or put the secret into a file, and set secret-file.";
+
+    /// <summary>Copies of the settings named <c>secret</c>, which print no secret.</summary>
+    public static Config HiddenCopiesOf(Config system)
+    {
+        // Akka's parser makes a cycle of each ${?NAME}, and no walk through that would end.
+        if (system.IsEmpty || HoconTree.CycleIn(system.Root) is not null) return Config.Empty;
+
+        var copies = ((string[])[SettingKeys.Root, "akka"])
+            .SelectMany(root => HoconTree.Leaves(HoconTree.Find(system.Root, root), root))
+            .Where(leaf => leaf.Path.EndsWith($".{SettingKeys.Secret}", StringComparison.Ordinal)
+                && SecretMask.IsIn(leaf.Value.ToString()))
+            .Select(leaf => (leaf.Path, Copy(leaf.Value))).ToList();
+        return copies.Count == 0 ? Config.Empty : HoconTree.FromPaths(copies).ToConfig();
+
+        static HoconValue Copy(HoconValue value) => value.IsArray()
+            ? HoconTree.FromItems(value.GetArray().Select(Copy))
+            : HoconTree.FromText(HoconTree.ExactText(value));
+    }
+
+    /// <summary>Refuses the settings of an actor system that has not yet logged them.</summary>
+    /// <exception cref="RaftConfigurationException">Akka would log a secret.</exception>
+    public static void Prevent(Config system) => Refuse(
+        system, $"Akka would log the secret that is written in the actor system's HOCON. {Cure}");
+
+    /// <summary>Refuses an actor system for which <see cref="Prevent"/> comes too late.</summary>
+    /// <exception cref="RaftConfigurationException">Akka logs a secret.</exception>
+    public static void Report(ActorSystem system) => Refuse(
+        system.Settings.Config,
+        $"each start of the actor system '{system.Name}' logs the secret that is written in its HOCON. "
+        + $"{Cure} Rotate the secret, because whoever reads the log can use it.");
+
+    private static void Refuse(Config system, string consequence)
+    {
+        if (Units.TryBoolean(system.GetString(Key) ?? "", out var isOn) && isOn
+            && SecretMask.IsIn(system.Root.ToString()))
+            throw new RaftConfigurationException("The secret", [$"{Key} is on, so {consequence}"]);
+    }
+}
