@@ -31,7 +31,9 @@ internal sealed class SystemCertificates(ITimeProvider clock)
     /// <summary>The certificate that the system shows to servers; null without TLS.</summary>
     public X509Certificate2? Own => Current?.Own.TargetCertificate;
 
-    private TlsCredentials? Current => _stores.FirstOrDefault(one => !one.IsForClients).Store?.Current;
+    private TlsCredentialStore? Store => _stores.FirstOrDefault(one => !one.IsForClients).Store;
+
+    private TlsCredentials? Current => Store?.Current;
 
     /// <summary>
     /// Whether a client's handshake with this system would succeed, also if neither has TLS.
@@ -41,7 +43,8 @@ internal sealed class SystemCertificates(ITimeProvider clock)
     public bool WouldAccept(SystemCertificates client, string host) => (Current, client.Current) switch
     {
         (null, null) => true,
-        ({ } own, { } other) => CertificateHosts.Include(own.Own.TargetCertificate, host)
+        ({ } own, { } other) =>
+            (!client.Store!.ChecksHost || CertificateHosts.Include(own.Own.TargetCertificate, host))
             && own.Trusts(other, isServer: false, clock.Now) && other.Trusts(own, isServer: true, clock.Now),
         _ => false,
     };

@@ -36,6 +36,9 @@ internal sealed class TlsCredentialStore
         LogExpiry();
     }
 
+    /// <summary>Whether a server's certificate must name the server's host.</summary>
+    public bool ChecksHost => _settings.ChecksHost;
+
     public TlsCredentials Current
     {
         get
