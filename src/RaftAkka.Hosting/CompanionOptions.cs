@@ -95,6 +95,14 @@ internal sealed class CompanionOptions(IServiceProvider services, Config applica
         if (LostTls(section, config) is not null || (section["ConfigFile"] is not null && fileInCode is null))
             throw new RaftConfigurationException(owner, mistakes);
 
+        // Without the prefix, it may be the application's own. But an empty variable must not turn TLS off.
+        if (!TlsSettings.IsOn(config) && SecretIn(section) is { } secret)
+        {
+            if (string.IsNullOrWhiteSpace(secret)) throw new RaftConfigurationException(owner, mistakes);
+            warn($"TLS is off: {section.Path}:Secret is set, but is not a secret from 'raftakka secret'. "
+                + "If it is meant for Raft, copy the whole output of that command.");
+        }
+
         warn($"Raft ignores the whole section {section.Path} of the configuration, because code and HOCON "
             + $"have all required settings, and the section does not fit: {string.Join(' ', mistakes)}");
         return without;
@@ -106,6 +114,14 @@ internal sealed class CompanionOptions(IServiceProvider services, Config applica
         : section.GetSection("SecretFile").Exists() ? "SecretFile"
         : LosesTls(section, hocon) ? "Tls"
         : null;
+
+    // The text of all entries; null if the key is missing or off.
+    private static string? SecretIn(IConfigurationSection section) =>
+        section.GetSection("Secret") is var key && key.Exists()
+        && string.Concat(key.AsEnumerable().Select(one => one.Value)) is var text
+        && SecretSettings.IsSet(HoconTree.FromText(text))
+            ? text
+            : null;
 
     private static bool LosesTls(IConfigurationSection section, Config hocon)
     {

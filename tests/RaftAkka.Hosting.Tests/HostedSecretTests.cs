@@ -1,8 +1,12 @@
+using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using RaftAkka.Client;
+using RaftAkka.Hosts;
 using RaftAkka.KeyValue;
 using RaftAkka.Settings;
 using RaftAkka.Testing;
+using RaftAkka.Tls;
 
 namespace RaftAkka.Hosting.Tests;
 
@@ -22,7 +26,7 @@ public sealed class HostedSecretTests : HostedApplication
 
         await friend.Services.GetRequiredService<IKeyValueClient>().PutAsync("greeting", "hello");
 
-        var refused = stranger.Services.GetRequiredService<RaftAkka.Client.RaftClient>();
+        var refused = stranger.Services.GetRequiredService<RaftClient>();
         await Within.Eventually(
             "the stranger learns why", () => refused.StatusAsync(TimeSpan.FromMilliseconds(100)),
             status => status.Servers is [{ Problem: { } problem }]
@@ -35,6 +39,24 @@ public sealed class HostedSecretTests : HostedApplication
             options.Cluster = "hosted";
             options.Seeds.Add(Address);
         }).AddTypedClient<IKeyValueClient, KeyValueClient>();
+    }
+
+    // A secret's certificates name no host.
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_client_in_the_servers_process_needs_no_socket_if_it_has_the_secret(bool hasIt)
+    {
+        using var server = Host(services => services.AddRaft(Server), ("Raft:Secret", _secret));
+        await server.StartAsync();
+        var secret = hasIt ? _secret : Secrets.New();
+        using var system = ActorSystem.Create(
+            "other", ClientSystem.ConfigOf(listenOn: null, $"{Patience.Akka}\nraft.secret = {secret}"));
+
+        var servers =
+            new LocalServers(RaftHost.Of(system), new() { Cluster = new("hosted"), Seeds = [Address] });
+
+        Assert.Equal(hasIt, servers.IsLocal(Address));
+        await system.Terminate();
+        await server.StopAsync();
     }
 
     [Fact]
@@ -63,5 +85,92 @@ public sealed class HostedSecretTests : HostedApplication
         var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => host.StartAsync());
 
         Assert.Contains("Did you mean Raft:Secret?", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("Raft:Secret", "")]
+    [InlineData("Raft:Secret", " \n")]
+    [InlineData("Raft:Secret:0", "")]
+    [InlineData("Raft:Client:Secret", "")]
+    public async Task An_empty_secret_fails_the_start_beside_an_actor_system(string key, string value)
+    {
+        using var host = Host(
+            services => services.AddAkka("app", akka => akka.WithRaft(Server).WithRaftClient()),
+            (key, value));
+
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => host.StartAsync());
+
+        Assert.Contains("is empty. It needs a secret", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_secret_in_the_applications_HOCON_is_hidden_and_still_secures_the_server()
+    {
+        using var host = Host(services => services.AddAkka("app", akka => akka
+            .AddHocon($"raft.secret = {_secret}", HoconAddMode.Prepend).WithRaft(Server)));
+        await host.StartAsync();
+        var system = host.Services.GetRequiredService<ActorSystem>();
+
+        using var friend = RaftClient.StartBeside(system, $$"""
+            raft { cluster-id = hosted, client.seeds = ["{{Address}}"], secret = {{_secret}} }
+            """);
+        await new KeyValueClient(friend).PutAsync("greeting", "hello", Patience.Limit);
+
+        Assert.DoesNotContain(_secret, $"{system.Settings}", StringComparison.Ordinal);
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_secret_that_comes_after_the_call_and_is_logged_fails_the_start()
+    {
+        using var host = Host(services => services.AddAkka("app", akka => akka.WithRaft(Server)
+            .AddHocon($"raft.secret = {_secret}, akka.log-config-on-start = on", HoconAddMode.Prepend)
+            .AddHocon("akka { loggers = [], stdout-loglevel = OFF }", HoconAddMode.Prepend)));
+
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => host.StartAsync());
+
+        Assert.Contains("Rotate the secret", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_search_for_secrets_survives_an_optional_substitution_from_Akkas_parser() =>
+        Assert.True(LoggedSecrets.HiddenCopiesOf("akka.mine = ${?NO_SUCH_VARIABLE}").IsEmpty);
+
+    // A released application may keep a secret of its own under that key.
+    [Theory]
+    [InlineData("Raft:Secret", "hunter2", true)]
+    [InlineData("Raft:Secret", "off", false)]
+    [InlineData("Raft:Colour", "blue", false)]
+    public void An_ignored_section_with_another_kind_of_secret_warns_that_TLS_is_off(
+        string key, string value, bool warns)
+    {
+        using var host = Host(_ => { }, (key, value), ("Raft:Size", "large"));
+        var (options, warnings) = (new RaftOptions(), new List<string>());
+        Server(options);
+
+        new CompanionOptions(host.Services, Patience.Akka, warnings.Add).Server(options);
+
+        Assert.Equal(warns, warnings.Exists(one => one.StartsWith("TLS is off", StringComparison.Ordinal)));
+        Assert.DoesNotContain("hunter2", string.Concat(warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("raft.secret = MISSING", null, "raft.secret")]
+    [InlineData("raft { secret-file = MISSING }", null, "raft.secret-file")]
+    [InlineData("raft.secret = MISSING", "Secret", null)]
+    [InlineData("raft { secret = off, secret = MISSING }", null, null)]
+    public async Task A_file_whose_secret_is_a_missing_variable_warns_unless_TLS_is_on_or_meant_to_be_off(
+        string hocon, string? option, string? named)
+    {
+        await File.WriteAllTextAsync(PathOf("node.conf"), hocon.Replace("MISSING", "${?NO_SUCH_VARIABLE}"));
+        using var host = Host(_ => { }, option is null ? [] : [($"Raft:{option}", _secret)]);
+        var options = new RaftOptions { ConfigFile = PathOf("node.conf") };
+        Server(options);
+
+        var plan = new CompanionOptions(host.Services, Patience.Akka, Assert.Fail).Server(options);
+
+        Assert.Equal(
+            named is null ? [] : [$"TLS is off: the variable in {named} is not set"],
+            plan.Warnings.Select(warning => warning.Split(". ")[0]));
     }
 }
