@@ -23,25 +23,34 @@ internal static class ClusterPorts
         var ports = new ApplicationPorts(system, journal.Client.Config, journal.Server?.Settings)
         {
             OwnsServers = true,
+            IsEmbedded = plan.IsEmbedded,
             CureOfRaft = $"{UseSecret} For certificates instead, set RaftCluster:Tls or "
                 + $"{ClusterPlan.Section}.tls.",
             CureOfRemoting = $"{UseSecret} For certificates instead, set UseRaftTransport, and add the "
                 + "section raft.tls at the top level of the application's HOCON, too.",
         };
         RequireSameSecret(system, ports.Remoting, journal, store);
-        if (plan.IsEmbedded) return;
+        if (plan.IsEmbedded && StaysOnLoopback(system)) return;
 
         SettingWarnings.Log(system, TlsSettings.Warnings(system.Settings.Config).Select(MessageText.Line));
         var open = OpenAmong(ports, store);
-        if (open.Count > 0 && plan.RequiresTls is true)
+        if (open.Count > 0 && plan.RequiresTls is true && !plan.IsEmbedded)
             throw new RaftConfigurationException(ClusterPlan.Owner, [
                 $"RequireTls is on, but there is no TLS on {string.Join(" and on ", open)}. {UseSecret} In a "
                 + "private network that needs no TLS, set RaftCluster:RequireTls to false.",
             ]);
 
         ports.Watch();
-        var hasNoTls = open.Count == 2 && !TlsSettings.IsOn(system.Settings.Config);
-        if (hasNoTls && plan.RequiresTls is null && !StaysOnLoopback(system))
+        if (plan.RequiresTls is true && ports.Remoting is { Protection: Protection.Unknown })
+            ports.Warn(
+                "RequireTls is on, but RaftAkka cannot tell whether Akka.Remote's port "
+                + $"{ports.Remoting.Address} has TLS, because it has a transport of the application's own. "
+                + "Check that transport.");
+
+        // Otherwise the warnings above have named each open port.
+        var hasNoTls = !GroupsHaveTls(ports, store) && ports.Remoting is { HasTls: false }
+            && !TlsSettings.IsOn(system.Settings.Config);
+        if (hasNoTls && open.Count > 0 && plan.RequiresTls is not false && !StaysOnLoopback(system))
             ports.Warn(
                 $"There is no TLS on {string.Join(" and on ", open)}, so everyone who can connect may read "
                 + $"and change all data. {UseSecret} If only trusted machines reach the ports, set "
@@ -51,10 +60,14 @@ internal static class ClusterPorts
     private static List<string> OpenAmong(ApplicationPorts ports, GroupPlan store)
     {
         var open = new List<string>();
-        if (!ports.RaftHasTls || !TlsSettings.IsOn(store.Client.Config)) open.Add(ports.RaftPort);
-        if (ports.Remoting is { HasTls: false }) open.Add($"Akka.Remote's port {ports.Remoting.Address}");
+        if (!ports.IsEmbedded && !GroupsHaveTls(ports, store)) open.Add(ports.RaftPort);
+        if (ports.Remoting is { Protection: Protection.None })
+            open.Add($"Akka.Remote's port {ports.Remoting.Address}");
         return open;
     }
+
+    private static bool GroupsHaveTls(ApplicationPorts ports, GroupPlan store) =>
+        ports.RaftHasTls && TlsSettings.IsOn(store.Client.Config);
 
     // Unless the application chooses others, Akka.Remote has the hosts of Raft's port.
     private static bool StaysOnLoopback(ActorSystem system)

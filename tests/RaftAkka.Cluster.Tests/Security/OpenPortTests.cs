@@ -95,6 +95,45 @@ public sealed class OpenPortTests : IDisposable
         Assert.Equal(warns, (await node.ReadLogAsync()).Contains(both, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("", null, "There is no TLS on Akka.Remote's port shop.invalid:")]
+    [InlineData("", true, "There is no TLS on Akka.Remote's port shop.invalid:")]
+    [InlineData("", false, null)]
+    [InlineData(AtTop, null, "Akka's own transport ignores raft.tls")]
+    public async Task A_node_that_is_alone_warns_of_Akkas_port_beyond_loopback(
+        string section, bool? option, string? warning)
+    {
+        await using var node = await HostedNode.StartAsync(akka => akka
+            .AddHocon(section is "" ? "" : Tls(section, "instance"), HoconAddMode.Prepend)
+            .AddHocon("akka.remote.dot-netty.tcp.public-hostname = shop.invalid", HoconAddMode.Prepend)
+            .WithRaftCluster(
+                options => (options.DataDirectory, options.RequireTls) = (_folder["data"], option)));
+
+        var log = await node.ReadLogAsync();
+        Assert.Equal(warning is not null, log.Contains(warning ?? "TLS", StringComparison.Ordinal));
+        Assert.DoesNotContain("Raft's port", log, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(OfGroups, true, "cannot tell whether Akka.Remote's port shop.invalid:1 has TLS")]
+    [InlineData("", null, "There is no TLS on Raft's port")]
+    public async Task A_transport_of_the_applications_own_is_not_called_open(
+        string sections, bool? option, string warning)
+    {
+        await using var node = await StartAsync(sections, options => options.RequireTls = option, $$"""
+            akka.remote { enabled-transports = [akka.remote.own], dot-netty.tcp.hostname = shop.invalid }
+            akka.remote.own {
+              transport-class = "Akka.Remote.Transport.TestTransport, Akka.Remote", applied-adapters = []
+              local-address = "own://shop@shop.invalid:1", scheme-identifier = own
+              registry-key = "{{Guid.NewGuid()}}", maximum-payload-bytes = 128000b
+            }
+            """);
+
+        var log = await node.ReadLogAsync();
+        Assert.Contains(warning, log, StringComparison.Ordinal);
+        Assert.DoesNotContain("on Akka.Remote's port", log, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_journal_warns_that_the_top_level_does_not_reach_it()
     {

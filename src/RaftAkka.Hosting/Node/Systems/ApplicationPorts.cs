@@ -27,6 +27,9 @@ internal sealed class ApplicationPorts(ActorSystem application, Config ofRaft, R
     /// <summary>Whether the servers run in other nodes of this application, if none runs here.</summary>
     public bool OwnsServers { get; init; }
 
+    /// <summary>Whether the group's only server runs in this process, and has no port.</summary>
+    public bool IsEmbedded { get; init; }
+
     /// <summary>The sentences that say how to secure Akka.Remote's port.</summary>
     public string CureOfRemoting { get; init; } =
         "Turn on Akka's enable-ssl. Or set akka.remote.dot-netty.tcp.transport-class = "
@@ -57,7 +60,7 @@ internal sealed class ApplicationPorts(ActorSystem application, Config ofRaft, R
         var atTop = $"{(SecretSettings.IsSet(config) ? "raft.secret" : "raft.tls")} at the top level of the "
             + "application's HOCON";
 
-        if (!RaftHasTls && (isOnAtTop || (hasRaftPort && Remoting is { HasTls: true })))
+        if (!IsEmbedded && !RaftHasTls && (isOnAtTop || (hasRaftPort && Remoting is { HasTls: true })))
             yield return $"There is no TLS on {RaftPort}, so everyone who can connect may read and change "
                 + $"all data. {(isOnAtTop ? atTop : "Akka's enable-ssl")} does not apply to that port. "
                 + $"{CureOfRaft} {Restart}";
@@ -69,6 +72,12 @@ internal sealed class ApplicationPorts(ActorSystem application, Config ofRaft, R
                     ? $"Akka's own transport ignores {atTop}"
                     : "Raft's TLS does not apply to that port")
                 + $". {CureOfRemoting} {Restart}";
+
+        if (Remoting is { Laxity: { } laxity } && hasRaftPort)
+            yield return $"Akka.Remote's port {Remoting.Address} encrypts, but serves callers without a "
+                + $"trusted certificate, because {laxity}. So everyone who can connect may run code in the "
+                + "application. Change that setting, and give all nodes certificates that their machines "
+                + "trust.";
 
         const string OfAkka = "akka.remote.dot-netty.tcp.ssl.certificate";
         var certificate = new SettingReader(config.GetValue(OfAkka), OfAkka, []);

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Remote.Transport.DotNetty;
 using RaftAkka.AkkaInternals;
 using RaftAkka.Tcp;
 using RaftAkka.Tls;
@@ -28,6 +29,9 @@ internal sealed record RemotingPort(string Address, Protection Protection)
 {
     public bool HasTls => Protection >= Protection.TlsOfAkka;
 
+    /// <summary>The setting with which Akka's own TLS serves every caller; null if there is none.</summary>
+    public string? Laxity { get; private init; }
+
     /// <summary>Null if the actor system has no Akka.Remote.</summary>
     public static RemotingPort? Of(ActorSystem system)
     {
@@ -35,9 +39,27 @@ internal sealed record RemotingPort(string Address, Protection Protection)
         if (addresses.Count == 0) return null;
 
         var config = system.Settings.Config;
-        return new(
-            string.Join(" and ", addresses),
-            config.GetStringList("akka.remote.enabled-transports").Min(path => ProtectionOf(config, path)));
+        var transports = config.GetStringList("akka.remote.enabled-transports");
+        return new(string.Join(" and ", addresses), transports.Min(path => ProtectionOf(config, path)))
+        {
+            Laxity = transports.Where(path => ProtectionOf(config, path) == Protection.TlsOfAkka)
+                .Select(path => LaxityOf(system, path)).FirstOrDefault(laxity => laxity is not null),
+        };
+    }
+
+    // In Akka, a setup replaces the whole section ssl, and its validator replaces suppress-validation.
+    private static string? LaxityOf(ActorSystem system, string transport)
+    {
+        var (ssl, setup) = ($"{transport}.ssl", system.Settings.Setup.Get<DotNettySslSetup>());
+        var config = system.Settings.Config;
+        var (asks, takesAny, source) = setup is { HasValue: true, Value: var own }
+            ? (own.RequireMutualAuthentication, own is { SuppressValidation: true, CustomValidator: null },
+                nameof(DotNettySslSetup))
+            : (config.GetBoolean($"{ssl}.require-mutual-authentication", true),
+                config.GetBoolean($"{ssl}.suppress-validation"), ssl);
+        return !asks ? $"require-mutual-authentication is off in {source}"
+            : takesAny ? $"suppress-validation is on in {source}"
+            : null;
     }
 
     private static Protection ProtectionOf(Config config, string transport)
