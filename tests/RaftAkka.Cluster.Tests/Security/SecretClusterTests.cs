@@ -1,9 +1,13 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Net;
 using System.Text;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using RaftAkka.Client;
+using RaftAkka.Cluster.Groups;
 using RaftAkka.Cluster.Tests.Aggregates.Hosted;
+using RaftAkka.KeyValue;
 using RaftAkka.Persistence;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
@@ -70,6 +74,10 @@ public sealed class SecretClusterTests : IAsyncLifetime, IDisposable
                 await UnderLoadAsync(
                     [(number + 1) % 3, (number + 2) % 3], () => RestartAsync(number, secrets));
 
+        // The second client trusts the instances, so only their own check can stop it.
+        await AwaitRefusalsAsync(old, "it has another secret");
+        await AwaitRefusalsAsync($"{old},{next}", "It may not trust the secret");
+
         _servers = 5;
         await UnderLoadAsync([0, 1, 2], async () =>
         {
@@ -82,6 +90,57 @@ public sealed class SecretClusterTests : IAsyncLifetime, IDisposable
         var guests = await Task.WhenAll(
             Enumerable.Range(0, 12).Select(course => courses.QueryAsync($"{course}", new GetGuests())));
         Assert.Equal(_bookings, guests.Sum(list => list.Count));
+    }
+
+    [Fact]
+    public async Task No_span_of_a_served_or_a_refused_call_has_a_secret()
+    {
+        var (secret, wrong, trace) =
+            (ClusterSecret.NewText(), ClusterSecret.NewText(), ActivityTraceId.CreateRandom());
+        _servers = 1;
+        await StartAsync(0, secret);
+        using var stranger = StartClient(wrong);
+        var spans = new ConcurrentQueue<Activity>();
+        using var listener = new ActivityListener
+        {
+            ShouldListenTo = _ => true,
+            Sample = (ref span) => span.Parent.TraceId == trace
+                ? ActivitySamplingResult.AllDataAndRecorded
+                : ActivitySamplingResult.None,
+            ActivityStopped = spans.Enqueue,
+        };
+        ActivitySource.AddActivityListener(listener);
+
+        using (new Activity("http").SetParentId(trace, default, ActivityTraceFlags.Recorded).Start())
+        {
+            await _instances[0]!.ClientOf<Course>().ExecuteAsync("yoga", new Book("ann"));
+            await Assert.ThrowsAsync<QueryFailedException>(
+                () => new KeyValueClient(stranger).GetAsync("key", TimeSpan.FromMilliseconds(500)));
+        }
+
+        await Within.Eventually(
+            "both calls have spans",
+            () => spans.Any(span => span.DisplayName == "course Book")
+                && spans.Any(span => span.Status == ActivityStatusCode.Error));
+        var texts = spans.Select(span =>
+            $"{span.DisplayName} {span.StatusDescription} {span.TraceStateString} "
+            + string.Concat(span.Baggage)
+            + string.Concat(span.TagObjects.Concat(span.Events.SelectMany(one => one.Tags))));
+        Assert.DoesNotMatch($"{secret[10..42]}|{wrong[10..42]}", string.Concat(texts));
+    }
+
+    private RaftClient StartClient(string secrets) => RaftClient.StartBeside(_instances[0]!.System, $$"""
+        raft { cluster-id = studio, group = {{ClusterPlan.StoreGroup}}, secret = "{{secrets}}" }
+        raft.client.seeds = [{{string.Concat(_ports[.._servers].Select(own => $"\"127.0.0.1:{own[0]}\","))}}]
+        """);
+
+    private async Task AwaitRefusalsAsync(string secrets, string reason)
+    {
+        using var client = StartClient(secrets);
+        await Within.Eventually(
+            $"each server refuses: {reason}", () => client.StatusAsync(TimeSpan.FromMilliseconds(100)),
+            status => status.Servers.Count(
+                one => one.Problem?.Contains(reason, StringComparison.Ordinal) is true) == _servers);
     }
 
     // The first failed call fails the test. A load balancer would spare the instance that restarts, too.
