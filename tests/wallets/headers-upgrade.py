@@ -18,6 +18,8 @@ BUILDS = pathlib.Path(__file__).resolve().parents[2] / "out" / "wallets"
 OLD, NEW, HEADERS = ("Release3", False), ("Release4", False), ("Release4", True)
 PATIENCE = 120
 USER = "user-7f3a"
+# Akka gives no shards to a lower version of the application, but many applications never raise theirs.
+HOCON = 'raft.stop-delay = 0s, akka.cluster.app-version = "1.0.0"'
 WEB = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
@@ -54,7 +56,7 @@ class Instance:
                 ["dotnet", BUILDS / build / "Wallets.dll", "--urls", self.url, "--Address", self.address,
                  "--Servers", ",".join(one.address for one in servers), "--Data", self.data,
                  "--Adds", "aggregates", "--Jobs", "false", "--Headers", str(has_headers),
-                 "--Hocon", "raft.stop-delay = 0s"],
+                 "--Hocon", HOCON],
                 stdin=subprocess.PIPE, stdout=log, stderr=log)
 
     def stop(self):
@@ -127,15 +129,26 @@ def upgrade_in_two_deploys():
 def join_with_the_old_release():
     late.start(OLD)
     late.wait_until_ready()
-    answers = {f"n{number}": servers[2].add(f"n{number}") for number in range(40)}
+    wait_until("an instance with headers names it", lambda: "before 0.8.0" in servers[2].call("/health")[1])
+    require(servers[2].call("/ready")[0] == 200, "it has taken an instance with headers out of service")
+    answers = {}
+
+    # It may get its first shards only with a rebalancing.
+    def some_command_fails():
+        counters = [f"n{len(answers) + number}" for number in range(4)]
+        answers.update({counter: servers[2].add(counter) for counter in counters})
+        return any(status != 200 for status, _ in answers.values())
+
+    wait_until("it fails a command with headers", some_command_fails)
     failures = [text for status, text in answers.values() if status != 200]
-    require(failures and all("need RaftAkka 0.8.0" in text for text in failures), f"failures: {failures}")
-    print(f"{len(failures)} of 40 commands have failed: {failures[0]}")
+    require(all("need RaftAkka 0.8.0" in text for text in failures), f"failures: {failures}")
+    print(f"{len(failures)} of {len(answers)} commands have failed: {failures[0]}")
     wait_until("it logs a message with headers", lambda: "0.8.0 headers" in late.log.read_text())
     require("format 2" in late.log.read_text() or late.call("/aggregates/a/journal")[0] == 500,
             "it has read an event with headers")
     servers[2].deploy(HEADERS)
     late.stop()
+    wait_until("nobody names it any more", lambda: "before 0.8.0" not in servers[2].call("/health")[1])
 
     for counter, (status, _) in answers.items():
         wanted = [USER] if status == 200 else []

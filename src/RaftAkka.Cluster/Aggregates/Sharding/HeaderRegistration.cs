@@ -15,6 +15,6 @@ internal sealed record HeaderRegistration(Func<IServiceProvider, EventHeaders> R
         var gate = new HeaderGate(Logging.GetLogger(system, typeof(Aggregate)));
         NodeRuntime.Of(system).Health.Add(() => gate.Problem is { } problem ? [problem] : []);
         _ = new ReleaseCheck(system, gate).RunAsync();
-        return new HeaderSource(() => Read(services), () => gate.Problem?.Text);
+        return new HeaderSource(() => Read(services), () => gate.Obstacle);
     }
 }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using RaftAkka.Client;
+using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Erasing;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Cluster.Reminders;
@@ -10,15 +11,17 @@ using RaftAkka.Persistence.Decisions;
 namespace RaftAkka.Cluster.Aggregates.Sharding;
 
 /// <summary>
-/// Tells a <see cref="HeaderGate"/> the releases of all servers and instances, until the journal has its
-/// first headers. It only reads, because a command of the new feature level would prevent a downgrade.
+/// Tells a <see cref="HeaderGate"/> the releases of the instances, and those of the servers until the journal
+/// has its first headers. It only reads, because a command of the new level would prevent a downgrade.
 /// </summary>
 internal sealed class ReleaseCheck(ActorSystem system, HeaderGate gate)
 {
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan TickAfterFirstUse = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
     private static readonly Version FirstWithHeaders = new(0, 8);
 
+    private readonly HashSet<UniqueAddress> _newer = [];
     private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(system);
     private readonly JournalConnection _journal =
         JournalConnection.Of(system, RaftReminders.Get(system).Settings.Journal);
@@ -40,66 +43,71 @@ internal sealed class ReleaseCheck(ActorSystem system, HeaderGate gate)
             // Before its join, an instance knows no others. Afterwards, each new member is asked at once.
             var members = Members;
             if (members is [] || (--ticksLeft > 0 && members.SequenceEqual(checkedMembers))) continue;
-            if (await TryEndAsync(members).ConfigureAwait(false)) return;
 
-            (checkedMembers, ticksLeft) = (members, gate.Problem is null ? 50 : 10);
+            try
+            {
+                await CheckAsync(members).ConfigureAwait(false);
+            }
+            catch (Exception e)
+            {
+                gate.OnCheckFailed(Outcome.ReasonOf(e));
+            }
+
+            (checkedMembers, ticksLeft) = (members, gate.Obstacle is null ? 50 : 10);
+            if (gate.AreHeadersInUse) (timer.Period, ticksLeft) = (TickAfterFirstUse, 0);
         }
         while (await timer.WaitForNextTickAsync().ConfigureAwait(false) && !_cluster.IsTerminated);
     }
 
-    // Returns whether the journal has headers.
-    private async Task<bool> TryEndAsync(List<UniqueAddress> members)
+    private async Task CheckAsync(List<UniqueAddress> members)
+    {
+        if (!gate.AreHeadersInUse && await HasHeadersAsync().ConfigureAwait(false)) gate.OnHeadersInUse();
+
+        // A member keeps its release until it restarts, and is then another member.
+        _newer.IntersectWith(members);
+        var asked = members.Except(_newer).ToList();
+        var areNew = await Task.WhenAll(asked.Select(one => HasAsync(one, InterestActor.Name)))
+            .ConfigureAwait(false);
+        _newer.UnionWith(asked.Where((_, at) => areNew[at] is true));
+        var instances = await Task.WhenAll(asked.Zip(areNew, ReleaseOfAsync)).ConfigureAwait(false);
+
+        if (gate.AreHeadersInUse) gate.OnChecked(instances);
+        else if (await AskServersAsync().ConfigureAwait(false) is [_, ..] servers)
+            gate.OnChecked([.. servers, .. instances]);
+        else gate.OnCheckFailed("No server of the journal has told its status.");
+    }
+
+    private async Task<bool> HasHeadersAsync()
     {
         try
         {
-            if (await _journal.Client.QueryNewAsync(new ReadUseOfHeaders(), nothing: false, default)
-                .ConfigureAwait(false))
-            {
-                gate.OnHeadersInUse();
-                return true;
-            }
+            return await _journal.Client.QueryNewAsync(new ReadUseOfHeaders(), nothing: false, default)
+                .ConfigureAwait(false);
         }
-        catch (Exception)
+        catch (NotPermittedException)
         {
-            // The journal's own checks report an outage. And an older server takes this query for one that a
-            // role with limited ids may not send.
+            // An older server takes this query for one that a role with limited ids may not send.
+            return false;
         }
-
-        var instances = Task.WhenAll(members.Select(AskInstanceAsync));
-        var servers = await AskServersAsync().ConfigureAwait(false);
-        gate.OnChecked([.. servers, .. await instances.ConfigureAwait(false)]);
-        return false;
     }
 
     private async Task<List<PeerRelease>> AskServersAsync()
     {
-        try
-        {
-            var servers = (await _journal.Raft.StatusAsync(Timeout).ConfigureAwait(false)).Servers;
-            var ids = servers.SelectMany(one => one.Status?.View.Roster ?? []).Select(one => one.Server);
-            if (ids.Distinct().ToList() is [_, ..] members)
-                return members.ConvertAll(id => new PeerRelease(
-                    $"the journal's server {id}",
-                    servers.FirstOrDefault(one => one.Status?.Server == id)?.Status is { } status
-                        ? ReadsHeaders(status.Version)
-                        : null));
-        }
-        catch (Exception e) when (e is RaftClientException or ObjectDisposedException)
-        {
-            // This instance stops.
-        }
-
-        return [new("the journal's servers", ReadsHeaders: null)];
+        var servers = (await _journal.Raft.StatusAsync(Timeout).ConfigureAwait(false)).Servers;
+        var ids = servers.SelectMany(one => one.Status?.View.Roster ?? []).Select(one => one.Server);
+        return [.. ids.Distinct().Select(id => new PeerRelease(
+            $"the journal's server {id}",
+            servers.FirstOrDefault(one => one.Status?.Server == id)?.Status is { } status
+                ? ReadsHeaders(status.Version)
+                : null))];
     }
 
-    // Since 0.8.0, each instance starts the first actor before it joins, also one without aggregates. Earlier
-    // ones have only the second. A member with neither does not use WithRaftCluster.
-    private async Task<PeerRelease> AskInstanceAsync(UniqueAddress member)
-    {
-        var actors = new MemberActors(system, member.Address, Timeout);
-        var isNew = await actors.HasAsync(InterestActor.Name).ConfigureAwait(false);
-        return new PeerRelease(
-            $"the instance at {member.Address}",
-            isNew is false ? !await actors.HasAsync(EraseRelay.Name).ConfigureAwait(false) : isNew);
-    }
+    // Since 0.8.0, each instance starts its InterestActor before it joins, also one without aggregates.
+    // Earlier ones have only the relay. A member with neither does not use WithRaftCluster, or not yet.
+    private async Task<PeerRelease> ReleaseOfAsync(UniqueAddress member, bool? isNew) => new(
+        $"the instance at {member.Address}",
+        isNew is false ? !await HasAsync(member, EraseRelay.Name).ConfigureAwait(false) : isNew);
+
+    private Task<bool?> HasAsync(UniqueAddress member, string actor) =>
+        new MemberActors(system, member.Address, Timeout).HasAsync(actor);
 }

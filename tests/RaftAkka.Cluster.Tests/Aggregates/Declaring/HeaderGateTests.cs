@@ -43,7 +43,35 @@ public sealed class HeaderGateTests
 
         _gate.OnHeadersInUse();
 
+        Assert.Null(_gate.Obstacle);
+    }
+
+    [Fact]
+    public void After_the_first_use_an_older_instance_is_named_and_stops_nothing()
+    {
+        _gate.OnHeadersInUse();
+
+        Assert.Equal(ProblemSeverity.Degraded, After(true, false));
+        Assert.Equal(ProblemSeverity.Degraded, After(true, false));
+
+        Assert.Null(_gate.Obstacle);
+        Assert.Matches("has headers, but .*: peer 1\\. .*Stop or upgrade", Assert.Single(_log.Lines));
+        Assert.Null(After(true));
+    }
+
+    [Fact]
+    public void A_failed_check_says_only_that_and_changes_no_verdict()
+    {
+        _gate.OnCheckFailed("No leader.");
+        Assert.Matches("^[^.]*does not know yet[^.]*\\. Its last check.*: No leader", _gate.Obstacle);
+
+        After(true);
+        _gate.OnCheckFailed("No leader.");
         Assert.Null(_gate.Problem);
+
+        After(false);
+        _gate.OnCheckFailed("No leader.");
+        Assert.Matches("before 0.8.0", _gate.Obstacle);
     }
 
     [Theory]
