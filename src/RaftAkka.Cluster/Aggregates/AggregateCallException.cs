@@ -48,6 +48,9 @@ public sealed class AggregateCallException : Exception
     public AggregateCallException(AggregateFailure failure, string message)
         : base(message) => Failure = failure;
 
+    internal AggregateCallException(AggregateFailure failure, string message, Exception cause)
+        : base(message, cause) => Failure = failure;
+
     /// <summary>What became of the call.</summary>
     public AggregateFailure Failure { get; }
 

@@ -17,6 +17,7 @@ public sealed class EventHeaders : IReadOnlyDictionary<string, string>, IEquatab
     private static readonly ImmutableSortedDictionary<string, string> None =
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal, StringComparer.Ordinal);
 
+    // Typed values store this field if an application's state or answer has headers, so it never changes.
     private readonly ImmutableSortedDictionary<string, string> _all = None;
 
     /// <summary>Begins without headers. Add them as in <c>new() { ["user"] = "u-17" }</c>.</summary>

@@ -173,9 +173,10 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            throw failures.Of(
-                AggregateFailure.Faulted,
-                $"The function of AddEventHeaders has thrown {e.GetType().Name}: {Outcome.ReasonOf(e)}");
+            // The message reaches a span, and that of the cause may quote a header.
+            var failure = failures.Of(
+                AggregateFailure.Faulted, $"The function of AddEventHeaders has thrown {e.GetType().Name}.");
+            throw new AggregateCallException(failure.Failure, failure.Message, e);
         }
     }
 

@@ -40,9 +40,7 @@ internal sealed class DecisionBatch(CommittedState before)
             || proposal.After.Highest - before.Highest > JournalLimits.WriteEventsMax)
             return false;
 
-        // A refusal, and any other decision without changes, stores no headers.
-        var hasChanges = proposal.After.Highest > State.Highest || proposal.Changes.Count > 0;
-        _hasHeaders |= hasChanges && !work.Headers.IsEmpty;
+        _hasHeaders |= proposal is ProposalWithHeaders;
         _all.Add((work, proposal));
         (_bytes, _changes) = (bytes, changes);
         HasFailures |= proposal.Bytes is [];

@@ -16,13 +16,16 @@ namespace RaftAkka.Cluster.Aggregates.Deciding;
 /// <summary>What a run of a handler would lead to, if the journal confirms the state that it got.</summary>
 /// <param name="Outcome">What its callers would hear.</param>
 /// <param name="After">The state for the next handler.</param>
-internal sealed record Proposal(Outcome Outcome, CommittedState After)
+internal record Proposal(Outcome Outcome, CommittedState After)
 {
     /// <summary>Its <see cref="StoredDecision"/>; empty for a query, and after a failure.</summary>
     public byte[] Bytes { get; init; } = [];
 
     public IReadOnlyList<ReminderChange> Changes { get; init; } = [];
 }
+
+/// <summary>One whose events or messages have headers, so that it prevents a downgrade.</summary>
+internal sealed record ProposalWithHeaders(Outcome Outcome, CommittedState After) : Proposal(Outcome, After);
 
 /// <summary>
 /// Turns the steps that a handler has returned into bytes. All that can be wrong with them throws here, where
@@ -62,13 +65,15 @@ internal readonly struct DecisionEncoder(
         };
         var outcome = OutcomeOf(work, steps, after);
         var isTraced = changes.Count > 0 && trace.TraceFlags.HasFlag(ActivityTraceFlags.Recorded);
-        var decision = new StoredDecision(
-            work.CauseWith(outcome), encoded, EncodeChanges(work, changes),
-            isTraced ? Spans.Encode(trace) : []);
+        var edits = EncodeChanges(work, changes, out var passesHeadersOn);
+        var decision =
+            new StoredDecision(work.CauseWith(outcome), encoded, edits, isTraced ? Spans.Encode(trace) : []);
         var bytes = BytesOf(decision, events.Count);
         services.Warnings.CheckSize(
             "The decision for a", work.Name, bytes.Length, JournalLimits.WriteBytesMax);
-        return new Proposal(outcome, after) { Bytes = bytes, Changes = changes };
+        return passesHeadersOn || (events is not [] && !work.Headers.IsEmpty)
+            ? new ProposalWithHeaders(outcome, after) { Bytes = bytes, Changes = changes }
+            : new Proposal(outcome, after) { Bytes = bytes, Changes = changes };
     }
 
     private static byte[] BytesOf(StoredDecision decision, int events)
@@ -108,7 +113,7 @@ internal readonly struct DecisionEncoder(
         return new Answered(typed);
     }
 
-    private byte[] EncodeChanges(Work work, List<ReminderChange> changes)
+    private byte[] EncodeChanges(Work work, List<ReminderChange> changes, out bool passesHeadersOn)
     {
         foreach (var change in changes)
         {
@@ -117,7 +122,7 @@ internal readonly struct DecisionEncoder(
         }
 
         var edits = changes is [] ? [] : services.Instance.EncodeReminders(changes);
-        if (edits is not [] && !work.Headers.IsEmpty) edits = WithHeaders(edits, work.Headers);
+        passesHeadersOn = edits is not [] && !work.Headers.IsEmpty && TryAddHeaders(ref edits, work.Headers);
         if (edits.Length > JournalLimits.ReminderBytesMax / 2)
             services.Warnings.CheckSize(
                 "A message or reminder of the decision for a", work.Name,
@@ -127,9 +132,9 @@ internal readonly struct DecisionEncoder(
     }
 
     // Only aggregates pass headers on, and other recipients may run where nobody can read them.
-    private byte[] WithHeaders(byte[] encoded, ReadOnlySpan<byte> headers)
+    private bool TryAddHeaders(ref byte[] encoded, ReadOnlySpan<byte> headers)
     {
-        var edits = ReminderEdit.ReadAll(encoded);
+        var (edits, hasAdded) = (ReminderEdit.ReadAll(encoded), false);
         for (var at = 0; at < edits.Count; at++)
         {
             var reminder = edits[at].Reminder;
@@ -143,9 +148,11 @@ internal readonly struct DecisionEncoder(
                     $"A message or reminder has {message.Length} bytes with its headers; the limit is "
                     + $"{JournalLimits.ReminderBytesMax}. Make it smaller.");
             edits[at] = edits[at] with { Reminder = reminder with { Message = message } };
+            hasAdded = true;
         }
 
-        return ReminderEdit.Encode(edits);
+        if (hasAdded) encoded = ReminderEdit.Encode(edits);
+        return hasAdded;
     }
 
     private ReminderChange MessageOf(SendStep send, long revision, int index) => ReminderChange.Schedule(

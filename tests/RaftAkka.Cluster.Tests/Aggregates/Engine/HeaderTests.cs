@@ -1,7 +1,10 @@
+using System.Text;
 using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Values;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Erasing;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Headers;
 using RaftAkka.Persistence.Moving;
 using RaftAkka.Persistence.Reminders;
@@ -9,6 +12,8 @@ using RaftAkka.Persistence.Wire;
 using static RaftAkka.Cluster.Aggregates.AggregateFailure;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Engine;
+
+internal sealed record Kept(EventHeaders Headers);
 
 public sealed class HeaderTests : CartTest
 {
@@ -150,7 +155,8 @@ public sealed class HeaderTests : CartTest
         As("\ud800");
         Fails(Send(new Add("broken")), Invalid, "no valid Unicode");
         Headers = () => throw new IOException("No session.");
-        Fails(Send(new Add("thrown")), Faulted, "AddEventHeaders has thrown IOException: No session.");
+        var thrown = Fails(Send(new Add("thrown")), Faulted, "AddEventHeaders has thrown IOException.");
+        Assert.Equal("No session.", thrown.InnerException?.Message);
 
         Assert.Equal(["fits"], ItemsOf());
     }
@@ -168,15 +174,17 @@ public sealed class HeaderTests : CartTest
     }
 
     [Fact]
-    public void A_message_to_an_entity_has_no_headers()
+    public void A_message_to_an_entity_has_no_headers_and_is_no_use_of_them()
     {
         var queue = new StoredReminder("nobody/x", "k") { Message = [4, 0] };
         Journal.Apply(new ChangeReminders(ReminderEdit.Encode([new(ReminderAction.ScheduleKnown, queue)])));
         As("ann");
 
+        Execute(new Tidy());
+        Assert.False(AreInUse);
         End(Send(new Err(Mistake.SendsToNobody)));
 
-        Assert.Equal([null, null], Pending().Select(message => RawReminder.Of(message).Headers));
+        Assert.Equal([null, null, null], Pending().Select(message => RawReminder.Of(message).Headers));
         Assert.Equal(["ann"], UsersOf("ann"));
     }
 
@@ -202,6 +210,21 @@ public sealed class HeaderTests : CartTest
         using var instance = new VirtualInstance(_ => false, mend: old => old.Manifest);
 
         Assert.Equal("G", StoredMessage.Read(stored, "cart-ann", instance.Payloads));
+    }
+
+    [Fact]
+    public void An_application_can_keep_headers_in_its_own_typed_values()
+    {
+        var kept = new Kept(new() { ["user"] = "ann" });
+        using var stored = new Packer();
+
+        var payload = Instance.Payloads.Write(stored, kept);
+
+        Assert.Contains(
+            """{"Headers":{"_all":{"$comparer":"Ordinal","$items":[{"key":"user","value":"ann"}]}}}""",
+            Encoding.UTF8.GetString(payload), StringComparison.Ordinal);
+        var manifest = default(RepeatedText);
+        Assert.Equal(kept, Instance.Payloads.Read(new Unpacker(stored.Raw(payload).Written), ref manifest));
     }
 
     private void As(string? user) => Headers = () => new() { ["user"] = user };

@@ -1,5 +1,6 @@
 using Akka.Persistence.Journal;
 using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Cluster.Reminders;
 using RaftAkka.Typed;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Engine;
@@ -16,6 +17,9 @@ internal sealed record PairAdded(string First, string Second);
 internal sealed record Sign(IReadOnlyList<string> Next) : ICommand, IQuery<string>;
 
 internal sealed record Mail(int Length) : ICommand;
+
+/// <summary>Cancels a reminder, and sends a message that no aggregate gets.</summary>
+internal sealed record Tidy : ICommand;
 
 internal sealed class PairSplitter : IReadEventAdapter
 {
@@ -39,6 +43,7 @@ internal sealed class SignedCart : Cart
         Handle<Sign>(OnSign);
         HandleMessage<Sign>(OnSign);
         HandleQuery<Sign, string>((_, _, context) => Signature(context));
+        Handle<Tidy>((_, _) => CancelReminder("later").Send(Recipient.Entity("nobody", "x"), new Gift("")));
         Handle<Mail>((_, mail) => Send<SignedCart>("bob", new Gift(new string('x', mail.Length))));
     }
 

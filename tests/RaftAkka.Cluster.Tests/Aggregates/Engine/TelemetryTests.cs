@@ -136,6 +136,8 @@ public sealed class TelemetryTests : CopyTest
         Fails(Send(new Err(Mistake.Throws)), AggregateFailure.Faulted);
         Headers = () => new() { ["secret-name"] = string.Concat(Enumerable.Repeat("secret", 200)) };
         Fails(Send(new Add("tea")), AggregateFailure.Invalid);
+        Headers = () => throw new FormatException("The tenant 'secret' is no number.");
+        Fails(Send(new AddAll([])), AggregateFailure.Faulted);
 
         var texts = _ended.SelectMany(span => span.TagObjects.Concat(span.Events.SelectMany(one => one.Tags))
             .Select(tag => $"{tag}").Append($"{span.DisplayName} {span.StatusDescription}"));
