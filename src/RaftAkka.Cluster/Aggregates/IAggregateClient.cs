@@ -39,7 +39,7 @@ public interface IAggregateClient<TAggregate>
     /// <exception cref="AggregateCallException">The query has failed. It is safe to repeat.</exception>
     Task<TAnswer> QueryAtVersionAsync<TAnswer>(
         string id, long version, IQuery<TAnswer> query, CancellationToken cancellationToken = default) =>
-        throw NotImplemented();
+        throw MissingMember.Of(this);
 
     /// <summary>
     /// Reads the events that were stored before the enumeration began, oldest first, and as <c>Apply</c> gets
@@ -51,7 +51,7 @@ public interface IAggregateClient<TAggregate>
     /// <exception cref="AggregateCallException">The enumeration throws it if the read fails.</exception>
     IAsyncEnumerable<AggregateEvent> ReadEventsAsync(
         string id, long afterVersion = 0, CancellationToken cancellationToken = default) =>
-        throw NotImplemented();
+        throw MissingMember.Of(this);
 
     /// <summary>
     /// As <see cref="ReadEventsAsync"/>, but then waits for new events, without a time limit and through
@@ -61,7 +61,7 @@ public interface IAggregateClient<TAggregate>
     /// <inheritdoc cref="ReadEventsAsync"/>
     IAsyncEnumerable<AggregateEvent> FollowEventsAsync(
         string id, long afterVersion = 0, CancellationToken cancellationToken = default) =>
-        throw NotImplemented();
+        throw MissingMember.Of(this);
 
     /// <summary>
     /// Removes an aggregate's events, snapshots, keys, answers and reminders. It then has its initial state.
@@ -73,8 +73,12 @@ public interface IAggregateClient<TAggregate>
     /// </remarks>
     /// <exception cref="AggregateCallException">The erase is not finished. Call again.</exception>
     Task EraseAsync(string id, CancellationToken cancellationToken = default);
+}
 
-    // The members that 0.8.0 has added have bodies, so that the implementations of earlier programs load.
-    private NotSupportedException NotImplemented([CallerMemberName] string method = "") =>
-        new($"{GetType().Name} does not implement {method}. Add that method to the class.");
+// The members that 0.8.0 has added have bodies, so that the implementations of earlier programs load. This is
+// no private member of the interface, which a mocking library could try to implement.
+file static class MissingMember
+{
+    public static NotSupportedException Of(object client, [CallerMemberName] string method = "") =>
+        new($"{client.GetType().Name} does not implement {method}. Add that method to the class.");
 }

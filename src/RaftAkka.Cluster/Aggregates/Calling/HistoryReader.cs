@@ -27,7 +27,28 @@ internal sealed class HistoryReader(EngineServices services, string id, bool fol
 
     private string Subject => $"The read of the history of the {services.Type.Describe(id)}";
 
-    public async IAsyncEnumerable<AggregateEvent> ReadAsync(long after)
+    public IAsyncEnumerable<AggregateEvent> ReadAsync(long after) =>
+        follows ? CountFollowerAsync(after) : ReadPagesAsync(after);
+
+    private async IAsyncEnumerable<AggregateEvent> CountFollowerAsync(long after)
+    {
+        if (!services.Instance.Followers.TryTake(bytes: 0))
+            throw Failure(new(
+                AggregateFailure.Overloaded,
+                $"This instance has {RequestBudget.FollowersMax} followers of histories, which is its limit. "
+                + "Dispose each enumerator that you no longer read, or add instances."));
+
+        try
+        {
+            await foreach (var one in ReadPagesAsync(after).ConfigureAwait(false)) yield return one;
+        }
+        finally
+        {
+            services.Instance.Followers.Return(bytes: 0);
+        }
+    }
+
+    private async IAsyncEnumerable<AggregateEvent> ReadPagesAsync(long after)
     {
         var name = NameOfId();
         var first = await ReadStatusAsync(name).ConfigureAwait(false);

@@ -19,6 +19,8 @@ internal sealed record InstanceServices(
 {
     public RequestBudget Waiting { get; } = new(RequestBudget.WaitingMax);
 
+    public RequestBudget Followers { get; } = new(RequestBudget.FollowersMax);
+
     public DoubtfulEvents DoubtfulEvents { get; } = new(Log);
 
     public LoadLimiter Loads { get; init; } = new(Scheduler, loadsMax: 32, isShortOfMemory: () => false);

@@ -13,6 +13,12 @@ internal sealed class RequestBudget(int countMax)
     /// </summary>
     public const int WaitingMax = 3 * CallsMax;
 
+    /// <summary>
+    /// The enumerations that may follow histories at one instance. Their polls share the quota of the
+    /// journal's client with those of views, projections and reminders, and must leave room for them.
+    /// </summary>
+    public const int FollowersMax = 10_000;
+
     public const int BytesMax = 16 * 1024 * 1024;
 
     private int _count;

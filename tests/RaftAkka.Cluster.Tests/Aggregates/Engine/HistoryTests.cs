@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Persistence.Calls;
@@ -102,6 +104,26 @@ public sealed class HistoryTests : CartTest
         Do(stop.Cancel);
         var canceled = Assert.Throws<CallCanceledException>(() => End(following));
         Assert.Equal(stop.Token, canceled.CancellationToken);
+    }
+
+    [Fact]
+    public void An_instance_has_10000_followers_at_most_and_still_reads()
+    {
+        var services = ServicesOf<SignedCart>();
+        Caller = NewCaller(services, () => false);
+        for (var other = 1; other < 10_000; other++) services.Instance.Followers.TryTake(bytes: 0);
+        using var stop = new CancellationTokenSource();
+        var last = ReadInto([], follows: true, token: stop.Token);
+        AddEach("a");
+
+        Fails(ReadInto([], follows: true), Overloaded, "has 10000 followers");
+        Assert.Single(HistoryOf());
+        Do(stop.Cancel);
+        Assert.Throws<CallCanceledException>(() => End(last));
+        var next = ReadInto(_seen, follows: true);
+        Pass(seconds: 0);
+
+        Assert.Equal(("1 a", false), (Seen.Single(), next.IsCompleted));
     }
 
     [Fact]
@@ -238,6 +260,16 @@ public sealed class HistoryTests : CartTest
             () => client.QueryAtVersionAsync("a", 1, new GetItems()));
     }
 
+    [Fact]
+    public async Task A_generated_mock_of_the_client_gets_old_and_new_calls()
+    {
+        var client = DispatchProxy.Create<IAggregateClient<Cart>, Mock>();
+
+        await client.EraseAsync("ann");
+
+        Assert.Empty(await client.ReadEventsAsync("ann").ToListAsync());
+    }
+
     private async Task<T> At<T>(long version, IQuery<T> query, CancellationToken token = default)
     {
         await Services.Scheduler.Switch();
@@ -269,6 +301,15 @@ public sealed class HistoryTests : CartTest
         content.Number(format).Number(1).Text("entity").Text("").Number(999).Text("Gone");
         EventFields.Write(events, number, [], content.Written);
         Assert.IsType<Done>(Journal.Apply(new WriteEvents(Ann, Known: number - 1, events.ToArray())));
+    }
+
+    [SuppressMessage("Performance", "CA1852", Justification = "DispatchProxy derives from it.")]
+    private class Mock : DispatchProxy
+    {
+        protected override object Invoke(MethodInfo? targetMethod, object?[]? args) =>
+            targetMethod!.ReturnType == typeof(Task)
+                ? Task.CompletedTask
+                : AsyncEnumerable.Empty<AggregateEvent>();
     }
 
     private sealed class EarlierClient : IAggregateClient<Cart>
