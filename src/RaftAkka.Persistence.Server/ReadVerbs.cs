@@ -169,7 +169,7 @@ internal sealed class ReadVerbs(ToolConsole console)
     public static string HeadersColumn(ToolConsole console, VerbRun run, EventHeaders? headers) =>
         headers is null || run.IsJson || !console.OutIsTerminal
             ? ""
-            : $"\theaders: {string.Join(", ", headers.Select(one => Columns($"{one.Key}={one.Value}")))}";
+            : $"\theaders: {Columns(JsonSerializer.SerializeToUtf8Bytes(headers, RawRecord.Json))}";
 
     /// <summary>The white space behind a typed value only matters to its reader.</summary>
     public static byte[] Shown(int serializer, byte[] payload) =>

@@ -20,7 +20,7 @@ namespace RaftAkka.Persistence.Moving;
 internal abstract record RawRecord
 {
     // Strict: a missing, unknown, repeated or null member is an error.
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerOptions.Strict)
+    public static readonly JsonSerializerOptions Json = new(JsonSerializerOptions.Strict)
     {
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
         AllowOutOfOrderMetadataProperties = true,
