@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
 using RaftAkka.Hocon;
@@ -145,9 +146,28 @@ public sealed class JournalTestKit : IExtension
     /// <exception cref="ArgumentException">An event or its id is missing.</exception>
     /// <exception cref="InvalidOperationException">The system has started no view.</exception>
     /// <exception cref="KeyNotFoundException">The system has started no view of this name.</exception>
-    public async Task CheckViewAsync(
+    public Task CheckViewAsync(
         string name, IEnumerable<(string PersistenceId, object Event)> events,
-        CancellationToken cancellationToken = default)
+        CancellationToken cancellationToken = default) =>
+        CheckGivenAsync(
+            name, events?.Select(one => new GivenEvent(one.PersistenceId, one.Event, Headers: null)),
+            cancellationToken);
+
+    /// <summary>Checks a view that reads headers. Give each event an <c>EventHeaders</c>, or null.</summary>
+    /// <inheritdoc
+    ///     cref="CheckViewAsync(string, IEnumerable{ValueTuple{string, object}}, CancellationToken)"/>
+    [OverloadResolutionPriority(-1)]   // A released call with an empty list must keep its overload.
+    public Task CheckViewAsync(
+        string name,
+        IEnumerable<(string PersistenceId, object Event, IReadOnlyDictionary<string, string>? Headers)>
+            events,
+        CancellationToken cancellationToken = default) =>
+        CheckGivenAsync(
+            name, events?.Select(one => new GivenEvent(one.PersistenceId, one.Event, one.Headers)),
+            cancellationToken);
+
+    private async Task CheckGivenAsync(
+        string name, IEnumerable<GivenEvent>? events, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(name);
         ArgumentNullException.ThrowIfNull(events);

@@ -1,7 +1,7 @@
 namespace RaftAkka.TestKit;
 
 /// <summary>
-/// A view has failed <see cref="JournalTestKit.CheckViewAsync"/>. The message shows the rows that differ, or
+/// A view has failed <c>JournalTestKit.CheckViewAsync</c>. The message shows the rows that differ, or
 /// says why none were compared.
 /// </summary>
 public sealed class ViewCheckException : Exception

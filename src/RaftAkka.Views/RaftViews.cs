@@ -180,8 +180,7 @@ public sealed class RaftViews : IExtension
             views.WaitForEndAsync(name, timeout: null, token);
 
         public Task<string?> FindProblemAsync(
-            string name, IReadOnlyList<(string PersistenceId, object Event)> events, DateTimeOffset start,
-            CancellationToken token)
+            string name, IReadOnlyList<GivenEvent> events, DateTimeOffset start, CancellationToken token)
         {
             var plan = views.Find(name).Plan;
             return new DivisionCheck(plan, new GivenEvents(plan, events, start)).FindProblemAsync(token);

@@ -1,8 +1,10 @@
 using System.Text;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence.AkkaInternals;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
+using RaftAkka.Persistence.Headers;
 using RaftAkka.Views.Following;
 
 namespace RaftAkka.Views.Checking;
@@ -13,15 +15,15 @@ internal sealed class GivenEvents : IEventSource
     /// <param name="plan">The view that reads them.</param>
     /// <param name="events">They get the offsets from 1 on.</param>
     /// <param name="start">The time of the first event. The others follow a millisecond apart.</param>
-    public GivenEvents(
-        ViewPlan plan, IEnumerable<(string PersistenceId, object Event)> events, DateTimeOffset start)
+    public GivenEvents(ViewPlan plan, IEnumerable<GivenEvent> events, DateTimeOffset start)
     {
         var sequenceNrs = new Dictionary<string, long>(StringComparer.Ordinal);
         var selected = new List<PendingEvent>();
-        foreach (var (index, (id, value)) in events.Index())
+        foreach (var (index, given) in events.Index())
         {
+            var id = given.PersistenceId;
             sequenceNrs[id] = sequenceNrs.GetValueOrDefault(id) + 1;
-            var record = Encode(plan.Types, id, sequenceNrs[id], value, start.AddMilliseconds(index));
+            var record = Encode(plan.Types, given, sequenceNrs[id], start.AddMilliseconds(index));
             if (plan.Selection.Reads(record)) selected.Add(new PendingEvent(index + 1, record));
         }
 
@@ -36,14 +38,16 @@ internal sealed class GivenEvents : IEventSource
     public Task<bool> HasErasedAsync(CancellationToken stop) => Task.FromResult(false);
 
     private static byte[] Encode(
-        EventTypeFilter types, string id, long sequenceNr, object value, DateTimeOffset time)
+        EventTypeFilter types, GivenEvent given, long sequenceNr, DateTimeOffset time)
     {
+        var (id, value, headers) = given;
         var adapter = types.Adapters.Get(value.GetType());
         var stored = PersistentEvents.Create(
             adapter.ToJournal(value), sequenceNr, id, adapter.Manifest(value), writer: "");
         using var record = new Packer();
         record.Bytes(Encoding.UTF8.GetBytes(id));
-        new EventEncoder(types.Payloads, () => time).Write(record, [stored]);
+        new EventEncoder(types.Payloads, () => time)
+            .Write(record, [stored], headers is null ? [] : HeaderCodec.Encode(new(headers)));
         return record.ToArray();
     }
 }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence.Query;
+using RaftAkka.Persistence.Headers;
 using RaftAkka.TestKit;
 using RaftAkka.Views;
 
@@ -77,6 +78,19 @@ public sealed class ViewCheckTests(PantryViews pantry) : IClassFixture<PantryVie
     }
 
     [Fact]
+    public async Task Each_event_has_the_headers_that_the_test_gives_it()
+    {
+        var name = await pantry.StartAsync(typeof(SumBook), handler: typeof(Witness));
+
+        await pantry.Kit.CheckViewAsync(
+            name,
+            [(name, new Booked(5), new EventHeaders { ["by"] = " by ann" }), (name, new Booked(7), null)]);
+
+        Assert.Equal(["5 is event 1 at offset 1 by ann", "7 is event 2 at offset 2"], pantry.Seen.Distinct());
+        await Assert.ThrowsAsync<ViewCheckException>(() => pantry.Kit.CheckViewAsync(name, []));
+    }
+
+    [Fact]
     public async Task A_wrong_name_a_missing_event_and_events_of_other_types_are_refused()
     {
         var name = await pantry.StartAsync(
@@ -92,7 +106,8 @@ public sealed class ViewCheckTests(PantryViews pantry) : IClassFixture<PantryVie
         public Task HandleAsync(EventEnvelope envelope, SumBook rows, CancellationToken cancellationToken)
         {
             var (amount, offset) = (((Booked)envelope.Event).Amount, ((Sequence)envelope.Offset).Value);
-            Bookkeeping.Of(system).Seen.Add($"{amount} is event {envelope.SequenceNr} at offset {offset}");
+            Bookkeeping.Of(system).Seen.Add(
+                $"{amount} is event {envelope.SequenceNr} at offset {offset}{envelope.GetHeaders()["by"]}");
             return Task.CompletedTask;
         }
     }

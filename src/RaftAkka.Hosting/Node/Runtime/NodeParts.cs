@@ -53,6 +53,9 @@ internal interface IViewWork : INodePart
     /// <summary>Builds a view from some events in several divisions, and compares the rows.</summary>
     /// <returns>The message for the test; null if all builds have the same rows.</returns>
     Task<string?> FindProblemAsync(
-        string name, IReadOnlyList<(string PersistenceId, object Event)> events, DateTimeOffset start,
-        CancellationToken token);
+        string name, IReadOnlyList<GivenEvent> events, DateTimeOffset start, CancellationToken token);
 }
+
+/// <summary>An event with which a test checks a view.</summary>
+internal sealed record GivenEvent(
+    string PersistenceId, object Event, IReadOnlyDictionary<string, string>? Headers);
