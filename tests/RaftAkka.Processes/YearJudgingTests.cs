@@ -99,6 +99,17 @@ public sealed class YearJudgingTests
     }
 
     [Fact]
+    public void A_request_to_the_release_with_headers_must_leave_them_in_its_events_and_its_message()
+    {
+        _book.HeadersSince = Noon.AddSeconds(1);
+        var shop = Shop(Paid, Open);
+
+        Assert.Empty(Faults(shop with { Sales = shop.Sales with { Signed = 1, Passed = 1 } }));
+        AssertFault("The projection", shop with { Sales = shop.Sales with { Signed = 1 } });
+        AssertFault("The projection", shop with { Sales = shop.Sales with { Passed = 1 } });
+    }
+
+    [Fact]
     public void A_payment_that_counts_twice_is_a_fault()
     {
         var shop = Shop(Paid, Open);

@@ -59,6 +59,25 @@ change_state() {
   edit "$app/Customer.cs" 'state.Spent + bought.Amount)' 'state.Spent + bought.Amount, state.Points + (bought.Amount / 10))'
 }
 
+# Each command gets the id in its route as a header. The projection counts the events that have the right one,
+# also those of a customer, which only a message can have brought there.
+add_headers() {
+  local app=$1
+  edit "$app/Program.cs" 'var app = builder.Build();' 'builder.Services.AddHttpContextAccessor().AddEventHeaders(root => new()
+{
+    ["order"] = root.GetRequiredService<IHttpContextAccessor>().HttpContext?.GetRouteValue("id") as string,
+});
+var app = builder.Build();'
+  edit "$app/Audit.cs" 'namespace Shop;' $'using RaftAkka.Persistence.Headers;\n\nnamespace Shop;'
+  edit "$app/Audit.cs" 'return Task.CompletedTask;' 'var order = envelope.GetHeaders()["order"];
+        if (envelope.Event is OrderPlaced && envelope.PersistenceId == $"order-{order}") context.Add("signed", 1);
+        if (envelope.Event is Bought && order is not null) context.Add("passed", int.Parse(order[1..]));
+        return Task.CompletedTask;'
+  edit "$app/Audit.cs" 'Paid = await' 'Signed = await projections.GetTotalAsync("sales", "signed"),
+                Passed = await projections.GetTotalAsync("sales", "passed"),
+                Paid = await'
+}
+
 # publish FOLDER NUMBER. The year starts a hundred processes, so it pays to precompile them.
 publish() {
   NUGET_PACKAGES=$work/nuget typed dotnet publish "$1/Shop/app" -v q --use-current-runtime -p:PublishReadyToRun=true \
@@ -122,11 +141,11 @@ build_new() {
   change_state "$app"
   publish "$new" 7
 
-  # 8: the present template with those three changes. Its aggregates take over from the entities.
+  # 8: the present template with those three changes and headers. Its aggregates take over from the entities.
   rm "$app"/*.cs
   cp "$new"/aggregates/*.cs "$app"
   add_audit "$app" $');\n\n// Events are stored under the name'
-  for change in change_event change_view change_state; do $change "$app"; done
+  for change in change_event change_view change_state add_headers; do $change "$app"; done
   publish "$new" 8
   rm -r "$app"/{bin,obj}
 }

@@ -36,6 +36,8 @@ internal sealed record BookedOrder(string Id, int Amount, string? Customer, Book
 
     public bool IsErased { get; set; }
 
+    public int Number => int.Parse(Id.AsSpan(1), provider: null);
+
     /// <summary>How wrong a server's clock was while the order could be open.</summary>
     public TimeSpan ClockError { get; set; }
 }
@@ -59,6 +61,9 @@ internal sealed class OrderBook
 
     /// <summary>Whether a step has deployed the release that adds them, so that they must show.</summary>
     public bool CustomersHavePoints { get; set; }
+
+    /// <summary>Requests that were sent after this moment have headers; null before that release.</summary>
+    public DateTime? HeadersSince { get; set; }
 
     public string[] Customers => [.. Orders.Select(order => order.Customer).OfType<string>().Distinct()];
 

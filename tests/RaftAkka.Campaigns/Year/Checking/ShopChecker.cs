@@ -104,8 +104,12 @@ internal sealed class ShopChecker(OrderBook book, ShopState seen)
 
     private IEnumerable<string> FaultsOfSales()
     {
-        var expected =
-            new SeenSales(_orders.Count(WasPlaced), _orders.Where(WasPaid).Sum(order => order.Amount));
+        var (placed, paid) = (_orders.Where(WasPlaced).ToList(), _orders.Where(WasPaid).ToList());
+        var expected = new SeenSales(
+            placed.Count, paid.Sum(order => order.Amount),
+            Signed: placed.Count(order => order.Placing.Sent > book.HeadersSince),
+            Passed: paid.Where(order => order.Customer is not null && order.Payment?.Sent > book.HeadersSince)
+                .Sum(order => order.Number));
         if (seen.Sales != expected) yield return $"The projection has {seen.Sales}, and not {expected}.";
     }
 

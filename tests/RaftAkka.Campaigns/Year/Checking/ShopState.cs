@@ -11,7 +11,11 @@ internal sealed record SeenRow(string Id, SeenStatus Status, int Amount, string?
 /// <summary>A customer's state. It has points from release 7 on.</summary>
 internal sealed record SeenCustomer(int PaidOrders, long Spent, long? Points = null);
 
-internal sealed record SeenSales(decimal Placed, decimal Paid);
+/// <param name="Placed">The number of orders.</param>
+/// <param name="Paid">The sum of their payments.</param>
+/// <param name="Signed">The orders whose first event has their id as a header.</param>
+/// <param name="Passed">The sum of the orders' numbers in the headers of the customers' events.</param>
+internal sealed record SeenSales(decimal Placed, decimal Paid, decimal Signed = 0, decimal Passed = 0);
 
 internal sealed record SeenReminder(string Recipient, DateTime Due);
 

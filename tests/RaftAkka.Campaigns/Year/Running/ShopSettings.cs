@@ -14,20 +14,24 @@ internal static class ShopSettings
         }
         """;
 
-    public static string OfServer(ShopMachine machine, IEnumerable<ShopMachine> servers) => $$"""
+    public static string OfServer(IEnumerable<ShopMachine> servers) => $$"""
         raft {
           servers = [{{string.Join(", ", servers.Select(server => $"\"{server.RaftAddress}\""))}}]
           healing.replace-empty = on
-          tls {
-            enabled = on
-            certificate = "{{machine.Etc}}/instance.pem"
-            key = "{{machine.Etc}}/instance.key"
-            authorities = ["{{machine.Etc}}/ca.pem"]
-            access = [
-              { names = ["CN=shop*"], roles = [peer, read, write, admin] }
-              { names = ["CN=operator"], roles = [read, write, admin] }
-            ]
-          }
+        }
+
+        """;
+
+    public static string OfCertificates(ShopMachine machine) => $$"""
+        raft.tls {
+          enabled = on
+          certificate = "{{machine.Etc}}/instance.pem"
+          key = "{{machine.Etc}}/instance.key"
+          authorities = ["{{machine.Etc}}/ca.pem"]
+          access = [
+            { names = ["CN=shop*"], roles = [peer, read, write, admin] }
+            { names = ["CN=operator"], roles = [read, write, admin] }
+          ]
         }
         """;
 }

@@ -14,6 +14,8 @@ internal sealed class ShopSite : IAsyncDisposable
     /// <summary>The release with the present template's code, which has a private port.</summary>
     public const int PresentTemplate = 8;
 
+    private const string SecretVariable = "RaftCluster__Secret";
+
     // Longer than the template's, so that users see its answer.
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(40);
 
@@ -61,6 +63,9 @@ internal sealed class ShopSite : IAsyncDisposable
     /// <summary>The one instance that the present step has killed, while the others must serve.</summary>
     public ShopMachine? LostInstance { get; set; }
 
+    /// <summary>The list of secrets from the next start on; null while the site has certificates.</summary>
+    public string? Secret => Variables.GetValueOrDefault(SecretVariable);
+
     public OrderBook Book { get; } = new();
 
     public ShopLoad Load { get; }
@@ -73,10 +78,19 @@ internal sealed class ShopSite : IAsyncDisposable
         Variables[variable] = value;
     }
 
+    /// <summary>The operator has the list at once, and each instance from its next start on.</summary>
+    public void SetSecret(string list)
+    {
+        Variables[SecretVariable] = list;
+        File.WriteAllText(ShopSettings.OperatorFile, $"raft.secret = \"{list}\"");
+    }
+
     public void Start(ShopMachine machine)
     {
         Say($"$ start {machine.Name} with release {Release}");
-        File.WriteAllText(Path.Combine(machine.Etc, "node.conf"), ShopSettings.OfServer(machine, Servers));
+        File.WriteAllText(
+            Path.Combine(machine.Etc, "node.conf"),
+            ShopSettings.OfServer(Servers) + (Secret is null ? ShopSettings.OfCertificates(machine) : ""));
         var release = Path.Combine(_build, "releases", $"{Release}");
 
         // The year's certificates protect only Raft's port, as they did at its first start.

@@ -15,12 +15,22 @@ internal static class FirstStart
         await TypeAsync("raftakka", "cert", "client", "operator");
         await File.WriteAllTextAsync(ShopSettings.OperatorFile, ShopSettings.OfOperator);
         foreach (var machine in site.Servers) await SetUpAsync(machine);
+        if (site.Release == ReleaseSteps.Last) await AdoptSecretAndHeadersAsync(site);
 
         site.Health.Excuse(ProblemTexts.NoBackupYet);
         await site.StartAsync(site.Servers);
         site.Set("RaftCluster__AutoInitialize", "false");
         await site.Health.AwaitHealthyAsync();
     }
+
+    /// <summary>The last release has both. No instance may run meanwhile.</summary>
+    public static async Task AdoptSecretAndHeadersAsync(ShopSite site)
+    {
+        site.SetSecret(await NewSecretAsync());
+        site.Book.HeadersSince = DateTime.UtcNow;
+    }
+
+    public static async Task<string> NewSecretAsync() => (await TypeAsync("raftakka", "secret")).Trim();
 
     public static async Task SetUpAsync(ShopMachine machine)
     {

@@ -60,6 +60,7 @@ internal static class ReleaseSteps
     {
         await Task.WhenAll(site.Servers.Select(server => server.StopAsync()));
         site.Release++;
+        await FirstStart.AdoptSecretAndHeadersAsync(site);
         site.Health.Excuse(ProblemTexts.ProjectionStarts);
         await site.StartAsync(site.Servers);
     }

@@ -12,7 +12,7 @@ internal static class UpkeepSteps
     [
         new("erase-orders", EraseOrdersAsync) { IsPlanned = true },
         new("erase-customer", EraseCustomerAsync) { IsPlanned = true, Needs = ReleaseSteps.WithCustomers },
-        new("renew-certificates", RenewCertificatesAsync) { IsPlanned = true },
+        new("renew-credentials", RenewCredentialsAsync) { IsPlanned = true },
         new("five-servers", FiveServersAsync) { IsPlanned = true },
     ];
 
@@ -57,8 +57,21 @@ internal static class UpkeepSteps
         Say($"no file of a server has {name} any more");
     }
 
+    private static Task RenewCredentialsAsync(ShopSite site, Random random) =>
+        site.Secret is { } old ? RotateSecretAsync(site, old) : RenewCertificatesAsync(site);
+
+    private static async Task RotateSecretAsync(ShopSite site, string old)
+    {
+        var next = await FirstStart.NewSecretAsync();
+        foreach (var list in new[] { $"{old},{next}", $"{next},{old}", next })
+        {
+            site.SetSecret(list);
+            await site.RollAsync(site.Servers);
+        }
+    }
+
     // A year cannot pass, so the machines first get certificates that are almost a year old.
-    private static async Task RenewCertificatesAsync(ShopSite site, Random random)
+    private static async Task RenewCertificatesAsync(ShopSite site)
     {
         site.Health.Excuse(ProblemTexts.CertificateExpires);
         foreach (var server in site.Servers)
