@@ -52,7 +52,9 @@ internal sealed class EarlierQuery(EngineServices services, string id, long vers
                 _lastReason = Outcome.ReasonOf(e);
             }
 
-            await Task.Delay(RetryDelay, services.Scheduler.Clock, stop).ConfigureAwait(false);
+            // A canceled delay would continue on the thread pool, and race there with the end of the call.
+            await Task.Delay(RetryDelay, services.Scheduler.Clock, CancellationToken.None)
+                .ConfigureAwait(false);
         }
     }
 
