@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Text.Json.Nodes;
 using System.Xml.Linq;
 using RaftAkka.Testing.Harness;
 using RaftAkka.Tool.Up;
@@ -40,6 +41,7 @@ public sealed class TemplateTests(PackedFeed feed)
             Assert.Equal(HttpStatusCode.Conflict, (await PlaceAsync(http, "apples", 31)).StatusCode);
             await AssertReasonsArePrivateAsync(http, privatePort);
             Assert.Equal(Paid, await (await PayAsync(http, "apples")).Content.ReadAsStringAsync());
+            await AssertHistoryHasDeadlineAndPaymentAsync(http);
             await AssertErrorsHaveReasonsAsync(http);
             await AssertKeysHaveOneOutcomeAsync(http);
             await AssertBodyIsLimitedAsync(http);
@@ -178,6 +180,17 @@ public sealed class TemplateTests(PackedFeed feed)
             Assert.Equal(status, answer.StatusCode);
             return await answer.Content.ReadAsStringAsync();
         }
+    }
+
+    private static async Task AssertHistoryHasDeadlineAndPaymentAsync(HttpClient http)
+    {
+        var history = (await http.GetFromJsonAsync<JsonObject>("orders/apples/history"))!;
+
+        var events = history["events"]!.AsArray();
+        Assert.Equal(["1 Placed", "2 Paid"], events.Select(one => $"{one!["version"]} {one["name"]}"));
+        var left = (DateTimeOffset)events[0]!["event"]!["payBy"]! - (DateTimeOffset)events[0]!["timestamp"]!;
+        Assert.InRange(left, TimeSpan.FromHours(1) - WaitMax, TimeSpan.FromHours(1) + WaitMax);
+        Assert.Equal(Environment.MachineName, $"{history["instance"]}");
     }
 
     private static async Task AssertBodyIsLimitedAsync(HttpClient http)

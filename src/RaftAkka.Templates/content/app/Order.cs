@@ -15,6 +15,7 @@ public abstract record OrderEvent;
 public sealed record Placed(int Amount) : OrderEvent
 {
     public OrderDetails? Details { get; init; }
+    public DateTimeOffset? PayBy { get; init; }
 }
 public sealed record Paid(int Amount) : OrderEvent;
 public sealed record Expired : OrderEvent;
@@ -59,10 +60,11 @@ public sealed class Order : Aggregate<OrderState>
     };
 
     // The journal stores the whole decision, or none of it. Only then does the caller get the answer.
-    private Decision<OrderState> OnPlace(OrderState order, Place place)
+    private Decision<OrderState> OnPlace(OrderState order, Place place, HandlerContext context)
     {
         if (order.Status != OrderStatus.Unknown) return OnPlaceAgain(order, place);
-        return Store(new Placed(place.Amount) { Details = place.Details })
+        var payBy = context.Now + place.PayWithin;
+        return Store(new Placed(place.Amount) { Details = place.Details, PayBy = payBy })
             .ScheduleReminder(Deadline, "expire", place.PayWithin)
             .ThenAnswer(after => after);
     }

@@ -6,7 +6,7 @@ namespace Shop;
 /// <summary>The HTTP routes. Any instance takes any request, and a repetition changes nothing.</summary>
 public static class OrderApi
 {
-    public static void MapOrders(this WebApplication app, TimeSpan payWithin)
+    public static void MapOrders(this WebApplication app, TimeSpan payWithin, string instance)
     {
         app.MapGet("/orders", ListAsync);
 
@@ -21,6 +21,13 @@ public static class OrderApi
         order.MapGet("", GetAsync);
         order.MapGet("/status", async (string id, IAggregateClient<Order> orders) =>
             (await orders.QueryAsync(id, new GetState())).Status);
+        order.MapGet("/history", async (string id, IAggregateClient<Order> orders) => new
+        {
+            Instance = instance,   // It may be an address in your network. Remove it for public callers.
+            Events = await orders.ReadEventsAsync(id)
+                .Select(one => new { one.Version, one.Timestamp, one.Event.GetType().Name, one.Event })
+                .ToListAsync(),
+        });
         order.MapDelete("", EraseOrderAsync);
 
         var customer = app.MapGroup("/customers/{id}").AddEndpointFilter(RequireIdAsync);

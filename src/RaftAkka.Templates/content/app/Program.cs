@@ -90,7 +90,7 @@ var privatePort = app.ListenOnPrivatePort();
 app.UseStatusCodePages();
 app.Use(HttpErrors.AnswerErrorsAsync);
 app.UseFileServer();
-app.MapOrders(payWithin);
+app.MapOrders(payWithin, instance);
 
 // The load balancer asks /ready. /live checks nothing, because a restart cannot bring back a quorum.
 app.MapHealthChecks("/ready", new() { Predicate = check => check.Name == "raft-cluster" });

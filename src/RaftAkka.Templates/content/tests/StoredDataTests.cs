@@ -13,7 +13,7 @@ public sealed class StoredDataTests : JournalTest
     {
         var details = new OrderDetails("ann", ["apple", "pear"], "A gift");
         new StoredSamples("Samples")
-            .Add("placed", new Placed(30) { Details = details })
+            .Add("placed", new Placed(30) { Details = details, PayBy = DateTimeOffset.UnixEpoch })
             .Add("paid", new Paid(30))
             .Add("expired", new Expired())
             .Add("order-state", new OrderState(OrderStatus.Paid, 30) { Details = details })
