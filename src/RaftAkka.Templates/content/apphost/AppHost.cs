@@ -16,7 +16,7 @@ for (var number = 1; number <= servers.Length; number++)
         .WithHttpEndpoint(port: 5000 + number)
         .WithHttpHealthCheck("/ready")
         .WithEnvironment("OTEL_METRIC_EXPORT_INTERVAL", "2000")   // Milliseconds. The default is a minute.
-        .WithEnvironment("PrivatePort", $"{5100 + number}")
+        .WithEnvironment("PrivatePort", "510" + number)
         .WithEnvironment("RaftCluster__Secret", secret)
         .WithEnvironment("RaftCluster__Servers", string.Join(',', servers))
         .WithEnvironment("RaftCluster__Address", servers[number - 1])
