@@ -41,11 +41,12 @@ check_unit() {
 }
 
 # contain N HOSTNAME VOLUME [VARIABLE=VALUE] COMMAND...
+# Engines and systemd always set HOME. .NET's TLS needs that name, but not the folder.
 contain() {
   install -d -m 700 -o 1654 "$work/$3/raftakka"
   ip netns exec "n$1" unshare --uts \
     sh -ec 'hostname "$1"; shift; mount --bind "$0" /var/lib; mount -o remount,bind,ro /; cd /; exec "$@"' "$work/$3" "$2" \
-    setpriv --reuid 1654 --regid 1654 --clear-groups --no-new-privs env -u HOME -u TMPDIR "${@:4}" >>"$work/$3.log" 2>&1 &
+    setpriv --reuid 1654 --regid 1654 --clear-groups --no-new-privs env -u TMPDIR HOME=/nonexistent "${@:4}" >>"$work/$3.log" 2>&1 &
   nodes[$1]=$!
 }
 
