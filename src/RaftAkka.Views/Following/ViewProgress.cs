@@ -23,7 +23,11 @@ internal sealed class ViewProgress(ViewPlan plan)
 
     public long PurgedThrough => _now.PurgedThrough;
 
-    public TimeSpan Lag => _now.PendingTicks is { } ticks
+    /// <summary>
+    /// The age of the next event. A view that cannot run may not know that event, so its lag is then the age
+    /// of its failure.
+    /// </summary>
+    public TimeSpan Lag => _now is var now && (now.PendingTicks ?? now.StoppedTicks) is { } ticks
         ? TimeSpan.FromTicks(Math.Max(plan.Clock.GetUtcNow().UtcTicks - ticks, 1))
         : TimeSpan.Zero;
 
@@ -53,7 +57,9 @@ internal sealed class ViewProgress(ViewPlan plan)
     /// <summary>The view begins another file, or has none.</summary>
     /// <remarks>The journal hears of it at once: its last report may say that this copy can answer.</remarks>
     public void Restart(long offset) =>
-        Set(new Snapshot { Offset = offset, Failure = _now.Failure }, isUrgent: true);
+        Set(
+            new Snapshot { Offset = offset, Failure = _now.Failure, StoppedTicks = _now.StoppedTicks },
+            isUrgent: true);
 
     public void OnAsking() => Set(_now with { AskedAt = _now.AskedAt ?? plan.Clock.GetTimestamp() });
 
@@ -71,6 +77,7 @@ internal sealed class ViewProgress(ViewPlan plan)
             Offset = offset,
             IsBuilt = IsBuilt || isAtEnd,
             PendingTicks = isAtEnd ? null : _now.PendingTicks,
+            StoppedTicks = isAtEnd ? null : _now.StoppedTicks,
         });
     }
 
@@ -83,6 +90,14 @@ internal sealed class ViewProgress(ViewPlan plan)
     {
         WasBuilt |= hasBuiltFile;
         Set(_now with { IsBuilt = IsBuilt || hasBuiltFile, Failure = sentence });
+    }
+
+    /// <summary>The view cannot run. Its lag grows until it has reached the journal's end again.</summary>
+    /// <returns>Whether the sentence is news.</returns>
+    public bool OnStopped(string sentence)
+    {
+        Set(_now with { StoppedTicks = _now.StoppedTicks ?? plan.Clock.GetUtcNow().UtcTicks });
+        return SetFailure(sentence);
     }
 
     public void OnPurged(long through) => Set(_now with { PurgedThrough = through });
@@ -117,6 +132,8 @@ internal sealed class ViewProgress(ViewPlan plan)
         public long LastOffset { get; init; }
 
         public long? PendingTicks { get; init; }
+
+        public long? StoppedTicks { get; init; }
 
         public long? AskedAt { get; init; }
 

@@ -230,7 +230,7 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         // No purge needs to wait for a copy that has nothing.
         if (_file is null && _reporter.Folder is { HasFiles: false } && !_dropped.Exists(file => file.IsOpen))
             progress.OnPurged(long.MaxValue);
-        if (progress.SetFailure($"It cannot run, and waits: {ProjectionText.Of(error)}."))
+        if (progress.OnStopped($"It cannot run, and waits: {ProjectionText.Of(error)}."))
             plan.Log.Error(
                 LogId.ViewCannotRun, ProjectionText.ForLog(error), "The view {0} cannot run, and waits: {1}",
                 plan.Name, ProjectionText.MessageOf(error));

@@ -68,6 +68,28 @@ public sealed class ViewMishapTests : IDisposable
     }
 
     [Fact]
+    public async Task A_view_that_cannot_run_has_a_growing_lag_until_it_has_caught_up()
+    {
+        await using var copy = Copy();
+        await copy.BookAsync("a", 1);
+        using (LockFolder())
+        {
+            await copy.Start().FailsWithAsync("It cannot lock");
+            var first = Lag();
+            Assert.NotEqual(TimeSpan.Zero, first);
+
+            // Several further attempts fail meanwhile, and none begins the lag anew.
+            await Testing.Within.Eventually(
+                "the lag grows", () => Lag() > first + (4 * LedgerCopy.Options.MaxBackoff));
+        }
+
+        await copy.ShowAsync();
+        Assert.Equal(TimeSpan.Zero, Lag());
+
+        TimeSpan Lag() => copy.Views.GetStatus(LedgerCopy.Name).Lag;
+    }
+
+    [Fact]
     public async Task A_query_ends_a_long_back_off()
     {
         await using var copy = Copy();
