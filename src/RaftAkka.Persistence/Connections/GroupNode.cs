@@ -7,6 +7,7 @@ using RaftAkka.Hosting.Systems;
 using RaftAkka.Hosts;
 using RaftAkka.Memory;
 using RaftAkka.Protocol;
+using RaftAkka.Settings;
 using RaftAkka.Tls;
 
 namespace RaftAkka.Persistence.Connections;
@@ -25,7 +26,7 @@ internal sealed class GroupNode
     public GroupNode(
         ActorSystem application, GroupPlan plan, Func<IStateMachine> machine, MemoryShare? memory = null)
     {
-        (_plan, _owner) = (plan, HostOwner.Of(application));
+        (_plan, _owner) = (plan, JournalAdvice.For(HostOwner.Of(application)));
         Client = new RaftClient(plan.Client.Settings.Timeout) { BeginsTrace = TraceRoots.Contains };
         if (Inspection.IsRunning && !plan.RunsInInspection) return;
 
@@ -40,6 +41,7 @@ internal sealed class GroupNode
                 Memory = memory,
                 OnEvent = plan.IsEmbedded ? OnEmbeddedEvent : EmbeddedAddress.OnNodeEvent,
             }.Run();
+            Server.Health.Reword = JournalAdvice.In;
         }
 
         try
@@ -61,6 +63,8 @@ internal sealed class GroupNode
     }
 
     public RaftClient Client { get; }
+
+    public RaftClientSettings ClientSettings => _plan.Client.Settings;
 
     /// <summary>The server in this process; null if there is none.</summary>
     public HostedGroup? Server { get; }

@@ -1,4 +1,6 @@
 using System.Text.RegularExpressions;
+using RaftAkka.Hosts;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Persistence.Connections;
 
@@ -13,7 +15,12 @@ internal static partial class JournalAdvice
     /// <summary>The text with that tool in each command that it has.</summary>
     public static string In(string text) => SharedCommand().Replace(text, Tool);
 
+    /// <summary>An application whose log gets that tool's name in the advice of its servers.</summary>
+    public static HostOwner For(HostOwner owner) =>
+        owner with { Log = logged => owner.Log(LogIds.Reworded(logged, In)) };
+
     [GeneratedRegex(
-        @"(?<=')raftakka(?= (?:backup|cert|init|inspect|member|recover|repair|restore|status|verify)\b)")]
+        "(?<=')raftakka(?= (?:backups?|cert|init|inspect|member|recover|repair|restore|snapshot|status"
+        + @"|verify)\b)")]
     private static partial Regex SharedCommand();
 }

@@ -37,9 +37,13 @@ internal sealed class GroupHealth(RaftHost host, GroupName group)
     /// <summary>Tells whether the application has stopped the server.</summary>
     public required Func<bool> IsStopped { get; init; }
 
+    /// <summary>Changes the texts of its problems, as to name another tool in their advice.</summary>
+    public Func<string, string> Reword { get; set; } = text => text;
+
     /// <summary>Why the server does not run; null if it does.</summary>
     public Problem? Outage =>
-        Failure() is { } failure ? new(Down, ProblemSeverity.Failed, $"it has failed: {failure.Message}")
+        Failure() is { } failure
+            ? new(Down, ProblemSeverity.Failed, Reword($"it has failed: {failure.Message}"))
         : IsStopped() ? Down.NotReady("the application has stopped it")
         : null;
 
@@ -90,7 +94,8 @@ internal sealed class GroupHealth(RaftHost host, GroupName group)
         var answer = Outage is null
             ? await AskAsync(new AskProblems(), timeout, stop).ConfigureAwait(false)
             : null;
-        return [.. host.ProblemsOf(group.Value), .. answer as Problem[] ?? []];
+        var problems = host.ProblemsOf(group.Value).Concat(answer as Problem[] ?? []);
+        return [.. problems.Select(problem => problem with { Text = Reword(problem.Text) })];
     }
 
     /// <summary>
