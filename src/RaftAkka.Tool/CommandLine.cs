@@ -166,6 +166,6 @@ internal sealed class CommandLine
     {
         // The help option is recursive: verbs use that of the root command.
         var help = _root.Options.OfType<HelpOption>().Single();
-        help.Action = new HelpWithExamples((HelpAction)help.Action!, examples);
+        help.Action = new HelpWithExamples((HelpAction)help.Action!, examples, _console.OutIsTerminal);
     }
 }

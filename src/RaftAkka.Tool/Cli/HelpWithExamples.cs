@@ -6,8 +6,9 @@ namespace RaftAkka.Tool.Cli;
 
 /// <summary>
 /// The standard help text, followed by the verb's examples. A list of commands has only the start of their descriptions.
+/// On a terminal, the program's commands are in groups, and a command's exit statuses are a paragraph.
 /// </summary>
-internal sealed class HelpWithExamples(HelpAction usual, IReadOnlyList<string> rootExamples)
+internal sealed class HelpWithExamples(HelpAction usual, IReadOnlyList<string> rootExamples, bool isTerminal)
     : SynchronousCommandLineAction
 {
     public override bool ClearsParseErrors => true;
@@ -16,10 +17,21 @@ internal sealed class HelpWithExamples(HelpAction usual, IReadOnlyList<string> r
     {
         var command = parseResult.CommandResult.Command;
         foreach (var listed in command.Subcommands) listed.Description = Summary(listed.Description ?? "");
+        var grouped = isTerminal && command is RootCommand
+            ? command.Subcommands.Where(one => !one.Hidden).ToList()
+            : [];
+        if (isTerminal)
+            command.Description =
+                command.Description?.Replace(" Exit status", "\n\nExit status", StringComparison.Ordinal);
+
+        // The library's layout cannot be changed, but it leaves out hidden commands.
+        grouped.ForEach(one => one.Hidden = true);
         var status = usual.Invoke(parseResult);
+        grouped.ForEach(one => one.Hidden = false);
         var examples = command is Verb verb ? verb.Examples : rootExamples;
 
         var output = parseResult.InvocationConfiguration.Output;
+        if (grouped is not []) CommandGroups.Write(grouped, output, Math.Min(usual.MaxWidth, 120));
         output.WriteLine(examples.Count == 1 ? "Example:" : "Examples:");
         foreach (var example in examples) output.WriteLine($"  {example}");
         output.WriteLine();
