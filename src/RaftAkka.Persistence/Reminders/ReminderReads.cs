@@ -41,24 +41,36 @@ internal static class ReminderReads
 
     public static List<StoredReminder> Oldest(FindOldestReminder query, IStateReader view)
     {
-        var queues = ReminderTable.FindQueues(view, query.Prefix.Span)
-            .FindAll(queue => queue.First.Time < query.Before);
-        var bytesMax = Math.Clamp(AllSearchedBytesMax / Math.Max(queues.Count, 1), 1, SearchedBytesMax);
         var page = new ReminderPage(view);
-        if (queues.SelectMany(Search).MinBy(row => row.Reminder.Due) is { } oldest) page.Add(oldest);
+        var next = SearchQueues(view, query.Prefix.ToArray(), query.Before).SelectMany(queue => queue.Next);
+        if (next.MinBy(row => row.Reminder.Due) is { } oldest) page.Add(oldest);
         return page.Reminders;
+    }
 
-        IEnumerable<ReminderRow> Search(ReminderQueue queue)
+    /// <summary>
+    /// For each queue, the first reminders whose next attempt is before a time, and whether those are all.
+    /// </summary>
+    public static IEnumerable<(List<ReminderRow> Next, bool IsWhole)> SearchQueues(
+        IStateReader view, byte[] prefix, long before)
+    {
+        var queues = ReminderTable.FindQueues(view, prefix).FindAll(queue => queue.First.Time < before);
+        var bytesMax = Math.Clamp(AllSearchedBytesMax / Math.Max(queues.Count, 1), 1, SearchedBytesMax);
+        return queues.Select(Search);
+
+        (List<ReminderRow>, bool) Search(ReminderQueue queue)
         {
+            var rows = new List<ReminderRow>();
             using var next = view.Scan(
-                ReminderTable.DueKey(queue.Name, queue.First),
-                ReminderTable.DueKey(queue.Name, (query.Before, 0)));
-            for (var bytes = 0; bytes < bytesMax && next.MoveNext();)
+                ReminderTable.DueKey(queue.Name, queue.First), ReminderTable.DueKey(queue.Name, (before, 0)));
+            for (var bytes = 0; next.MoveNext();)
             {
-                var row = ReminderTable.Find(view, next.Value)!;
-                bytes += Math.Max(row.Reminder.Message.Length, RowBytesMin);
-                yield return row;
+                if (bytes >= bytesMax) return (rows, false);
+
+                rows.Add(ReminderTable.Find(view, next.Value)!);
+                bytes += Math.Max(rows[^1].Reminder.Message.Length, RowBytesMin);
             }
+
+            return (rows, true);
         }
     }
 

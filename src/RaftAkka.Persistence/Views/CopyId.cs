@@ -19,6 +19,9 @@ internal readonly record struct CopyId(string Value)
 
     public bool HasServer => Value.Contains(Separator, StringComparison.Ordinal);
 
+    /// <summary>The server's part; null if there is none.</summary>
+    public string? Server => Value.Split(Separator, 2) is [_, var server] ? server : null;
+
     private string RandomPart => Value.Split(Separator)[0];
 
     /// <summary>The id of the same folder beside another server, or beside none.</summary>

@@ -33,6 +33,7 @@ internal static class AnswerCodec
             JournalQuery<PairPage> => new PairPage(bytes),
             JournalQuery<List<StoredReminder>> => StoredReminder.ReadAll(bytes.Span),
             JournalQuery<MessagePage> => DecodeMessages(bytes),
+            JournalQuery<OverdueList> => OverdueList.Decode(bytes.Span),
             PollReminders => new QueueStart(ReplyFrame.Decode(bytes).N1),
             PollErases => DecodeEraseNews(bytes.Span),
             ReadView => DecodeViewPage(bytes),

@@ -112,6 +112,8 @@ internal static class RequestDecoder
         FrameKind.ListMessages => OfMessages(frame),
         FrameKind.ListClaimedOnce =>
             new ListClaimedOnce(frame.Name, Since: frame.N1, Before: frame.N2, From: frame.Data),
+        FrameKind.ListOverdue =>
+            new ListOverdue(DueBefore: frame.N1, AttemptsMin: frame.N2, Before: frame.N3),
         FrameKind.PollReminders => new PollReminders(frame.Name, KnownFirst: frame.N1),
         FrameKind.FindOldestReminder => new FindOldestReminder(frame.Name, Before: frame.N1),
         _ => null,

@@ -151,6 +151,12 @@ internal static class RequestEncoder
             N2 = list.Before,
             Data = list.From,
         },
+        ListOverdue list => OfId(FrameKind.ListOverdue, default) with
+        {
+            N1 = list.DueBefore,
+            N2 = list.AttemptsMin,
+            N3 = list.Before,
+        },
         PollReminders poll => OfId(FrameKind.PollReminders, poll.Queue) with { N1 = poll.KnownFirst },
         FindOldestReminder find => OfId(FrameKind.FindOldestReminder, find.Prefix) with { N1 = find.Before },
         _ => null,

@@ -73,6 +73,7 @@ internal enum FrameKind
     ImportKeys = 100,
     ListMessages = 101,
     ListClaimedOnce = 102,
+    ListOverdue = 110,
 
     AdoptHeaders = 112,
     ReadUseOfHeaders = 113,

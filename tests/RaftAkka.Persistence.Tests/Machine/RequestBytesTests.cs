@@ -134,6 +134,7 @@ public sealed class RequestBytesTests
         (new ImportKeys(Data), "4A06 6402 00 0000000000 DD"),
         (new ListMessages(N, Recipient: N, CountMax: 1, From: Data), "4A06 6500 016E 0100000000 016E DD"),
         (new ListClaimedOnce(N, Since: 1, Before: 2, From: Data), "4A06 6600 016E 0102000000 DD"),
+        (new ListOverdue(DueBefore: 1, AttemptsMin: 2, Before: 3), "4A06 6E00 00 0102030000"),
         (new StoreDecisionsWithHeaders(new StoreDecisions(N, 1, 2, Data) { KnownOffset = 3, Retention = 4 }),
             "4A07 6000 016E 0102030400 DD"),
         (new AdoptHeaders(), "4A07 7000 00 0000000000"),

@@ -1,0 +1,125 @@
+using System.Text;
+using RaftAkka.Client;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.Wire;
+
+namespace RaftAkka.Persistence.Queries;
+
+/// <summary>What a journal knows of its application's work. It has ids and the texts of exceptions.</summary>
+/// <param name="At">The time by the reader's clock.</param>
+/// <param name="Overdue">The overdue messages and reminders.</param>
+/// <param name="Projections">All projections.</param>
+/// <param name="Views">The last report of each copy of each view.</param>
+internal sealed record JournalSurvey(
+    DateTimeOffset At, OverdueList Overdue, IReadOnlyList<ProjectionStatus> Projections,
+    IReadOnlyList<ListedCopy> Views)
+{
+    /// <summary>What the reader's role may not list, such as <c>views</c>.</summary>
+    public IReadOnlyList<string> Refused { get; init; } = [];
+
+    /// <summary>Sentences about what the survey may have missed. None of them is a problem.</summary>
+    public IEnumerable<string> Limits()
+    {
+        if (Refused is not [])
+            yield return $"This certificate may not list all {string.Join(", ", Refused)}, so their problems "
+                + "may be missing. That takes the role 'read' without 'keys'.";
+        if (!Overdue.IsComplete && !Refused.Contains(JournalSurveyor.Reminders))
+            yield return "Only the next messages and reminders were searched, so more may be overdue.";
+    }
+}
+
+/// <summary>Reads a <see cref="JournalSurvey"/>, with bounded work. Make one call at a time.</summary>
+internal sealed class JournalSurveyor(JournalClient journal, TimeProvider clock)
+{
+    public const string Reminders = "reminders";
+
+    /// <summary>As for the health check of reminders, and as the default of <c>MaxLag</c>.</summary>
+    public static readonly TimeSpan LatenessMax = TimeSpan.FromMinutes(1);
+
+    // A fail-over explains a second attempt.
+    private const int AttemptsMin = 3;
+
+    // Servers log what they refuse, so a refused query is not repeated for this time.
+    private static readonly TimeSpan RefusalMemory = TimeSpan.FromMinutes(10);
+
+    private readonly Dictionary<string, long> _forbiddenAt = [];
+    private long? _unknownAt;
+
+    /// <summary>The queues that a role which is limited to some names may search.</summary>
+    public Func<string[]> OwnQueues { get; init; } = () => [];
+
+    /// <summary>No next attempt of a reminder is further ahead; null if that is unknown.</summary>
+    public TimeSpan? MaxBackoff { get; init; }
+
+    /// <summary>Whether a failure of <see cref="ReadAsync"/> is one of the journal or the network.</summary>
+    public static bool IsFailure(Exception e) =>
+        e is RaftClientException or OperationCanceledException or InvalidOperationException
+            or InvalidDataException;
+
+    public async Task<JournalSurvey> ReadAsync(DateTimeOffset now, CancellationToken token)
+    {
+        var end = MaxBackoff is { } backoff ? (Int128)now.UtcTicks + backoff.Ticks + 1 : Int128.MaxValue;
+        var query = new ListOverdue(
+            (now - LatenessMax).UtcTicks, AttemptsMin, (long)Int128.Min(end, StoredReminder.TicksMax));
+        var refused = new List<string>();
+        var overdue = await TryAsync(Reminders, refused, () => ListOverdueAsync(query, token))
+            .ConfigureAwait(false);
+        overdue ??= await TryAsync("own", refused: [], () => FindOldestAsync(OwnQueues(), query, token))
+            .ConfigureAwait(false);
+        var client = new ProjectionClient(() => journal);
+        var projections = await TryAsync("projections", refused, () => client.ListAsync(token))
+            .ConfigureAwait(false);
+        var views = await TryAsync("views", refused, () => journal.ListViewsAsync(token))
+            .ConfigureAwait(false);
+        return new JournalSurvey(now, overdue ?? new([], false), projections ?? [], views?.Copies ?? [])
+        {
+            Refused = refused,
+        };
+    }
+
+    private bool IsRecent(long? time) => time is { } then && clock.GetElapsedTime(then) < RefusalMemory;
+
+    private async Task<T?> TryAsync<T>(string what, List<string> refused, Func<Task<T>> read) where T : class
+    {
+        try
+        {
+            if (!_forbiddenAt.TryGetValue(what, out var then) || !IsRecent(then))
+                return await read().ConfigureAwait(false);
+        }
+        catch (NotPermittedException)
+        {
+            _forbiddenAt[what] = clock.GetTimestamp();
+        }
+
+        refused.Add(what);
+        return null;
+    }
+
+    private async Task<OverdueList> ListOverdueAsync(ListOverdue query, CancellationToken token)
+    {
+        try
+        {
+            if (!IsRecent(_unknownAt)) return await journal.QueryAsync(query, token).ConfigureAwait(false);
+        }
+        catch (QueryFailedException e) when (OldServers.DoNotKnow(e))
+        {
+            _unknownAt = clock.GetTimestamp();
+        }
+
+        // Servers up to 0.7.0 only find the oldest one.
+        return await FindOldestAsync([""], query, token).ConfigureAwait(false);
+    }
+
+    private async Task<OverdueList> FindOldestAsync(
+        string[] prefixes, ListOverdue query, CancellationToken token)
+    {
+        var found = await Task.WhenAll(prefixes.Select(prefix =>
+            journal.FindOldestReminderAsync(Encoding.UTF8.GetBytes(prefix), query.Before, token)))
+            .ConfigureAwait(false);
+        var overdue = found.SelectMany(oldest => oldest ?? []).Where(query.Includes);
+        return new OverdueList(
+            [.. overdue.Select(one => new OverdueQueue(1, [one]))],
+            IsComplete: (prefixes, found) is ([""], [[]]));
+    }
+}
