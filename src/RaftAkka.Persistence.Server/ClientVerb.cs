@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text;
+using System.Text.Json;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
@@ -23,6 +24,10 @@ internal sealed record VerbRun(
 {
     /// <summary>Whether <c>--data</c> has opened the journal, so that no application can reach it.</summary>
     public bool IsOffline { get; init; }
+
+    /// <summary>One line of output: a JSON document, or tab-separated fields.</summary>
+    public string Format(object json, params object[] fields) =>
+        IsJson ? JsonSerializer.Serialize(json, JsonSerializerOptions.Web) : ReadVerbs.Columns(fields);
 }
 
 /// <summary>Gives a verb the options that name a journal, and the exit statuses of raftakka.</summary>

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using System.Text.Json;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Settings;
 using RaftAkka.Tool.Cli;
@@ -50,7 +49,7 @@ internal sealed class ProjectionVerbs(ToolConsole console)
         skip.Add(_offset);
         var totals = Reading(
             "totals", "Shows the running totals that a projection has computed, each with its key.",
-            TotalsAsync);
+            (run, client, name) => WriteAsync(run, TotalsAsync(run, client, name), "KEY", "TOTAL"));
         totals.Add(_prefix);
         return new Verb(
             "projections", "Lists, pauses and resets projections, and skips their events.",
@@ -68,11 +67,11 @@ internal sealed class ProjectionVerbs(ToolConsole console)
             Reading(
                 "skipped", "Shows the events that a projection has skipped. Each line has these "
                     + "tab-separated fields: offset, id, sequence number, time and error.",
-                async (run, client, name) =>
-                {
-                    await foreach (var e in client.GetSkippedAsync(name, run.Stop))
-                        Write(run, e, e.Offset, e.PersistenceId, e.SequenceNr, e.Time.UtcDateTime, e.Error);
-                }),
+                (run, client, name) => WriteAsync(
+                    run,
+                    client.GetSkippedAsync(name, run.Stop).Select(e =>
+                        run.Format(e, e.Offset, e.PersistenceId, e.SequenceNr, e.Time.UtcDateTime, e.Error)),
+                    "OFFSET", "ID", "NUMBER", "TIME", "ERROR")),
             totals,
             Change(
                 "pause", "paused", "Pauses a projection. It stays paused across restarts. The command waits "
@@ -96,23 +95,24 @@ internal sealed class ProjectionVerbs(ToolConsole console)
 
     private async Task<int> ListAsync(VerbRun run)
     {
-        foreach (var p in await new ProjectionClient(() => run.Journal).ListAsync(run.Stop))
+        var all = await new ProjectionClient(() => run.Journal).ListAsync(run.Stop);
+        await WriteAsync(
+            run, all.Select(LineOf).ToAsyncEnumerable(),
+            "PROJECTION", "TAG", "STATE", "WORKERS", "OFFSET", "LAG (s)", "SKIPPED", "DELETED", "FAILURES");
+        return ExitCode.Done;
+
+        string LineOf(ProjectionStatus status)
         {
-            var state = p.IsPaused ? "paused"
-                : p.Failures.Count > 0 ? "failing"
-                : p.Offset < p.LastOffset ? "behind" : "current";
-            var lagSeconds = Math.Round(p.Lag.TotalSeconds, 3);
-            var (name, tag, workers, _, offset, _, _, skipped, deleted, failures) = p;
-            Write(
-                run, new { name, tag, state, workers, offset, lagSeconds, skipped, deleted, failures },
+            var (state, lagSeconds) = (JournalPanels.StateOf(status), Math.Round(status.Lag.TotalSeconds, 3));
+            var (name, tag, workers, _, offset, _, _, skipped, deleted, failures) = status;
+            return run.Format(
+                new { name, tag, state, workers, offset, lagSeconds, skipped, deleted, failures },
                 name, tag ?? "*", state, workers, offset, lagSeconds.ToString(CultureInfo.InvariantCulture),
                 skipped, deleted, string.Join(" | ", failures));
         }
-
-        return ExitCode.Done;
     }
 
-    private async Task TotalsAsync(VerbRun run, ProjectionClient client, string name)
+    private async IAsyncEnumerable<string> TotalsAsync(VerbRun run, ProjectionClient client, string name)
     {
         const int PageSize = 10_000;
         var prefix = run.Line.GetValue(_prefix) ?? "";
@@ -120,8 +120,9 @@ internal sealed class ProjectionVerbs(ToolConsole console)
         {
             var page = await client.ListTotalsAsync(name, prefix, PageSize, after, run.Stop);
             foreach (var (key, total) in page)
-                Write(run, new { key, total }, key, total.ToString(CultureInfo.InvariantCulture));
-            if (page.Count < PageSize) return;
+                yield return run.Format(
+                    new { key, total }, key, total.ToString(CultureInfo.InvariantCulture));
+            if (page.Count < PageSize) yield break;
 
             after = page[^1].Key;
         }
@@ -176,11 +177,12 @@ internal sealed class ProjectionVerbs(ToolConsole console)
         }
     }
 
+    private Task WriteAsync(VerbRun run, IAsyncEnumerable<string> lines, params string[] titles) =>
+        new Listing(console, run.IsJson ? [] : titles).WriteAsync(lines);
+
     private void Write(VerbRun run, object json, params object[] columns)
     {
-        console.Out.WriteLine(run.IsJson
-            ? JsonSerializer.Serialize(json, JsonSerializerOptions.Web)
-            : ReadVerbs.Columns(columns));
+        console.Out.WriteLine(run.Format(json, columns));
         console.RequireReader();
     }
 }

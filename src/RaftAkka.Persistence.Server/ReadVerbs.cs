@@ -39,7 +39,7 @@ internal sealed class ReadVerbs(ToolConsole console)
         "raftakka-journal ids --seed 127.0.0.1:4051") { _limit, _follow }
         .ReadingJournal(console, run => WriteAsync(run, ReadIds(run).Select(id => run.IsJson
             ? JsonSerializer.Serialize(new { persistenceId = Encoding.UTF8.GetString(id.Bytes.Span) })
-            : Readable.Line(id.Bytes.Span))));
+            : Readable.Line(id.Bytes.Span)), "ID"));
 
     public Verb Events()
     {
@@ -102,8 +102,11 @@ internal sealed class ReadVerbs(ToolConsole console)
             // Scripts take the last column of a line as its payload, so a pipe gets no further one.
             if (run.IsJson || plainLines is not null || console.OutIsTerminal)
                 events = new EventCommandIds(run.Journal, feed, console).AddToAsync(events, run.Stop);
-            return await WriteAsync(run, events.Select(one =>
-                plainLines?.Format(one) ?? Line(run, one) + HeadersColumn(console, run, one.Headers)));
+            return plainLines is not null
+                ? await WriteAsync(run, events.Select(plainLines.Format))
+                : await WriteAsync(
+                    run, events.Select(one => Line(run, one) + HeadersColumn(console, run, one.Headers)),
+                    "OFFSET", "ID", "NUMBER", "TIME", "TAGS", "MANIFEST", "PAYLOAD");
         });
 
         static bool IsFormat(SymbolResult given) =>
@@ -121,7 +124,9 @@ internal sealed class ReadVerbs(ToolConsole console)
             .ReadingJournal(console, async run =>
             {
                 await RequireIdAsync(run, run.Line.GetRequiredValue(id));
-                return await WriteAsync(run, SnapshotLinesAsync(run, run.Line.GetRequiredValue(id)));
+                return await WriteAsync(
+                    run, SnapshotLinesAsync(run, run.Line.GetRequiredValue(id)),
+                    "ID", "NUMBER", "TIME", "MANIFEST", "PAYLOAD");
             });
     }
 
@@ -186,19 +191,15 @@ internal sealed class ReadVerbs(ToolConsole console)
         new Feed(run.Journal, Source.Ids, [], run.Line.GetValue(_follow))
             .ReadAsync(after: 0, long.MaxValue, run.Stop);
 
-    private async Task<int> WriteAsync(VerbRun run, IAsyncEnumerable<string> lines)
+    private async Task<int> WriteAsync(VerbRun run, IAsyncEnumerable<string> lines, params string[] titles)
     {
         // Without it, '--follow | head' would wait for the next event.
         await using var watch = new Timer(
             _ => { if (console.OutIsBrokenPipe()) run.Raft.Dispose(); }, null, dueTime: 250, period: 250);
         try
         {
-            await foreach (var line in run.Line.GetValue(_limit) is { } limit ? lines.Take(limit) : lines)
-            {
-                console.Out.WriteLine(line);
-                console.RequireReader();
-            }
-
+            await new Listing(console, run.IsJson ? [] : titles)
+                .WriteAsync(run.Line.GetValue(_limit) is { } limit ? lines.Take(limit) : lines);
             return ExitCode.Done;
         }
         catch (Exception e) when (e is RaftClientException or OperationCanceledException

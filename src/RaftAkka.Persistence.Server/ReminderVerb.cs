@@ -102,18 +102,19 @@ internal sealed class ReminderVerb(ToolConsole console)
             throw ToolException.Usage($"--keep-messages and --yes are not for lists. {CancelUsage}");
 
         var isEmpty = true;
-        await foreach (var stored in Read(run, recipient, run.Line.GetValue(_limit) ?? long.MaxValue))
+        string[] titles = ["RECIPIENT", "KEY", "DUE", "INTERVAL", "ATTEMPTS", "MANIFEST", "PAYLOAD"];
+        var reminders = Read(run, recipient, run.Line.GetValue(_limit) ?? long.MaxValue);
+        await new Listing(console, run.IsJson ? [] : titles).WriteAsync(reminders.Select(stored =>
         {
             isEmpty = false;
             var raw = RawReminder.Of(stored);
-            console.Out.WriteLine(run.IsJson
+            return run.IsJson
                 ? Encoding.UTF8.GetString(raw.ToJson())
                 : ReadVerbs.Columns(
                     raw.Recipient, raw.Key, raw.Due, $"{raw.Interval}", raw.Attempts, raw.Manifest,
                     ReadVerbs.Shown(raw.SerializerId, raw.Payload))
-                + ReadVerbs.HeadersColumn(console, run, raw.Headers));
-            console.RequireReader();
-        }
+                + ReadVerbs.HeadersColumn(console, run, raw.Headers);
+        }));
 
         var hint = recipient == "cancel" ? $" {CancelUsage}" : Hint(recipient);
         if (isEmpty && IsActor(recipient))

@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text;
-using System.Text.Json;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Views;
 using RaftAkka.Settings;
 using RaftAkka.Tool.Cli;
@@ -72,16 +72,6 @@ internal sealed class ViewVerbs(ToolConsole console)
             + "letters, digits, dots, dashes or underscores.");
     }
 
-    private static string StateOf(CopyReport? report) => report switch
-    {
-        null => "unused",
-        _ when report.IsSilentAt(DateTime.UtcNow.Ticks) => "silent",
-        { Failure.Length: > 0 } => "failing",
-        { IsBuilt: false } => "building",
-        { LagTicks: > 0 } => "behind",
-        _ => "current",
-    };
-
     // What has vanished since the listing needs no removal.
     private static async Task ExecuteAsync(VerbRun run, ViewCommand command)
     {
@@ -100,20 +90,23 @@ internal sealed class ViewVerbs(ToolConsole console)
         var copies = listing.Copies.ToLookup(
             copy => (copy.View, $"{ViewSelection.Decode(copy.Report.Selection.Span)}"));
         var held = listing.Holds.Select(hold => (Encoding.UTF8.GetString(hold.Name), $"{hold.Selection}"));
-        foreach (var (name, events) in held.Union(copies.Select(same => same.Key)).Order())
-            foreach (var copy in copies[(name, events)].DefaultIfEmpty())
-                WriteCopy(run, name, events, copy);
+        var lines = held.Union(copies.Select(same => same.Key)).Order().SelectMany(
+            view => copies[view].DefaultIfEmpty(), (view, copy) => LineOf(run, view.Item1, view.Item2, copy));
+        string[] titles =
+            ["VIEW", "EVENTS", "STATE", "INSTANCE", "VERSION", "OFFSET", "LAG (s)", "PLACE", "FAILURE"];
+        await new Listing(console, run.IsJson ? [] : titles).WriteAsync(lines.ToAsyncEnumerable());
         return ExitCode.Done;
     }
 
-    private void WriteCopy(VerbRun run, string name, string events, ListedCopy? listed)
+    private static string LineOf(VerbRun run, string name, string events, ListedCopy? listed)
     {
-        var (state, copy) = (StateOf(listed?.Report), listed?.Id ?? "");
+        var state = listed is null ? "unused" : JournalPanels.StateOf(listed.Report, DateTimeOffset.UtcNow);
+        var copy = listed?.Id ?? "";
         var report = listed?.Report ?? new CopyReport(Place: "", Selection: default);
         var (version, offset, place, failure) = (report.Version, report.Offset, report.Place, report.Failure);
         var lagSeconds = Math.Round(TimeSpan.FromTicks(report.LagTicks).TotalSeconds, 3);
-        Write(
-            run, new { name, events, state, copy, version, offset, lagSeconds, place, failure },
+        return run.Format(
+            new { name, events, state, copy, version, offset, lagSeconds, place, failure },
             name, events, state, copy, version, offset, lagSeconds.ToString(CultureInfo.InvariantCulture),
             place, failure);
     }
@@ -160,9 +153,7 @@ internal sealed class ViewVerbs(ToolConsole console)
 
     private void Write(VerbRun run, object json, params object[] columns)
     {
-        console.Out.WriteLine(run.IsJson
-            ? JsonSerializer.Serialize(json, JsonSerializerOptions.Web)
-            : ReadVerbs.Columns(columns));
+        console.Out.WriteLine(run.Format(json, columns));
         console.RequireReader();
     }
 }
