@@ -7,6 +7,7 @@ using RaftAkka.Persistence.Server.Groups;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Cluster;
 using RaftAkka.Tool.Http;
+using RaftAkka.Tool.Live;
 using RaftAkka.Tool.Output;
 using RaftAkka.Tool.Verbs;
 
@@ -28,7 +29,9 @@ internal sealed class GroupVerbs(ToolConsole console)
         var options = new ClientOptions(ClientVerb.Cluster);
         var verb = new Verb(
             "status",
-            "Shows the state of every server." + BothGroups + " Exit status 0: each group has a quorum; 1: "
+            "Shows the state of every server. It also shows the problems that the journal knows: overdue "
+            + "messages and reminders, and projections and views that fail or lag. They do not change the "
+            + "exit status." + BothGroups + " Exit status 0: each group has a quorum; 1: "
             + "the servers belong to another cluster; 2: wrong usage; 3: a group has no quorum, or too few "
             + "servers answered to tell; 4: not permitted. The status is also 3 if none of a group's running "
             + "voters can apply the log, because each of them has met a command that it does not know, or "
@@ -95,7 +98,8 @@ internal sealed class GroupVerbs(ToolConsole console)
         var verb = new Verb(
             "page",
             "Serves a live status page for running servers. The command prints the page's address, and runs "
-                + "until you stop it." + BothGroups,
+                + "until you stop it. The page has no login, so it shows the journal's problems without ids, "
+                + "exceptions or content." + BothGroups,
             $"{JournalProgram.Name} page --seed 127.0.0.1:4051");
         options.AddClusterTo(verb);
         verb.Add(http);
@@ -103,14 +107,17 @@ internal sealed class GroupVerbs(ToolConsole console)
         {
             await using var finder = new GroupFinder(options.Target(line), console);
             var clients = (await RequireGroupsAsync(finder, "No page is served.", stop)).Clients;
+            var journal = clients.FirstOrDefault(IsJournal);
             await using var page = await HttpEndpoint.StartPageAsync(
-                line.GetValue(http), [.. clients.Select(client => (TitleOf(client), client))]);
+                line.GetValue(http), LiveFeed.Of([.. clients.Select(Observed)], JournalAdvice.In),
+                journal is null ? null : JournalOverview.ForPage(journal.Client));
             return await PageVerb.ServeAsync(page, console, stop);
         });
         return WithGroupOptions(verb);
 
-        static string TitleOf(RaftCommands client) =>
-            client.Settings.Group == GroupFinder.Leases ? "leases" : "journal";
+        static ObservedGroup Observed(RaftCommands client) => new(
+            IsJournal(client) ? "journal" : "leases", client.Name, client.Settings.Group.Value,
+            client.ObserveAsync);
     }
 
     public static T WithGroupOptions<T>(T verb, bool requiresName = false) where T : Command
@@ -131,6 +138,8 @@ internal sealed class GroupVerbs(ToolConsole console)
             };
         return verb;
     }
+
+    private static bool IsJournal(RaftCommands client) => client.Settings.Group != GroupFinder.Leases;
 
     // A position that lacks a group would not restore.
     private static string? Joined(List<BackupPosition?> parts) =>
@@ -171,9 +180,25 @@ internal sealed class GroupVerbs(ToolConsole console)
 
         var areKnown = found.Silence is null || target.Group is not null;
         var position = areKnown ? Joined([.. reports.Select(report => report.Position)]) : null;
+        var timeout = target.Timeout ?? RaftCommands.DefaultStatusTimeout;
+        var overview = found.Clients.Where((client, at) => IsJournal(client) && reports[at].Serves)
+            .FirstOrDefault() is { } journal
+            ? await JournalOverview.ReadAsync(journal.Client, timeout, stop)
+            : null;
+        var problems = overview?.Findings.Select(finding => $"{finding.Title}. {finding.Text}").ToList();
+        var limits = overview?.Journal?.Limits;
         outcomes.Write(
-            new JsonObject { ["groupsKnown"] = areKnown, ["position"] = position },
-            areKnown ? LinesOf(position) : ["No server has named its groups, so there may be others."]);
+            new JsonObject
+            {
+                ["groupsKnown"] = areKnown,
+                ["position"] = position,
+                ["journalProblems"] = problems?.ToJson(problem => problem),
+                ["journalLimits"] = limits?.ToJson(limit => limit),
+            },
+            [
+                .. problems ?? [], .. limits ?? [],
+                .. areKnown ? LinesOf(position) : ["No server has named its groups, so there may be others."],
+            ]);
         return areKnown && Array.TrueForAll(reports, report => report.Serves)
             ? ExitCode.Done
             : ExitCode.Unknown;

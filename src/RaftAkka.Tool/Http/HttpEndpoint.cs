@@ -71,31 +71,19 @@ internal sealed class HttpEndpoint : IAsyncDisposable
     /// <param name="cluster">The client.</param>
     /// <exception cref="ToolException">The address is in use, or not one of this machine.</exception>
     public static Task<HttpEndpoint> StartPageAsync(string? address, IClusterCommands cluster) =>
-        StartPageAsync(address, [("", cluster)]);
+        StartPageAsync(
+            address, LiveFeed.Of([new("", cluster.Name, Group: "", cluster.ObserveAsync)], text => text),
+            overview: null);
 
-    /// <summary>The same for several groups, each with its title on the page.</summary>
+    /// <summary>The same for several groups, and with a journal's <see cref="LivePage.Overview"/>.</summary>
     public static async Task<HttpEndpoint> StartPageAsync(
-        string? address, IReadOnlyList<(string Title, IClusterCommands Client)> groups)
-    {
-        var feeds = new List<LiveFeed>();
-        foreach (var (title, client) in groups)
-            feeds.Add(new LiveFeed(
-                new ClusterHistory(client.Name, observer: null),
-                () => client.ObserveAsync(new(LiveFeed.AnswerTimeout), CancellationToken.None),
-                TimeProvider.System)
-            {
-                Title = title,
-                Groups = groups.Count > 1 ? feeds : [],
-            });
-
-        return await StartAsync(
-            address is null ? [new IPEndPoint(IPAddress.Loopback, 0)] : await FindFreeAsync(address),
-            feeds, warnings: null, others: _ => { });
-    }
+        string? address, List<LiveFeed> feeds, Func<Task<byte[]>>? overview) => await StartAsync(
+        address is null ? [new IPEndPoint(IPAddress.Loopback, 0)] : await FindFreeAsync(address),
+        feeds, warnings: null, others: _ => { }, overview);
 
     private static async Task<HttpEndpoint> StartAsync(
         IReadOnlyList<IPEndPoint> addresses, List<LiveFeed> feeds, RemoteWarnings? warnings,
-        Action<WebApplication> others)
+        Action<WebApplication> others, Func<Task<byte[]>>? overview = null)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton<IHostLifetime, EtcdEndpoint.NoSignals>();
@@ -110,7 +98,7 @@ internal sealed class HttpEndpoint : IAsyncDisposable
         });
         builder.Services.AddSingleton<IConnectionListenerFactory>(listeners);   // Kestrel prefers the last one.
         var web = builder.Build();
-        var page = new LivePage(feeds);
+        var page = new LivePage(feeds) { Overview = overview };
         web.Use(async (context, next) =>
         {
             if (!await page.TryAnswerAsync(context)) await next(context);

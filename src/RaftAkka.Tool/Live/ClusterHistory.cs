@@ -29,6 +29,9 @@ internal sealed class ClusterHistory(ClusterId name, ServerId? observer)
     private (DateTimeOffset At, long Commit) _measured;
     private DateTimeOffset _hadQuorum;
 
+    /// <summary>Changes the sentences of problems, as to name another tool in their advice.</summary>
+    public Func<string, string> Reword { get; init; } = text => text;
+
     public IReadOnlyCollection<LoadSample> Load => _load;
 
     public IReadOnlyCollection<ClusterChange> Changes => _changes;
@@ -46,14 +49,28 @@ internal sealed class ClusterHistory(ClusterId name, ServerId? observer)
         var roles = RolesIn(status);
         var leader = FindLeader(status, now);
         if (status.IsServing) _hadQuorum = now;
-        var servers = status.Servers.Select(server => Picture(server, roles, leader, now)).ToList();
+        var servers = status.Servers.Select(server => Picture(server, roles, leader, status.Term, now))
+            .Select(server => server with { Problems = [.. server.Problems.Select(Reword)] }).ToList();
         var picture = new ClusterPicture(
             name.Value, observer?.Value, now, (leader?.Server ?? status.UnreachableLeader)?.Value, status.Term.Value,
             IsRecent(_hadQuorum, now), servers, Measure(servers, leader, now), Changes: [])
-        { FailuresTolerated = status.FailuresTolerated };
+        {
+            FailuresTolerated = status.FailuresTolerated,
+            Findings = [.. ServerFindings.Of(servers)],
+            Backup = leader is null ? null : BackupOf(leader),
+        };
         picture = picture with { Changes = [.. ClusterChanges.Between(_last ?? picture with { Leader = null }, picture)] };
         foreach (var change in picture.Changes) AddTo(_changes, change, ChangesMax);
         return _last = picture;
+    }
+
+    // Only a server with a backup target tells its clock.
+    private static BackupPicture BackupOf(ServerStatus leader)
+    {
+        return new(leader.Clock is not null, AgeOf(leader.LastRestorable), AgeOf(leader.LastFullBackup));
+
+        long? AgeOf(DateTimeOffset? moment) =>
+            leader.Clock - moment is { } age ? long.Max(0, (long)age.TotalSeconds) : null;
     }
 
     // Null after an event: the time since the last sample is too short for a rate.
@@ -78,7 +95,8 @@ internal sealed class ClusterHistory(ClusterId name, ServerId? observer)
     }
 
     private ServerPicture Picture(
-        MemberStatus server, Dictionary<ServerId, MemberRole> roles, ServerStatus? leader, DateTimeOffset now)
+        MemberStatus server, Dictionary<ServerId, MemberRole> roles, ServerStatus? leader, Term term,
+        DateTimeOffset now)
     {
         var id = server.Server ?? default;
         var picture = new ServerPicture(
@@ -91,7 +109,10 @@ internal sealed class ClusterHistory(ClusterId name, ServerId? observer)
             return picture with { SilentSeconds = (long)(now - _since[server.Address]).TotalSeconds, Problems = ofSilent };
 
         var (status, at) = known;
-        var answers = IsRecent(at, now);
+
+        // The last report of a dead leader may still be recent when the others have elected the next one.
+        var isReplaced = server.Status is null && status.Role == ServerRole.Leader && status.View.Term < term;
+        var answers = IsRecent(at, now) && !isReplaced;
         return picture with
         {
             SilentSeconds = answers ? null : (long)(now - at).TotalSeconds,

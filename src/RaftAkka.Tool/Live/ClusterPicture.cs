@@ -1,3 +1,4 @@
+using RaftAkka.Hosting.Health;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
@@ -23,12 +24,32 @@ internal sealed record ClusterPicture(
     /// <summary>How many more failures the cluster can take; null if its leader has not told that.</summary>
     public int? FailuresTolerated { get; init; }
 
+    /// <summary>The problems of the servers.</summary>
+    public IReadOnlyList<Finding> Findings { get; init; } = [];
+
+    /// <summary>What the leader knows of the backups; null without a leader.</summary>
+    public BackupPicture? Backup { get; init; }
+
     /// <summary>All groups of the page, if it has several.</summary>
     public IReadOnlyList<GroupPicture> Groups { get; init; } = [];
 }
 
 /// <summary>One of the groups of a page. Its quorum is null until it has been observed.</summary>
-internal sealed record GroupPicture(string Title, string? Leader, bool? HasQuorum);
+internal sealed record GroupPicture(string Title, string? Leader, bool? HasQuorum)
+{
+    /// <summary>The name that <c>status</c> shows, and that <c>--group</c> takes.</summary>
+    public string Group { get; init; } = "";
+
+    public IReadOnlyList<Finding> Findings { get; init; } = [];
+
+    public BackupPicture? Backup { get; init; }
+}
+
+/// <summary>The backups of a group, by its leader's clock.</summary>
+/// <param name="HasTarget">Whether the leader writes backups.</param>
+/// <param name="AgeSeconds">The age of the last moment that can be restored; null if there is none.</param>
+/// <param name="FullAgeSeconds">The age of the last verified full backup; null if there is none.</param>
+internal sealed record BackupPicture(bool HasTarget, long? AgeSeconds, long? FullAgeSeconds);
 
 /// <summary>The observer's own copy of the store, and the hosts that most of its clients are on. It has no key and no value.</summary>
 internal sealed record LocalPicture(long Revision, int Keys, long Bytes, int Leases, int Watches, IReadOnlyList<HostPicture> Hosts);

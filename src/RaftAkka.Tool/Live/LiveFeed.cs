@@ -1,7 +1,15 @@
 using Akka.Actor;
 using RaftAkka.Client;
+using RaftAkka.Protocol;
 
 namespace RaftAkka.Tool.Live;
+
+/// <summary>
+/// A group with its title on the page, and the call that asks its servers for their status.
+/// </summary>
+internal sealed record ObservedGroup(
+    string Title, ClusterId Cluster, string Group,
+    Func<StatusCall, CancellationToken, Task<ClusterStatus>> AskAsync);
 
 /// <summary>
 /// Observes the cluster every second for all viewers together. It also does so without viewers, so that a page opens
@@ -37,11 +45,38 @@ internal sealed class LiveFeed(ClusterHistory history, Func<Task<ClusterStatus>>
     /// <summary>What a page with several groups calls this one.</summary>
     public string Title { get; init; } = "";
 
+    /// <summary>The name of the Raft group.</summary>
+    public string Group { get; init; } = "";
+
     /// <summary>The feeds of such a page, including this one.</summary>
     public IReadOnlyList<LiveFeed> Groups { get; init; } = [];
 
-    private GroupPicture Summary =>
-        _latest is { } latest ? new(Title, latest.Leader, latest.HasQuorum) : new(Title, null, null);
+    private GroupPicture Summary => _latest is { } latest
+        ? new(Title, latest.Leader, latest.HasQuorum)
+        {
+            Group = Group,
+            Findings = latest.Findings,
+            Backup = latest.Backup,
+        }
+        : new(Title, null, null) { Group = Group };
+
+    /// <summary>The feeds of a page that shows some groups as their clients see them.</summary>
+    /// <param name="groups">The page shows the first, unless its address names another.</param>
+    /// <param name="reword">See <see cref="ClusterHistory.Reword"/>.</param>
+    public static List<LiveFeed> Of(IReadOnlyList<ObservedGroup> groups, Func<string, string> reword)
+    {
+        var feeds = new List<LiveFeed>();
+        foreach (var (title, cluster, group, ask) in groups)
+            feeds.Add(new LiveFeed(
+                new ClusterHistory(cluster, observer: null) { Reword = reword },
+                () => ask(new(AnswerTimeout), CancellationToken.None), TimeProvider.System)
+            {
+                Title = title,
+                Group = group,
+                Groups = groups.Count > 1 ? feeds : [],
+            });
+        return feeds;
+    }
 
     /// <summary>Observes the cluster until <see cref="Dispose"/>.</summary>
     public void Start() => _ = Task.Run(ObserveAsync);

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
 
 namespace RaftAkka.Tool.Live;
@@ -20,19 +21,47 @@ internal sealed class LivePage(params IReadOnlyList<LiveFeed> feeds)
         ["/page/picture.js"] = ("picture.js", "text/javascript; charset=utf-8"),
         ["/page/table.js"] = ("table.js", "text/javascript; charset=utf-8"),
         ["/page/chart.js"] = ("chart.js", "text/javascript; charset=utf-8"),
+        ["/page/findings.js"] = ("findings.js", "text/javascript; charset=utf-8"),
+        ["/page/lookup.js"] = ("lookup.js", "text/javascript; charset=utf-8"),
+        ["/page/overview.js"] = ("overview.js", "text/javascript; charset=utf-8"),
+        ["/page/text.js"] = ("text.js", "text/javascript; charset=utf-8"),
         ["/page/icon.svg"] = ("icon.svg", "image/svg+xml"),
     };
+
+    /// <summary>Returns the JSON of the journal's panels; null for a page without a journal.</summary>
+    public Func<Task<byte[]>>? Overview { get; init; }
+
+    /// <summary>Answers with a document that no browser or proxy may keep.</summary>
+    public static async Task SendJsonAsync(HttpContext context, byte[] json)
+    {
+        context.Response.ContentType = "application/json; charset=utf-8";
+        context.Response.Headers[HeaderNames.XContentTypeOptions] = "nosniff";
+        context.Response.Headers[HeaderNames.CacheControl] = "no-store";
+        await context.Response.Body.WriteAsync(json, context.RequestAborted);
+    }
 
     /// <summary>Answers a request if it is for the page.</summary>
     public async Task<bool> TryAnswerAsync(HttpContext context)
     {
-        var path = context.Request.Path.Value ?? "/";
-        if (path == "/events")
+        switch (context.Request.Path.Value ?? "/")
         {
-            await SendEventsAsync(context);
-            return true;
+            case "/events":
+                await SendEventsAsync(context, feeds);
+                return true;
+            case "/overview" when Overview is null:
+                context.Response.StatusCode = StatusCodes.Status204NoContent;
+                return true;
+            case "/overview":
+                await SendJsonAsync(context, await Overview());
+                return true;
+            case var path:
+                return await TrySendFileAsync(context, path);
         }
+    }
 
+    /// <summary>Answers with one of the page's files, if the path names one.</summary>
+    public static async Task<bool> TrySendFileAsync(HttpContext context, string path)
+    {
         if (!Files.TryGetValue(path, out var found)) return false;
 
         context.Response.ContentType = found.Type;
@@ -45,7 +74,8 @@ internal sealed class LivePage(params IReadOnlyList<LiveFeed> feeds)
         return true;
     }
 
-    private async Task SendEventsAsync(HttpContext context)
+    /// <summary>Sends the events of the group that the request names, until the viewer leaves.</summary>
+    public static async Task SendEventsAsync(HttpContext context, IReadOnlyList<LiveFeed> feeds)
     {
         var feed = feeds.FirstOrDefault(one => one.Title == context.Request.Query["group"]) ?? feeds[0];
         using var viewer = feed.TryJoin();
@@ -58,6 +88,7 @@ internal sealed class LivePage(params IReadOnlyList<LiveFeed> feeds)
 
         context.Response.ContentType = "text/event-stream";
         context.Response.Headers[HeaderNames.CacheControl] = "no-store";
+        context.Features.Get<IHttpResponseBodyFeature>()?.DisableBuffering();   // For compression.
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, viewer.Dropped);
         try
         {

@@ -24,6 +24,16 @@ public sealed class ProjectionVerbsTests
 
         Assert.Matches("^sales\tt\tfailing\t1\t1\t[0-9.]+\t1\t0\tno database$", await LineAsync("list"));
         Assert.Matches("^1\ta\t1\t0001[^\t]+\tbad\\\\n$", await LineAsync("skipped", "sales"));
+        var terminal = new JournalTool("--seed", address) { IsPatient = true, IsTerminal = true };
+        var table = await terminal.LinesAsync("projections", "list");
+        Assert.StartsWith("PROJECTION  TAG  STATE    WORKERS", table[0]);
+        Assert.StartsWith("sales       t    failing  1", table[1]);
+        Assert.StartsWith("{", Assert.Single(await terminal.LinesAsync("projections", "list", "--json")));
+        var status = await tool.LinesAsync("status");
+        Assert.StartsWith("The projection 'sales' is failing. It is at offset 1 of 2", status[^1]);
+        Assert.DoesNotContain(status, line => line.Contains("no database", StringComparison.Ordinal));
+        Assert.Contains(
+            "\"journalProblems\":[\"The projection", (await tool.LinesAsync("status", "--json"))[0]);
         Assert.Equal("""{"key":"tea","total":2.50}""", await LineAsync("totals", "sales", "--json"));
         Assert.Equal("tea\t2.50", await LineAsync("totals", "sales", "--prefix", "te"));
         await LineAsync("reset", "sales", "--after", "end");

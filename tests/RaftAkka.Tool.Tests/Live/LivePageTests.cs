@@ -88,6 +88,9 @@ public sealed partial class LivePageTests : IDisposable
     [InlineData("picture.js")]
     [InlineData("table.js")]
     [InlineData("chart.js")]
+    [InlineData("findings.js")]
+    [InlineData("overview.js")]
+    [InlineData("text.js")]
     public async Task Scripts_never_interpret_texts_as_markup(string script) =>
         Assert.DoesNotMatch("innerHTML|outerHTML|insertAdjacentHTML|document\\.write|eval", (await GetAsync($"/page/{script}")).Text);
 

@@ -69,7 +69,8 @@ class ServerNode {
 
     place(this.#name, labelOf(server.id, cluster.servers), 0);
     place(this.#role, isSilent ? 'silent' : server.member === 'voter' ? server.role.replace('pre-', '') : server.member, 16);
-    const [note, isProblem] = noteOf(server, isLeader, usualLag);
+    const hasFinding = cluster.findings.some(({ key }) => key === `server/${server.id}`);
+    const [note, isProblem] = noteOf(server, isLeader, usualLag, hasFinding);
     place(this.#note, note, radius + 20);
     this.#note.classList.toggle('problem', isProblem);
 
@@ -92,16 +93,18 @@ const labelOf = (id, servers) => {
   const partsOf = text => text.split(/(?=[.-])/);
   const last = partsOf(id).findLastIndex((part, at) => servers.some(other => partsOf(other.id)[at] !== part));
   const name = last < 0 ? id : partsOf(id).slice(0, last + 1).join('');
-  return name.length <= 7 ? name : `…${name.slice(-5)}`;
+  return name.length <= 7 ? name : `…${name.slice(-5).replace(/^[.-]/, '')}`;
 };
 
 // Entries that are on their way do not count as lag: those of the last second.
-const noteOf = (server, isLeader, usualLag) => {
+const noteOf = (server, isLeader, usualLag, hasFinding) => {
   if (!server.isAsked) return ['not asked', false];
-  if (server.silentSeconds !== null) return [`no answer for ${server.silentSeconds} s`, true];
+
+  // Of a server that has never answered, the page does not know how long it has been silent.
+  if (server.silentSeconds !== null) return [server.role ? `no answer for ${server.silentSeconds} s` : 'no answer', true];
   if (server.snapshotPercent !== null) return [`snapshot ${server.snapshotPercent} %`, false];
   if (server.disk === 'full' || server.disk === 'slow') return [`disk ${server.disk}`, true];
-  if (server.problems.length > 0) return ['see below', true];
+  if (hasFinding) return ['has a problem', true];
   if (isLeader) return [`term ${server.term}`, false];
   if (server.lag === null) return ['no leader', true];
   return [server.lag <= usualLag ? 'up to date' : `${server.lag.toLocaleString('en')} behind`, false];

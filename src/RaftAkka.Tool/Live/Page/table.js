@@ -1,71 +1,43 @@
-const whole = new Intl.NumberFormat('en');
+import { create, setText, whole } from './text.js';
 
-// The columns after the server's name, as in index.html.
-const COLUMNS = [
-  server => roleOf(server),
-  server => server.term,
-  server => server.lastIndex,
-  server => server.commitIndex,
-  server => server.appliedIndex,
-  server => server.snapshotIndex || null,
-  server => server.lag,
-  server => server.disk,
-  server => server.clients,
-  server => server.version,
-];
+/** A table whose cells change in place, so that a reader's position and selection remain. */
+export class Table {
+  #body = create('tbody');
+  #columns;
 
-/** The table of servers. Cells change in place, so that a reader's position and selection remain. */
-export class ServerTable {
-  #body;
-  #rows = new Map();
-
-  /** @param {HTMLTableSectionElement} body */
-  constructor(body) {
-    this.#body = body;
+  /**
+   * @param {HTMLElement} section the section, which already has its heading
+   * @param columns for each a title, a function that returns a row's value, and perhaps { isNumber, note, level }
+   */
+  constructor(section, columns) {
+    this.#columns = columns.map(([title, valueOf, options]) => ({ title, valueOf, ...options }));
+    const titles = this.#columns.map(({ title, isNumber }) => create('th', { scope: 'col', className: isNumber ? 'number' : '' }, title));
+    const table = create('table', {}, create('thead', {}, create('tr', {}, ...titles)), this.#body);
+    const ariaLabel = `Table: ${section.firstElementChild.textContent}`;
+    section.append(create('div', { className: 'scroll', role: 'region', tabIndex: 0, ariaLabel }, table));
   }
 
-  draw({ servers, leader }) {
-    for (const [id, row] of this.#rows) {
-      if (servers.some(server => server.id === id)) continue;
-
-      row.remove();
-      this.#rows.delete(id);
-    }
-
-    servers.forEach((server, at) => {
-      const row = this.#rows.get(server.id) ?? this.#add(server.id, at);
-      row.className = server.silentSeconds !== null ? 'silent' : server.id === leader ? 'leader' : '';
-      setText(row.querySelector('small'), server.address);
-      COLUMNS.forEach((valueOf, column) => {
-        const value = valueOf(server);
-        const cell = row.cells[column + 1];
-        cell.className = value === null || typeof value === 'number' ? 'number' : '';
-        setText(cell, typeof value === 'number' ? whole.format(value) : value || '–');
+  draw(items, classOf = () => '') {
+    while (this.#body.rows.length > items.length) this.#body.deleteRow(-1);
+    items.forEach((item, at) => {
+      const row = this.#body.rows[at] ?? this.#add();
+      row.className = classOf(item);
+      this.#columns.forEach(({ valueOf, isNumber, note, level }, column) => {
+        const [cell, value] = [row.cells[column], valueOf(item)];
+        cell.className = isNumber ? 'number' : level?.(item) ?? '';
+        setText(cell.firstChild, typeof value === 'number' ? whole.format(value) : value || '–');
+        if (note) setText(cell.lastChild, note(item));
       });
     });
   }
 
-  #add(id, at) {
-    const row = this.#body.insertRow(at);
-    const name = document.createElement('th');
-    name.scope = 'row';
-    name.append(id, document.createElement('small'));
-    row.append(name);
-    COLUMNS.forEach(() => row.insertCell());
-    this.#rows.set(id, row);
+  #add() {
+    const row = this.#body.insertRow();
+    this.#columns.forEach(({ title, note }, column) => {
+      const cell = row.appendChild(column === 0 ? create('th', { scope: 'row' }) : create('td'));
+      cell.dataset.title = title;
+      cell.append(create('span'), ...note ? [create('small')] : []);
+    });
     return row;
   }
 }
-
-/** Screen readers announce a text that is set again, even if it is the same. */
-export const setText = (element, text) => {
-  if (element.textContent !== text) element.textContent = text;
-};
-
-const roleOf = ({ role, member, silentSeconds, healing, snapshotPercent, isSpare, isAsked }) => {
-  if (!isAsked) return 'not asked';
-  if (healing && silentSeconds === null) return `healing: ${healing}${snapshotPercent === null ? '' : `, ${snapshotPercent} %`}`;
-  if (isSpare) member = 'spare';
-  if (member !== 'voter') return silentSeconds === null ? member : `${member}, silent`;
-  return silentSeconds === null ? role : role ? `silent, was ${role}` : 'silent';
-};

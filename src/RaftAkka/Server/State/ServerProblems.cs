@@ -27,6 +27,13 @@ internal static class ServerProblems
         $"{voter} is silent, but still counts as a voter. If its machine is gone for good, or was replaced "
         + $"under another address, run 'raftakka member remove {voter}'.";
 
+    // A status has only the sentences of its problems, and all releases begin these two with the same words.
+    public static bool ReportsSilenceOf(string follower, string problem) =>
+        problem.StartsWith($"{follower} has not answered the leader for ", StringComparison.Ordinal);
+
+    public static bool AdvisesRemovalOf(string voter, string problem) =>
+        problem.StartsWith($"{voter} is silent, but still counts as a voter.", StringComparison.Ordinal);
+
     public static string FollowerIsStuck(ServerId follower, long lacks, TimeSpan time) =>
         $"{follower} is stuck: it answers, but has stored nothing for {time.TotalSeconds:0} s or more, and lacks "
         + $"{lacks} entries. Check its disk, and whether large packets reach it (MTU).";

@@ -1,0 +1,142 @@
+import { Lookup } from './lookup.js';
+import { Table } from './table.js';
+import { create, duration, setText, whole } from './text.js';
+
+const INTERVAL = 2_000;
+const TIMEOUT = 15_000;
+
+const find = id => document.getElementById(id);
+const levelOf = ({ state }) => ['ready', 'current'].includes(state) ? 'good' : ['behind', 'building', 'silent'].includes(state) ? '' : 'warning';
+
+/** The panels of a journal and of its application. Only an open page asks for them. */
+export class Overview {
+  #onChange;
+  #last = null;
+  #failure = null;
+  #lookup = new Lookup();
+  #instances = new Table(find('instances'), [
+    ['Instance', instance => instance.name, { note: instance => instance.isSelf ? 'serves this page' : '' }],
+    ['State', instance => instance.state, { level: levelOf }],
+    ['Akka address', instance => instance.address],
+    ['Version', instance => instance.version],
+  ]);
+  #projections = new Table(find('projections'), [
+    ['Projection', projection => projection.name],
+    ['State', projection => projection.state, { level: levelOf }],
+    ['Lag', projection => duration(projection.lagSeconds), { isNumber: true }],
+    ['Offset', projection => projection.offset, { isNumber: true }],
+    ['Skipped events', projection => projection.skipped, { isNumber: true }],
+  ]);
+  #views = new Table(find('views'), [
+    ['View', view => view.name, { note: view => view.instance }],
+    ['State', view => view.state, { level: levelOf }],
+    ['Lag', view => view.state === 'silent' || view.lagSeconds === null ? null : duration(view.lagSeconds), { isNumber: true }],
+    ['Offset', view => view.offset, { isNumber: true }],
+    ['Reported', view => `${duration(view.ageSeconds)} ago`, { isNumber: true }],
+  ]);
+
+  /** Whether the server has yet to say if it has these panels. */
+  isAwaited = true;
+
+  constructor(onChange) {
+    this.#onChange = onChange;
+    this.#poll();
+  }
+
+  get isShown() {
+    return this.#last !== null || this.#failure !== null;
+  }
+
+  get findings() {
+    return [...this.#failure ? [this.#failure] : [], ...this.#last?.findings ?? []];
+  }
+
+  /** @param group the journal's group, which knows its backups; undefined before the first picture */
+  showTiles(group) {
+    const tiles = !this.#last && !group?.backup?.hasTarget ? [] : [...this.#last ? tilesOf(this.#last) : [], backupTile(group?.backup)];
+    const list = find('tiles');
+    list.hidden = tiles.length === 0;
+    while (list.childElementCount > tiles.length) list.lastElementChild.remove();
+    tiles.forEach(([title, value, level = '', note = ''], at) => {
+      const parts = (list.children[at] ?? list.appendChild(create('div', {}, create('dt'), create('dd'), create('dd')))).children;
+      [title, value, note].forEach((text, part) => setText(parts[part], text));
+      parts[1].className = level;
+    });
+  }
+
+  async #poll() {
+    let exists = true;
+    try {
+      const answer = await fetch('overview', { signal: AbortSignal.timeout(TIMEOUT) });
+      if (!answer.ok) throw new Error(`it has answered with status ${answer.status}`);
+
+      exists = answer.status !== 204;
+      if (exists) this.#show(await answer.json());
+      this.#failure = null;
+    } catch (error) {
+      const text = `The page has asked its server in vain: ${error.message}. What you see may be outdated.`;
+      this.#failure = { key: 'overview', title: 'The list of problems is not current', text };
+    }
+
+    this.isAwaited = false;
+    this.#onChange();
+    if (exists) setTimeout(() => this.#poll(), INTERVAL);
+  }
+
+  #show(overview) {
+    this.#last = overview;
+    this.#lookup.offer(overview.aggregates ?? []);
+    setText(find('limits'), overview.journal?.limits.join(' ') ?? '');
+    const panels = [
+      ['instances', this.#instances, overview.instances],
+      ['projections', this.#projections, overview.journal?.projections],
+      ['views', this.#views, overview.journal?.views.map(view => corrected(view, overview.findings))],
+    ];
+    for (const [id, table, rows] of panels) {
+      find(id).hidden = !rows?.length;
+      table.draw(rows ?? []);
+    }
+  }
+}
+
+// A view that cannot run may be unable to tell the journal, which then still has its last good report.
+const corrected = (view, findings) =>
+  view.state === 'current' && findings.some(({ key, instances }) => key === `view/${view.name}` && instances.includes(view.instance))
+    ? { ...view, state: 'has a problem', lagSeconds: null }
+    : view;
+
+// Each tile is a title, a value, a colour and a note.
+function* tilesOf({ instances, journal, findings }) {
+  if (instances) {
+    const ready = instances.filter(({ state }) => state === 'ready').length;
+    const unknown = instances.filter(({ state }) => state === 'no report' || state === 'no answer').length;
+    const value = unknown > 0 ? `${ready} ready, ${unknown} unknown` : `${ready} of ${instances.length} ready`;
+    yield ['Instances', value, ready < instances.length ? 'warning' : '', unknown > 0 ? `of ${instances.length}` : ''];
+  }
+
+  if (!journal) {
+    yield ['Journal', 'no answer', 'warning'];
+    return;
+  }
+
+  const [overdue, failing] = [journal.overdue, findings.filter(({ key }) => key.startsWith('message/')).length];
+  const messages = overdue > 0 ? `${journal.isOverdueExact ? '' : 'at least '}${whole.format(overdue)} overdue`
+    : failing > 0 ? `${failing} failing` : journal.isOverdueExact ? 'none overdue' : 'none found overdue';
+  yield ['Messages, reminders', messages, overdue + failing > 0 ? 'warning' : ''];
+
+  for (const [title, kind, rows] of [['Projections', 'projection', journal.projections], ['Views', 'view', journal.views]]) {
+    const names = [...new Set(rows.map(row => row.name))];
+    const stuck = names.filter(name => findings.some(({ key }) => key === `${kind}/${name}`)).length;
+    if (stuck > 0) yield [title, `${stuck} of ${names.length} with problems`, 'warning'];
+    else if (names.length > 0) yield [title, `${names.length} without problems`];
+  }
+}
+
+const backupTile = backup => {
+  if (!backup) return ['Backup', 'unknown'];
+  if (!backup.hasTarget) return ['Backup', 'none', '', 'No backup target is set.'];
+  if (backup.ageSeconds === null) return ['Backup', 'none yet'];
+
+  const note = backup.fullAgeSeconds === null ? '' : `Last full backup: ${duration(backup.fullAgeSeconds)} ago`;
+  return ['Backup', `${duration(backup.ageSeconds)} old`, '', note];
+};
