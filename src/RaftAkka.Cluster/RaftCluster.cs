@@ -7,6 +7,7 @@ using RaftAkka.Cluster.Formation;
 using RaftAkka.Cluster.Groups;
 using RaftAkka.Cluster.Lifetime;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Cluster.Reporting;
 using RaftAkka.Coordination;
 using RaftAkka.Coordination.Store;
 using RaftAkka.Hosting.Plans;
@@ -85,6 +86,7 @@ public sealed class RaftCluster : IExtension
         EraseRelay.Start(system, JournalConnection.Of(system, RaftPersistence.JournalPluginId).Erases);
         IdOwnerRelay.Start(system, JournalConnection.Of(system, RaftReminders.Get(system).Settings.Journal));
         ShardCounts.Of(system).Start();
+        ReportActor.Start(system, new InstanceReporter(system, journal.Server?.Settings.Server).ReportAsync);
     }
 
     /// <summary>Whether this node hosts Raft servers. Otherwise it is a client.</summary>
@@ -97,6 +99,10 @@ public sealed class RaftCluster : IExtension
     public RaftClient StoreClient => _store.Client;
 
     internal bool IsEmbedded => _store.IsEmbedded;
+
+    internal GroupNode JournalGroup => _groups[^1];
+
+    internal GroupNode LeaseGroup => _store;
 
     private IEnumerable<HostedGroup> Servers => _groups.Select(group => group.Server).OfType<HostedGroup>();
 

@@ -21,7 +21,7 @@ internal sealed class RunningView(ViewPlan plan)
 
     private static readonly ConcurrentDictionary<RunningView, bool> All = new();
     private static readonly Meter Meter = NewMeter();
-    private static readonly ProblemCode Code = new("view");
+    private static readonly ProblemCode Code = new(EventConsumer.View);
 
     private readonly ViewProgress _progress = new(plan);
     private readonly OtherCopies _others = new(plan.Name, plan.Limits.MaxLag, plan.Clock);
@@ -45,6 +45,7 @@ internal sealed class RunningView(ViewPlan plan)
         var runner = new ViewRunner(plan, Gate, _progress);
         var node = NodeRuntime.Of(system).Health;
         node.Add(token => FindProblemsAsync(node, runner, token));
+        node.Consumers.Enqueue(new(EventConsumer.View, plan.Name, _ => Task.FromResult(CheckHealth())));
         plan.Journal().Deletes.Add(runner.AllowsDeletes, DeleteTimeout, _progress.Describe);
         var run = Task.Run(() => runner.RunAsync(stop.Token));
         All[this] = true;

@@ -1,4 +1,12 @@
 using RaftAkka.Cluster.Tests.Lifetime;
+using RaftAkka.Cluster.Tests.Reporting;
+
+// tests/operations/application-page.mjs opens its page in a browser.
+if (args is ["page"])
+{
+    await PageProgram.RunAsync();
+    return;
+}
 
 // The tests start this program as their child processes.
 if (args is not ["start", var ending, var directory])

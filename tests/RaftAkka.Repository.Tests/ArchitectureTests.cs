@@ -11,6 +11,7 @@ public sealed class ArchitectureTests
         ["RaftAkka.Protocol"] = new([], []),
         ["RaftAkka"] = new(["RaftAkka.Protocol"], ["Akka", "Akka.Remote", "Google.Protobuf", "Grpc.Tools"]),
         ["RaftAkka.KeyValue"] = new(["RaftAkka.Protocol", "RaftAkka"], []),
+        ["RaftAkka.AspNetCore"] = new(["RaftAkka.Cluster"], []),
         ["RaftAkka.Cluster"] = new(["RaftAkka.Coordination", "RaftAkka.Persistence"], ["Akka.Cluster.Hosting"]),
         ["RaftAkka.Coordination"] = new(["RaftAkka.Hosting", "RaftAkka.KeyValue"], ["Akka.Coordination"]),
         ["RaftAkka.Etcd"] = new(
@@ -61,6 +62,9 @@ public sealed class ArchitectureTests
     [InlineData("RaftAkka.Protocol", "Akka"), InlineData("RaftAkka.Protocol", "Google.Protobuf")]
     [InlineData("RaftAkka", "Akka.Hosting"), InlineData("RaftAkka", "Microsoft.Extensions")]
     [InlineData("RaftAkka.KeyValue", "Google.Protobuf"), InlineData("RaftAkka.KeyValue", "Akka.Hosting")]
+    [InlineData("RaftAkka.Hosting", "Microsoft.AspNetCore")]
+    [InlineData("RaftAkka.Cluster", "Microsoft.AspNetCore")]
+    [InlineData("RaftAkka.Persistence", "Microsoft.AspNetCore")]
     public void A_project_does_not_use_the_library(string project, string library) =>
         Assert.DoesNotContain(
             Assembly.Load(project).GetReferencedAssemblies(),

@@ -23,11 +23,12 @@ public sealed partial class FolderTests
             """,
         ["RaftAkka.KeyValue"] = "Actors Recipes Etcd . Wire Storage Data",
         ["RaftAkka.Cluster"] = """
-            . Aggregates.Sharding Aggregates.Routing Aggregates.Delivering Aggregates.Calling
+            . Reporting Aggregates.Sharding Aggregates.Routing Aggregates.Delivering Aggregates.Calling
             Aggregates.Copies Aggregates.Deciding Aggregates.Storing Aggregates.Diagnosis Aggregates.Requests
             Aggregates.Values Aggregates Lifetime
             Formation HandOver Groups Entities Projections Reminders Erasing Capturing Rollout AkkaInternals
             """,
+        ["RaftAkka.AspNetCore"] = ".",
         ["RaftAkka.Coordination"] = ". Store",
         ["RaftAkka.Etcd"] = ". Http Services Calls Import Auth Configuration",
         ["RaftAkka.Persistence"] = """

@@ -25,6 +25,7 @@ public sealed class HiddenTypesTests
     [InlineData("RaftAkka"), InlineData("RaftAkka.KeyValue"), InlineData("RaftAkka.Hosting")]
     [InlineData("RaftAkka.Coordination"), InlineData("RaftAkka.TestKit"), InlineData("RaftAkka.Etcd")]
     [InlineData("RaftAkka.Persistence"), InlineData("RaftAkka.Cluster"), InlineData("RaftAkka.Views")]
+    [InlineData("RaftAkka.AspNetCore")]
     public void An_api_for_applications_needs_no_hidden_type(string assembly)
     {
         var api = string.Join('\n', PublicApiTests.ApiOf(assembly));

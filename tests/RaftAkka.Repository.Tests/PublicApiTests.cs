@@ -24,7 +24,7 @@ public sealed class PublicApiTests
     [InlineData("RaftAkka.Protocol"), InlineData("RaftAkka"), InlineData("RaftAkka.KeyValue"), InlineData("RaftAkka.Coordination")]
     [InlineData("RaftAkka.Hosting"), InlineData("RaftAkka.TestKit"), InlineData("RaftAkka.Tool"), InlineData("RaftAkka.Etcd")]
     [InlineData("RaftAkka.Persistence"), InlineData("RaftAkka.Cluster"), InlineData("RaftAkka.S3")]
-    [InlineData("RaftAkka.Views")]
+    [InlineData("RaftAkka.Views"), InlineData("RaftAkka.AspNetCore")]
     public void The_public_api_is_approved(string assembly)
     {
         var approvedFile = Repository.PathOf(Folder, $"{assembly}.approved.txt");

@@ -108,7 +108,7 @@ internal sealed class AkkaNode(Akka.Cluster.Cluster cluster) : ILinkedNode
 
     private static string NameOf(UniqueAddress node) => $"{node.Address}#{node.Uid}";
 
-    private static Address AddressOf(string node) => Address.Parse(node[..node.LastIndexOf('#')]);
+    public static Address AddressOf(string node) => Address.Parse(node[..node.LastIndexOf('#')]);
 
     private static int UidOf(string node) =>
         int.Parse(node.AsSpan(node.LastIndexOf('#') + 1), provider: null);

@@ -31,6 +31,7 @@ internal sealed class Membership(
     // for longer than the node holds it, so until then no other Akka cluster can form.
     private volatile KeptLease? _confirmed;
     private volatile string? _ending;
+    private volatile RosterView? _lastView;
 
     /// <summary>Null leaves all broken links to Akka's downing provider.</summary>
     public LinkMonitor? Links { get; init; }
@@ -49,6 +50,10 @@ internal sealed class Membership(
     /// <summary>Whether this node will never write again. A lapsed lease may return. Thread-safe.</summary>
     public bool HasEnded => _ending is not null || node.IsDowned;
 
+    /// <summary>The nodes that have wanted to join at the last step. Thread-safe.</summary>
+    public IEnumerable<string> Applicants =>
+        _lastView is { } view ? view.Nodes.Except(view.Members).Except(view.Evicted).Except(view.Dead) : [];
+
     public async Task StepAsync()
     {
         Links?.Observe();
@@ -59,6 +64,7 @@ internal sealed class Membership(
         var lease = await HoldLeaseAsync().ConfigureAwait(false);
         var view = await roster.ReadAsync().ConfigureAwait(false);
         _registered.UnionWith(view.Nodes);
+        _lastView = view;
 
         if (_ending is not null || view.Evicted.Contains(node.Name))
             End("Another member has downed this node.");

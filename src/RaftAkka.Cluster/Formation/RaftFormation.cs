@@ -70,6 +70,9 @@ public sealed class RaftFormation : IExtension
 
     internal string? Obstacle => _membership.Obstacle;
 
+    /// <summary>The addresses of the nodes that have registered in the store, but have not joined.</summary>
+    internal IEnumerable<Address> Applicants => _membership.Applicants.Select(AkkaNode.AddressOf);
+
     internal AkkaNode Node { get; }
 
     internal Departure Departure { get; }

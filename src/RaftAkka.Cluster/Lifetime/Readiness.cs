@@ -35,6 +35,10 @@ internal sealed class Readiness : IExtension
     public static Task<ProblemReport> ReportAsync(ActorSystem system, CancellationToken stop) =>
         system.WithExtension<Readiness, Provider>()._health.ReportAsync(stop);
 
+    /// <inheritdoc cref="NodeHealth.PeekAsync"/>
+    public static Task<ProblemReport> PeekAsync(ActorSystem system, CancellationToken stop) =>
+        system.WithExtension<Readiness, Provider>()._health.PeekAsync(stop);
+
     /// <summary>Whether the node is ready now, or has told a probe so before.</summary>
     public static Task<bool> HasBeenReadyAsync(ActorSystem system) =>
         system.WithExtension<Readiness, Provider>()._health.HasBeenReadyAsync();

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Cluster.Rollout;
+using RaftAkka.Hosting.Health;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Calls;
@@ -187,6 +188,8 @@ public sealed class RaftProjections : ProjectionClient, IExtension
             plan.Peers = new PeerInterests(_system, name, plan.Types);
         }
 
+        NodeRuntime.Of(_system).Health.Consumers.Enqueue(
+            new(EventConsumer.Projection, name, token => Of(plugin).CheckHealthAsync(name, token)));
         var stop = new CancellationTokenSource();
         NodeRuntime.Of(_system).OnStop(StopSteps.StopProjections, stop.CancelAsync);
         _ = Task.Run(() => monitor.RunAsync(stop.Token), CancellationToken.None);

@@ -9,13 +9,19 @@ namespace RaftAkka.Cluster.Aggregates.Calling;
 /// A query of the state at an earlier version. Its caller's instance computes that state as one of its
 /// limited loads, and keeps nothing of it.
 /// </summary>
-internal sealed class EarlierQuery(EngineServices services, string id, long version, LocalQuery query)
+internal sealed class EarlierQuery(
+    EngineServices services, string id, long version, Func<CommittedState, Task<Outcome>> answer)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
 
     private volatile string? _lastReason;
 
-    public int Bytes => query.Bytes;
+    public EarlierQuery(EngineServices services, string id, long version, LocalQuery query)
+        : this(services, id, version, async state =>
+            (await new HandlerRun(id, query, services).RunAsync(state).ConfigureAwait(false)).Outcome) =>
+        Bytes = query.Bytes;
+
+    public int Bytes { get; }
 
     /// <returns><see cref="Answered"/> or <see cref="Failed"/>, at the latest when the token ends.</returns>
     public async Task<Outcome> RunAsync(CancellationToken token)
@@ -87,7 +93,7 @@ internal sealed class EarlierQuery(EngineServices services, string id, long vers
 
         value = await history.ReplayAsync(value, after, version).ConfigureAwait(false);
         var state = history.StateOf(value, mark: default) with { Highest = version };
-        return (await new HandlerRun(id, query, services).RunAsync(state).ConfigureAwait(false)).Outcome;
+        return await answer(state).ConfigureAwait(false);
     }
 
     // As in a load, another build's snapshot counts only if the events before it are deleted.

@@ -131,7 +131,7 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
             + $"reminders cancel': give it the recipient \"{MessageText.Line(message.Stored.Recipient)}\" "
             + $"and that key, quoted for your shell.{Spans.Mention(message.Trace)}";
         services.Attempts.OnFailed(message.Stored.Token, message.Stored.Due);
-        services.FailingMessages.Add(message.Stored, text);
+        services.FailingMessages.Add(message.Stored, new(message.Name, reason, text, failed.Cause));
         services.Metrics.OnMessage(failed.Failure);
         services.Warnings.Add(LogId.AggregateMessageFailed, text, failed.Cause);
     }

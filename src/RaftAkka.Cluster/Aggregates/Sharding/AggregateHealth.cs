@@ -4,6 +4,15 @@ using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Aggregates.Sharding;
 
+/// <summary>The kinds of problems that a class of aggregates can have at one instance.</summary>
+internal enum AggregateProblem
+{
+    Unreachable,
+    SlowHandler,
+    NotLoaded,
+    Overloaded,
+}
+
 /// <summary>Names what is stuck at this instance. Never unhealthy: other aggregates still serve.</summary>
 internal sealed class AggregateHealth(AggregateHost host) : IHealthCheck
 {
@@ -14,8 +23,23 @@ internal sealed class AggregateHealth(AggregateHost host) : IHealthCheck
     private static readonly TimeSpan Slow = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan JournalTimeout = TimeSpan.FromSeconds(2);
 
-    private static readonly LogId[] Degrading =
-        [LogId.AggregateHandlerHangs, LogId.AggregateNotLoaded, LogId.AggregatesOverloaded];
+    /// <summary>The problems of a class that this instance knows without the journal.</summary>
+    public static IEnumerable<(AggregateProblem Kind, string Text)> ProblemsOf(AggregateRegion region)
+    {
+        var warnings = region.Services.Warnings;
+        var slow = region.Shards.SelectMany(shard => shard.FindSlowerThan(Slow)).Take(SlowMax)
+            .Concat(region.Caller.Local?.FindSlowerThan(Slow).Take(SlowMax) ?? []);
+        (AggregateProblem Kind, string? Text)[] all =
+        [
+            (AggregateProblem.Unreachable, region.Obstacle),
+            (AggregateProblem.Unreachable, region.MissingHomes.Problem),
+            .. slow.Select(text => (AggregateProblem.SlowHandler, (string?)text)),
+            (AggregateProblem.SlowHandler, warnings.FindRecent(LogId.AggregateHandlerHangs)),
+            (AggregateProblem.NotLoaded, warnings.FindRecent(LogId.AggregateNotLoaded)),
+            (AggregateProblem.Overloaded, warnings.FindRecent(LogId.AggregatesOverloaded)),
+        ];
+        return all.Where(one => one.Text is not null).Select(one => (one.Kind, one.Text!));
+    }
 
     public async Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context, CancellationToken cancellationToken = default)
@@ -29,11 +53,7 @@ internal sealed class AggregateHealth(AggregateHost host) : IHealthCheck
         var problems = new List<string?>();
         foreach (var region in (await host.Regions.ConfigureAwait(false)).Values)
         {
-            problems.Add(region.Obstacle);
-            problems.Add(region.MissingHomes.Problem);
-            problems.AddRange(region.Shards.SelectMany(shard => shard.FindSlowerThan(Slow)).Take(SlowMax));
-            problems.AddRange(region.Caller.Local?.FindSlowerThan(Slow).Take(SlowMax) ?? []);
-            problems.AddRange(Degrading.Select(region.Services.Warnings.FindRecent));
+            problems.AddRange(ProblemsOf(region).Select(problem => problem.Text));
             problems.Add(await FindFailingMessageAsync(region, limit.Token).ConfigureAwait(false));
         }
 

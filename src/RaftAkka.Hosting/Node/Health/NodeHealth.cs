@@ -25,6 +25,9 @@ internal sealed class NodeHealth(Func<IEnumerable<GroupHealth>> servers, Func<bo
     /// <summary>Whether a caller has been told that the node is ready.</summary>
     public bool WasReady => _wasReady;
 
+    /// <summary>The projections and views of this node.</summary>
+    public ConcurrentQueue<EventConsumer> Consumers { get; } = new();
+
     public void Add(NodeCheck check) => _checks.Enqueue(check);
 
     /// <summary>Adds a check that does not wait.</summary>
@@ -52,7 +55,7 @@ internal sealed class NodeHealth(Func<IEnumerable<GroupHealth>> servers, Func<bo
 
     public async Task<ProblemReport> ReportAsync(CancellationToken stop)
     {
-        var report = await FindAllAsync(stop).ConfigureAwait(false);
+        var report = await FindAllAsync(CheckAsync, stop).ConfigureAwait(false);
         if (report.IsReady) _wasReady = true;
         return report;
     }
@@ -61,15 +64,25 @@ internal sealed class NodeHealth(Func<IEnumerable<GroupHealth>> servers, Func<bo
     /// For the node's own parts. No load balancer learns of it, so it leaves <see cref="WasReady"/>.
     /// </summary>
     public async Task<bool> HasBeenReadyAsync() =>
-        _wasReady || (await FindAllAsync(CancellationToken.None).ConfigureAwait(false)).IsReady;
+        _wasReady || (await PeekAsync(CancellationToken.None).ConfigureAwait(false)).IsReady;
 
-    private async Task<ProblemReport> FindAllAsync(CancellationToken stop)
+    /// <summary>
+    /// The report without the warnings of the required servers, which the live page has from their status.
+    /// It leaves <see cref="WasReady"/>, too.
+    /// </summary>
+    public Task<ProblemReport> PeekAsync(CancellationToken stop) => FindAllAsync(
+        async (server, token) => (await CheckAsync(server, token).ConfigureAwait(false))
+            .Where(problem => problem.Severity > ProblemSeverity.Degraded || !_required.ContainsKey(server)),
+        stop);
+
+    private async Task<ProblemReport> FindAllAsync(
+        Func<GroupHealth, CancellationToken, Task<IEnumerable<Problem>>> checkServer, CancellationToken stop)
     {
         if (isStopping()) return new ProblemReport([Stopping]);
 
         var found = await Task.WhenAll([
             .. _checks.Select(check => check(stop)),
-            .. servers().Select(server => CheckAsync(server, stop)),
+            .. servers().Select(server => checkServer(server, stop)),
         ]).ConfigureAwait(false);
         if (isStopping()) return new ProblemReport([Stopping]);
 

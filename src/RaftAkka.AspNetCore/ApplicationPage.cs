@@ -1,0 +1,80 @@
+using System.Text.Json;
+using Akka.Actor;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using RaftAkka.Cluster;
+using RaftAkka.Cluster.Reporting;
+using RaftAkka.Persistence.Connections;
+using RaftAkka.Tool.Live;
+
+namespace RaftAkka.AspNetCore;
+
+/// <summary>
+/// Answers the page's requests for data. It does not touch the application before the first.
+/// </summary>
+internal sealed class ApplicationPage
+{
+    private static readonly Refusal NoCluster = new(
+        StatusCodes.Status503ServiceUnavailable,
+        "The live page has found no running cluster. It needs AddAkka with WithRaftCluster.");
+
+    private readonly IServiceProvider _services;
+    private readonly ViewedFeeds _feeds;
+    private readonly SharedAnswer _overview;
+    private ApplicationSurvey? _survey;
+
+    public ApplicationPage(IServiceProvider services)
+    {
+        (_services, _feeds) = (services, new ViewedFeeds(NewFeeds));
+        _overview = new SharedAnswer(ReadOverviewAsync, TimeProvider.System);
+    }
+
+    private ActorSystem System => _services.GetRequiredService<ActorSystem>();
+
+    private bool HasCluster => _services.GetService<ActorSystem>()?.HasExtension<RaftCluster>() == true;
+
+    public async Task SendEventsAsync(HttpContext context)
+    {
+        if (!await RequireClusterAsync(context)) return;
+
+        // The web server would wait for this endless answer before it stops.
+        var stopping = _services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        await using var abort = stopping.Register(context.Abort);
+        await _feeds.ViewAsync(feeds => LivePage.SendEventsAsync(context, feeds));
+    }
+
+    public async Task SendOverviewAsync(HttpContext context)
+    {
+        if (await RequireClusterAsync(context))
+            await LivePage.SendJsonAsync(context, await _overview.GetAsync());
+    }
+
+    public async Task SendLookupAsync(HttpContext context)
+    {
+        if (await RequireClusterAsync(context)) await LookupRoute.SendAsync(context, System);
+    }
+
+    private async Task<bool> RequireClusterAsync(HttpContext context)
+    {
+        if (HasCluster) return true;
+
+        await NoCluster.SendAsync(context);
+        return false;
+    }
+
+    private List<LiveFeed> NewFeeds()
+    {
+        var cluster = RaftCluster.Get(System);
+        return LiveFeed.Of(
+            [Observed("journal", cluster.JournalGroup), Observed("leases", cluster.LeaseGroup)],
+            JournalAdvice.In);
+
+        static ObservedGroup Observed(string title, GroupNode group) => new(
+            title, group.ClientSettings.Cluster, group.ClientSettings.Group.Value, group.Client.AskAsync);
+    }
+
+    // The shared answer makes one call at a time.
+    private async Task<byte[]> ReadOverviewAsync() => JsonSerializer.SerializeToUtf8Bytes(
+        await (_survey ??= new ApplicationSurvey(System)).ReadAsync(), JsonSerializerOptions.Web);
+}

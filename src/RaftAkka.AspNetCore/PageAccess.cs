@@ -1,0 +1,82 @@
+using System.Net;
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Hosting.Server.Features;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace RaftAkka.AspNetCore;
+
+/// <summary>Decides who may read the page.</summary>
+/// <param name="port">The page's own port; null if it has none.</param>
+/// <param name="isDevelopment">Whether the environment is Development.</param>
+internal sealed class PageAccess(int? port, bool isDevelopment)
+{
+    private const string Otherwise =
+        "Or name a policy that only operators meet, as in MapRaftPage().RequireAuthorization(\"operators\").";
+
+    private static readonly Refusal OtherPort = new(StatusCodes.Status404NotFound, "");
+
+    private static readonly Refusal NeedsPort = new(
+        StatusCodes.Status403Forbidden,
+        "The live page has no authorization policy and no port of its own. Outside Development it needs one "
+        + "of them, because a local proxy makes the public arrive on loopback. Listen on a second port, and "
+        + $"name that in MapRaftPage(port: …). {Otherwise}");
+
+    private static readonly Refusal NotOnLoopback = new(
+        StatusCodes.Status403Forbidden,
+        "The live page has no authorization policy, so it serves only connections that arrive on loopback. "
+        + $"Reach it through 'ssh -L' or 'kubectl port-forward'. {Otherwise}");
+
+    private static readonly Refusal ForeignHost = new(
+        StatusCodes.Status403Forbidden,
+        "The live page has no authorization policy, so its address must name localhost or a loopback "
+        + $"address. Change the host in the address. {Otherwise}");
+
+    private static readonly Refusal ThroughProxy = new(
+        StatusCodes.Status403Forbidden,
+        "The live page has no authorization policy, and the headers of this request say that it has come "
+        + $"through a proxy. Reach the page through 'ssh -L' or 'kubectl port-forward'. {Otherwise}");
+
+    // ASP.NET Core's middleware replaces each X-Forwarded- header that it applies with an X-Original- one.
+    private static readonly string[] ProxyHeaders =
+        ["Forwarded", "Via", "X-Real-IP", "X-Forwarded-", "X-Original-"];
+
+    /// <summary>Null if the page may answer the request.</summary>
+    public Refusal? Refuse(HttpContext context)
+    {
+        var connection = context.Connection;
+        if (port is not null && connection.LocalPort != port) return OtherPort;
+        if (HasPolicy(context.GetEndpoint())) return null;
+        if (!isDevelopment && !HasOwnPort(context)) return NeedsPort;
+        if (!IsLoopback(connection.LocalIpAddress) || !IsLoopback(connection.RemoteIpAddress))
+            return NotOnLoopback;
+        if (context.Request.Headers.Keys.Any(IsOfProxy)) return ThroughProxy;
+
+        // Any web site can point its own name at loopback, and then read the page in a visitor's browser.
+        return IsLocal(context.Request.Host.Host) ? null : ForeignHost;
+    }
+
+    // ASP.NET Core runs such an endpoint only after its middleware has accepted the request. Its default
+    // policy does not count, because that admits each customer who has signed in.
+    private static bool HasPolicy(Endpoint? endpoint) =>
+        endpoint is { Metadata: var metadata } && metadata.GetMetadata<IAllowAnonymous>() is null
+        && metadata.Any(one => one is AuthorizationPolicy or IAuthorizationRequirementData
+            or IAuthorizeData { Policy.Length: > 0 } or IAuthorizeData { Roles.Length: > 0 });
+
+    private static bool IsOfProxy(string header) =>
+        ProxyHeaders.Any(start => header.StartsWith(start, StringComparison.OrdinalIgnoreCase));
+
+    private bool HasOwnPort(HttpContext context) => port is not null
+        && context.RequestServices.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()
+            ?.Addresses.Any(address => BindingAddress.Parse(address).Port != port) == true;
+
+    private static bool IsLoopback(IPAddress? address) => address is not null
+        && IPAddress.IsLoopback(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address);
+
+    // RFC 6761 reserves all names below localhost.
+    private static bool IsLocal(string host) =>
+        host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
+        || host.EndsWith(".localhost", StringComparison.OrdinalIgnoreCase)
+        || (IPAddress.TryParse(host, out var address) && IsLoopback(address));
+}

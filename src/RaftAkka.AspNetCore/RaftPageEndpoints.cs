@@ -1,0 +1,75 @@
+using System.Net;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using RaftAkka.Tool.Live;
+
+namespace RaftAkka.AspNetCore;
+
+/// <summary>Adds the live page to a web application that uses <c>WithRaftCluster</c>.</summary>
+public static class RaftPageEndpoints
+{
+    private static readonly string[] Reading = [HttpMethods.Get, HttpMethods.Head];
+
+    /// <summary>
+    /// Serves the live page: the problems of all instances, the Raft servers, and the state, events and
+    /// pending messages of each aggregate. The page only reads, and does no work while nobody has it open.
+    /// </summary>
+    /// <remarks>
+    /// The page shows your users' data. To give it a login, call <c>RequireAuthorization</c> on the result,
+    /// with a policy that only operators meet. That call without a policy does not count. Otherwise the page
+    /// serves only requests that arrive on loopback, have no header of a proxy, and whose <c>Host</c> is
+    /// <c>localhost</c> or a loopback address. Outside the environment Development, it then also needs a
+    /// <paramref name="port"/> that is not the web server's only one. It answers other requests with 403.
+    /// </remarks>
+    /// <param name="endpoints">The application.</param>
+    /// <param name="path">The page's path.</param>
+    /// <param name="port">
+    /// The only local port that serves the page, while the others answer with 404; null for all ports. Let
+    /// the web server listen on it, and let no proxy send the public there.
+    /// </param>
+    /// <returns>The builder of the page's endpoints.</returns>
+    /// <exception cref="ArgumentOutOfRangeException">The port is not from 1 to 65535.</exception>
+    public static IEndpointConventionBuilder MapRaftPage(
+        this IEndpointRouteBuilder endpoints, string path = "/raft", int? port = null)
+    {
+        ArgumentNullException.ThrowIfNull(endpoints);
+        ArgumentNullException.ThrowIfNull(path);
+        if (port is < 1 or > IPEndPoint.MaxPort)
+            throw new ArgumentOutOfRangeException(nameof(port), port, "Expected a port from 1 to 65535.");
+
+        var services = endpoints.ServiceProvider;
+        var access = new PageAccess(port, services.GetRequiredService<IHostEnvironment>().IsDevelopment());
+        var page = new ApplicationPage(services);
+        var group = endpoints.MapGroup(path);
+        Map("/", SendIndexAsync);
+        Map("/page/{file}", context => SendFileAsync(context, $"/page/{context.GetRouteValue("file")}"));
+        Map("/events", page.SendEventsAsync);
+        Map("/overview", page.SendOverviewAsync);
+        Map("/aggregate/{list}", page.SendLookupAsync);
+        return group;
+
+        void Map(string pattern, RequestDelegate answer) => group.MapMethods(
+            pattern, Reading,
+            context => access.Refuse(context) is { } refusal ? refusal.SendAsync(context) : answer(context));
+    }
+
+    // The page's links are relative, so its address must end with a slash. A proxy may have changed the rest.
+    private static Task SendIndexAsync(HttpContext context)
+    {
+        var address = (context.Request.PathBase + context.Request.Path).ToUriComponent();
+        if (address.EndsWith('/')) return SendFileAsync(context, "/");
+
+        var last = address[(address.LastIndexOf('/') + 1)..];
+        context.Response.Redirect($"./{last}/{context.Request.QueryString}");
+        return Task.CompletedTask;
+    }
+
+    private static async Task SendFileAsync(HttpContext context, string path)
+    {
+        if (!await LivePage.TrySendFileAsync(context, path))
+            context.Response.StatusCode = StatusCodes.Status404NotFound;
+    }
+}

@@ -1,0 +1,160 @@
+using System.Buffers.Text;
+using System.Globalization;
+using System.Runtime.Serialization;
+using System.Text;
+using Akka.Actor;
+using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Cluster.Aggregates.Calling;
+using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Storing;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Moving;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Settings;
+using RaftAkka.Typed;
+
+namespace RaftAkka.Cluster.Reporting;
+
+/// <summary>
+/// Reads one aggregate from the journal, for the live page. It writes nothing, and needs no answer from the
+/// aggregate's home, whose handler may hang. Its work does not depend on the number of ids.
+/// </summary>
+internal sealed class AggregateLookup(
+    EngineServices services, string id, List<AggregateRoute> routes, LookupEntries entries)
+{
+    private JournalClient Journal => services.Journal;
+
+    private byte[] PersistenceId => Encoding.UTF8.GetBytes(services.Type.PersistenceIdOf(id));
+
+    /// <exception cref="ArgumentException">This instance has no such class, or the id is invalid.</exception>
+    public static AggregateLookup Of(ActorSystem system, string name, string id)
+    {
+        var region = LocalRegions.Of(system).FirstOrDefault(one => one.Services.Type.Name == name)
+            ?? throw new ArgumentException(
+                $"This instance has no class of aggregates with the name '{MessageText.Line(name)}'.");
+        AggregateType.RequireId(id);
+        return new(region.Services, id, AggregateRoute.AllOf(system), new(system.Serialization));
+    }
+
+    /// <summary>The state, as this release computes it.</summary>
+    public async Task<LookupPage> ReadStateAsync(CancellationToken token)
+    {
+        var version = await ReadVersionAsync(token).ConfigureAwait(false);
+        if (version == 0) return new([]) { Note = $"The {services.Type.Describe(id)} has no events." };
+
+        var query = new EarlierQuery(services, id, version, state => Task.FromResult(Encode(state)));
+        var outcome = await query.RunAsync(token).ConfigureAwait(false);
+        return outcome is Answered { Answer: var (name, bytes) }
+            ? new([entries.Of(TypedValueSerializer.Id, name, bytes, $"version {version}")])
+            : LookupPage.OfFailure(((Failed)outcome).Reason);
+    }
+
+    /// <summary>The events as they are stored, the newest first.</summary>
+    /// <exception cref="ArgumentException">The page is none that an earlier one has named.</exception>
+    public async Task<LookupPage> ReadEventsAsync(string? page, CancellationToken token)
+    {
+        var last = await ReadVersionAsync(token).ConfigureAwait(false);
+        if (page is not null)
+            last = long.TryParse(page, NumberStyles.None, CultureInfo.InvariantCulture, out var asked)
+                ? Math.Min(asked, last)
+                : throw UnknownPage();
+
+        var (before, deleted) = (Math.Max(last - LookupPage.EntriesMax, 0), 0L);
+        var events = new List<LookupEntry>();
+        for (var after = before; after < last;)
+        {
+            var read = await Journal.QueryAsync(new ReadPage(Source.Id, PersistenceId, after, last), token)
+                .ConfigureAwait(false);
+            if (read.Head < last) return LookupPage.OfFailure(HistoryFailures.Replaced.Reason);
+
+            events.AddRange(
+                read.ReadItems().Select(item => EntryOf(RawEvent.Decode(item.Position, item.Bytes.Span))));
+            (after, deleted) = (read.Reached, read.DeletedTo);
+        }
+
+        events.Reverse();
+        return before > deleted ? new(events, Next: $"{before}")
+            : new(events) { Note = deleted > 0 ? $"The events up to number {deleted} are deleted." : null };
+    }
+
+    /// <summary>The messages and reminders that the aggregate has yet to handle.</summary>
+    /// <exception cref="ArgumentException">The page is none that an earlier one has named.</exception>
+    public async Task<LookupPage> ReadIncomingAsync(string? page, CancellationToken token)
+    {
+        var prefix = new StoredReminder($"{services.Type.Options.Region}/{id}", Key: "").Name();
+        var query = new ListReminders(prefix, LookupPage.EntriesMax, After: NameIn(page));
+        var found = await Journal.QueryAsync(query, token).ConfigureAwait(false);
+        if (found is not [.., var last]) return new([]);
+
+        // Large messages make a page shorter, so its length does not tell whether it is the last.
+        var more = await Journal.QueryAsync(query with { CountMax = 1, After = last.Name() }, token)
+            .ConfigureAwait(false);
+        return new(
+            [.. found.Select(one => EntryOf(one, MessageKeys.IsMessage(one.Key)
+                ? $"message from \"{MessageText.Line(one.Writer ?? "")}\""
+                : $"reminder \"{MessageText.Line(one.Key)}\""))],
+            more is [] ? null : Base64Url.EncodeToString(last.Name()));
+    }
+
+    /// <summary>The aggregate's messages that their recipients have yet to handle.</summary>
+    /// <exception cref="ArgumentException">The page is none that an earlier one has named.</exception>
+    public async Task<LookupPage> ReadOutgoingAsync(string? page, CancellationToken token)
+    {
+        var query = new ListMessages(PersistenceId, Recipient: default, LookupPage.EntriesMax, NameIn(page));
+        var (listed, next) = await Journal.QueryAsync(query, token).ConfigureAwait(false);
+
+        // That list has no payloads. A message that is gone by now has been handled.
+        var found = await Task.WhenAll(listed.Select(async one =>
+            (await Journal.QueryAsync(new ListReminders(one.Name(), 1), token).ConfigureAwait(false))
+            .Find(whole => whole.Key == one.Key))).ConfigureAwait(false);
+        return new(
+            [.. found.OfType<StoredReminder>().Select(one =>
+                EntryOf(one, $"message to \"{MessageText.Line(one.Recipient)}\"")
+                    with { Aggregate = AggregateRoute.LinkToRecipient(routes, one) })],
+            next is [] ? null : Base64Url.EncodeToString(next));
+    }
+
+    private static ArgumentException UnknownPage() =>
+        new("The list has no page of that name. Look the aggregate up again.");
+
+    private static byte[] NameIn(string? page) =>
+        Base64Url.IsValid(page, out var length) && length <= 2 * JournalLimits.ReminderNameBytesMax + 1
+            ? Base64Url.DecodeFromChars(page)
+            : throw UnknownPage();
+
+    private LookupEntry EntryOf(RawEvent stored)
+    {
+        var facts = $"event {stored.SequenceNr}";
+        var entry = entries.Of(stored.SerializerId, stored.Manifest, stored.Payload, facts, stored.Headers);
+        return entry with { Time = stored.Timestamp };
+    }
+
+    private LookupEntry EntryOf(StoredReminder pending, string what)
+    {
+        var raw = RawReminder.Of(pending);
+        var facts = what + (raw.Interval is { } interval ? $", every {interval}" : "")
+            + (raw.Attempts > 0 ? $", not handled after attempt {raw.Attempts}" : "");
+        var entry = entries.Of(raw.SerializerId, raw.Manifest, raw.Payload, facts, raw.Headers);
+        return entry with { Time = raw.Due };
+    }
+
+    private async Task<long> ReadVersionAsync(CancellationToken token) =>
+        (await Journal.QueryAsync(new ReadIdStatus(PersistenceId, default), token).ConfigureAwait(false))
+        .Highest;
+
+    private Outcome Encode(CommittedState state)
+    {
+        try
+        {
+            var typed = services.Instance.Events.Payloads.TypedValues!;
+            return new Answered(new(typed.Manifest(state.Value), typed.ToBinary(state.Value)));
+        }
+        catch (SerializationException e)
+        {
+            return new Failed(AggregateFailure.Faulted, Outcome.ReasonOf(e));
+        }
+    }
+}

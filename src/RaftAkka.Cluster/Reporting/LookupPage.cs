@@ -1,0 +1,35 @@
+using RaftAkka.Hosting.Health;
+
+namespace RaftAkka.Cluster.Reporting;
+
+/// <summary>One page of a list about an aggregate. The live page's scripts read it as JSON.</summary>
+/// <param name="Entries">At most <see cref="EntriesMax"/>.</param>
+/// <param name="Next">Names the following page; null for the last one.</param>
+internal sealed record LookupPage(IReadOnlyList<LookupEntry> Entries, string? Next = null)
+{
+    public const int EntriesMax = 20;
+
+    /// <summary>A sentence that explains what the list lacks.</summary>
+    public string? Note { get; init; }
+
+    /// <summary>Why the list could not be read.</summary>
+    public string? Failure { get; init; }
+
+    public static LookupPage OfFailure(string reason) => new([]) { Failure = reason };
+}
+
+/// <summary>A state, an event, a message or a reminder. No text has characters that reorder others.</summary>
+/// <param name="Name">The name of its class.</param>
+/// <param name="Facts">Such as its number, or its sender.</param>
+/// <param name="Content">Its value as JSON, or why that is missing.</param>
+internal sealed record LookupEntry(string Name, string Facts, string Content)
+{
+    /// <summary>When it was stored, or is due.</summary>
+    public DateTimeOffset? Time { get; init; }
+
+    /// <summary>Each as <c>name: value</c>.</summary>
+    public IReadOnlyList<string> Headers { get; init; } = [];
+
+    /// <summary>The recipient of a message.</summary>
+    public AggregateLink? Aggregate { get; init; }
+}

@@ -1,0 +1,61 @@
+using RaftAkka.Hosting.Health;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Handling;
+using RaftAkka.Persistence.Queries;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Cluster.Reporting;
+
+/// <summary>
+/// The problems that only the journal knows, such as those of a silent or older instance. They are for the
+/// page of an application, so they have ids and errors.
+/// </summary>
+internal sealed class StoredFindings(JournalSurvey survey, IEnumerable<AggregateRoute> routes)
+{
+    /// <param name="reported">The keys of the instances' findings.</param>
+    /// <param name="judged">The projections and views whose lag an instance compares with its limit.</param>
+    public IEnumerable<Finding> Beyond(HashSet<string> reported, HashSet<string> judged)
+    {
+        var consumers = survey.Projections
+            .Select(one => (Finding: JournalFindings.OfProjection(one), Errors: ErrorsOf(one)))
+            .Concat(survey.Views.GroupBy(copy => copy.View).Select(view =>
+                (Finding: JournalFindings.OfView([.. view], survey.At), Errors: ErrorsOf(view))));
+        foreach (var (finding, errors) in consumers)
+        {
+            if (finding is null || reported.Contains(finding.Key)) continue;
+            if (errors is [] && judged.Contains(finding.Key)) continue;
+
+            yield return
+                finding with { Text = string.Join(' ', MessageText.Lines(errors).Append(finding.Text)) };
+        }
+
+        foreach (var (count, oldest) in survey.Overdue.Queues)
+        {
+            var rest = oldest.FindAll(one => !reported.Contains(AggregateFindings.KeyOf(one)));
+            if (rest is not []) yield return OfQueue(new(count - oldest.Count + rest.Count, rest), oldest);
+        }
+    }
+
+    private static List<string> ErrorsOf(ProjectionStatus projection) =>
+        [.. projection.Failures.Select(ProjectionText.AsSentence)];
+
+    private List<string> ErrorsOf(IEnumerable<ListedCopy> copies) =>
+    [
+        .. copies.Where(copy => !copy.Report.IsSilentAt(survey.At.UtcTicks))
+            .Select(copy => copy.Report.Failure).Where(failure => failure is not "").Distinct(),
+    ];
+
+    private Finding OfQueue(OverdueQueue rest, List<StoredReminder> all)
+    {
+        var finding = JournalFindings.OfQueue(rest, survey);
+        return finding with
+        {
+            Title = rest.Oldest.Count < all.Count ? $"{finding.Title}, besides those above" : finding.Title,
+            Details = string.Join('\n', rest.Oldest.Select(one =>
+                $"To \"{MessageText.Line(one.Recipient)}\" with the key \"{MessageText.Line(one.Key)}\": due "
+                + $"{JournalFindings.Age(survey.At.UtcTicks - one.Due)} ago, attempts: {one.Attempts}")),
+            Aggregate = AggregateRoute.LinkToRecipient(routes, rest.Oldest[0]),
+        };
+    }
+}

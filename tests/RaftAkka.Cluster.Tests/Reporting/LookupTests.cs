@@ -1,0 +1,140 @@
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.DependencyInjection;
+using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Testing;
+using RaftAkka.Testing.Disks;
+
+namespace RaftAkka.Cluster.Tests.Reporting;
+
+/// <summary>What an application's page shows of one aggregate.</summary>
+[Needs(Need.RealTime | Need.Sockets)]
+public sealed class LookupTests : IAsyncLifetime, IDisposable
+{
+    private readonly TempFolder _folder = new();
+    private readonly ShopInstances _shop;
+
+    public LookupTests() => _shop = new(_folder["shop"], servers: 0);
+
+    public Task InitializeAsync() => _shop.StartAsync(0);
+
+    public Task DisposeAsync() => _shop.DisposeAsync().AsTask();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task It_has_the_state_the_events_and_what_is_pending_each_with_its_headers()
+    {
+        _shop.Faults.OfMail["1"] = "The mailbox is full.";
+        await _shop.PlaceAsync("1", "ann", "Grüße\u202e");
+        await _shop.PlaceAsync("10", "bob");   // Its id begins with the other.
+
+        var state = await SingleAsync("state", "order", "1");
+        Assert.Equal("version 1", (string?)state["facts"]);
+        Assert.Equal(30, (int)JsonNode.Parse((string)state["content"]!)!["Amount"]!);
+        var placed = await SingleAsync("events", "order", "1");
+        Assert.Equal(("OrderPlaced", "event 1"), ((string?)placed["name"], (string?)placed["facts"]));
+        Assert.Contains(@"Grüße\u202E", (string?)placed["content"]);
+        var reminder = await SingleAsync("incoming", "order", "1");
+        Assert.Equal("reminder \"deadline\"", (string?)reminder["facts"]);
+        Assert.Equal(("String", "expire"), ((string?)reminder["name"], (string?)reminder["content"]));
+        var sent = await SingleAsync("outgoing", "order", "1");
+        Assert.Equal("""{"name":"customer","id":"ann"}""", sent["aggregate"]!.ToJsonString());
+        var awaited = await SingleAsync("incoming", "customer", "ann");
+        Assert.StartsWith("message from \"order-1\"", (string?)awaited["facts"]);
+        Assert.All([sent, awaited], one => Assert.Contains("\"Amount\": 30", (string?)one["content"]));
+        Assert.All(
+            [placed, reminder, sent, awaited],
+            one => Assert.Equal("""["user: ann"]""", one["headers"]!.ToJsonString()));
+    }
+
+    [Fact]
+    public async Task Each_list_comes_in_pages_that_have_every_entry_once()
+    {
+        _shop.Faults.OfMail["1"] = "The mailbox is full.";
+
+        // Twenty of these events exceed a page of the journal.
+        for (var count = 0; count < 45; count++) await _shop.PlaceAsync("1", "ann", new('x', 5_000));
+
+        var events = await ReadAllAsync("events", "order", "1");
+        Assert.Equal([20, 20, 5], events.Select(page => page.Count));
+        Assert.Equal(
+            Enumerable.Range(1, 45).Reverse().Select(number => $"event {number}"),
+            events.SelectMany(page => page).Select(entry => (string?)entry!["facts"]));
+        Assert.Equal([20, 20, 5], (await ReadAllAsync("outgoing", "order", "1")).Select(one => one.Count));
+        Assert.Equal(
+            [20, 20, 5], (await ReadAllAsync("incoming", "customer", "ann")).Select(one => one.Count));
+        Assert.EndsWith("more characters", (string?)(await SingleAsync("state", "order", "1"))["content"]);
+    }
+
+    [Fact]
+    public async Task It_needs_no_answer_from_an_aggregate_whose_handler_hangs()
+    {
+        await _shop.PlaceAsync("1", "ann");
+        await Within.Eventually(
+            "the receipt is handled", () => ReadAllAsync("events", "customer", "ann"),
+            pages => pages[0].Count == 1);
+
+        _shop.Stall("ann");
+        await _shop.Faults.Stalled.Task.WaitAsync(Patience.Limit);
+
+        var state = await SingleAsync("state", "customer", "ann");
+        Assert.Contains("\"Receipts\": 1", (string?)state["content"]);
+    }
+
+    [Fact]
+    public async Task An_unknown_or_erased_id_has_no_state()
+    {
+        await _shop.PlaceAsync("1", "ann");
+        await _shop[0].GetRequiredService<IAggregateClient<ShopOrder>>().EraseAsync("1");
+
+        foreach (var id in (string[])["1", "2"])
+        {
+            var state = await _shop.GetAsync($"aggregate/state?name=order&id={id}");
+            Assert.Equal($"The order \"{id}\" has no events.", (string?)state["note"]);
+            Assert.Empty(Assert.Single(await ReadAllAsync("events", "order", id)));
+        }
+    }
+
+    [Fact]
+    public async Task A_wrong_address_is_explained()
+    {
+        (string Address, string Reason)[] wrong =
+        [
+            ("state?name=invoice&id=1", "no class of aggregates with the name 'invoice'"),
+            ("state?name=order", "The id is empty"), ($"events?name=order&id={new string('x', 257)}", "256"),
+            ("events?name=order&id=1&page=-1", "no page"), ("incoming?name=order&id=1&page=*", "no page"),
+            ("snapshots?name=order&id=1", "Expected the list"),
+        ];
+
+        foreach (var (address, reason) in wrong)
+        {
+            using var answer = await _shop.OpenAsync($"aggregate/{address}");
+            Assert.Equal(400, (int)answer.StatusCode);
+            Assert.Contains(
+                reason, (string?)JsonNode.Parse(await answer.Content.ReadAsStringAsync())!["failure"]);
+        }
+
+        // A page beyond the aggregate's names has nothing of other aggregates.
+        await _shop.PlaceAsync("2", "ann");
+        foreach (var list in (string[])["incoming", "outgoing"])
+            Assert.Empty((await _shop.GetAsync($"aggregate/{list}?name=order&id=1&page=____"))["entries"]!
+                .AsArray());
+    }
+
+    private async Task<JsonNode> SingleAsync(string list, string name, string id) =>
+        Assert.Single(Assert.Single(await ReadAllAsync(list, name, id)))!;
+
+    private async Task<List<JsonArray>> ReadAllAsync(string list, string name, string id)
+    {
+        var pages = new List<JsonArray>();
+        for (var next = ""; next is not null;)
+        {
+            var page = await _shop.GetAsync($"aggregate/{list}?name={name}&id={id}{next}");
+            Assert.Null((string?)page["failure"]);
+            pages.Add(page["entries"]!.AsArray());
+            next = (string?)page["next"] is { } named ? $"&page={named}" : null;
+        }
+
+        return pages;
+    }
+}
