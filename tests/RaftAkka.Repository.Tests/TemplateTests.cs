@@ -40,6 +40,7 @@ public sealed class TemplateTests(PackedFeed feed)
             Assert.Equal(HttpStatusCode.OK, (await PlaceAsync(http, "apples", 30)).StatusCode);
             Assert.Equal(HttpStatusCode.Conflict, (await PlaceAsync(http, "apples", 31)).StatusCode);
             await AssertReasonsArePrivateAsync(http, privatePort);
+            await AssertLivePageIsPrivateAsync(http, privatePort);
             Assert.Equal(Paid, await (await PayAsync(http, "apples")).Content.ReadAsStringAsync());
             await AssertHistoryHasDeadlineAndPaymentAsync(http);
             await AssertErrorsHaveReasonsAsync(http);
@@ -138,6 +139,21 @@ public sealed class TemplateTests(PackedFeed feed)
         request.Headers.Host = $"127.0.0.1:{privatePort}";
         using var answer = await http.SendAsync(request);
         Assert.Matches("^(Healthy|Degraded|Unhealthy)$", await answer.Content.ReadAsStringAsync());
+    }
+
+    private static async Task AssertLivePageIsPrivateAsync(HttpClient http, int privatePort)
+    {
+        (string Route, string Text)[] routes =
+        [
+            ("raft/", "<title>RaftAkka"), ("raft/overview", "\"state\":\"ready\""),
+            ("raft/aggregate/events?name=order&id=apples", "\"event 1\""),
+        ];
+        foreach (var (route, text) in routes)
+        {
+            var shown = await http.GetStringAsync($"http://127.0.0.1:{privatePort}/{route}");
+            Assert.Contains(text, shown, StringComparison.Ordinal);
+            Assert.Equal(HttpStatusCode.NotFound, (await http.GetAsync(route)).StatusCode);
+        }
     }
 
     private static async Task AssertErrorsHaveReasonsAsync(HttpClient http)

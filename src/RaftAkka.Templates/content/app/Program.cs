@@ -3,6 +3,7 @@ using Akka.Hosting;
 using OpenTelemetry;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
+using RaftAkka.AspNetCore;
 using RaftAkka.Cluster;
 using RaftAkka.Hosting;
 using RaftAkka.Telemetry;
@@ -82,7 +83,8 @@ if (!string.IsNullOrWhiteSpace(builder.Configuration["OTEL_EXPORTER_OTLP_ENDPOIN
         .WithTracing(traces => traces.AddSource(RaftTelemetry.ActivitySourceName)
             .AddSource(BackgroundCalls.Source).AddProcessor<BackgroundCalls>()
             .AddAspNetCoreInstrumentation(requests =>
-                requests.Filter = http => http.Request.Path.Value is not ("/ready" or "/live" or "/health")))
+                requests.Filter = http => !http.Request.Path.StartsWithSegments("/raft")
+                    && http.Request.Path.Value is not ("/ready" or "/live" or "/health")))
         .UseOtlpExporter();
 
 var app = builder.Build();
@@ -91,6 +93,7 @@ app.UseStatusCodePages();
 app.Use(HttpErrors.AnswerErrorsAsync);
 app.UseFileServer();
 app.MapOrders(payWithin, instance);
+app.MapRaftPage(port: privatePort);   // The live page, at /raft/. It only serves loopback.
 
 // The load balancer asks /ready. /live checks nothing, because a restart cannot bring back a quorum.
 app.MapHealthChecks("/ready", new() { Predicate = check => check.Name == "raft-cluster" });
