@@ -76,7 +76,7 @@ try {
 
   for (const fault of ['view', 'message', 'projection', 'handler']) await plant(fault);
   await expect(
-    'The customer "bob" cannot handle the message Receipt from "order-1042"', 'IOException: The mail server has refused bob@example.com',
+    'The customer "bob" cannot handle the message Receipt from the order "1042"', 'IOException: The mail server has refused bob@example.com',
     "The projection 'sales' is failing", 'No such product: tea-green-500.', "The view 'orders'", 'It cannot run',
     "A handler of 'customer' hangs", 'is not ready', '5 problems need attention.');
   await click('#findings li:has(a[href*=bob]) summary', 'Details');
@@ -86,10 +86,13 @@ try {
 
   // The problem leads to its aggregate, and the form to any other.
   await click('#findings a[href*=bob]', 'Look up');
-  await expect('The customer "bob" has no events.', 'message from "order-1042", not handled after attempt', 'user: bob');
+  await expect('The customer "bob" has no events.', 'message from the order "1042", not handled after attempt', 'user: bob');
   await lookUp('order', '1042');
-  await expect('version 1', '"Notes": [ "A present." ]', 'reminder "deadline", due', 'message to "customer/bob"', 'OrderPlaced event 1');
+  await expect('version 1', '"Notes": [ "A present." ]', 'reminder "deadline", due', 'message to the customer "bob"', 'OrderPlaced event 1');
   await look('application-lookup');
+  await click('#findings a[href*=cy]', 'Look up');
+  await expect('CustomerSummary version 15');
+  assert.match((await textsOf('#lookup-problems'))[0], /The handler of Stall at the customer "cy" has run for/);
   await lookUp('customer', 'ann');
   await expect('version 26', 'event 26', 'event 7');
   assert.equal((await textsOf('#lookup-events > ol > li')).length, 20);
@@ -121,7 +124,7 @@ try {
 
   // The page of one group. The dead server is its only problem, and no fault of the leader.
   await openPageOf(`${built}RaftAkka.Tool.dll`, 'page', '--seed', seed, '--cluster', 'shop');
-  await expect('member remove', 'can take no more failures', 'no answer');
+  await expect('member remove', 'can take no more failures', 'no answer', 'Batches per second', 'Changes seen in the cluster', 'First look:');
   await look('one-group');
   assert.equal(await tab.evaluate("document.getElementById('summary').className"), 'warning');
   assert.match((await textsOf('#findings h3')).join('|'), /^The server [\d.-]+ does not answer$/);

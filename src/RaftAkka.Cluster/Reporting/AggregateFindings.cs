@@ -1,3 +1,4 @@
+using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Cluster.Aggregates.Sharding;
 using RaftAkka.Hosting.Health;
@@ -20,11 +21,9 @@ internal static class AggregateFindings
 
     public static async Task<List<Finding>> OfAsync(AggregateRegion region, CancellationToken token)
     {
-        var name = region.Services.Type.Name;
-        var findings = AggregateHealth.ProblemsOf(region).GroupBy(problem => problem.Kind).Select(same =>
-            new Finding(
-                $"aggregates/{name}/{same.Key}", TitleOf(same.Key, name),
-                MessageText.Line(string.Join(' ', same.Select(problem => problem.Text))))).ToList();
+        var findings = AggregateHealth.ProblemsOf(region)
+            .GroupBy(problem => (problem.Kind, problem.Id), problem => problem.Text)
+            .Select(same => OfProblem(region.Services.Type, same.Key.Kind, same.Key.Id, same)).ToList();
         try
         {
             await foreach (var failed in region.Services.FailingMessages.ListPendingAsync(token)
@@ -39,9 +38,24 @@ internal static class AggregateFindings
         return findings;
     }
 
+    private static Finding OfProblem(
+        AggregateType type, AggregateProblem kind, string? id, IEnumerable<string> sentences)
+    {
+        var finding = new Finding(
+            $"aggregates/{type.Name}/{kind}/{id}", TitleOf(kind, type.Name),
+            MessageText.Line(string.Join(' ', sentences)));
+        return id is null ? finding : finding with
+        {
+            Text = $"{finding.Text} Check what that code waits for. A handler counts as failed after "
+                + $"{JournalFindings.Age(type.Options.HandlerTimeout.Ticks)}, its HandlerTimeout.",
+            Aggregate = new(type.Name, id),
+        };
+    }
+
     private static string TitleOf(AggregateProblem kind, string name) => kind switch
     {
         AggregateProblem.SlowHandler => $"A handler of '{name}' hangs",
+        AggregateProblem.TimedOutHandler => $"A handler of '{name}' has timed out",
         AggregateProblem.NotLoaded => $"An aggregate of '{name}' cannot be loaded",
         AggregateProblem.Overloaded => $"The aggregates of '{name}' are overloaded",
         _ => $"Some calls cannot reach the aggregates of '{name}'",
@@ -50,17 +64,19 @@ internal static class AggregateFindings
     private static Finding OfMessage(AggregateRegion region, MessageFailure failure, StoredReminder pending)
     {
         var (type, id) = (region.Services.Type, pending.Recipient[pending.Queue.Length..]);
+        var routes = AggregateRoute.AllOf(region.System);
         var what = MessageKeys.IsMessage(pending.Key)
-            ? $"message {failure.Name} from \"{MessageText.Line(pending.Writer ?? "")}\""
+            ? $"message {failure.Name} from {AggregateRoute.SenderOf(routes, pending).Text}"
             : $"reminder \"{MessageText.Line(pending.Key)}\"";
-        var age = JournalFindings.Age(region.Services.Instance.Now().UtcTicks - pending.Due);
+        var now = region.Services.Instance.Now().UtcTicks;
         var lines = failure.Cause is { } cause ? $"{UserFailure.Printable(cause)}".Split('\n') : [];
         var trace = string.Join('\n', lines.Select(line => MessageText.Line(line.TrimEnd())));
         return new Finding(
             KeyOf(pending), $"The {type.Describe(id)} cannot handle the {what}",
-            $"{failure.Reason} It was due {age} ago, and comes again after attempt {pending.Attempts}.")
+            $"{failure.Reason} It was due {JournalFindings.Age(now - pending.Due)} ago. Attempt "
+            + $"{pending.Attempts + 1} comes in {JournalFindings.Age(pending.Next - now)}.")
         {
-            Details = $"{trace[..Math.Min(trace.Length, TraceLengthMax)]}\n\n{failure.Text}".TrimStart(),
+            Details = $"{failure.Text}\n\n{trace[..Math.Min(trace.Length, TraceLengthMax)]}".TrimEnd(),
             Aggregate = new(type.Name, id),
         };
     }

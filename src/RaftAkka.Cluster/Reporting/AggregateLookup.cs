@@ -8,6 +8,7 @@ using RaftAkka.Cluster.Aggregates.Calling;
 using RaftAkka.Cluster.Aggregates.Deciding;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Storing;
+using RaftAkka.Hosting.Health;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
@@ -43,7 +44,7 @@ internal sealed class AggregateLookup(
     public async Task<LookupPage> ReadStateAsync(CancellationToken token)
     {
         var version = await ReadVersionAsync(token).ConfigureAwait(false);
-        if (version == 0) return new([]) { Note = $"The {services.Type.Describe(id)} has no events." };
+        if (version == 0) return new([]) { Note = DescribeAbsence() };
 
         var query = new EarlierQuery(services, id, version, state => Task.FromResult(Encode(state)));
         var outcome = await query.RunAsync(token).ConfigureAwait(false);
@@ -93,9 +94,9 @@ internal sealed class AggregateLookup(
         var more = await Journal.QueryAsync(query with { CountMax = 1, After = last.Name() }, token)
             .ConfigureAwait(false);
         return new(
-            [.. found.Select(one => EntryOf(one, MessageKeys.IsMessage(one.Key)
-                ? $"message from \"{MessageText.Line(one.Writer ?? "")}\""
-                : $"reminder \"{MessageText.Line(one.Key)}\""))],
+            [.. found.Select(one => MessageKeys.IsMessage(one.Key)
+                ? EntryOf(one, "message from", AggregateRoute.SenderOf(routes, one))
+                : EntryOf(one, "reminder", ($"\"{MessageText.Line(one.Key)}\"", null)))],
             more is [] ? null : Base64Url.EncodeToString(last.Name()));
     }
 
@@ -111,9 +112,8 @@ internal sealed class AggregateLookup(
             (await Journal.QueryAsync(new ListReminders(one.Name(), 1), token).ConfigureAwait(false))
             .Find(whole => whole.Key == one.Key))).ConfigureAwait(false);
         return new(
-            [.. found.OfType<StoredReminder>().Select(one =>
-                EntryOf(one, $"message to \"{MessageText.Line(one.Recipient)}\"")
-                    with { Aggregate = AggregateRoute.LinkToRecipient(routes, one) })],
+            [.. found.OfType<StoredReminder>()
+                .Select(one => EntryOf(one, "message to", AggregateRoute.RecipientOf(routes, one)))],
             next is [] ? null : Base64Url.EncodeToString(next));
     }
 
@@ -125,6 +125,16 @@ internal sealed class AggregateLookup(
             ? Base64Url.DecodeFromChars(page)
             : throw UnknownPage();
 
+    // The texts of projections, views and the tool have persistence ids.
+    private string DescribeAbsence()
+    {
+        var prefix = services.Type.Options.IdPrefix;
+        var text = $"The {services.Type.Describe(id)} has no events.";
+        return prefix is not "" && id.StartsWith(prefix, StringComparison.Ordinal)
+            ? $"{text} The journal puts \"{prefix}\" before each id of this class, so try it without that."
+            : text;
+    }
+
     private LookupEntry EntryOf(RawEvent stored)
     {
         var facts = $"event {stored.SequenceNr}";
@@ -132,13 +142,13 @@ internal sealed class AggregateLookup(
         return entry with { Time = stored.Timestamp };
     }
 
-    private LookupEntry EntryOf(StoredReminder pending, string what)
+    private LookupEntry EntryOf(StoredReminder pending, string what, (string Text, AggregateLink? Link) which)
     {
         var raw = RawReminder.Of(pending);
-        var facts = what + (raw.Interval is { } interval ? $", every {interval}" : "")
+        var facts = $"{what} {which.Text}" + (raw.Interval is { } interval ? $", every {interval}" : "")
             + (raw.Attempts > 0 ? $", not handled after attempt {raw.Attempts}" : "");
         var entry = entries.Of(raw.SerializerId, raw.Manifest, raw.Payload, facts, raw.Headers);
-        return entry with { Time = raw.Due };
+        return entry with { Time = raw.Due, Aggregate = which.Link };
     }
 
     private async Task<long> ReadVersionAsync(CancellationToken token) =>

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using RaftAkka.Hosting.Health;
 using RaftAkka.Persistence.Reminders;
+using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Reporting;
 
@@ -15,10 +16,24 @@ internal sealed record AggregateRoute(string Name, string Region, string IdPrefi
             .Select(type => new AggregateRoute(type.Name, type.Options.Region, type.Options.IdPrefix)),
     ];
 
-    /// <summary>Null if the recipient is no aggregate of this instance.</summary>
-    public static AggregateLink? LinkToRecipient(
-        IEnumerable<AggregateRoute> routes, StoredReminder message) =>
-        routes.FirstOrDefault(route => $"{route.Region}/" == message.Queue) is { } found
-            ? new(found.Name, message.Recipient[message.Queue.Length..])
-            : null;
+    /// <summary>Names a message's recipient. It has no link if it is no aggregate of this instance.</summary>
+    public static (string Text, AggregateLink? Link) RecipientOf(
+        IEnumerable<AggregateRoute> routes, StoredReminder message) => Describe(
+        routes.FirstOrDefault(route => $"{route.Region}/" == message.Queue), message.Recipient,
+        route => route.Region.Length + 1);
+
+    /// <summary>The same for its sender.</summary>
+    public static (string Text, AggregateLink? Link) SenderOf(
+        IEnumerable<AggregateRoute> routes, StoredReminder message)
+    {
+        var sender = message.Writer ?? "";
+        var owners = routes.Where(route => sender.StartsWith(route.IdPrefix, StringComparison.Ordinal));
+        return Describe(owners.MaxBy(route => route.IdPrefix.Length), sender, route => route.IdPrefix.Length);
+    }
+
+    private static (string, AggregateLink?) Describe(
+        AggregateRoute? route, string name, Func<AggregateRoute, int> startOfId) =>
+        route is not null && name[startOfId(route)..] is var id
+            ? ($"the {route.Name} \"{MessageText.Line(id)}\"", new(route.Name, id))
+            : ($"\"{MessageText.Line(name)}\"", null);
 }

@@ -26,7 +26,11 @@ internal sealed record ApplicationOverview(
         var titles = JournalFindings.Of(survey).DistinctBy(one => one.Key).ToDictionary(one => one.Key);
         return new ApplicationOverview(
             [
-                .. reported.Select(one => one with { Title = titles.GetValueOrDefault(one.Key, one).Title }),
+                .. reported.Select(one => one with
+                {
+                    Title = titles.GetValueOrDefault(one.Key, one).Title,
+                    Text = $"{one.Text} {stored.AdviceFor(one.Key)}".TrimEnd(),
+                }),
                 .. stored.Beyond([.. reported.Select(one => one.Key)], [.. judged]),
             ],
             [.. answers.Select(InstanceOf)], JournalPanels.Of(survey));
@@ -59,7 +63,9 @@ internal sealed record ApplicationOverview(
             return first with
             {
                 Instances = [.. all.SelectMany(one => one.Instances).Distinct()],
-                Details = all is [_] ? first.Details : string.Join("\n\n", each.Append(first.Details)).Trim(),
+                Details = all.TrueForAll(one => one.Text == first.Text)
+                    ? first.Details
+                    : string.Join("\n\n", each.Append(first.Details)).Trim(),
             };
         }),
     ];

@@ -37,6 +37,13 @@ internal sealed class StoredFindings(JournalSurvey survey, IEnumerable<Aggregate
         }
     }
 
+    /// <summary>Empty unless the key is that of a failing projection, whose check gives no advice.</summary>
+    public string AdviceFor(string key) => survey.Projections.FirstOrDefault(one =>
+        EventConsumer.KeyOf(EventConsumer.Projection, one.Name) == key && one.Failures.Count > 0) is { } stuck
+        ? "Mend the cause, and it continues by itself. To skip an event for good, run "
+            + $"'raftakka-journal projections skip {stuck.Name} OFFSET'."
+        : "";
+
     private static List<string> ErrorsOf(ProjectionStatus projection) =>
         [.. projection.Failures.Select(ProjectionText.AsSentence)];
 
@@ -55,7 +62,7 @@ internal sealed class StoredFindings(JournalSurvey survey, IEnumerable<Aggregate
             Details = string.Join('\n', rest.Oldest.Select(one =>
                 $"To \"{MessageText.Line(one.Recipient)}\" with the key \"{MessageText.Line(one.Key)}\": due "
                 + $"{JournalFindings.Age(survey.At.UtcTicks - one.Due)} ago, attempts: {one.Attempts}")),
-            Aggregate = AggregateRoute.LinkToRecipient(routes, rest.Oldest[0]),
+            Aggregate = AggregateRoute.RecipientOf(routes, rest.Oldest[0]).Link,
         };
     }
 }

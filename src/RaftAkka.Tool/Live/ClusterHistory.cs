@@ -59,7 +59,12 @@ internal sealed class ClusterHistory(ClusterId name, ServerId? observer)
             Findings = [.. ServerFindings.Of(servers)],
             Backup = leader is null ? null : BackupOf(leader),
         };
-        picture = picture with { Changes = [.. ClusterChanges.Between(_last ?? picture with { Leader = null }, picture)] };
+
+        // The first leader may have been elected long ago.
+        var changes = _last is not null ? ClusterChanges.Between(_last, picture)
+            : ClusterChanges.Between(picture with { Leader = null }, picture)
+                .Select(change => change with { Text = $"First look: {change.Text}" });
+        picture = picture with { Changes = [.. changes] };
         foreach (var change in picture.Changes) AddTo(_changes, change, ChangesMax);
         return _last = picture;
     }

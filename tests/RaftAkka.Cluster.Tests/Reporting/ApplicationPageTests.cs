@@ -48,6 +48,7 @@ public sealed class ApplicationPageTests : IDisposable
         Assert.Equal("""{"name":"customer","id":"bob"}""", message["aggregate"]!.ToJsonString());
         var projection = await shop.AwaitFindingAsync("The projection 'sales' is failing");
         Assert.Contains("No such product.", (string?)projection["text"]);
+        Assert.Contains("'raftakka-journal projections skip sales OFFSET'", (string?)projection["text"]);
 
         // The open stream of events must not hold up the stop.
         await shop.StopAsync(0).WaitAsync(Patience.Limit / 2);
@@ -129,5 +130,6 @@ public sealed class ApplicationPageTests : IDisposable
 
         var finding = await shop.AwaitFindingAsync("A handler of 'customer' hangs");
         Assert.Matches("Stall.*\"ann\".* has run for", (string?)finding["text"]);
+        Assert.Equal("""{"name":"customer","id":"ann"}""", finding["aggregate"]!.ToJsonString());
     }
 }

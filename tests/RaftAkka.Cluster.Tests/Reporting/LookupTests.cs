@@ -1,6 +1,9 @@
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Persistence;
+using RaftAkka.Persistence.Connections;
+using RaftAkka.Persistence.Events;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 
@@ -40,7 +43,8 @@ public sealed class LookupTests : IAsyncLifetime, IDisposable
         var sent = await SingleAsync("outgoing", "order", "1");
         Assert.Equal("""{"name":"customer","id":"ann"}""", sent["aggregate"]!.ToJsonString());
         var awaited = await SingleAsync("incoming", "customer", "ann");
-        Assert.StartsWith("message from \"order-1\"", (string?)awaited["facts"]);
+        Assert.StartsWith("message from the order \"1\"", (string?)awaited["facts"]);
+        Assert.Equal("""{"name":"order","id":"1"}""", awaited["aggregate"]!.ToJsonString());
         Assert.All([sent, awaited], one => Assert.Contains("\"Amount\": 30", (string?)one["content"]));
         Assert.All(
             [placed, reminder, sent, awaited],
@@ -93,6 +97,24 @@ public sealed class LookupTests : IAsyncLifetime, IDisposable
             Assert.Equal($"The order \"{id}\" has no events.", (string?)state["note"]);
             Assert.Empty(Assert.Single(await ReadAllAsync("events", "order", id)));
         }
+
+        var prefixed = await _shop.GetAsync("aggregate/state?name=order&id=order-3");
+        Assert.Contains("puts \"order-\" before each id", (string?)prefixed["note"]);
+    }
+
+    [Fact]
+    public async Task Deleted_events_are_named_and_the_others_are_shown_without_a_state()
+    {
+        for (var count = 0; count < 3; count++) await _shop.PlaceAsync("1", "ann");
+        await JournalConnection.Of(_shop.SystemOf(0), RaftPersistence.JournalPluginId).Client
+            .ExecuteAsync(new DeleteEvents("order-1"u8.ToArray(), To: 2), default);
+
+        var events = await _shop.GetAsync("aggregate/events?name=order&id=1");
+
+        Assert.Equal("event 3", (string?)Assert.Single(events["entries"]!.AsArray())!["facts"]);
+        Assert.Equal("The events up to number 2 are deleted.", (string?)events["note"]);
+        Assert.Contains(
+            "deleted", (string?)(await _shop.GetAsync("aggregate/state?name=order&id=1"))["failure"]);
     }
 
     [Fact]

@@ -23,6 +23,9 @@ public sealed class OverviewTests
         var finding = Assert.Single(overview.Findings);
         Assert.Equal(["a", "b"], finding.Instances);
         Assert.Equal(("One.", "a: One.\n\nb: Two."), (finding.Text, finding.Details));
+        var same = new Finding("k", "T", "One.");
+        var alike = Combine(Quiet, Report("a", same), Report("b", same));
+        Assert.Null(Assert.Single(alike.Findings).Details);
     }
 
     [Fact]

@@ -60,8 +60,8 @@ public sealed class ClusterHistoryTests
     }
 
     [Fact]
-    public void The_first_picture_tells_who_leads() =>
-        Assert.Equal(["n1 leads in term 3"], Changes(Observed.Cluster(commit: 100, term: 3, "n1", "n2")));
+    public void The_first_picture_tells_who_leads_and_looks_like_no_election() => Assert.Equal(
+        ["First look: n1 leads in term 3"], Changes(Observed.Cluster(commit: 100, term: 3, "n1", "n2")));
 
     [Fact]
     public void Elections_and_changes_of_members_snapshots_and_disks_are_told()

@@ -46,14 +46,14 @@ internal sealed class LocalQueries(EngineServices services, CopyTable table, Rea
     }
 
     /// <summary>Names the handlers and loads that have run for at least some time.</summary>
-    public List<string> FindSlowerThan(TimeSpan limit)
+    public List<(string Id, string Text)> FindSlowerThan(TimeSpan limit)
     {
-        var slow = new List<string>();
+        var slow = new List<(string, string)>();
         lock (table.Gate)
         {
-            foreach (var (_, loop) in _busy)
+            foreach (var (id, loop) in _busy)
                 if (loop.FindRunning() is var (subject, duration) && duration >= limit)
-                    slow.Add($"{subject} has run for {(int)duration.TotalSeconds} s.");
+                    slow.Add((id, $"{subject} has run for {(int)duration.TotalSeconds} s."));
         }
 
         return slow;

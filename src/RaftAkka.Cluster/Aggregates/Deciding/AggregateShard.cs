@@ -98,13 +98,13 @@ internal sealed class AggregateShard(EngineServices services)
     }
 
     /// <summary>Names the handlers and loads that have run for at least some time.</summary>
-    public List<string> FindSlowerThan(TimeSpan limit)
+    public List<(string Id, string Text)> FindSlowerThan(TimeSpan limit)
     {
         lock (_gate)
             return
             [
-                .. _busy.Values.SelectMany(busy => busy.Running()).Where(one => one.Duration >= limit)
-                    .Select(one => $"{one.Subject} has run for {(int)one.Duration.TotalSeconds} s."),
+                .. _busy.SelectMany(busy => busy.Value.Running().Where(one => one.Duration >= limit).Select(
+                    one => (busy.Key, $"{one.Subject} has run for {(int)one.Duration.TotalSeconds} s."))),
             ];
     }
 

@@ -9,6 +9,7 @@ internal enum AggregateProblem
 {
     Unreachable,
     SlowHandler,
+    TimedOutHandler,
     NotLoaded,
     Overloaded,
 }
@@ -24,21 +25,23 @@ internal sealed class AggregateHealth(AggregateHost host) : IHealthCheck
     private static readonly TimeSpan JournalTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>The problems of a class that this instance knows without the journal.</summary>
-    public static IEnumerable<(AggregateProblem Kind, string Text)> ProblemsOf(AggregateRegion region)
+    /// <returns>Only a handler or a load that still runs has its aggregate's id.</returns>
+    public static IEnumerable<(AggregateProblem Kind, string? Id, string Text)> ProblemsOf(
+        AggregateRegion region)
     {
         var warnings = region.Services.Warnings;
         var slow = region.Shards.SelectMany(shard => shard.FindSlowerThan(Slow)).Take(SlowMax)
             .Concat(region.Caller.Local?.FindSlowerThan(Slow).Take(SlowMax) ?? []);
-        (AggregateProblem Kind, string? Text)[] all =
+        (AggregateProblem Kind, string? Id, string? Text)[] all =
         [
-            (AggregateProblem.Unreachable, region.Obstacle),
-            (AggregateProblem.Unreachable, region.MissingHomes.Problem),
-            .. slow.Select(text => (AggregateProblem.SlowHandler, (string?)text)),
-            (AggregateProblem.SlowHandler, warnings.FindRecent(LogId.AggregateHandlerHangs)),
-            (AggregateProblem.NotLoaded, warnings.FindRecent(LogId.AggregateNotLoaded)),
-            (AggregateProblem.Overloaded, warnings.FindRecent(LogId.AggregatesOverloaded)),
+            (AggregateProblem.Unreachable, null, region.Obstacle),
+            (AggregateProblem.Unreachable, null, region.MissingHomes.Problem),
+            .. slow.Select(one => (AggregateProblem.SlowHandler, (string?)one.Id, (string?)one.Text)),
+            (AggregateProblem.TimedOutHandler, null, warnings.FindRecent(LogId.AggregateHandlerHangs)),
+            (AggregateProblem.NotLoaded, null, warnings.FindRecent(LogId.AggregateNotLoaded)),
+            (AggregateProblem.Overloaded, null, warnings.FindRecent(LogId.AggregatesOverloaded)),
         ];
-        return all.Where(one => one.Text is not null).Select(one => (one.Kind, one.Text!));
+        return all.Where(one => one.Text is not null).Select(one => (one.Kind, one.Id, one.Text!));
     }
 
     public async Task<HealthCheckResult> CheckHealthAsync(

@@ -7,9 +7,15 @@ const moment = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle
 
 export const linkTo = aggregate => `#${new URLSearchParams(aggregate)}`;
 
+function asked() {
+  const { name, id } = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
+  return { name, id };
+}
+
 /** Shows the aggregate that the address names after its #. Only an application's page has it. */
 export class Lookup {
   #form = find('lookup-form');
+  #findings = [];
   #lists = [
     new List('state', 'State'),
     new List('incoming', 'Pending messages and reminders', 'due '),
@@ -29,13 +35,22 @@ export class Lookup {
     });
   }
 
-  /** @param {string[]} names the classes of aggregates */
-  offer(names) {
+  /** Takes the names of the classes of aggregates, and the problems, from an overview. */
+  offer({ aggregates: names = [], findings }) {
+    this.#findings = findings;
+    this.#showProblems();
     if (names.length === 0 || !find('lookup').hidden) return;
 
     find('lookup-name').append(...names.toSorted().map(name => create('option', { value: name }, name)));
     find('lookup').hidden = false;
-    this.#show();
+
+    // Whoever has chosen a Raft group wants to see that.
+    this.#show(location.search ? 'raft' : 'lookup');
+  }
+
+  #showProblems() {
+    const own = this.#findings.filter(({ aggregate }) => aggregate && linkTo(aggregate) === linkTo(asked()));
+    setText(find('lookup-problems'), own.map(({ title, text }) => `${title}. ${text}`).join('\n'));
   }
 
   #open(hash) {
@@ -43,15 +58,16 @@ export class Lookup {
     else location.hash = hash;
   }
 
-  #show() {
-    const { name, id } = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
+  #show(goal = 'lookup') {
+    const { name, id } = asked();
     find('aggregate').hidden = !name || !id;
     if (!name || !id) return;
 
     find('lookup-name').value = name;
     find('lookup-id').value = id;
     setText(find('lookup-time'), `As of ${moment.format(new Date())}. Look it up again to refresh.`);
-    Promise.all(this.#lists.map(list => list.show({ name, id }))).then(() => find('lookup').scrollIntoView());
+    this.#showProblems();
+    Promise.all(this.#lists.map(list => list.show({ name, id }))).then(() => find(goal).scrollIntoView());
   }
 }
 
@@ -96,7 +112,7 @@ class List {
     const oneLine = content.replaceAll(/\n */g, ' ');
     return create('li', {},
       create('strong', {}, name), ' ', create('span', { className: 'quiet' }, facts + when), ' ',
-      ...aggregate ? [create('a', { href: linkTo(aggregate) }, 'Look up the recipient')] : [],
+      ...aggregate ? [create('a', { href: linkTo(aggregate) }, 'Look it up')] : [],
       create('ul', { className: 'headers', ariaLabel: 'Headers' }, ...headers.map(header => create('li', {}, header))),
       create('pre', { tabIndex: 0 }, oneLine.length <= ONE_LINE_MAX ? oneLine : content));
   }

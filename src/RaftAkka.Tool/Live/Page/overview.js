@@ -17,8 +17,8 @@ export class Overview {
   #instances = new Table(find('instances'), [
     ['Instance', instance => instance.name, { note: instance => instance.isSelf ? 'serves this page' : '' }],
     ['State', instance => instance.state, { level: levelOf }],
-    ['Akka address', instance => instance.address],
     ['Version', instance => instance.version],
+    ['Akka address', instance => instance.address],
   ]);
   #projections = new Table(find('projections'), [
     ['Projection', projection => projection.name],
@@ -85,7 +85,7 @@ export class Overview {
 
   #show(overview) {
     this.#last = overview;
-    this.#lookup.offer(overview.aggregates ?? []);
+    this.#lookup.offer(overview);
     setText(find('limits'), overview.journal?.limits.join(' ') ?? '');
     const panels = [
       ['instances', this.#instances, overview.instances],
@@ -102,7 +102,7 @@ export class Overview {
 // A view that cannot run may be unable to tell the journal, which then still has its last good report.
 const corrected = (view, findings) =>
   view.state === 'current' && findings.some(({ key, instances }) => key === `view/${view.name}` && instances.includes(view.instance))
-    ? { ...view, state: 'has a problem', lagSeconds: null }
+    ? { ...view, state: 'has a problem', lagSeconds: null, offset: null }
     : view;
 
 // Each tile is a title, a value, a colour and a note.
@@ -127,8 +127,8 @@ function* tilesOf({ instances, journal, findings }) {
   for (const [title, kind, rows] of [['Projections', 'projection', journal.projections], ['Views', 'view', journal.views]]) {
     const names = [...new Set(rows.map(row => row.name))];
     const stuck = names.filter(name => findings.some(({ key }) => key === `${kind}/${name}`)).length;
-    if (stuck > 0) yield [title, `${stuck} of ${names.length} with problems`, 'warning'];
-    else if (names.length > 0) yield [title, `${names.length} without problems`];
+    if (stuck > 0) yield [title, `${stuck} of ${names.length}`, 'warning', 'with problems'];
+    else if (names.length > 0) yield [title, `${names.length} of ${names.length}`, '', 'without problems'];
   }
 }
 

@@ -26,7 +26,7 @@ const table = new Table(find('servers'), [
   ['Last entry', server => server.lastIndex, { isNumber: true }],
   ['Committed', server => server.commitIndex, { isNumber: true }],
   ['Applied', server => server.appliedIndex, { isNumber: true }],
-  ['Snapshot', server => server.snapshotIndex || null, { isNumber: true }],
+  ['Snapshot', server => server.role ? server.snapshotIndex || 'none' : null, { isNumber: true }],
   ['Clients', server => server.silentSeconds === null ? server.clients : null, { isNumber: true }],
   ['Version', server => server.version],
 ]);
@@ -109,7 +109,7 @@ function showGroups({ groups = [] }) {
   groups.forEach(({ title, group, leader, hasQuorum }, at) => {
     const link = links.children[at] ?? links.appendChild(document.createElement('a'));
     const state = !hasQuorum ? 'no quorum' : leader ? `${leader} leads` : 'no leader';
-    link.href = `?group=${encodeURIComponent(title)}`;
+    link.href = `?group=${encodeURIComponent(title)}${location.hash}`;
     link.className = hasQuorum === null || (hasQuorum && leader) ? '' : 'bad';
     link.setAttribute('aria-current', at === shown ? 'page' : 'false');
     const name = group === title ? title : `${title} (group ${group})`;

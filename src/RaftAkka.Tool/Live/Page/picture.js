@@ -68,6 +68,7 @@ class ServerNode {
     this.#ring.style.strokeDashoffset = 100 - completeness(server, cluster);
 
     place(this.#name, labelOf(server.id, cluster.servers), 0);
+    this.#name.classList.toggle('long', this.#name.textContent.length > 4);
     place(this.#role, isSilent ? 'silent' : server.member === 'voter' ? server.role.replace('pre-', '') : server.member, 16);
     const hasFinding = cluster.findings.some(({ key }) => key === `server/${server.id}`);
     const [note, isProblem] = noteOf(server, isLeader, usualLag, hasFinding);

@@ -75,7 +75,8 @@ public sealed class AwaitingHandlerTests : CartTest
         var (hanging, waiting) = (Send(new Pay("tea")), Send(new Add("jam")));
         Pass(seconds: 6);
         Assert.Equal(
-            ["The handler of Pay at the cart \"ann\" has run for 6 s."], Shard.FindSlowerThan(Seconds(5)));
+            [("ann", "The handler of Pay at the cart \"ann\" has run for 6 s.")],
+            Shard.FindSlowerThan(Seconds(5)));
 
         Pass(seconds: 4.5);
 

@@ -148,7 +148,7 @@ public sealed class CopyLimitTests : CopyTest
         AddEach("a");
         var hung = AskHere<int>(new Weigh("tea"));
         var behind = AskHere(new GetItems());
-        List<string> slow = [];
+        List<(string, string)> slow = [];
         Provider.Block = () =>
         {
             Pass(Options.HandlerTimeout.TotalSeconds - 0.5);
@@ -161,7 +161,7 @@ public sealed class CopyLimitTests : CopyTest
         Fails(hung, AggregateFailure.Faulted, "has not ended within");
 
         Assert.Equal(["a"], End(behind));
-        Assert.Equal(["The handler of Weigh at the cart \"ann\" has run for 9 s."], slow);
+        Assert.Equal([("ann", "The handler of Weigh at the cart \"ann\" has run for 9 s.")], slow);
         Assert.NotNull(Local.Services.Warnings.FindRecent(LogId.AggregateHandlerHangs));
         Assert.Equal((0, 0), (SentHome, Local.Services.Instance.Waiting.Count));
     }
