@@ -28,8 +28,9 @@ internal sealed record JournalOverview(IReadOnlyList<Finding> Findings, JournalP
             TimeProvider.System).GetAsync;
     }
 
+    // The tool does not know the application's back-off. Without a bound, it would search next year's timers.
     private static JournalSurveyor SurveyorOf(RaftClient journal) =>
-        new(new JournalClient(journal), TimeProvider.System);
+        new(new JournalClient(journal), TimeProvider.System) { MaxBackoff = TimeSpan.FromDays(1) };
 
     private static async Task<JournalOverview> ReadAsync(
         JournalSurveyor surveyor, TimeSpan timeout, CancellationToken stop)

@@ -13,7 +13,8 @@ internal static class JournalFindings
 {
     public static IEnumerable<Finding> Of(JournalSurvey survey) =>
     [
-        .. survey.Overdue.Queues.Select(queue => OfQueue(queue, survey)),
+        .. survey.Overdue.Queues.Where(IsOfRegion).Select(queue => OfQueue(queue, survey)),
+        .. OfActors([.. survey.Overdue.Queues.Where(queue => !IsOfRegion(queue))], survey),
         .. survey.Projections.Select(OfProjection).OfType<Finding>(),
         .. survey.Views.GroupBy(copy => copy.View).Select(view => OfView([.. view], survey.At))
             .OfType<Finding>(),
@@ -26,22 +27,11 @@ internal static class JournalFindings
             ? "It has not answered in time."
             : MessageText.Line(cause.Message));
 
+    /// <summary>The queue of a named actor has that name, which is only for readers with a login.</summary>
     public static Finding OfQueue(OverdueQueue queue, JournalSurvey survey)
     {
-        var (oldest, isOne) = (queue.Oldest[0], queue.Count == 1);
-        var name = MessageText.Line(oldest.Queue);
-        var what = !isOne ? "messages or reminders"
-            : MessageKeys.IsMessage(oldest.Key) ? "message"
-            : "reminder";
-        return new Finding(
-            $"overdue/{name}",
-            $"{(survey.Overdue.IsComplete ? "" : "At least ")}{queue.Count} {what} for '{name.TrimEnd('/')}' "
-            + $"{(isOne ? "is" : "are")} overdue",
-            $"{(isOne ? "It" : "The oldest")} was due {Age(survey.At.UtcTicks - oldest.Due)} ago, and "
-            + (oldest.Attempts == 0
-                ? "no instance has tried to deliver it. Check that an instance runs its recipient."
-                : $"is not handled after attempt {oldest.Attempts}.")
-            + $" 'raftakka-journal reminders {name}' lists all that are pending.");
+        var name = MessageText.Line(queue.Oldest[0].Queue);
+        return OfOverdue(queue, survey, name, recipients: $"'{name.TrimEnd('/')}'");
     }
 
     /// <summary>Null if the projection has no problem.</summary>
@@ -85,4 +75,30 @@ internal static class JournalFindings
         { TotalDays: < 2 } time => $"{(long)time.TotalHours} h",
         var time => $"{(long)time.TotalDays} days",
     };
+
+    private static bool IsOfRegion(OverdueQueue queue) => queue.Oldest[0].Queue.EndsWith('/');
+
+    // An actor's name may contain a user's id.
+    private static IEnumerable<Finding> OfActors(List<OverdueQueue> queues, JournalSurvey survey)
+    {
+        if (queues.Select(queue => queue.Oldest[0]).MinBy(one => one.Due) is { } oldest)
+            yield return OfOverdue(new(queues.Sum(one => one.Count), [oldest]), survey, "", "named actors");
+    }
+
+    private static Finding OfOverdue(OverdueQueue queue, JournalSurvey survey, string name, string recipients)
+    {
+        var (oldest, isOne) = (queue.Oldest[0], queue.Count == 1);
+        var what = !isOne ? "messages or reminders"
+            : MessageKeys.IsMessage(oldest.Key) ? "message"
+            : "reminder";
+        return new Finding(
+            $"overdue/{name}",
+            $"{(survey.Overdue.IsComplete ? "" : "At least ")}{queue.Count} {what} for {recipients} "
+            + $"{(isOne ? "is" : "are")} overdue",
+            $"{(isOne ? "It" : "The oldest")} was due {Age(survey.At.UtcTicks - oldest.Due)} ago, and "
+            + (oldest.Attempts == 0
+                ? "no instance has tried to deliver it. Check that an instance runs its recipient."
+                : $"is not handled after attempt {oldest.Attempts}.")
+            + $" '{$"raftakka-journal reminders {name}".TrimEnd()}' lists all that are pending.");
+    }
 }

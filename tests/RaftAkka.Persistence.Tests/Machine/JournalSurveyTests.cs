@@ -151,6 +151,18 @@ public sealed class JournalSurveyTests : IDisposable
     }
 
     [Fact]
+    public async Task They_get_no_name_of_an_actor_because_it_may_contain_an_id()
+    {
+        Schedule([Due("secret-1", "k", Start.AddHours(-1)), Due("secret-2", "k", Start.AddHours(-3))]);
+
+        var finding = Assert.Single(JournalFindings.Of(await _surveyor.ReadAsync(Start, default)));
+
+        Assert.Equal("2 messages or reminders for named actors are overdue", finding.Title);
+        Assert.StartsWith("The oldest was due 3 h ago", finding.Text);
+        Assert.DoesNotContain("secret", JsonSerializer.Serialize(finding));
+    }
+
+    [Fact]
     public void A_short_lag_and_the_failure_of_a_stopped_copy_are_no_problems()
     {
         var stopped = new CopyReport("host:/views", default) { Time = 0, Failure = "The disk is full." };
