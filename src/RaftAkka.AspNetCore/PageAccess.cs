@@ -1,9 +1,6 @@
 using System.Net;
 using Microsoft.AspNetCore.Authorization;
-using Microsoft.AspNetCore.Hosting.Server;
-using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace RaftAkka.AspNetCore;
 
@@ -57,19 +54,19 @@ internal sealed class PageAccess(int? port, bool isDevelopment)
         return IsLocal(context.Request.Host.Host) ? null : ForeignHost;
     }
 
-    // ASP.NET Core runs such an endpoint only after its middleware has accepted the request. Its default
-    // policy does not count, because that admits each customer who has signed in.
+    // ASP.NET Core runs an endpoint with IAuthorizeData only after its middleware has accepted the request.
+    // The default policy does not count, because that admits each customer who has signed in.
     private static bool HasPolicy(Endpoint? endpoint) =>
         endpoint is { Metadata: var metadata } && metadata.GetMetadata<IAllowAnonymous>() is null
+        && metadata.GetMetadata<IAuthorizeData>() is not null
         && metadata.Any(one => one is AuthorizationPolicy or IAuthorizationRequirementData
             or IAuthorizeData { Policy.Length: > 0 } or IAuthorizeData { Roles.Length: > 0 });
 
     private static bool IsOfProxy(string header) =>
         ProxyHeaders.Any(start => header.StartsWith(start, StringComparison.OrdinalIgnoreCase));
 
-    private bool HasOwnPort(HttpContext context) => port is not null
-        && context.RequestServices.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()
-            ?.Addresses.Any(address => BindingAddress.Parse(address).Port != port) == true;
+    private bool HasOwnPort(HttpContext context) =>
+        port is not null && ServerPorts.Of(context.RequestServices).Any(other => other != port);
 
     private static bool IsLoopback(IPAddress? address) => address is not null
         && IPAddress.IsLoopback(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address);

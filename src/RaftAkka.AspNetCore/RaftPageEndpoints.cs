@@ -42,6 +42,8 @@ public static class RaftPageEndpoints
 
         var services = endpoints.ServiceProvider;
         var access = new PageAccess(port, services.GetRequiredService<IHostEnvironment>().IsDevelopment());
+        if (port is { } own) ServerPorts.WarnIfMissing(services, own);
+
         var page = new ApplicationPage(services);
         var group = endpoints.MapGroup(path);
         Map("/", SendIndexAsync);

@@ -1,9 +1,12 @@
 using System.Net;
 using System.Security.Claims;
+using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.HttpOverrides;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using RaftAkka.AspNetCore;
 using RaftAkka.Tool.Up;
@@ -117,6 +120,31 @@ public sealed class PageAccessTests : IAsyncLifetime, IDisposable
         foreach (var route in Routes)
             Assert.Contains(
                 "no authorization policy", await ExpectAsync(403, Public, route, ("Test-Role", "customer")));
+    }
+
+    [Fact]
+    public async Task A_policy_that_nothing_has_to_enforce_is_none()
+    {
+        var policy = new AuthorizationPolicyBuilder().RequireRole("operator").Build();
+        await StartAsync(app => app.MapRaftPage().WithMetadata(policy), Production);
+
+        Assert.Contains(
+            "no authorization policy", await ExpectAsync(403, Public, "", ("Test-Role", "operator")));
+    }
+
+    [Fact]
+    public async Task The_start_warns_of_a_port_on_which_nobody_listens()
+    {
+        var log = new PageLog();
+
+        await StartAsync(app =>
+        {
+            app.Services.GetRequiredService<ILoggerFactory>().AddProvider(log);
+            app.MapRaftPage("/fine", Private);
+            app.MapRaftPage(port: 1);
+        });
+
+        Assert.StartsWith("Nobody can open the live page: it has the port 1,", Assert.Single(log.Lines));
     }
 
     [Fact]
@@ -234,5 +262,25 @@ public sealed class PageAccessTests : IAsyncLifetime, IDisposable
         using var answer = await _http.SendAsync(request);
         Assert.Equal((route, status), (route, (int)answer.StatusCode));
         return await answer.Content.ReadAsStringAsync();
+    }
+
+    private sealed class PageLog : ILoggerProvider, ILogger
+    {
+        public List<string> Lines { get; } = [];
+
+        public ILogger CreateLogger(string categoryName) =>
+            categoryName == typeof(RaftPageEndpoints).FullName ? this : NullLogger.Instance;
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception,
+            Func<TState, Exception?, string> formatter) => Lines.Add(formatter(state, exception));
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
+
+        public void Dispose()
+        {
+        }
     }
 }

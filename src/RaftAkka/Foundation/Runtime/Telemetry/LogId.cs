@@ -176,6 +176,7 @@ internal enum LogId
     DowningMember = 1004, // An instance downs another.
     DowningItself = 1005, // An instance downs itself, and needs a restart.
     ShardCountsDiffer = 1006, // Two instances have different numbers of shards for one region.
+    PagePortUnused = 1009, // The web server does not listen on the port of the live page.
     LeaseLost = 1010, // An Akka lease is lost.
     LeaseCallbackFailed = 1011, // The callback for a lost lease has thrown.
     LeaseTestFailed = 1012, // The self-test of the leases has failed, so singletons and shards wait.
