@@ -55,6 +55,7 @@ internal static class AggregateFindings
     private static string TitleOf(AggregateProblem kind, string name) => kind switch
     {
         AggregateProblem.SlowHandler => $"A handler of '{name}' hangs",
+        AggregateProblem.MoreSlowHandlers => $"More handlers of '{name}' hang",
         AggregateProblem.TimedOutHandler => $"A handler of '{name}' has timed out",
         AggregateProblem.NotLoaded => $"An aggregate of '{name}' cannot be loaded",
         AggregateProblem.Overloaded => $"The aggregates of '{name}' are overloaded",

@@ -131,5 +131,8 @@ public sealed class ApplicationPageTests : IDisposable
         var finding = await shop.AwaitFindingAsync("A handler of 'customer' hangs");
         Assert.Matches("Stall.*\"ann\".* has run for", (string?)finding["text"]);
         Assert.Equal("""{"name":"customer","id":"ann"}""", finding["aggregate"]!.ToJsonString());
+
+        foreach (var customer in (string[])["bob", "cy", "dee", "eve"]) shop.Stall(customer);
+        await shop.AwaitFindingAsync("More handlers of 'customer' hang", saying: ": 2 at this instance.");
     }
 }

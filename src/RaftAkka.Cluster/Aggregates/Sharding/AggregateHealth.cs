@@ -9,6 +9,7 @@ internal enum AggregateProblem
 {
     Unreachable,
     SlowHandler,
+    MoreSlowHandlers,
     TimedOutHandler,
     NotLoaded,
     Overloaded,
@@ -30,13 +31,19 @@ internal sealed class AggregateHealth(AggregateHost host) : IHealthCheck
         AggregateRegion region)
     {
         var warnings = region.Services.Warnings;
-        var slow = region.Shards.SelectMany(shard => shard.FindSlowerThan(Slow)).Take(SlowMax)
-            .Concat(region.Caller.Local?.FindSlowerThan(Slow).Take(SlowMax) ?? []);
+        var atHome = region.Shards.SelectMany(shard => shard.FindSlowerThan(Slow)).ToList();
+        var ofCopies = region.Caller.Local?.FindSlowerThan(Slow) ?? [];
+        var slow = atHome.Take(SlowMax).Concat(ofCopies.Take(SlowMax)).ToList();
+        var more = atHome.Count + ofCopies.Count - slow.Count is > 0 and var count
+            ? $"More handlers or loads of '{region.Services.Type.Name}' have run for {Slow.TotalSeconds:0} s "
+                + $"or longer: {count} at this instance."
+            : null;
         (AggregateProblem Kind, string? Id, string? Text)[] all =
         [
             (AggregateProblem.Unreachable, null, region.Obstacle),
             (AggregateProblem.Unreachable, null, region.MissingHomes.Problem),
             .. slow.Select(one => (AggregateProblem.SlowHandler, (string?)one.Id, (string?)one.Text)),
+            (AggregateProblem.MoreSlowHandlers, null, more),
             (AggregateProblem.TimedOutHandler, null, warnings.FindRecent(LogId.AggregateHandlerHangs)),
             (AggregateProblem.NotLoaded, null, warnings.FindRecent(LogId.AggregateNotLoaded)),
             (AggregateProblem.Overloaded, null, warnings.FindRecent(LogId.AggregatesOverloaded)),
