@@ -22,6 +22,7 @@ internal sealed class ApplicationPage
     private readonly IServiceProvider _services;
     private readonly ViewedFeeds _feeds;
     private readonly SharedAnswer _overview;
+    private readonly LookupRoute _lookup = new();
     private ApplicationSurvey? _survey;
 
     public ApplicationPage(IServiceProvider services)
@@ -52,7 +53,7 @@ internal sealed class ApplicationPage
 
     public async Task SendLookupAsync(HttpContext context)
     {
-        if (await RequireClusterAsync(context)) await LookupRoute.SendAsync(context, System);
+        if (await RequireClusterAsync(context)) await _lookup.SendAsync(context, System);
     }
 
     private async Task<bool> RequireClusterAsync(HttpContext context)

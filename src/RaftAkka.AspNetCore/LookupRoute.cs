@@ -10,9 +10,11 @@ using RaftAkka.Tool.Live;
 namespace RaftAkka.AspNetCore;
 
 /// <summary>Answers <c>aggregate/LIST?name=…&amp;id=…&amp;page=…</c> with one page of that list.</summary>
-internal static class LookupRoute
+internal sealed class LookupRoute
 {
-    public static async Task SendAsync(HttpContext context, ActorSystem system)
+    private readonly ReplayTurns _turns = new();
+
+    public async Task SendAsync(HttpContext context, ActorSystem system)
     {
         LookupPage page;
         try
@@ -36,13 +38,13 @@ internal static class LookupRoute
             context, JsonSerializer.SerializeToUtf8Bytes(page, JsonSerializerOptions.Web));
     }
 
-    private static Task<LookupPage> ReadAsync(HttpContext context, ActorSystem system)
+    private Task<LookupPage> ReadAsync(HttpContext context, ActorSystem system)
     {
         var (query, left) = (context.Request.Query, context.RequestAborted);
         var lookup = AggregateLookup.Of(system, $"{query["name"]}", $"{query["id"]}");
         return context.GetRouteValue("list") switch
         {
-            "state" => lookup.ReadStateAsync(left),
+            "state" => lookup.ReadStateAsync(_turns, left),
             "events" => lookup.ReadEventsAsync(query["page"], left),
             "incoming" => lookup.ReadIncomingAsync(query["page"], left),
             "outgoing" => lookup.ReadOutgoingAsync(query["page"], left),

@@ -26,6 +26,9 @@ namespace RaftAkka.Cluster.Reporting;
 internal sealed class AggregateLookup(
     EngineServices services, string id, List<AggregateRoute> routes, LookupEntries entries)
 {
+    private static readonly LookupPage Replaced = LookupPage.OfFailure(
+        "The aggregate was erased meanwhile, or the journal was restored. Look it up again.");
+
     private JournalClient Journal => services.Journal;
 
     private byte[] PersistenceId => Encoding.UTF8.GetBytes(services.Type.PersistenceIdOf(id));
@@ -41,13 +44,14 @@ internal sealed class AggregateLookup(
     }
 
     /// <summary>The state, as this release computes it.</summary>
-    public async Task<LookupPage> ReadStateAsync(CancellationToken token)
+    public async Task<LookupPage> ReadStateAsync(ReplayTurns turns, CancellationToken token)
     {
-        var version = await ReadVersionAsync(token).ConfigureAwait(false);
+        var version = (await ReadStatusAsync(token).ConfigureAwait(false)).Highest;
         if (version == 0) return new([]) { Note = DescribeAbsence() };
 
         var query = new EarlierQuery(services, id, version, state => Task.FromResult(Encode(state)));
-        var outcome = await query.RunAsync(token).ConfigureAwait(false);
+        var outcome = await turns.RunAsync(services.Type.PersistenceIdOf(id), query, token)
+            .ConfigureAwait(false);
         return outcome is Answered { Answer: var (name, bytes) }
             ? new([entries.Of(TypedValueSerializer.Id, name, bytes, $"version {version}")])
             : LookupPage.OfFailure(((Failed)outcome).Reason);
@@ -57,11 +61,12 @@ internal sealed class AggregateLookup(
     /// <exception cref="ArgumentException">The page is none that an earlier one has named.</exception>
     public async Task<LookupPage> ReadEventsAsync(string? page, CancellationToken token)
     {
-        var last = await ReadVersionAsync(token).ConfigureAwait(false);
-        if (page is not null)
-            last = long.TryParse(page, NumberStyles.None, CultureInfo.InvariantCulture, out var asked)
-                ? Math.Min(asked, last)
-                : throw UnknownPage();
+        // The name of a page has its last event, and the journal's offset when the list began.
+        var status = await ReadStatusAsync(token).ConfigureAwait(false);
+        var (last, began) = page is null ? (status.Highest, status.Gaps.LastOffset)
+            : page.Split('.') is [var number, var offset] ? (NumberIn(number), NumberIn(offset))
+            : throw UnknownPage();
+        if (last > status.Highest || !CommittedState.IsSameHistory(status.Gaps, began)) return Replaced;
 
         var (before, deleted) = (Math.Max(last - LookupPage.EntriesMax, 0), 0L);
         var events = new List<LookupEntry>();
@@ -69,7 +74,7 @@ internal sealed class AggregateLookup(
         {
             var read = await Journal.QueryAsync(new ReadPage(Source.Id, PersistenceId, after, last), token)
                 .ConfigureAwait(false);
-            if (read.Head < last) return LookupPage.OfFailure(HistoryFailures.Replaced.Reason);
+            if (read.Head < last) return Replaced;
 
             events.AddRange(
                 read.ReadItems().Select(item => EntryOf(RawEvent.Decode(item.Position, item.Bytes.Span))));
@@ -77,7 +82,7 @@ internal sealed class AggregateLookup(
         }
 
         events.Reverse();
-        return before > deleted ? new(events, Next: $"{before}")
+        return before > deleted ? new(events, Next: $"{before}.{began}")
             : new(events) { Note = deleted > 0 ? $"The events up to number {deleted} are deleted." : null };
     }
 
@@ -120,6 +125,11 @@ internal sealed class AggregateLookup(
     private static ArgumentException UnknownPage() =>
         new("The list has no page of that name. Look the aggregate up again.");
 
+    private static long NumberIn(string text) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : throw UnknownPage();
+
     private static byte[] NameIn(string? page) =>
         Base64Url.IsValid(page, out var length) && length <= 2 * JournalLimits.ReminderNameBytesMax + 1
             ? Base64Url.DecodeFromChars(page)
@@ -151,9 +161,8 @@ internal sealed class AggregateLookup(
         return entry with { Time = raw.Due, Aggregate = which.Link };
     }
 
-    private async Task<long> ReadVersionAsync(CancellationToken token) =>
-        (await Journal.QueryAsync(new ReadIdStatus(PersistenceId, default), token).ConfigureAwait(false))
-        .Highest;
+    private Task<IdStatus> ReadStatusAsync(CancellationToken token) =>
+        Journal.QueryAsync(new ReadIdStatus(PersistenceId, default), token);
 
     private Outcome Encode(CommittedState state)
     {

@@ -86,6 +86,43 @@ public sealed class LookupTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task An_Apply_that_hangs_runs_once_however_often_its_aggregate_is_looked_up()
+    {
+        const string Address = "aggregate/state?name=customer&id=ann";
+        await _shop.PlaceAsync("1", "ann");
+        await Within.Eventually(
+            "the receipt is handled", () => ReadAllAsync("events", "customer", "ann"),
+            pages => pages[0].Count == 1);
+        _shop.Faults.OnApply = () =>
+        {
+            _shop.Faults.Stalled.SetResult();   // A second call would throw.
+            _shop.Faults.Release.Task.Wait();
+        };
+        var first = _shop.GetAsync(Address);
+        await _shop.Faults.Stalled.Task.WaitAsync(Patience.Limit);
+
+        Assert.Contains("An earlier lookup", (string?)(await _shop.GetAsync(Address))["failure"]);
+
+        _shop.Faults.OnApply = null;
+        _shop.Faults.Release.SetResult();
+        Assert.Single((await first)["entries"]!.AsArray());
+        Assert.Single((await _shop.GetAsync(Address))["entries"]!.AsArray());
+    }
+
+    [Fact]
+    public async Task The_next_page_of_events_is_never_one_of_a_later_history()
+    {
+        const string Address = "aggregate/events?name=order&id=1";
+        for (var count = 0; count < 21; count++) await _shop.PlaceAsync("1", "ann");
+        var next = (string?)(await _shop.GetAsync(Address))["next"];
+
+        await _shop[0].GetRequiredService<IAggregateClient<ShopOrder>>().EraseAsync("1");
+        await _shop.PlaceAsync("1", "bob");
+
+        Assert.Contains("erased", (string?)(await _shop.GetAsync($"{Address}&page={next}"))["failure"]);
+    }
+
+    [Fact]
     public async Task An_unknown_or_erased_id_has_no_state()
     {
         await _shop.PlaceAsync("1", "ann");

@@ -30,6 +30,9 @@ public sealed class ShopFaults
     /// <summary>The same for the projection, by the order's persistence id.</summary>
     public ConcurrentDictionary<string, string> OfSales { get; } = new();
 
+    /// <summary>Runs in each <c>Apply</c> of a customer.</summary>
+    public Action? OnApply { get; set; }
+
     public TaskCompletionSource Stalled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>A stalled handler waits for it.</summary>
@@ -59,8 +62,11 @@ public sealed class ShopOrder : Aggregate<OrderSummary>
 
 public sealed class ShopCustomer : Aggregate<CustomerSummary>
 {
+    private readonly ShopFaults _faults;
+
     public ShopCustomer(ShopFaults faults) : base(new CustomerSummary(0))
     {
+        _faults = faults;
         HandleMessage<Receipt>((_, receipt) => faults.OfMail.TryGetValue(receipt.Order, out var fault)
             ? throw new IOException(fault)
             : Store(new ReceiptSent(receipt.Order, receipt.Amount)));
@@ -72,7 +78,11 @@ public sealed class ShopCustomer : Aggregate<CustomerSummary>
         });
     }
 
-    protected override CustomerSummary Apply(CustomerSummary state, object stored) => new(state.Receipts + 1);
+    protected override CustomerSummary Apply(CustomerSummary state, object stored)
+    {
+        _faults.OnApply?.Invoke();
+        return new(state.Receipts + 1);
+    }
 }
 
 public sealed class OrderBook(DbContextOptions<OrderBook> options) : DbContext(options)

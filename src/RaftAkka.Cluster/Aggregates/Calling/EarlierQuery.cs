@@ -23,6 +23,9 @@ internal sealed class EarlierQuery(
 
     public int Bytes { get; }
 
+    /// <summary>Ends when the application's code has ended too, which may be long after the call.</summary>
+    public Task Computation { get; private set; } = Task.CompletedTask;
+
     /// <returns><see cref="Answered"/> or <see cref="Failed"/>, at the latest when the token ends.</returns>
     public async Task<Outcome> RunAsync(CancellationToken token)
     {
@@ -31,7 +34,9 @@ internal sealed class EarlierQuery(
         using var either = CancellationTokenSource.CreateLinkedTokenSource(token, limit.Token);
 
         // The application's code cannot be ended, so the caller leaves a replay or a handler that hangs.
-        var ended = RetryAsync(either.Token).WaitAsync(either.Token);
+        var running = RetryAsync(either.Token);
+        Computation = running;
+        var ended = running.WaitAsync(either.Token);
         await ((Task)ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return ended.IsCompletedSuccessfully ? await ended.ConfigureAwait(false) : new Failed(
             AggregateFailure.Unavailable,
