@@ -106,8 +106,7 @@ internal sealed class TlsCredentials
             var own = OwnCertificate.Read(
                 Open(settings.Certificate), settings.Key is { } key ? Open(key) : null, settings.Password);
 
-            // Offline: no network requests during handshakes.
-            var context = SslStreamCertificateContext.Create(own.Leaf, own.Issuers, offline: true);
+            var context = ContextOf(own);
             if (TrialHandshake.FailureOf(context) is { } failure)
                 throw new TlsFileException(
                     settings.Certificate, $"this machine's TLS library refuses it ({failure})",
@@ -133,11 +132,28 @@ internal sealed class TlsCredentials
         var revoked = new RevocationList();
         return new TlsCredentials
         {
-            Own = SslStreamCertificateContext.Create(own.Leaf, own.Issuers, offline: true),
+            Own = ContextOf(own),
             Authorities = trusted,
             Revoked = revoked,
             Review = new CertificateReview(settings, own, trusted, authorities, revoked),
         };
+    }
+
+    private static SslStreamCertificateContext ContextOf(OwnCertificate own)
+    {
+        try
+        {
+            // Offline: no network requests during handshakes.
+            return SslStreamCertificateContext.Create(own.Leaf, own.Issuers, offline: true);
+        }
+        catch (InvalidOperationException e)
+            when (OperatingSystem.IsLinux() && Environment.GetEnvironmentVariable("HOME") is null or "")
+        {
+            throw new RaftConfigurationException("TLS", [
+                $"The variable HOME is not set, and .NET cannot check certificates: {e.Message} Set HOME. "
+                + "The directory may be read-only or missing.",
+            ]);
+        }
     }
 
     private static byte[] Read(Stream stream, string file, bool isLimited)
