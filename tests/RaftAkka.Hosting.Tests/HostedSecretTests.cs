@@ -136,6 +136,26 @@ public sealed class HostedSecretTests : HostedApplication
     public void The_search_for_secrets_survives_an_optional_substitution_from_Akkas_parser() =>
         Assert.True(LoggedSecrets.HiddenCopiesOf("akka.mine = ${?NO_SUCH_VARIABLE}").IsEmpty);
 
+    [Fact]
+    public async Task Two_files_from_Windows_can_be_joined_for_a_rotation()
+    {
+        await File.WriteAllTextAsync(PathOf("secret"), $"\uFEFF{_secret}\r\n\uFEFF{Secrets.New()}\r\n");
+        await File.WriteAllTextAsync(PathOf("node.conf"), "raft.secret-file = secret");
+
+        Assert.Equal(2, SecretSettings.From(RaftConfigFile.Load(PathOf("node.conf")).Config).Count);
+    }
+
+    [Theory, InlineData(10), InlineData(40), InlineData(66)]
+    public async Task The_mistake_of_a_wrapped_secret_does_not_quote_its_second_line(int at)
+    {
+        await File.WriteAllTextAsync(PathOf("node.conf"), $"raft.secret = {_secret.Insert(at, "\n")}\n");
+
+        var refused =
+            Assert.Throws<RaftConfigurationException>(() => RaftConfigFile.Load(PathOf("node.conf")));
+
+        Assert.Contains("Line 2: '(hidden)' is a key without", refused.Message, StringComparison.Ordinal);
+    }
+
     // A released application may keep a secret of its own under that key.
     [Theory]
     [InlineData("Raft:Secret", "hunter2", true)]

@@ -58,7 +58,8 @@ internal static class HoconFile
                 ? ""
                 : $"{Path.GetRelativePath(HomeOf(path), file)}: ";
             var where = line > 0 ? $"Line {line}: " : "";
-            throw new RaftConfigurationException(path, [included + where + e.Message]);
+            throw new RaftConfigurationException(
+                path, [included + where + SecretMask.ApplyToParts(e.Message)]);
         }
     }
 

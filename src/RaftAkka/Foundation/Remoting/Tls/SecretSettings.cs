@@ -18,7 +18,8 @@ internal static class SecretSettings
     private const string Cure = "Copy the whole output of 'raftakka secret'.";
     private const int FileCharactersMax = 16 << 10;
 
-    private static readonly char[] Separators = [',', ' ', '\t', '\r', '\n'];
+    // A byte order mark remains if a file from Windows goes into a variable, or is appended to another.
+    private static readonly char[] Separators = [',', ' ', '\t', '\r', '\n', '\uFEFF'];
 
     /// <summary>Whether a configuration asks for a secret, even with an invalid value.</summary>
     public static bool IsSet(Config config)

@@ -17,6 +17,12 @@ internal static partial class SecretMask
     public static string Apply(string text) =>
         IsIn(text) ? Secret().Replace(text, $"{Prefix}(hidden)") : text;
 
+    /// <summary>Also hides what may be the rest of a secret that an editor has wrapped.</summary>
+    public static string ApplyToParts(string text) => Part().Replace(Apply(text), "(hidden)");
+
+    [GeneratedRegex(@"\b[0-9a-f]{16,72}\b", RegexOptions.CultureInvariant)]
+    private static partial Regex Part();
+
     // The minimum length spares names such as raftakka1_data.
     [GeneratedRegex($"{Prefix}[0-9a-z]{{32,}}", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex Secret();
