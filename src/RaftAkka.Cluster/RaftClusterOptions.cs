@@ -97,7 +97,8 @@ public sealed class RaftClusterOptions
     public string? SecretFile { get; set; }
 
     /// <summary>
-    /// If true, a node with <see cref="Servers"/> starts only if both Raft's port and Akka.Remote's have TLS.
+    /// If true, a node with <see cref="Servers"/> does not start if Raft's port or Akka.Remote's lacks TLS.
+    /// It only warns of an Akka transport that RaftAkka does not know, and of a node without servers.
     /// If false, it does not warn that neither has. Default: it starts, and warns.
     /// </summary>
     public bool? RequireTls { get; set; }

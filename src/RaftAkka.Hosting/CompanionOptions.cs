@@ -95,13 +95,11 @@ internal sealed class CompanionOptions(IServiceProvider services, Config applica
         if (LostTls(section, config) is not null || (section["ConfigFile"] is not null && fileInCode is null))
             throw new RaftConfigurationException(owner, mistakes);
 
-        // Without the prefix, it may be the application's own. But an empty variable must not turn TLS off.
-        if (!TlsSettings.IsOn(config) && SecretIn(section) is { } secret)
-        {
-            if (string.IsNullOrWhiteSpace(secret)) throw new RaftConfigurationException(owner, mistakes);
-            warn($"TLS is off: {section.Path}:Secret is set, but is not a secret from 'raftakka secret'. "
-                + "If it is meant for Raft, copy the whole output of that command.");
-        }
+        // What does not look like our secret may be the application's own, even if it is empty.
+        foreach (var key in ((string[])["Secret", "SecretFile"]).Select(section.GetSection).Where(IsSet))
+            if (!TlsSettings.IsOn(config))
+                warn($"TLS is off: {key.Path} is set, but gives no secret from 'raftakka secret'. If it is "
+                    + "meant for Raft, correct it, and restart.");
 
         warn($"Raft ignores the whole section {section.Path} of the configuration, because code and HOCON "
             + $"have all required settings, and the section does not fit: {string.Join(' ', mistakes)}");
@@ -111,17 +109,15 @@ internal sealed class CompanionOptions(IServiceProvider services, Config applica
     // The section's key with a secret or settings of TLS that a start with only this HOCON would lack.
     private static string? LostTls(IConfigurationSection section, Config hocon) =>
         section.AsEnumerable().Any(one => SecretMask.IsIn(one.Value ?? "")) ? "Secret"
-        : section.GetSection("SecretFile").Exists() ? "SecretFile"
+        : HoldsSecret(section["SecretFile"]) ? "SecretFile"
         : LosesTls(section, hocon) ? "Tls"
         : null;
 
-    // The text of all entries; null if the key is missing or off.
-    private static string? SecretIn(IConfigurationSection section) =>
-        section.GetSection("Secret") is var key && key.Exists()
-        && string.Concat(key.AsEnumerable().Select(one => one.Value)) is var text
-        && SecretSettings.IsSet(HoconTree.FromText(text))
-            ? text
-            : null;
+    private static bool IsSet(IConfigurationSection key) =>
+        key.Exists() && SecretSettings.IsSet(HoconTree.FromText(key.Value));
+
+    private static bool HoldsSecret(string? file) => file is not null
+        && SecretSettings.LooksOurs(SettingValues.OfTexts((SettingKeys.SecretFile, file)).Section);
 
     private static bool LosesTls(IConfigurationSection section, Config hocon)
     {

@@ -25,8 +25,7 @@ namespace RaftAkka.Hosting;
 /// <item>If code and HOCON lack a required setting, it is read, and a mistake stops the start.</item>
 /// <item>If it is valid, and agrees with them on cluster, server, members and data directory, it is
 /// read.</item>
-/// <item>If it has a secret, <c>Tls</c> or <c>ConfigFile</c> that would be lost, or an empty <c>Secret</c>
-/// would leave TLS off, the start fails.</item>
+/// <item>If it has a secret, <c>Tls</c> or <c>ConfigFile</c> that would be lost, the start fails.</item>
 /// <item>Otherwise it is ignored, with a warning.</item>
 /// </list>
 /// </remarks>

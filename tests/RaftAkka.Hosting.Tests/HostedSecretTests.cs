@@ -87,20 +87,17 @@ public sealed class HostedSecretTests : HostedApplication
         Assert.Contains("Did you mean Raft:Secret?", refused.Message, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("Raft:Secret", "")]
-    [InlineData("Raft:Secret", " \n")]
-    [InlineData("Raft:Secret:0", "")]
-    [InlineData("Raft:Client:Secret", "")]
-    public async Task An_empty_secret_fails_the_start_beside_an_actor_system(string key, string value)
+    [Fact]
+    public async Task A_file_with_a_secret_fails_the_start_if_its_section_would_be_ignored()
     {
+        await File.WriteAllTextAsync(PathOf("secret"), _secret);
         using var host = Host(
-            services => services.AddAkka("app", akka => akka.WithRaft(Server).WithRaftClient()),
-            (key, value));
+            services => services.AddAkka("app", akka => akka.WithRaft(Server)),
+            ("Raft:SecretFile", PathOf("secret")), ("Raft:Size", "large"));
 
         var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => host.StartAsync());
 
-        Assert.Contains("is empty. It needs a secret", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("Raft:Size is not a setting", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -159,11 +156,18 @@ public sealed class HostedSecretTests : HostedApplication
     // A released application may keep a secret of its own under that key.
     [Theory]
     [InlineData("Raft:Secret", "hunter2", true)]
+    [InlineData("Raft:Secret", "", true)]
+    [InlineData("Raft:Secret:Key", "", true)]
+    [InlineData("Raft:SecretFile", "", true)]
+    [InlineData("Raft:SecretFile", "own", true)]
+    [InlineData("Raft:SecretFile", "missing", true)]
     [InlineData("Raft:Secret", "off", false)]
     [InlineData("Raft:Colour", "blue", false)]
     public void An_ignored_section_with_another_kind_of_secret_warns_that_TLS_is_off(
         string key, string value, bool warns)
     {
+        File.WriteAllText(PathOf("own"), "hunter2");
+        if (value is "own" or "missing") value = PathOf(value);
         using var host = Host(_ => { }, (key, value), ("Raft:Size", "large"));
         var (options, warnings) = (new RaftOptions(), new List<string>());
         Server(options);

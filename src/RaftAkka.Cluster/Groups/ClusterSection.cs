@@ -35,7 +35,12 @@ internal sealed class ClusterSection
         var own = new SettingReader(section, SettingKeys.Root, mistakes);
 
         var file = (files ?? new()).Load(own.Text("config-file"), mistakes);
-        Secret = SecretAmong(SettingValues.InSection(section), file, new(application));
+
+        // A released application may keep a secret of its own at the top level. ClusterPorts warns of that.
+        var top = new SettingValues(application);
+        Secret = SecretAmong(
+            SettingValues.InSection(section), file,
+            SecretSettings.LooksOurs(top.Section) ? top : SettingValues.None);
 
         // The empty defaults must not hide the values of the file.
         var chosen = SettingValues.InSection(section)

@@ -80,6 +80,17 @@ public sealed class SecretSettingTests : IDisposable
         Assert.False(Directory.Exists(_folder["data"]));
     }
 
+    [Theory]
+    [InlineData("raft.secret = hunter2")]
+    [InlineData("raft.secret = \"\"")]
+    [InlineData("raft.secret { key = hunter2 }")]
+    public async Task An_applications_own_secret_at_the_top_level_only_warns(string hocon)
+    {
+        await using var node = await StartAsync("", hocon);
+
+        Assert.Matches("no TLS on Raft's port.*gives no secret from", await node.ReadLogAsync());
+    }
+
     [Fact]
     public async Task A_secret_that_comes_too_late_for_Akkas_port_fails_the_start()
     {

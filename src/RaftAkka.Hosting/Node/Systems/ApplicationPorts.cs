@@ -59,6 +59,8 @@ internal sealed class ApplicationPorts(ActorSystem application, Config ofRaft, R
         var (hasRaftPort, isOnAtTop) = (server is not null || OwnsServers, TlsSettings.IsOn(config));
         var atTop = $"{(SecretSettings.IsSet(config) ? "raft.secret" : "raft.tls")} at the top level of the "
             + "application's HOCON";
+        if (SecretSettings.IsSet(config) && !SecretSettings.LooksOurs(config.GetValue(SettingKeys.Root)))
+            atTop += " (which gives no secret from 'raftakka secret')";
 
         if (!IsEmbedded && !RaftHasTls && (isOnAtTop || (hasRaftPort && Remoting is { HasTls: true })))
             yield return $"There is no TLS on {RaftPort}, so everyone who can connect may read and change "
