@@ -23,10 +23,10 @@ public sealed partial class FolderTests
             """,
         ["RaftAkka.KeyValue"] = "Actors Recipes Etcd . Wire Storage Data",
         ["RaftAkka.Cluster"] = """
-            . Reporting Aggregates.Sharding Aggregates.Routing Aggregates.Delivering Aggregates.Calling
-            Aggregates.Copies Aggregates.Deciding Aggregates.Storing Aggregates.Diagnosis Aggregates.Requests
-            Aggregates.Values Aggregates Lifetime
-            Formation HandOver Groups Entities Projections Reminders Erasing Capturing Rollout AkkaInternals
+            . Reporting Entities Aggregates.Sharding Aggregates.Routing Aggregates.Delivering
+            Aggregates.Calling Aggregates.Copies Aggregates.Deciding Aggregates.Storing Aggregates.Diagnosis
+            Aggregates.Requests Aggregates.Values Aggregates Lifetime Formation HandOver Groups Projections
+            Reminders Erasing ValueChecks Capturing Rollout AkkaInternals
             """,
         ["RaftAkka.AspNetCore"] = ".",
         ["RaftAkka.Coordination"] = ". Store",

@@ -1,7 +1,7 @@
 using System.Collections.Frozen;
 using Microsoft.Extensions.DependencyInjection;
-using RaftAkka.Cluster.Entities;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Cluster.ValueChecks;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Settings;

@@ -1,9 +1,9 @@
 using System.Reflection;
-using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Serialization;
 using Newtonsoft.Json.Serialization;
+using RaftAkka.Cluster.ValueChecks;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Json;
 using RaftAkka.Typed.Shapes;
@@ -150,12 +150,8 @@ internal sealed class ChangedValues(ExtendedActorSystem system, Func<Type, Shape
     }
 
     private static bool IsOmitted(Slot member) =>
-        member.IsCache || IsMarked(member.Field) || IsMarked(member.Json?.AttributeProvider);
-
-    /// <summary>Whether an attribute tells Json.NET to ignore it.</summary>
-    public static bool IsMarked(ICustomAttributeProvider? member) =>
-        member is not null && member.GetCustomAttributes(inherit: true).Any(mark => mark
-            is Newtonsoft.Json.JsonIgnoreAttribute or NonSerializedAttribute or IgnoreDataMemberAttribute);
+        member.IsCache || IgnoredMembers.IsMarked(member.Field)
+        || IgnoredMembers.IsMarked(member.Json?.AttributeProvider);
 
     private object? Read(object value, Serializer serializer, byte[] bytes) => system.Serialization
         .Deserialize(bytes, serializer.Identifier, Serialization.ManifestFor(serializer, value) ?? "");

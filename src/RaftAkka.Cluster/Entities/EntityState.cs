@@ -1,4 +1,5 @@
 using Akka.Persistence.Journal;
+using RaftAkka.Cluster.ValueChecks;
 using RaftAkka.Typed;
 using RaftAkka.Typed.Shapes;
 

@@ -35,7 +35,7 @@ internal sealed class EntityValues : IExtension
     private readonly ExtendedActorSystem _system;
     private readonly ChangedValues _changes;
     private readonly ChangedValues _stateChanges;
-    private readonly IgnoredMembers _ignored;
+    private readonly IgnoredMemberWarning _ignored;
     private readonly TypedValueSerializer? _typed;
     private readonly JournalConnection _journal;
     private readonly bool _isOnInHocon;
@@ -58,7 +58,7 @@ internal sealed class EntityValues : IExtension
         Warnings = new EntityWarnings(Logging.GetLogger(system, typeof(EntityRequests)));
         _changes = new ChangedValues(system, ShapeCatalog.Foreign.Of) { OnLeftOut = Warnings.OfLeftOut };
         _stateChanges = new ChangedValues(system, JsonStateMachineCodec.Default.ShapeOf);
-        _ignored = new IgnoredMembers(system.Serialization, Warnings);
+        _ignored = new IgnoredMemberWarning(system.Serialization, Warnings);
         _typed = TypedValueSerializer.Of(system);
         _journal = JournalConnection.Of(system, journal);
         var readBack = $"{journal}.{ReadBackCheck.Setting}";

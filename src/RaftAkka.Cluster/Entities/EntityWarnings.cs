@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Event;
+using RaftAkka.Cluster.ValueChecks;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Telemetry;
 using RaftAkka.Typed.Shapes;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Persistence;
+using RaftAkka.Cluster.ValueChecks;
 using RaftAkka.Persistence.Calls;
 
 namespace RaftAkka.Cluster.Entities;

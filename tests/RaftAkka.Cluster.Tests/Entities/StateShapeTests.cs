@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using RaftAkka.Cluster.Entities;
+using RaftAkka.Cluster.ValueChecks;
 
 namespace RaftAkka.Cluster.Tests.Entities;
 

@@ -5,8 +5,8 @@ using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Cluster.Aggregates.Values;
-using RaftAkka.Cluster.Entities;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Cluster.ValueChecks;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Telemetry;
 

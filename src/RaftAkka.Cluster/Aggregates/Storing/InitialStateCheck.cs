@@ -1,5 +1,5 @@
 using RaftAkka.Cluster.Aggregates.Diagnosis;
-using RaftAkka.Cluster.Entities;
+using RaftAkka.Cluster.ValueChecks;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Telemetry;
 using RaftAkka.Typed;

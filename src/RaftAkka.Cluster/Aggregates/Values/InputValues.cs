@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
-using RaftAkka.Cluster.Entities;
+using RaftAkka.Cluster.ValueChecks;
 using RaftAkka.Typed;
 using RaftAkka.Typed.Shapes;
 

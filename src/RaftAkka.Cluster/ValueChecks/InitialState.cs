@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using RaftAkka.Typed;
 using RaftAkka.Typed.Shapes;
 
-namespace RaftAkka.Cluster.Entities;
+namespace RaftAkka.Cluster.ValueChecks;
 
 /// <summary>
 /// Notices when entities share one initial state, such as a static one, and <c>Apply</c> changes it. A copy

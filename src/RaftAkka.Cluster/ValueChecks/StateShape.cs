@@ -5,7 +5,7 @@ using Akka.Actor;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Typed.Shapes;
 
-namespace RaftAkka.Cluster.Entities;
+namespace RaftAkka.Cluster.ValueChecks;
 
 /// <summary>
 /// Describes what the values of a type consist of, for any serializer: the names and types of its fields, the

@@ -4,7 +4,7 @@ using Akka.Event;
 using RaftAkka.Telemetry;
 using RaftAkka.Typed.Shapes;
 
-namespace RaftAkka.Cluster.Entities;
+namespace RaftAkka.Cluster.ValueChecks;
 
 /// <summary>
 /// Warns once of each tuple or anonymous type that a class stores as an event. An <c>Apply</c> that ignores

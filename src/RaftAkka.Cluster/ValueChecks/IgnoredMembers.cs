@@ -1,52 +1,34 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using System.Runtime.Serialization;
 using System.Text.Json.Serialization;
 using Akka.Serialization;
 using RaftAkka.Cluster.Capturing;
 using RaftAkka.Typed.Shapes;
 
-namespace RaftAkka.Cluster.Entities;
+namespace RaftAkka.Cluster.ValueChecks;
 
-/// <summary>
-/// Warns of a command whose ignored member is set. A route often fills in such a member, and it then reaches
-/// only an entity on the same instance. Thread-safe.
-/// </summary>
-internal sealed class IgnoredMembers(Serialization serialization, EntityWarnings warnings)
+/// <summary>Finds the members of a command that have a value, but that its serializer leaves out.</summary>
+internal static class IgnoredMembers
 {
     private const int PartsMax = 1_000;
 
     private static readonly ConcurrentDictionary<Type, MemberInfo[]> ByType = new();
 
-    // False for a type without such members, and after its warning.
-    private readonly ConcurrentDictionary<Type, bool> _needsCheck = new();
-
-    public void Check(object command)
-    {
-        var type = command.GetType();
-        try
-        {
-            if (!_needsCheck.GetOrAdd(type, HasIgnoredParts)
-                || FindLost(command, serialization) is not { } lost)
-                return;
-
-            warnings.OfLeftOut(type, $"{lost.DeclaringType!.Display()}.{lost.Name}");
-            _needsCheck[type] = false;
-        }
-        catch (Exception e) when (e is not OutOfMemoryException)
-        {
-            _needsCheck[type] = false;   // A getter that throws must not fail a request for a warning.
-        }
-    }
-
     public static bool HasIgnoredParts(Type command) => MembersOf(command) is not []
         || ShapeCatalog.Foreign.Of(command).Parts.Any(part => MembersOf(part.Type) is not []);
+
+    /// <summary>Whether an attribute tells Json.NET to ignore it.</summary>
+    public static bool IsMarked(ICustomAttributeProvider? member) =>
+        member is not null && member.GetCustomAttributes(inherit: true).Any(mark => mark
+            is Newtonsoft.Json.JsonIgnoreAttribute or NonSerializedAttribute or IgnoreDataMemberAttribute);
 
     private static MemberInfo[] MembersOf(Type type) => ByType.GetOrAdd(type, static one =>
         [.. one.GetMembers(BindingFlags.Public | BindingFlags.Instance).Where(IsIgnoredData)]);
 
     private static bool IsIgnoredData(MemberInfo member) =>
         (member.GetCustomAttribute<JsonIgnoreAttribute>() is { Condition: JsonIgnoreCondition.Always }
-            || ChangedValues.IsMarked(member))
+            || IsMarked(member))
         && (member is PropertyInfo { CanRead: true, CanWrite: true }
             || Immutability.FieldsOf(member.DeclaringType!).Select(MemberFinder.NameOf)
                 .Contains(member.Name));
