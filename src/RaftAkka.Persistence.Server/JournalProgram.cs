@@ -1,4 +1,4 @@
-using RaftAkka.Hosting.Systems;
+using RaftAkka.Memory;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Tool;

@@ -2,7 +2,6 @@ using System.Text;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Reminders;
-using RaftAkka.Persistence.Wire;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Persistence.Calls;

@@ -1,7 +1,6 @@
 using RaftAkka.Client;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
-using RaftAkka.Persistence.Wire;
 
 namespace RaftAkka.Persistence.Calls;
 

@@ -3,7 +3,6 @@ using System.Text;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
-using RaftAkka.Persistence.Wire;
 
 namespace RaftAkka.Persistence.Calls;
 

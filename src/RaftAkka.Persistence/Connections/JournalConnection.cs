@@ -9,6 +9,7 @@ using RaftAkka.Client;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
+using RaftAkka.Memory;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Entities;
 using RaftAkka.Persistence.Formats;

@@ -1,4 +1,4 @@
-using RaftAkka.Hosting.Systems;
+using RaftAkka.Memory;
 
 namespace RaftAkka.Persistence.Events;
 

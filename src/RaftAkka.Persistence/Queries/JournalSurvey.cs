@@ -2,7 +2,6 @@ using System.Text;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Reminders;
-using RaftAkka.Persistence.Wire;
 
 namespace RaftAkka.Persistence.Queries;
 

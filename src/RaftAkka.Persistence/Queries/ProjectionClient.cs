@@ -6,7 +6,6 @@ using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
-using RaftAkka.Persistence.Wire;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Persistence.Queries;

@@ -1,4 +1,4 @@
-using RaftAkka.Hosting.Systems;
+using RaftAkka.Memory;
 using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.State;

@@ -4,7 +4,6 @@ using Akka.Configuration.Hocon;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting;
 using RaftAkka.Hosting.Plans;
-using RaftAkka.Hosting.Systems;
 using RaftAkka.Memory;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;

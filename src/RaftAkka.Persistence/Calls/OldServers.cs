@@ -1,6 +1,6 @@
 using RaftAkka.Client;
 
-namespace RaftAkka.Persistence.Wire;
+namespace RaftAkka.Persistence.Calls;
 
 /// <summary>
 /// The only place that reads the text of a server's error. Released servers fail a query of a later format or

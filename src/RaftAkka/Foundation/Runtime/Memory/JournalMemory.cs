@@ -1,6 +1,4 @@
-using RaftAkka.Memory;
-
-namespace RaftAkka.Hosting.Systems;
+namespace RaftAkka.Memory;
 
 /// <summary>What a journal's state machine keeps in the heap. The tool plans it without RocksDB.</summary>
 internal static class JournalMemory
