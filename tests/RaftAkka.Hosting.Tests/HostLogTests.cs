@@ -5,6 +5,8 @@ using Akka.Hosting;
 using Manual;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using RaftAkka.Log;
+using RaftAkka.Server;
 using RaftAkka.Telemetry;
 using RaftAkka.Testing;
 using LogLevel = Microsoft.Extensions.Logging.LogLevel;
@@ -109,6 +111,21 @@ public sealed class HostLogTests : HostedApplication
 
         var line = await LineAsync("out of tea");
         Assert.Equal((LogLevel.Warning, 1203, "akka://app/user/orders/7: out of tea"), (line.Level, line.Id.Id, line.Text));
+        await host.StopAsync();
+    }
+
+    [Theory]
+    [InlineData(typeof(RaftServer)), InlineData(typeof(DurableLog))]
+    public async Task A_warning_of_a_servers_actor_has_its_group_in_each_assembly(Type actor)
+    {
+        using var host = Host(services => Add(services, inApplicationSystem: true, Server));
+        await host.StartAsync();
+        var system = host.Services.GetRequiredService<ActorSystem>();
+        var log = new BusLogging(system.EventStream, "akka://app/user/orders/7", actor, system.Settings.LogFormatter);
+
+        log.Warning(LogId.DirectoryProblem, "out of tea");
+
+        Assert.Equal("group orders: out of tea", (await LineAsync("out of tea")).Text);
         await host.StopAsync();
     }
 

@@ -58,7 +58,7 @@ public sealed class AkkaFenceTests
     }
 
     private static bool IsAdapter(TypeDefinition type) =>
-        type.Namespace == $"{type.Module.Assembly.Name.Name}.AkkaInternals";
+        type.Namespace.EndsWith(".AkkaInternals", StringComparison.Ordinal);
 
     private static IEnumerable<string> InternalsOf(TypeDefinition type) =>
         UsedSymbols.Of(type, assemblies: "Akka").Where(Banned.Contains);

@@ -15,8 +15,9 @@ public sealed partial class CoreNamesTests
         ("ServerEvents.cs", "public void StateIsFilling("),
     ];
 
-    [Theory]
-    [InlineData("RaftAkka"), InlineData("RaftAkka.Protocol")]
+    public static TheoryData<string> Projects => [.. Repository.CoreProjects, "RaftAkka.Protocol"];
+
+    [Theory, MemberData(nameof(Projects))]
     public void The_core_has_only_released_names_of_the_store_and_of_etcd(string project)
     {
         var found =

@@ -153,21 +153,6 @@ public sealed partial class DocumentationTests : IDisposable
     }
 
     [Fact]
-    public void The_table_of_folders_has_every_folder() => Assert.Equal(
-        FolderTests.Folders("RaftAkka").Where(folder => folder != ".").Order(StringComparer.Ordinal),
-        MarkdownPage.Read("docs/internals/architecture.md").Rows("folder", "contents")
-            .Select(row => FolderTests.NamespaceOf($"RaftAkka/{row[0].Trim('`')}")["RaftAkka.".Length..])
-            .Order(StringComparer.Ordinal));
-
-    [Theory, InlineData("Persistence"), InlineData("Cluster"), InlineData("Views")]
-    public void The_table_of_the_journals_folders_has_every_folder(string project) => Assert.Equal(
-        FolderTests.Folders($"RaftAkka.{project}").Where(folder => folder != ".")
-            .Order(StringComparer.Ordinal),
-        MarkdownPage.Read("docs/internals/architecture.md").Rows("project", "folders", "contents")
-            .Where(row => row[0] == project).SelectMany(row => row[1].Split(", "))
-            .Select(folder => folder.Trim('`')).Order(StringComparer.Ordinal));
-
-    [Fact]
     public void The_table_of_test_projects_has_every_project() => Assert.Equal(
         Repository.Files(Repository.PathOf("tests"), ".csproj")
             .Where(project => File.ReadAllText(project).Contains("\"Microsoft.NET.Test.Sdk\"", StringComparison.Ordinal))

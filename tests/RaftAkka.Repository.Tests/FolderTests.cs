@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
+using System.Xml.Linq;
 
 namespace RaftAkka.Repository.Tests;
 
@@ -10,16 +11,19 @@ namespace RaftAkka.Repository.Tests;
 public sealed partial class FolderTests
 {
     private static readonly ConcurrentDictionary<string, Source[]> SourcesByPath = new();
+    private static readonly ConcurrentDictionary<string, string> RootNamespaces = new();
 
     private static readonly Dictionary<string, string> Layers = new()
     {
         ["RaftAkka.Protocol"] = "Rules Messages.Clients Messages.Peers Sessions Membership Entries Engines .",
+        ["RaftAkka.Runtime"] = "Settings UserCode Hocon Dispatch Telemetry Platform Memory AkkaInternals",
+        ["RaftAkka.Values"] = "Json Shapes",
+        ["RaftAkka.Storage"] = "Operations Snapshots Backups Targets Log",
         ["RaftAkka"] = """
-            . Sessions Actors Typed Typed.Json Typed.Shapes Client Tcp Server Server.Admission Server.Handlers
-            Server.Archiving Operations Client.Connections Inbound Server.Roles Server.Healing Server.Startup
-            Server.Leadership Server.StateMachine Server.Reads Server.Membership Server.State Server.Messages
-            Machine Digests Snapshots Peers Hosts Tls Access Settings Backups Targets Log UserCode Hocon
-            Dispatch Telemetry Platform Memory Wire AkkaInternals
+            . Sessions Actors Typed Client Tcp Server Server.Admission Server.Handlers Server.Archiving
+            Client.Connections Inbound Server.Roles Server.Healing Server.Startup Server.Leadership
+            Server.StateMachine Server.Reads Server.Membership Server.State Server.Messages Machine Digests
+            Snapshots Peers Hosts Tls Access Settings Wire
             """,
         ["RaftAkka.KeyValue"] = "Actors Recipes Etcd . Wire Storage Data",
         ["RaftAkka.Cluster"] = """
@@ -31,10 +35,12 @@ public sealed partial class FolderTests
         ["RaftAkka.AspNetCore"] = ".",
         ["RaftAkka.Coordination"] = ". Store",
         ["RaftAkka.Etcd"] = ". Http Services Calls Import Auth Configuration",
+        ["RaftAkka.Journal"] = """
+            Storage Wire Copying Erasing Views Projections Decisions Reminders Snapshots Events State Formats
+            Rocks
+            """,
         ["RaftAkka.Persistence"] = """
-            . Handling Connections Inspecting Entities Moving Queries Calls Storage Wire Copying Erasing Views
-            Projections Decisions Reminders Snapshots Events State Headers Formats Json Mending Rocks
-            AkkaInternals
+            . Handling Connections Inspecting Entities Moving Queries Calls Headers Json Mending AkkaInternals
             """,
         ["RaftAkka.Persistence.Server"] = ". Groups",
         ["RaftAkka.Views"] = ". Checking Models Following Reading Files",
@@ -93,12 +99,7 @@ public sealed partial class FolderTests
             Sources(project).Where(source => source.Namespace.Length > 0),
             source => Assert.Equal(source.Folder, source.Namespace));
 
-    /// <summary>A folder that only groups others adds nothing to the namespace. Values are a part of Typed.</summary>
-    internal static string NamespaceOf(string path) =>
-        GroupingFolder().Replace(path.Replace("RaftAkka/Foundation/Values/", "RaftAkka/Typed/", StringComparison.Ordinal), "")
-            .Replace('/', '.');
-
-    internal static IEnumerable<string> Folders(string project) =>
+    private static IEnumerable<string> Folders(string project) =>
         Sources(project).Select(source => NameOf(project, source.Folder)).Distinct();
 
     private static List<string> LayersOf(string project) =>
@@ -120,14 +121,28 @@ public sealed partial class FolderTests
         return imported.Concat(outer).Distinct().Where(name => name != folder);
     }
 
-    private static string NameOf(string project, string folder) => folder == project ? "." : folder[(project.Length + 1)..];
+    private static string NameOf(string project, string folder) =>
+        folder[RootNamespaceOf(project).Length..] is ['.', .. var name] ? name : ".";
+
+    private static string RootNamespaceOf(string project) => RootNamespaces.GetOrAdd(project, _ =>
+        XDocument.Load(Path.Combine(PathOf(project), $"{project}.csproj"))
+            .Descendants("RootNamespace").SingleOrDefault()?.Value ?? project);
+
+    // A folder that only groups others adds nothing to the namespace.
+    private static string NamespaceOf(string project, string file)
+    {
+        var folder = Path.GetDirectoryName(file)![PathOf(project).Length..];
+        var path = GroupingFolder().Replace(project + folder, "");
+        return RootNamespaceOf(project) + path[project.Length..].Replace('/', '.');
+    }
 
     private static Source[] Sources(string project) => SourcesByPath.GetOrAdd(
-        PathOf(project), path => [.. Repository.Files(path, ".cs").Select(file => new Source(file, path))]);
+        PathOf(project),
+        path => [.. Repository.Files(path, ".cs").Select(file => new Source(file, NamespaceOf(project, file)))]);
 
     private static string PathOf(string project) => Repository.PathOf(Layers.ContainsKey(project) ? "src" : "tests", project);
 
-    [GeneratedRegex("(?<=^RaftAkka/)(Applications|Foundation/(Storage|Remoting|Runtime))/|(?<=^RaftAkka.Hosting/)Node/")]
+    [GeneratedRegex("(?<=^RaftAkka/)(Applications|Remoting)/|(?<=^RaftAkka.Hosting/)Node/")]
     private static partial Regex GroupingFolder();
 
     [GeneratedRegex(@"^namespace ([\w.]+);", RegexOptions.Multiline)]
@@ -149,10 +164,10 @@ public sealed partial class FolderTests
     {
         private readonly HashSet<string> _words;
 
-        public Source(string file, string path)
+        public Source(string file, string folder)
         {
             var text = File.ReadAllText(file);
-            Folder = NamespaceOf(Path.GetRelativePath(Path.GetDirectoryName(path)!, Path.GetDirectoryName(file)!));
+            Folder = folder;
             Namespace = NamespaceLine().Match(text).Groups[1].Value;
             Usings = [.. UsingLine().Matches(text).Select(found => found.Groups[1].Value)];
             Types = [.. TypeLine().Matches(text).Select(found => found.Groups[1].Value)];

@@ -26,6 +26,7 @@ public sealed class HiddenTypesTests
     [InlineData("RaftAkka.Coordination"), InlineData("RaftAkka.TestKit"), InlineData("RaftAkka.Etcd")]
     [InlineData("RaftAkka.Persistence"), InlineData("RaftAkka.Cluster"), InlineData("RaftAkka.Views")]
     [InlineData("RaftAkka.AspNetCore")]
+    [InlineData("RaftAkka.Runtime"), InlineData("RaftAkka.Journal")]
     public void An_api_for_applications_needs_no_hidden_type(string assembly)
     {
         var api = string.Join('\n', PublicApiTests.ApiOf(assembly));

@@ -44,7 +44,7 @@ public sealed partial class LogIdTests
         Base alerts on the ids and names, which never change. The wording of a line can. Ids below 100 belong to
         the host, such as those of leader services, and are unique only within their category.
 
-        The table is generated from `src/RaftAkka/Foundation/Runtime/Telemetry/LogId.cs` by this command:
+        The table is generated from `src/RaftAkka.Runtime/Telemetry/LogId.cs` by this command:
 
         ```sh
         {Generate}
@@ -58,7 +58,7 @@ public sealed partial class LogIdTests
     [Fact]
     public void The_page_of_events_is_generated_from_the_code()
     {
-        var source = File.ReadAllText(Repository.PathOf("src", "RaftAkka", "Foundation", "Runtime", "Telemetry", "LogId.cs"));
+        var source = File.ReadAllText(Repository.PathOf("src", "RaftAkka.Runtime", "Telemetry", "LogId.cs"));
         var generated = Introduction + string.Concat(
             Member().Matches(source).Select(member => member.Result("| ${id} | `${name}` | ${meaning} |\n")));
         if (Environment.GetEnvironmentVariable("GENERATE") == "1")
@@ -80,7 +80,7 @@ public sealed partial class LogIdTests
 
     [Fact]
     public void Every_line_above_the_level_debug_has_an_event_id() => Assert.Empty(
-        Repository.Files(Repository.PathOf("src", "RaftAkka"), ".cs")
+        Repository.CoreSources
             .Where(file => LineWithoutId().IsMatch(File.ReadAllText(file))).Select(Repository.Shown));
 
     [Fact]

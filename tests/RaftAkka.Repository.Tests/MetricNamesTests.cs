@@ -13,7 +13,7 @@ public sealed partial class MetricNamesTests
 
     private static readonly Lazy<List<string>> Quoted = new(() =>
     [
-        .. Repository.Files(Repository.PathOf("src", "RaftAkka"), ".cs")
+        .. Repository.CoreSources
             .Concat(Repository.Files(Repository.PathOf("src", "RaftAkka.Cluster", "Projections"), ".cs"))
             .Concat(Repository.Files(Repository.PathOf("src", "RaftAkka.Cluster", "Reminders"), ".cs"))
             .Concat(Repository.Files(Repository.PathOf("src", "RaftAkka.Cluster", "Aggregates"), ".cs"))

@@ -13,6 +13,7 @@ public sealed class PublicApiTests
     private static readonly ApiGeneratorOptions Options = new()
     {
         IncludeAssemblyAttributes = false,
+        IncludeForwardedTypes = false,
         ExcludeAttributes =
         [
             "System.Runtime.CompilerServices.CompilerGeneratedAttribute",
@@ -25,6 +26,8 @@ public sealed class PublicApiTests
     [InlineData("RaftAkka.Hosting"), InlineData("RaftAkka.TestKit"), InlineData("RaftAkka.Tool"), InlineData("RaftAkka.Etcd")]
     [InlineData("RaftAkka.Persistence"), InlineData("RaftAkka.Cluster"), InlineData("RaftAkka.S3")]
     [InlineData("RaftAkka.Views"), InlineData("RaftAkka.AspNetCore")]
+    [InlineData("RaftAkka.Runtime"), InlineData("RaftAkka.Values"), InlineData("RaftAkka.Storage")]
+    [InlineData("RaftAkka.Journal")]
     public void The_public_api_is_approved(string assembly)
     {
         var approvedFile = Repository.PathOf(Folder, $"{assembly}.approved.txt");

@@ -38,8 +38,9 @@ public sealed partial class ReleasedApiTests : IDisposable
     {
         var files = Directory.GetFiles(_released, "*.approved.txt");
         var released = Declarations(files.SelectMany(File.ReadLines)).ToList();
-        var current = Declarations(files.SelectMany(
-            file => PublicApiTests.ApiOf(Path.GetFileName(file)[..^".approved.txt".Length]))).ToList();
+
+        // A type may have moved. ApiCompat checks that its old assembly forwards it.
+        var current = Declarations(Repository.ProjectsWithCode.SelectMany(PublicApiTests.ApiOf)).ToList();
         var owners = released.Select(line => $"{line.Owner}{line.Text} / ").ToHashSet();
 
         var breaks = released.Except(current).Select(line => $"lost: {line.Owner}{line.Text}")

@@ -15,6 +15,13 @@ internal static class Repository
         Directory.EnumerateDirectories(PathOf("src"), "RaftAkka*").Except([Templates])
             .Select(folder => Path.GetFileName(folder));
 
+    /// <summary>The project <c>RaftAkka</c>, and the libraries of its own that it is built on.</summary>
+    public static string[] CoreProjects { get; } =
+        ["RaftAkka", "RaftAkka.Runtime", "RaftAkka.Storage", "RaftAkka.Values"];
+
+    public static IEnumerable<string> CoreSources =>
+        CoreProjects.SelectMany(project => Files(PathOf("src", project), ".cs"));
+
     public static bool IsOfTemplate(string file) => file.StartsWith(Templates, StringComparison.Ordinal);
 
     public static string PathOf(params string[] parts) => Path.Combine([Root, .. parts]);

@@ -31,5 +31,8 @@ checksum=$(sha256sum <"$names" | cut -d' ' -f1)
 echo "# end of $release: $checksum" >>"$names"
 sed -i "s/^old=.*/old=\${1:-$release}/" tests/operations/upgrade.sh
 
+types=tests/compatibility/type-names.txt
+git grep -ohP '(?<=")RaftAkka(\.\w+)+, ?RaftAkka(\.\w+)*(?=\\?")' -- src docs hocon | LC_ALL=C sort -u -o "$types" "$types" -
+
 version=$(dotnet msbuild src/RaftAkka -getProperty:Version)
 echo "$version $(git rev-parse --short=8 "$release")" >>tests/compatibility/programs/releases.txt

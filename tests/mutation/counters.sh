@@ -66,7 +66,7 @@ check_confirmation() {
 
 check_id() {
   take_build .
-  plant "$build" src/RaftAkka.Persistence/Events/EventCommands.cs \
+  plant "$build" src/RaftAkka.Journal/Events/EventCommands.cs \
     'if (IsRepeated(write))' 'if (IsRepeated(write) && write.Events.IsEmpty)'
   campaign kill kill
   expect "$doubled"

@@ -6,7 +6,7 @@
 #   tests/mutation/mutate.sh AREA NAME...               by id, file or member: VoteRule.cs Leader.cs:TryHear
 #   tests/mutation/mutate.sh AREA --critical            all mutants of the code in critical/AREA.txt
 #
-# AREA is protocol, server, log, sessions, aggregates or journal.
+# AREA is protocol, server, log, sessions, aggregates, journal or writes.
 # TESTS replaces the area's unit tests, and STORIES its tests with the simulator. Each is a regular expression for
 # the full names of test methods. An empty STORIES leaves the simulator out.
 set -eu -o pipefail
@@ -24,7 +24,7 @@ sweeps='at_any_operation|with_a_model|million|every_size|flipped_bit|Refused_wri
 case "$1" in
   protocol) project=RaftAkka.Protocol; sources=(.); test_projects=(RaftAkka.Protocol.Tests); tests=. ;;
   server)   sources=(Server); tests='\.(Server|Backups|TelemetryTests)\.' ;;
-  log)      sources=(Foundation/Storage/Log); tests="\.(Log|Operations)\.(?!.*($sweeps))" ;;
+  log)      project=RaftAkka.Storage; sources=(Log); tests="\.(Log|Operations)\.(?!.*($sweeps))" ;;
   sessions) sources=(Sessions); tests='\.(Sessions|Access|TelemetryTests)\.' ;;
   aggregates)
     project=RaftAkka.Cluster
@@ -33,15 +33,19 @@ case "$1" in
     tests='\.Aggregates\.(?!Simulated\.)'
     story_projects=("${test_projects[@]}")
     stories='\.Aggregates\.Simulated\.' ;;
-  journal)
-    project=RaftAkka.Persistence
-    sources=(Calls/{DirectWrites,EventWriter,OpenWrite,Turns,WriteReplies}.cs Storage/Journal{Machine,State}.cs
-             Events/{EventCommands,Losses}.cs Decisions State)
+  journal | writes)
+    if [ "$1" = journal ]; then
+      project=RaftAkka.Journal
+      sources=(Storage/Journal{Machine,State}.cs Events/{EventCommands,Losses}.cs Decisions State)
+    else
+      project=RaftAkka.Persistence
+      sources=(Calls/{DirectWrites,EventWriter,OpenWrite,Turns,WriteReplies}.cs)
+    fi
     test_projects=(RaftAkka.Persistence.Tests RaftAkka.Cluster.Tests)
     tests='\.(Machine|Writes|CommandIds|Aggregates\.Engine)\.(?!Simulated)'
     story_projects=("${test_projects[@]}")
     stories='\.(Machine|Aggregates)\.Simulated|\.FeaturesTogetherTests\.' ;;
-  *) refuse "unknown area '$1': expected protocol, server, log, sessions, aggregates or journal" ;;
+  *) refuse "unknown area '$1': expected protocol, server, log, sessions, aggregates, journal or writes" ;;
 esac
 project=$PWD/src/$project
 for source in "${sources[@]}"; do

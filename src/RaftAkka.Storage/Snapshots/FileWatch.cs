@@ -8,7 +8,7 @@ namespace RaftAkka.Snapshots;
 /// <summary>
 /// Checks every second that the files of a restart still have their names: the newest snapshot, its
 /// checkpoint, and the sealed segments. A running server rarely opens them, and a pass of the
-/// <see cref="Scrubber"/> may take days. The log watches its current segment itself.
+/// <c>Scrubber</c> may take days. The log watches its current segment itself.
 /// Before a stop, it checks at once, and again until the server has replaced what is missing.
 /// </summary>
 internal sealed class FileWatch(SnapshotStore store, IActorRef log, IActorRef server) : UntypedActor

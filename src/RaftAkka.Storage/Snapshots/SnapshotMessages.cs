@@ -102,7 +102,7 @@ internal sealed record VerifySnapshot(StoredSnapshot Snapshot) : INoSerializatio
 internal sealed record SnapshotVerified(StoredSnapshot Snapshot, string? Problem) : INoSerializationVerificationNeeded;
 
 /// <summary>
-/// A <see cref="SnapshotSender"/> or a <c>BackupSender</c> cannot send a snapshot, because its file is
+/// A <c>SnapshotSender</c> or a <c>BackupSender</c> cannot send a snapshot, because its file is
 /// unreadable or damaged. Not answered. The sender repeats the message as long as the problem lasts.
 /// </summary>
 /// <param name="Snapshot">The snapshot.</param>

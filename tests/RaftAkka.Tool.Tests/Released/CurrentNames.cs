@@ -79,7 +79,7 @@ internal static partial class CurrentNames
 
     // An activity exists only during a request, so the names come from the source.
     private static IEnumerable<string> Activities() =>
-        from file in Files(PathOf("src", "RaftAkka"), ".cs")
+        from file in CoreSources
         from call in TraceCall().Matches(File.ReadAllText(file))
         from name in QuotedName().Matches(call.Value)
         select $"activity {name.Groups[1].Value}";

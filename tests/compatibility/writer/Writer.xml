@@ -28,7 +28,9 @@
     <Compile Remove="Since16e8e4ab/**" Condition="'$(HasViews)' != 'true' Or '$(ReleaseName)' == '460a43d6'" />
     <Compile Remove="Since1783075d/**"
              Condition="'$(HasViews)' != 'true' Or '$(ReleaseName)' == '460a43d6' Or '$(ReleaseName)' == '16e8e4ab'" />
-    <Compile Remove="Since4fad736b/**" Condition="!Exists('$(ReleaseSources)/src/RaftAkka.Persistence/Decisions')" />
+    <Compile Remove="Since4fad736b/**"
+             Condition="!Exists('$(ReleaseSources)/src/RaftAkka.Persistence/Decisions')
+                        And !Exists('$(ReleaseSources)/src/RaftAkka.Journal')" />
     <Compile Remove="SinceHeaders/**" Condition="!Exists('$(ReleaseSources)/src/RaftAkka.Persistence/Headers')" />
     <ProjectReference Include="$(ReleaseSources)/src/RaftAkka.Views/RaftAkka.Views.csproj"
                       Condition="'$(HasViews)' == 'true'" />

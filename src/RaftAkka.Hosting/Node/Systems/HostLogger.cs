@@ -1,7 +1,9 @@
+using System.Reflection;
 using Akka.Actor;
 using Akka.Event;
 using Microsoft.Extensions.Logging;
 using RaftAkka.Hosts;
+using RaftAkka.Log;
 using RaftAkka.Telemetry;
 using RaftAkka.UserCode;
 using LogLevel = Microsoft.Extensions.Logging.LogLevel;
@@ -14,6 +16,9 @@ namespace RaftAkka.Hosting.Systems;
 /// </summary>
 internal static class HostLogger
 {
+    private static readonly Assembly[] WithServerActors =
+        [typeof(RaftNode).Assembly, typeof(DurableLog).Assembly, typeof(LoggerActor).Assembly];
+
     /// <summary>An application with services, whose loggers get the log.</summary>
     /// <param name="application">Its actor system or its services.</param>
     /// <param name="loggers">Its loggers.</param>
@@ -33,7 +38,7 @@ internal static class HostLogger
     // An entity logs our warnings under the application's class, and only its path tells which one it is.
     private static string? EntityOf(LogEvent logged) =>
         LogIds.Of(logged) is not null && logged.LogClass.IsSubclassOf(typeof(ActorBase))
-        && logged.LogClass.Assembly != typeof(RaftNode).Assembly
+        && !WithServerActors.Contains(logged.LogClass.Assembly)
             ? $"{logged.LogSource}: "
             : null;
 
