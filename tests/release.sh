@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks a release: runs the steps of tests/release-steps.txt in turn, and ends with a table of their results.
+# Checks a release: runs the steps of tests/release/release-steps.txt in turn, and ends with a table of their results.
 # That takes hours, and needs Debian, root, micromamba, the whole git history and an idle machine.
 #
 #   tests/release.sh                   all steps that have not passed on this commit, so a second call resumes
@@ -12,7 +12,7 @@
 # on the commit, 1 if not, and 2 if the script refuses to begin.
 set -u -o pipefail
 cd "$(dirname "$0")/.." || exit 2
-table=tests/release-steps.txt
+table=tests/release/release-steps.txt
 records=out/release
 
 refuse() { echo "$*" >&2; exit 2; }
@@ -101,7 +101,7 @@ run() {
   record "$step" unfinished 0
 
   # The step is a process group of its own. A background job ignores SIGINT, which the tests of Ctrl+C need.
-  setsid env --default-signal=HUP,INT,QUIT bash -eu -o pipefail -c ". tests/release-functions.sh; ${commands[$step]}" \
+  setsid env --default-signal=HUP,INT,QUIT bash -eu -o pipefail -c ". tests/release/release-functions.sh; ${commands[$step]}" \
     </dev/null >"$log" 2>&1 &
   wait $! || result=failed
   if ! is_at_commit; then

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { startChromium } from '../../tests/operations/chromium.mjs';
+import { startChromium } from '../../tests/campaigns/operations/chromium.mjs';
 
 const beside = name => fileURLToPath(new URL(name, import.meta.url));
 const [shellWidth, pageWidth, height] = [400, 440, 490];

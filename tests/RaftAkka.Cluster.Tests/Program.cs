@@ -1,7 +1,7 @@
 using RaftAkka.Cluster.Tests.Lifetime;
 using RaftAkka.Cluster.Tests.Reporting;
 
-// tests/operations/application-page.mjs opens its page in a browser.
+// tests/campaigns/operations/application-page.mjs opens its page in a browser.
 if (args is ["page"])
 {
     await PageProgram.RunAsync();

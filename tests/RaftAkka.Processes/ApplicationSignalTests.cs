@@ -2,7 +2,9 @@ using RaftAkka.Campaigns.Deploys;
 
 namespace RaftAkka.Processes;
 
-/// <summary>One copy of the service in <c>tests/wallets</c>, which is the only server of its list.</summary>
+/// <summary>
+/// One copy of the service in <c>tests/campaigns/wallets</c>, which is the only server of its list.
+/// </summary>
 [Needs(Need.RealTime | Need.Sockets | Need.Processes)]
 public sealed class ApplicationSignalTests : IDisposable
 {

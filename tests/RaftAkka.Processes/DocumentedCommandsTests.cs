@@ -33,7 +33,7 @@ public sealed partial class DocumentedCommandsTests : IDisposable
     public async Task The_commands_of_all_pages_succeed_in_one_shell()
     {
         var pages = MarkdownPage.All.Where(page => Script(page).Contains("raftakka ", StringComparison.Ordinal))
-            .Where(page => page.File != "docs/operating/etcd-moving.md")   // It needs etcd; tests/etcd/moving.py runs it.
+            .Where(page => page.File != "docs/operating/etcd-moving.md")   // It needs etcd; tests/campaigns/etcd/moving.py runs it.
             .Where(page => !Path.GetFileName(page.File).StartsWith("tutorial", StringComparison.Ordinal))   // They have own servers.
             .OrderBy(page => Script(page).Contains("kill ", StringComparison.Ordinal)).ToList();
         Assert.All(

@@ -3,7 +3,9 @@ using RaftAkka.Campaigns.Year.Steps;
 
 namespace RaftAkka.Processes;
 
-/// <summary>The order of steps and the checker of tests/year/run.sh, without its processes.</summary>
+/// <summary>
+/// The order of steps and the checker of tests/campaigns/year/run.sh, without its processes.
+/// </summary>
 public sealed class YearJudgingTests
 {
     private static readonly DateTime Noon = new(2026, 3, 1, 12, 0, 0, DateTimeKind.Utc);

@@ -8,7 +8,7 @@ namespace RaftAkka.Repository.Tests;
 /// </summary>
 public sealed partial class CheckListTests
 {
-    private const string Table = "tests/release-steps.txt";
+    private const string Table = "tests/release/release-steps.txt";
 
     private static readonly string[] Commands = [".ci/run", "tests/release.sh"];
 
@@ -19,26 +19,26 @@ public sealed partial class CheckListTests
         ["tests/compatibility/add-release.sh"] = "It records a release, after the checks.",
         ["tests/compatibility/programs/pack.sh"] = "It is a part of run.sh beside it.",
         ["tests/compatibility/programs/use-template.sh"] = "It is a part of run.sh beside it.",
-        ["tests/operations/costs.sh"] = "It measures, and has no verdict.",
-        ["tests/rivals/build-0.6.0.sh"] = "It builds a contender of a benchmark.",
-        ["tests/year/build.sh"] = "It is a part of tests/year/run.sh.",
+        ["tests/campaigns/operations/costs.sh"] = "It measures, and has no verdict.",
+        ["tests/benchmarks/rivals/build-0.6.0.sh"] = "It builds a contender of a benchmark.",
+        ["tests/campaigns/year/build.sh"] = "It is a part of tests/campaigns/year/run.sh.",
         ["up.sh"] = "It is for users. reader.sh runs it, as the README's first command.",
     };
 
     private static readonly Dictionary<string, string> OtherEtcdParts = new()
     {
-        ["quick"] = "It is a selection of the other parts, for tests/native.sh.",
+        ["quick"] = "It is a selection of the other parts, for tests/release/native.sh.",
         ["snapshots"] = "It generates snapshots.zip.",
         ["speed"] = "It measures, and has no verdict.",
     };
 
     private static readonly Dictionary<string, string> OtherPrograms = new()
     {
-        ["tests/RaftAkka.Persistence.Benchmarks"] = "It measures.",
-        ["tests/RaftAkka.Etcd.Differential"] = "It is a part of tests/etcd/run.sh.",
+        ["tests/benchmarks/RaftAkka.Persistence.Benchmarks"] = "It measures.",
+        ["tests/campaigns/RaftAkka.Etcd.Differential"] = "It is a part of tests/campaigns/etcd/run.sh.",
         ["tests/RaftAkka.Fuzzing"] = "It is a part of fuzz.sh.",
         ["tests/compatibility/programs/judge"] = "It is a part of tests/compatibility/programs/run.sh.",
-        ["tests/mutation"] = "It is a part of mutate.sh.",
+        ["tests/campaigns/mutation"] = "It is a part of mutate.sh.",
         ["tests/RaftAkka.Cluster.Tests"] = "Its tests start it as a second process.",
         ["tests/RaftAkka.Persistence.Tests"] = "Its tests start it as a second process.",
         ["tests/RaftAkka.Processes"] = "Its tests start it as a second process.",
@@ -55,7 +55,7 @@ public sealed partial class CheckListTests
             .Concat(Directory.EnumerateFiles(Repository.Root))
             .Where(IsScript)
             .Select(file => Repository.Shown(file).Replace('\\', '/'));
-        var lines = LinesOf([.. Commands, Table, "tests/release-functions.sh"]);
+        var lines = LinesOf([.. Commands, Table, "tests/release/release-functions.sh"]);
 
         AssertAllRun(
             scripts.Except(Commands), script => lines.Any(line => HasWords(line, script)), OtherScripts);
@@ -75,8 +75,8 @@ public sealed partial class CheckListTests
     [Fact]
     public void Every_python_file_for_etcd_is_called_or_imported()
     {
-        var files = Repository.Files(Repository.PathOf("tests", "etcd"), ".py").ToList();
-        var lines = LinesOf(["tests/etcd/run.sh", .. files]);
+        var files = Repository.Files(Repository.PathOf("tests/campaigns/etcd"), ".py").ToList();
+        var lines = LinesOf(["tests/campaigns/etcd/run.sh", .. files]);
 
         AssertAllRun(
             files.Select(file => Path.GetFileNameWithoutExtension(file)),
@@ -92,7 +92,7 @@ public sealed partial class CheckListTests
         var programs = Repository.Files(Repository.PathOf("tests"), ".csproj")
             .Where(project => File.ReadAllText(project).Contains("<OutputType>Exe", StringComparison.Ordinal))
             .Select(project => Repository.Shown(Path.GetDirectoryName(project)!).Replace('\\', '/'));
-        var lines = LinesOf([Table, "tests/release-functions.sh"]);
+        var lines = LinesOf([Table, "tests/release/release-functions.sh"]);
 
         AssertAllRun(
             programs, program => lines.Any(line => HasWords(line, $"--project {program}")), OtherPrograms);
@@ -100,8 +100,8 @@ public sealed partial class CheckListTests
 
     [Fact]
     public void Every_part_of_etcds_script_belongs_to_a_command() => AssertAllRun(
-        NamesIn(Read("tests/etcd/run.sh"), CaseLabel()),
-        part => IsStep($"tests/etcd/run.sh {part}"),
+        NamesIn(Read("tests/campaigns/etcd/run.sh"), CaseLabel()),
+        part => IsStep($"tests/campaigns/etcd/run.sh {part}"),
         OtherEtcdParts);
 
     // The simulator's own tests show that a campaign without a chosen workload has all of them.
@@ -121,12 +121,12 @@ public sealed partial class CheckListTests
     public void Every_campaign_belongs_to_a_command()
     {
         // C# takes the indentation of the closing quotes from each line of the text.
-        var source = Read("tests/RaftAkka.Campaigns/Usage.cs");
+        var source = Read("tests/campaigns/RaftAkka.Campaigns/Usage.cs");
         var usage = source.Replace($"\n{ClosingQuotes().Match(source).Groups[1]}", "\n");
 
         AssertAllRun(
             NamesIn(usage, Verb()),
-            verb => IsStep(verb == "year" ? "tests/year/run.sh" : $"campaign {verb}"),
+            verb => IsStep(verb == "year" ? "tests/campaigns/year/run.sh" : $"campaign {verb}"),
             others: []);
     }
 

@@ -5,7 +5,8 @@ using RaftAkka.Cluster;
 namespace RaftAkka.Repository.Tests;
 
 /// <summary>
-/// The files in <c>docs/deployment</c> fit each other and the code. <c>tests/operations</c> runs them.
+/// The files in <c>docs/deployment</c> fit each other and the code. <c>tests/campaigns/operations</c> runs
+/// them.
 /// </summary>
 public sealed class DeploymentTests
 {
@@ -32,7 +33,7 @@ public sealed class DeploymentTests
         Assert.Equal("[Deny]", Value(binding, "validationActions: "));
     }
 
-    // tests/operations/rollout.sh asks a real API server.
+    // tests/campaigns/operations/rollout.sh asks a real API server.
     [Theory]
     [InlineData(Servers), InlineData(Application)]
     public void A_pod_is_restricted_and_spread_over_zones(string file)

@@ -98,7 +98,7 @@ public sealed partial class DocumentationTests : IDisposable
                 Assert.All(own.Where(word => IsPath(word) && word != "out/raftakka"), AssertExists);
             foreach (var filter in own.Where(word => word.StartsWith("FullyQualifiedName~", StringComparison.Ordinal)))
                 Assert.Contains(filter["FullyQualifiedName~".Length..], NamesInCode.Value);
-            if (own.Contains("tests/RaftAkka.Benchmarks") && words.Length > own.Count + 1)
+            if (own.Contains("tests/benchmarks/RaftAkka.Benchmarks") && words.Length > own.Count + 1)
                 Assert.Contains($"\n  {words[own.Count + 1]} ", BenchmarkUsage(), StringComparison.Ordinal);
         }
     }
@@ -202,7 +202,7 @@ public sealed partial class DocumentationTests : IDisposable
     }
 
     private static string BenchmarkUsage() =>
-        Regex.Replace(File.ReadAllText(Repository.PathOf("tests", "RaftAkka.Benchmarks", "Usage.cs")), @"\n +", "\n  ");
+        Regex.Replace(File.ReadAllText(Repository.PathOf("tests/benchmarks/RaftAkka.Benchmarks/Usage.cs")), @"\n +", "\n  ");
 
     // As GitHub makes them: lower case, no punctuation, dashes for spaces.
     private static string Anchor(Match heading) =>

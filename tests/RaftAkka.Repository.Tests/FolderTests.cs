@@ -12,6 +12,7 @@ public sealed partial class FolderTests
 {
     private static readonly ConcurrentDictionary<string, Source[]> SourcesByPath = new();
     private static readonly ConcurrentDictionary<string, string> RootNamespaces = new();
+    private static readonly string[] Parents = ["src", "tests", "tests/benchmarks", "tests/campaigns"];
 
     private static readonly Dictionary<string, string> Layers = new()
     {
@@ -140,7 +141,9 @@ public sealed partial class FolderTests
         PathOf(project),
         path => [.. Repository.Files(path, ".cs").Select(file => new Source(file, NamespaceOf(project, file)))]);
 
-    private static string PathOf(string project) => Repository.PathOf(Layers.ContainsKey(project) ? "src" : "tests", project);
+    private static string PathOf(string project) =>
+        Parents.Select(parent => Repository.PathOf(parent, project))
+            .Single(folder => File.Exists(Path.Combine(folder, $"{project}.csproj")));
 
     [GeneratedRegex("(?<=^RaftAkka/)(Applications|Remoting)/|(?<=^RaftAkka.Hosting/)Node/")]
     private static partial Regex GroupingFolder();

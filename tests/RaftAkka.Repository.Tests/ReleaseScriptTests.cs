@@ -72,7 +72,7 @@ public sealed class ReleaseScriptTests : IDisposable
     }
 
     [SkippableTheory]
-    [InlineData("tests/tools.sh")]
+    [InlineData("tests/release/tools.sh")]
     [InlineData("untracked.txt")]
     public void Uncommitted_changes_are_refused(string file)
     {
@@ -143,7 +143,7 @@ public sealed class ReleaseScriptTests : IDisposable
     [SkippableFact]
     public void The_real_table_has_a_gate_that_begins_with_CI()
     {
-        Commit(File.ReadAllText(Repository.PathOf("tests", "release-steps.txt")));
+        Commit(File.ReadAllText(Repository.PathOf("tests/release/release-steps.txt")));
 
         Assert.StartsWith("ci\n", Release(status: 0, "--gate --list"), StringComparison.Ordinal);
     }
@@ -172,14 +172,15 @@ public sealed class ReleaseScriptTests : IDisposable
     {
         Skip.IfNot(OperatingSystem.IsLinux(), "the script is for Linux");
         Directory.CreateDirectory(PathOf("tests/compatibility"));
+        Directory.CreateDirectory(PathOf("tests/release"));
         Directory.CreateDirectory(PathOf("out"));
         string[] files =
         [
-            ".gitignore", "tests/release.sh", "tests/release-functions.sh", "tests/tools.sh",
+            ".gitignore", "tests/release.sh", "tests/release/release-functions.sh", "tests/release/tools.sh",
             "tests/compatibility/add-release.sh",
         ];
         foreach (var file in files) File.Copy(Repository.PathOf(file), PathOf(file), overwrite: true);
-        File.WriteAllText(PathOf("tests/release-steps.txt"), table);
+        File.WriteAllText(PathOf("tests/release/release-steps.txt"), table);
 
         Run(status: 0, "git init && git add . && git -c user.name=T -c user.email=t@example.org commit -m T");
     }

@@ -119,7 +119,7 @@ public sealed class TemplateTests(PackedFeed feed)
         page = TutorialScript.WithPortsOfCopies(page, FreePorts.Find(9));
         page = TutorialScript.WithBuiltTool(page, typeof(FreePorts).Assembly.Location);
 
-        // tests/operations/lost-volumes.sh names a bucket.
+        // tests/campaigns/operations/lost-volumes.sh names a bucket.
         var bucket = Environment.GetEnvironmentVariable("TUTORIAL_TARGET");
         page = bucket is null
             ? TutorialScript.WithWaitForBackups(page)

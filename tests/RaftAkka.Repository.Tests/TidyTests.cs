@@ -33,9 +33,8 @@ public sealed partial class TidyTests
     public void No_test_sleeps_or_is_always_skipped() =>
         Nothing(LinesWhere((file, line) =>
             file.StartsWith(Repository.PathOf("tests"), StringComparison.Ordinal)
-            && !Path.GetRelativePath(Repository.Root, file).Split(Path.DirectorySeparatorChar)[1]
-                .EndsWith(".Benchmarks", StringComparison.Ordinal)
-            && !file.StartsWith(Repository.PathOf("tests", "RaftAkka.Campaigns"), StringComparison.Ordinal)
+            && !file.StartsWith(Repository.PathOf("tests", "benchmarks", "RaftAkka."), StringComparison.Ordinal)
+            && !file.StartsWith(Repository.PathOf("tests", "campaigns", "RaftAkka.Campaigns"), StringComparison.Ordinal)
             && file != Repository.PathOf("tests", "RaftAkka.Testing", "Systems.cs")   // It skips tests only on other systems.
             && WaitsOrSkips().IsMatch(line)));
 
@@ -43,7 +42,7 @@ public sealed partial class TidyTests
     [Fact]
     public void A_probe_has_the_patience_of_all_tests() =>
         Nothing(LinesWhere((file, line) =>
-                file.StartsWith(Repository.PathOf("tests", "RaftAkka."), StringComparison.Ordinal)
+                OurTests().IsMatch(Repository.Shown(file))
                 && !file.StartsWith(Repository.PathOf("tests", "RaftAkka.Tiers"), StringComparison.Ordinal)
                 && OwnPatience().IsMatch(line))
             .Select(at => $"{at}: derive from PatientTestKit or TimerlessTestKit, and set no limit"));
@@ -66,6 +65,9 @@ public sealed partial class TidyTests
 
     [GeneratedRegex(@"catch\s*(\([^)]*\)\s*)?(when\s*\([^)]*\)\s*)?\{\s*\}")]
     private static partial Regex EmptyCatch();
+
+    [GeneratedRegex(@"^tests.((benchmarks|campaigns).)?RaftAkka\.")]
+    private static partial Regex OurTests();
 
     [GeneratedRegex(@"single-expect-default|filter-leeway|: (Akka\.TestKit\.Xunit2\.)?TestKit\b")]
     private static partial Regex OwnPatience();

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 namespace RaftAkka.Repository.Tests;
 
 /// <summary>Turns the code blocks of a tutorial into the commands that its reader would run.</summary>
-/// <remarks>tests/operations/reader.sh compiles this file alone, without the other tests.</remarks>
+/// <remarks>tests/campaigns/operations/reader.sh compiles this file alone, without the other tests.</remarks>
 internal static partial class TutorialScript
 {
     public const string TemplatePage = "docs/learning/tutorial.md";

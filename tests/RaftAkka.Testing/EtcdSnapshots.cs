@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 
 namespace RaftAkka.Testing;
 
-/// <summary>The files that tests/etcd/snapshots.py has taken from real etcds.</summary>
+/// <summary>The files that tests/campaigns/etcd/snapshots.py has taken from real etcds.</summary>
 internal static class EtcdSnapshots
 {
     public static byte[] Read(string name)

@@ -29,7 +29,7 @@ names=tests/compatibility/names.txt
 cat tests/RaftAkka.Tool.Tests/bin/Release/*/new-names.txt >>"$names"
 checksum=$(sha256sum <"$names" | cut -d' ' -f1)
 echo "# end of $release: $checksum" >>"$names"
-sed -i "s/^old=.*/old=\${1:-$release}/" tests/operations/upgrade.sh
+sed -i "s/^old=.*/old=\${1:-$release}/" tests/campaigns/operations/upgrade.sh
 
 types=tests/compatibility/type-names.txt
 git grep -ohP '(?<=")RaftAkka(\.\w+)+, ?RaftAkka(\.\w+)*(?=\\?")' -- src docs hocon | LC_ALL=C sort -u -o "$types" "$types" -

@@ -2,7 +2,7 @@
 # Runs a command in a network that has only loopback, so that no mistake can reach a real service.
 # Needs Linux, iproute2, and root or unprivileged user namespaces.
 #
-#   tests/isolated.sh COMMAND...
+#   tests/release/isolated.sh COMMAND...
 
 # A user who may make a network keeps those rights, with which tests also mount small disks.
 as_root=--map-root-user

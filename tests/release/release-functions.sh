@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # What the commands of release-steps.txt can call. release.sh sources this file for each step, at the root.
-. tests/tools.sh
+. tests/release/tools.sh
 
 # Publishes raftakka, and names it in RAFTAKKA.
 published() {
@@ -9,7 +9,7 @@ published() {
   export RAFTAKKA=$PWD/out/published/raftakka
 }
 
-# What tests/operations/cluster.sh needs.
+# What tests/campaigns/operations/cluster.sh needs.
 cluster() {
   debian iproute2 curl
   published
@@ -18,7 +18,7 @@ cluster() {
 # campaign VERB ARGUMENT...
 campaign() {
   published
-  dotnet run --project tests/RaftAkka.Campaigns -- "$@"
+  dotnet run --project tests/campaigns/RaftAkka.Campaigns -- "$@"
 }
 
 # without_skips COMMAND...: runs a command that ends with 'dotnet test'. That succeeds even if its filter matches
@@ -43,7 +43,7 @@ with_newest_akka() {
   grep -oE '"Akka[A-Za-z.]*/1[^"]+"' "tests/$project"/bin/Release/*/"$project.deps.json" | sort -u
 
   for name in "${@:2}"; do
-    without_skips tests/isolated.sh dotnet test "tests/$project" --no-build --filter "FullyQualifiedName~.$name."
+    without_skips tests/release/isolated.sh dotnet test "tests/$project" --no-build --filter "FullyQualifiedName~.$name."
   done
 }
 

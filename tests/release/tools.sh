@@ -2,7 +2,7 @@
 # Functions that install the programs which the checks need, from Debian and from conda-forge.
 # Each does nothing if its program is there, and fails with a reason if it cannot install it.
 #
-#   . tests/tools.sh
+#   . tests/release/tools.sh
 
 tools_cache=${XDG_CACHE_HOME:-$HOME/.cache}/raftakka
 

@@ -28,7 +28,9 @@ internal static class LoopbackS3
         .All(own => IPAddress.IsLoopback(own.Address));
 
     public static void RequireIsolation() =>
-        Skip.IfNot(IsIsolated, "the AWS SDK only runs where loopback is the only network: tests/isolated.sh");
+        Skip.IfNot(
+            IsIsolated,
+            "the AWS SDK only runs where loopback is the only network: tests/release/isolated.sh");
 
     /// <summary>Starts the executable with a port as the endpoint of all services.</summary>
     /// <param name="port">The server's port.</param>

@@ -18,7 +18,7 @@ namespace RaftAkka.Tests.Tcp;
 
 /// <summary>
 /// A whole server, and a client whose network changes. The server's side of the old connection stays open,
-/// and no timeout ends it. tests/operations/roaming.sh changes real addresses.
+/// and no timeout ends it. tests/campaigns/operations/roaming.sh changes real addresses.
 /// </summary>
 [Needs(Need.RealTime | Need.Sockets)]
 public sealed class RoamingClientTests : PatientTestKit

@@ -5,7 +5,9 @@ using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Persistence.Benchmarks;
 
-/// <summary>The speed and the cost of the service in <c>tests/wallets</c>, beside stock Akka.</summary>
+/// <summary>
+/// The speed and the cost of the service in <c>tests/campaigns/wallets</c>, beside stock Akka.
+/// </summary>
 internal static class ApplicationRun
 {
     private const int Callers = 100;

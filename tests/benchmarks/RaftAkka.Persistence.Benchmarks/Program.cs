@@ -12,7 +12,7 @@ const string Usage = """
       start [ROUNDS]            that service's start with an embedded node, and without storage (default: 5)
                                 both need the variable WALLETS to run a precompiled build
       application-sql [ROUNDS] [--loads LOAD,...] [--turn SECONDS] [--warm-ups MAX] [NAME[=DIR] NAME[=DIR]...]
-                                the service in tests/rivals: the first contender beside each other; DIR has
+                                the service in rivals/: the first contender beside each other; DIR has
                                 another build of it (default: 9 --turn 3 --warm-ups 30 aggregates npgsql);
                                 the loads are writes, reads, mixed, one-id, single-writes, single-reads and
                                 cold-reads (default: all); aggregates+secret has TLS from a secret

@@ -5,7 +5,7 @@ using RaftAkka.Testing.Harness;
 
 namespace RaftAkka.Campaigns;
 
-/// <summary>The counters of the service in <c>tests/wallets</c> under faults.</summary>
+/// <summary>The counters of the service in <c>tests/campaigns/wallets</c> under faults.</summary>
 internal static class CounterRun
 {
     private const string Unconfirmed = "unconfirmed";

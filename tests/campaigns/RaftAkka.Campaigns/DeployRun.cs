@@ -4,7 +4,9 @@ using RaftAkka.Testing.Harness;
 
 namespace RaftAkka.Campaigns;
 
-/// <summary>The service in <c>tests/wallets</c> under deploys and faults, also on stock Akka.</summary>
+/// <summary>
+/// The service in <c>tests/campaigns/wallets</c> under deploys and faults, also on stock Akka.
+/// </summary>
 internal static class DeployRun
 {
     private const string Stock = "stock";

@@ -3,7 +3,9 @@ using RaftAkka.Testing.Harness;
 
 namespace RaftAkka.Campaigns;
 
-/// <summary>The counters of the service in <c>tests/wallets</c> under faults of single links.</summary>
+/// <summary>
+/// The counters of the service in <c>tests/campaigns/wallets</c> under faults of single links.
+/// </summary>
 internal static class LinkRun
 {
     public const string Word = "links";

@@ -2,7 +2,9 @@ using RaftAkka.Campaigns.Messages;
 
 namespace RaftAkka.Campaigns;
 
-/// <summary>The messages and loads of the aggregates of the service in <c>tests/wallets</c>.</summary>
+/// <summary>
+/// The messages and loads of the aggregates of the service in <c>tests/campaigns/wallets</c>.
+/// </summary>
 internal static class MessageRun
 {
     /// <summary>Runs the named case, or all four, each on a new cluster.</summary>

@@ -3,7 +3,7 @@ using RaftAkka.Campaigns.Overload;
 
 namespace RaftAkka.Campaigns;
 
-/// <summary>The aggregates of the service in <c>tests/wallets</c> under too much load.</summary>
+/// <summary>The aggregates of the service in <c>tests/campaigns/wallets</c> under too much load.</summary>
 internal static class OverloadRun
 {
     public const int ManyIds = 10_000;

@@ -3,7 +3,7 @@ using RaftAkka.Campaigns.Deploys;
 
 namespace RaftAkka.Campaigns;
 
-/// <summary>The aggregates of the service in <c>tests/wallets</c> under orderly stops.</summary>
+/// <summary>The aggregates of the service in <c>tests/campaigns/wallets</c> under orderly stops.</summary>
 internal static class StopRun
 {
     private const int Release = CounterCampaign.Release;

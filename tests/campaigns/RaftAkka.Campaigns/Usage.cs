@@ -55,6 +55,6 @@ internal static class CampaignVerbs
           messages large            messages and queries to 500 aggregates of 1 MB, with heaps of 384 MiB
           messages upgrade          a rolling deploy and its rollback, while messages are pending
           year BUILD DIR SEED [STEP...]
-                                    a year of the template's application; start it with tests/year/run.sh
+                                    a year of the template; start it with tests/campaigns/year/run.sh
         """;
 }

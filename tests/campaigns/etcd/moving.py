@@ -13,7 +13,7 @@ from typing import Any
 
 from harness import RAFTAKKA, Cluster, Etcd, Stage, call, run
 
-PAGE = (Path(__file__).parents[2] / "docs/operating/etcd-moving.md").read_text()
+PAGE = (Path(__file__).parents[3] / "docs/operating/etcd-moving.md").read_text()
 SAVE, RESTORE, REVOKE, BUMP, COPY = re.findall(r"^```sh\n(.*?)^```$", PAGE, re.MULTILINE | re.DOTALL)
 FOLDERS = [os.path.dirname(RAFTAKKA), os.environ.get("NEWER_ETCD"), os.environ["PATH"]]
 os.environ["PATH"] = os.pathsep.join(filter(None, FOLDERS))

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs programs that were written for etcd against three RaftAkka servers on loopback.
 #
-#   tests/etcd/run.sh [PART…]     default: all
+#   tests/campaigns/etcd/run.sh [PART…]     default: all
 #
 #   clients        etcdctl, python3-etcd3 and curl, with and without TLS; make-mirror from etcd
 #   openstack      the tests of etcd3gw, a client of the JSON gateway
@@ -22,15 +22,15 @@
 # KUBERNETES. RAFTAKKA is the executable; by default it is built. KEEP=1 keeps the logs.
 set -eu -o pipefail
 here=$(cd "$(dirname "$0")" && pwd)
-root=$here/../..
-. "$root/tests/tools.sh"
+root=$here/../../..
+. "$root/tests/release/tools.sh"
 
 # Debian's modules are for Debian's Python.
 python() { /usr/bin/python3 -B -u "$here/$1" "${@:2}"; }
 
 differential() {
   debian etcd-server || return
-  dotnet run -c Release ${BUILT:+--no-build} --project "$root/tests/RaftAkka.Etcd.Differential" -- --requests "$1" --seed 1
+  dotnet run -c Release ${BUILT:+--no-build} --project "$root/tests/campaigns/RaftAkka.Etcd.Differential" -- --requests "$1" --seed 1
 }
 
 run() {

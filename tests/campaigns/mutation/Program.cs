@@ -26,7 +26,7 @@ internal static class Program
                     return 2;
                 }
             default:
-                Console.Error.WriteLine("start this program with tests/mutation/mutate.sh");
+                Console.Error.WriteLine("start this program with tests/campaigns/mutation/mutate.sh");
                 return 2;
         }
     }

@@ -5,7 +5,7 @@ namespace RaftAkka.Mutation;
 /// <summary>Reads the list of mutants that need no test. Its header describes the format.</summary>
 internal static class Reasons
 {
-    public const string Path = "tests/mutation/equivalent.txt";
+    public const string Path = "tests/campaigns/mutation/equivalent.txt";
 
     /// <summary>For each listed id, whether the mutant is equivalent or only harmless.</summary>
     public static Dictionary<string, MutantFate> Read()

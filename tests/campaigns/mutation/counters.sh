@@ -2,13 +2,13 @@
 # Fails unless the campaign 'counters' notices the faults of 0.5.0, and a bug in each of their cures.
 # It changes one source file at a time, and puts it back. Needs root, ip, iptables and the git history.
 #
-#   tests/mutation/counters.sh [old] [lease] [confirmation] [id]
+#   tests/campaigns/mutation/counters.sh [old] [lease] [confirmation] [id]
 set -eu -o pipefail
-cd "$(dirname "$0")/../.."
-source tests/mutation/plant.sh
+cd "$(dirname "$0")/../../.."
+source tests/campaigns/mutation/plant.sh
 
 old_commit=16e8e4ab
-service=tests/wallets/Release3
+service=tests/campaigns/wallets/Release3
 build=$work/Release3
 stale='not linearizable, without a doubled addition'
 doubled='not linearizable, with a doubled addition'
@@ -22,7 +22,7 @@ take_build() {
 
 # campaign WORD...
 campaign() {
-  WALLETS=$work dotnet run --no-build --project tests/RaftAkka.Campaigns -- counters 1 entities "$@" |
+  WALLETS=$work dotnet run --no-build --project tests/campaigns/RaftAkka.Campaigns -- counters 1 entities "$@" |
     tee "$work/log" || true
 }
 
@@ -35,7 +35,7 @@ expect() {
 check_old() {
   mkdir "$work/old"
   git archive $old_commit | tar -x -C "$work/old"
-  cp -r tests/wallets/{Shared,Directory.Build.props} "$work/old/tests/wallets"
+  tar -c --exclude=bin --exclude=obj tests/campaigns/wallets | tar -x -C "$work/old"
   take_build "$work/old"
   campaign reject kill reject
   expect "$stale"
@@ -73,5 +73,5 @@ check_id() {
 }
 
 [ $# != 0 ] || set -- old lease confirmation id
-dotnet build tests/RaftAkka.Campaigns --nologo -v q
+dotnet build tests/campaigns/RaftAkka.Campaigns --nologo -v q
 for part in "$@"; do "check_$part"; done

@@ -2,8 +2,8 @@
 # Plants a bug in each rule of docs/reference/entities.md in turn, and fails unless the generated entities notice it.
 # It changes one source file at a time, and puts it back.
 set -eu -o pipefail
-cd "$(dirname "$0")/../.."
-source tests/mutation/plant.sh
+cd "$(dirname "$0")/../../.."
+source tests/campaigns/mutation/plant.sh
 
 tests=tests/RaftAkka.Cluster.Tests
 entities=src/RaftAkka.Cluster/Entities

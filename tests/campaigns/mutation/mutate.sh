@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
 # Mutation testing: which line can change without a test noticing? README.md has the method and the scores.
 #
-#   tests/mutation/mutate.sh AREA --sample COUNT        a new sample, whose seed it prints
-#   tests/mutation/mutate.sh AREA --seed SEED COUNT     that sample again
-#   tests/mutation/mutate.sh AREA NAME...               by id, file or member: VoteRule.cs Leader.cs:TryHear
-#   tests/mutation/mutate.sh AREA --critical            all mutants of the code in critical/AREA.txt
+#   tests/campaigns/mutation/mutate.sh AREA --sample COUNT        a new sample, whose seed it prints
+#   tests/campaigns/mutation/mutate.sh AREA --seed SEED COUNT     that sample again
+#   tests/campaigns/mutation/mutate.sh AREA NAME...               by id, file or member: VoteRule.cs Leader.cs:TryHear
+#   tests/campaigns/mutation/mutate.sh AREA --critical            all mutants of the code in critical/AREA.txt
 #
 # AREA is protocol, server, log, sessions, aggregates, journal or writes.
 # TESTS replaces the area's unit tests, and STORIES its tests with the simulator. Each is a regular expression for
 # the full names of test methods. An empty STORIES leaves the simulator out.
 set -eu -o pipefail
-cd "$(dirname "$0")/../.."
+cd "$(dirname "$0")/../../.."
 
 refuse() { echo "$*" >&2; exit 2; }
 
@@ -53,7 +53,7 @@ for source in "${sources[@]}"; do
 done
 choice=("${@:2}")
 if [ "${choice[*]}" = --critical ]; then
-  list=tests/mutation/critical/$1.txt
+  list=tests/campaigns/mutation/critical/$1.txt
   [ -f "$list" ] || refuse "the area '$1' has no list of critical code: write $list"
   # A line is a file's name, and then the members that count, unless all do.
   mapfile -t choice < <(awk '!/^#/ { if (NF == 1) print $1; for (i = 2; i <= NF; i++) print $1 ":" $i }' "$list")
@@ -67,8 +67,8 @@ folder=$(mktemp -d "${TMPDIR:-/tmp}/raftakka-mutation.XXXXXX")
 trap 'rm -rf "$folder"' EXIT
 
 options=(-p:Configuration=Release -m:1 -v:q -nologo)
-dotnet build tests/mutation "${options[@]}"
-runner=tests/mutation/bin/Release/net10.0/RaftAkka.Mutation.dll
+dotnet build tests/campaigns/mutation "${options[@]}"
+runner=tests/campaigns/mutation/bin/Release/net10.0/RaftAkka.Mutation.dll
 for name in "${test_projects[@]}" "${story_projects[@]}"; do
   [ ! -d "$folder/$name" ] || continue
   dotnet build "tests/$name" "${options[@]}"

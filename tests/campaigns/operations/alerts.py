@@ -10,7 +10,7 @@ import subprocess
 import sys
 import tempfile
 
-DOCS = pathlib.Path(__file__).resolve().parents[2] / "docs"
+DOCS = pathlib.Path(__file__).resolve().parents[3] / "docs"
 
 # Words of the alert's meaning; series with a value for each minute; the labels that fire after ten minutes,
 # or at the given time.

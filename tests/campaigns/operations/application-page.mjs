@@ -1,7 +1,7 @@
 // Opens the live page of an application in headless Chromium while faults are planted, checks it, and saves pictures.
 //
 //   dotnet build tests/RaftAkka.Cluster.Tests
-//   node tests/operations/application-page.mjs [FOLDER]     where the pictures go; default: page-pictures
+//   node tests/campaigns/operations/application-page.mjs [FOLDER]     where the pictures go; default: page-pictures
 //
 // Needs Node.js, and Chromium (on the PATH, or named by CHROMIUM). The three instances run on loopback.
 import assert from 'node:assert/strict';
@@ -13,7 +13,7 @@ import { fileURLToPath } from 'node:url';
 import { openTab } from './tab.mjs';
 
 const pictures = process.argv[2] ?? 'page-pictures';
-const built = fileURLToPath(new URL('../RaftAkka.Cluster.Tests/bin/Release/net10.0/', import.meta.url));
+const built = fileURLToPath(new URL('../../RaftAkka.Cluster.Tests/bin/Release/net10.0/', import.meta.url));
 const journalTool = `${built}RaftAkka.Persistence.Server.dll`;
 
 function start(...words) {

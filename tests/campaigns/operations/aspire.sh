@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds the template's Aspire host, which needs NuGet's feed, and runs its three instances in a network of their own.
 #
-#   tests/operations/aspire.sh
+#   tests/campaigns/operations/aspire.sh
 source "$(dirname "$0")/cluster.sh"
 export DOTNET_CLI_HOME=$work/sdk ASPIRE_DASHBOARD_TELEMETRY_OPTOUT=true
 if [ -z "${RAFTAKKA_ISOLATED:-}" ]; then

@@ -1,6 +1,6 @@
 // Opens a page in headless Chromium until it contains a text, and saves a picture of it. Needs no packages.
 //
-//   node tests/operations/browse.mjs URL TEXT PICTURE.png WIDTH light|dark
+//   node tests/campaigns/operations/browse.mjs URL TEXT PICTURE.png WIDTH light|dark
 //
 // Exit status 0: the page contains the text; 1: it does not, after two minutes.
 import { writeFileSync } from 'node:fs';

@@ -1,7 +1,7 @@
 # Starts SeaweedFS as a background job with the bucket 'backups', and exports its endpoint and credentials.
-# Its ports are fixed, so source this only behind tests/isolated.sh.
+# Its ports are fixed, so source this only behind tests/release/isolated.sh.
 #
-#   . tests/operations/bucket.sh FOLDER
+#   . tests/campaigns/operations/bucket.sh FOLDER
 port=9000
 unset AWS_PROFILE AWS_SESSION_TOKEN AWS_ENDPOINT_URL_S3 AWS_IGNORE_CONFIGURED_ENDPOINT_URLS
 export AWS_ACCESS_KEY_ID=shop AWS_SECRET_ACCESS_KEY=secret-$RANDOM AWS_REGION=us-east-1

@@ -2,7 +2,7 @@
 # They need Linux, iproute2 and curl, and either root or unprivileged user namespaces.
 # RAFTAKKA names a published executable; without it, the working tree is published.
 set -eu -o pipefail
-root=$(realpath "$(dirname "$0")/../..")
+root=$(realpath "$(dirname "$0")/../../..")
 declare -A nodes
 settings=""
 

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Measures what it costs to watch and to call three servers.
 #
-#   tests/operations/costs.sh logs [SECONDS]   lines and bytes of all servers: idle, with a dead peer (20 s each), for 30 elections
-#   tests/operations/costs.sh page [SECONDS]   a server's CPU time without viewers of its live page, with one, and with ten
-#   tests/operations/costs.sh call             the time of one call of the tool; needs hyperfine
+#   tests/campaigns/operations/costs.sh logs [SECONDS]   lines and bytes of all logs: idle, with a dead peer (20 s each), for 30 elections
+#   tests/campaigns/operations/costs.sh page [SECONDS]   a server's CPU time without viewers of its live page, with one, and with ten
+#   tests/campaigns/operations/costs.sh call             the time of one call of the tool; needs hyperfine
 source "$(dirname "$0")/cluster.sh"
 case ${1:-} in logs | page | call) ;; *) echo "usage: $0 logs|page|call [SECONDS]" >&2; exit 2 ;; esac
 isolate "$@"

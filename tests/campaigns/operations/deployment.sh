@@ -2,7 +2,7 @@
 # Runs the settings and command lines of docs/deployment without a container engine or a service manager: each server has its own
 # address and host name, an unprivileged user, and a read-only root file system. Needs root.
 #
-#   tests/operations/deployment.sh
+#   tests/campaigns/operations/deployment.sh
 source "$(dirname "$0")/cluster.sh"
 if [ -z "${RAFTAKKA_JOURNAL:-}" ]; then
   dotnet publish "$root/src/RaftAkka.Persistence.Server" -c Release -o "$work/journal" -v quiet

@@ -2,7 +2,7 @@
 # Three servers with one file find each other by DNS, with TLS and etcd's API. The log of each is damaged in
 # turn. It has to heal, and its endpoint has to serve all keys and their history again. Needs root and etcdctl.
 #
-#   tests/operations/discovery.sh
+#   tests/campaigns/operations/discovery.sh
 source "$(dirname "$0")/cluster.sh"
 isolate "$@"
 

@@ -2,7 +2,7 @@
 # Builds two container images and runs them: that of docs/deployment/Containerfile, and that of the template's application.
 # Needs root, buildah, debootstrap, docker-registry, and the feeds of Debian and NuGet. It needs no container engine.
 #
-#   tests/operations/image.sh
+#   tests/campaigns/operations/image.sh
 #
 # It pulls no image. In place of Microsoft's two bases, it makes Debian with this machine's .NET, and gives that their names and
 # their user. buildah runs each container in a chroot, so no limit of a cgroup applies.

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # An application loses all three volumes, and comes back from a bucket of SeaweedFS. Then its backups are checked.
-# Needs curl, SeaweedFS's weed on the PATH, and what tests/isolated.sh needs. Each takes two or three minutes.
+# Needs curl, SeaweedFS's weed on the PATH, and what tests/release/isolated.sh needs. Each takes two or three minutes.
 #
-#   tests/operations/lost-volumes.sh [sample]   the sample's shop, under load
-#   tests/operations/lost-volumes.sh template   a new application of the packed template, through the tutorial
+#   tests/campaigns/operations/lost-volumes.sh [sample]   the sample's shop, under load
+#   tests/campaigns/operations/lost-volumes.sh template   a new application of the packed template, through the tutorial
 set -eu -o pipefail
-cd "$(dirname "$0")/../.."
+cd "$(dirname "$0")/../../.."
 command -v weed >/dev/null || { echo "There is no weed on the PATH. Install SeaweedFS." >&2; exit 2; }
 
 application=${1:-sample}
@@ -19,12 +19,12 @@ if [ -z "${BUILT:-}" ]; then
   for project in $projects; do dotnet build "$project" -c Release --nologo -v q; done
 fi
 if [ "${2:-}" != isolated ]; then
-  BUILT=1 exec tests/isolated.sh tests/operations/lost-volumes.sh "$application" isolated
+  BUILT=1 exec tests/release/isolated.sh tests/campaigns/operations/lost-volumes.sh "$application" isolated
 fi
 
 work=$(mktemp -d)
 trap 'kill -9 $(jobs -p) 2>/dev/null; wait 2>/dev/null; rm -rf "$work"' EXIT
-. tests/operations/bucket.sh "$work"
+. tests/campaigns/operations/bucket.sh "$work"
 
 target=s3://backups/shop
 if [ "$application" = sample ]; then

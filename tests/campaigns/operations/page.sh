@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Opens the live page in headless Chromium while things happen to a cluster, checks what the page says, and saves pictures.
 #
-#   tests/operations/page.sh [FOLDER]     where the pictures go; default: page-pictures
+#   tests/campaigns/operations/page.sh [FOLDER]     where the pictures go; default: page-pictures
 #
 # Needs Node.js, Chromium (on the PATH, or named by CHROMIUM), and what cluster.sh names.
 source "$(dirname "$0")/cluster.sh"
@@ -11,7 +11,8 @@ settings="snapshots.every-entries = 5000"
 
 # look NAME SERVER WIDTH SCHEME TEXT: saves a picture as soon as the page contains the text, and fails if it never does.
 look() {
-  node "$root/tests/operations/browse.mjs" "$(http "$2")/" "$5" "$pictures/$1.png" "$3" "$4" || fail "$1: the page does not say: $5"
+  node "$root/tests/campaigns/operations/browse.mjs" "$(http "$2")/" "$5" "$pictures/$1.png" "$3" "$4" ||
+    fail "$1: the page does not say: $5"
   ok "$1: $5"
 }
 

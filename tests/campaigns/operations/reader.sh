@@ -3,9 +3,9 @@
 # actor, and then both tutorials. The commands are those of the pages, unchanged, so their ports must be free.
 # It has a home of its own, and only reads the packages that this machine has downloaded. Needs ss and curl.
 #
-#   tests/operations/reader.sh [readme] [template] [state_machine]     default: all three
+#   tests/campaigns/operations/reader.sh [readme] [template] [state_machine]     default: all three
 set -eu -o pipefail
-root=$(realpath "$(dirname "$0")/../..")
+root=$(realpath "$(dirname "$0")/../../..")
 
 # block LANGUAGE TEXT: prints the README's first block of that language that contains the text.
 block() {

@@ -2,7 +2,7 @@
 # Moves the machine of running clients: from no route to an address, to another address, and to a separate
 # interface for each server. A watch, a lock and a load must go on. Once over IPv4, once over IPv6 with TLS.
 #
-#   tests/operations/roaming.sh [EXECUTABLE]     the servers' version; default: that of the clients
+#   tests/campaigns/operations/roaming.sh [EXECUTABLE]     the servers' version; default: that of the clients
 source "$(dirname "$0")/cluster.sh"
 isolate ${1:+"$(realpath "$1")"}
 servers=${1:-$RAFTAKKA}

@@ -3,7 +3,7 @@
 # The namespaces enforce the Pod Security Standard "restricted".
 # The API server and the controller are real. There is no kubelet: the script reports the pods' states in its place.
 #
-#   tests/operations/rollout.sh [FLAG...]
+#   tests/campaigns/operations/rollout.sh [FLAG...]
 #
 # The flags go to both programs, such as --feature-gates=MaxUnavailableStatefulSet=true. MANIFESTS names another folder of
 # manifests. control-plane.sh says what to install.

@@ -2,7 +2,7 @@
 # Upgrades a cluster from an earlier version to the working tree, one server after the other. Meanwhile,
 # clients of the earlier version write, watch every revision, and keep a lease.
 #
-#   tests/operations/upgrade.sh [--short] [COMMIT | EXECUTABLE]     the earlier version; default: the last release
+#   tests/campaigns/operations/upgrade.sh [--short] [COMMIT | EXECUTABLE]     the earlier version; default: the last release
 #
 # --short only upgrades all three servers and takes them back, under the writes.
 # The build of a commit stays in ~/.cache/raftakka. If git lacks the commit, the exit status is 77.

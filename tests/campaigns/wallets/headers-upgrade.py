@@ -14,7 +14,7 @@ import time
 import urllib.error
 import urllib.request
 
-BUILDS = pathlib.Path(__file__).resolve().parents[2] / "out" / "wallets"
+BUILDS = pathlib.Path(__file__).resolve().parents[3] / "out" / "wallets"
 OLD, NEW, HEADERS = ("Release3", False), ("Release4", False), ("Release4", True)
 PATIENCE = 120
 USER = "user-7f3a"

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Runs a test project on .NET for Windows, under Wine. Build it with -c Release first.
-#   tests/wine/run.sh PROJECT [OPTIONS of xunit's console runner, such as -namespace RaftAkka.Tests.Log]
+#   tests/campaigns/wine/run.sh PROJECT [OPTIONS of xunit's console runner, such as -namespace RaftAkka.Tests.Log]
 # Choose few tests at a time: the runner is unreliable under Wine 8.
 set -eu -o pipefail
-cd "$(dirname "$0")/../.."
+cd "$(dirname "$0")/../../.."
 project=${1:?name a test project, such as RaftAkka.Tests}
 shift
 command -v wine >/dev/null || { echo "wine is missing: install the packages wine and wine64"; exit 2; }

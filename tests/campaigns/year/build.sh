@@ -2,11 +2,11 @@
 # Builds what a year needs: both tools, and eight releases of the template's application, from packed feeds.
 # It prints the folder that has them. If that folder has a build of the same sources, it builds nothing.
 #
-#   tests/year/build.sh WORK
+#   tests/campaigns/year/build.sh WORK
 set -eu -o pipefail
 work=$(realpath -m "$1")
-cd "$(dirname "$0")/../.."
-clone=$PWD here=$PWD/tests/year
+cd "$(dirname "$0")/../../.."
+clone=$PWD here=$PWD/tests/campaigns/year
 old_commit=460a43d6
 
 # 0.6.0 has the last template with entities. Aggregates cannot replace actors in a rolling deploy.

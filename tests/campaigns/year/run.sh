@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Takes the template's application through a year: see "A year of an application" in tests/README.md.
-# Needs curl, faketime, SeaweedFS's weed on the PATH, and what tests/isolated.sh needs.
+# Needs curl, faketime, SeaweedFS's weed on the PATH, and what tests/release/isolated.sh needs.
 #
-#   tests/year/run.sh SEED           all steps, in the order of that seed
-#   tests/year/run.sh SEED STEP...   only these steps
+#   tests/campaigns/year/run.sh SEED           all steps, in the order of that seed
+#   tests/campaigns/year/run.sh SEED STEP...   only these steps
 #
 # The builds and the logs stay in the folder YEAR_WORK. Several years can share it, and run side by side.
 set -eu -o pipefail
-cd "$(dirname "$0")/../.."
+cd "$(dirname "$0")/../../.."
 [ $# -gt 0 ] || { echo "Usage: $0 SEED [STEP...]" >&2; exit 2; }
 for program in curl faketime weed; do
   command -v $program >/dev/null || { echo "There is no $program on the PATH. See $0." >&2; exit 2; }
@@ -16,7 +16,7 @@ done
 work=$(realpath -m "${YEAR_WORK:-${TMPDIR:-/tmp}/raftakka-year}")
 mkdir -p "$work"
 if [ -z "${YEAR_BUILD:-}" ]; then
-  YEAR_BUILD=$(flock "$work/lock" tests/year/build.sh "$work")
+  YEAR_BUILD=$(flock "$work/lock" tests/campaigns/year/build.sh "$work")
 fi
 if [ -z "${YEAR_DRIVER:-}" ]; then
   project=RaftAkka.Campaigns
@@ -27,7 +27,7 @@ export YEAR_BUILD YEAR_DRIVER
 
 # With its own processes and mounts, nothing of a year outlives it.
 if [ $$ != 1 ]; then
-  exec tests/isolated.sh unshare --mount --pid --fork --kill-child --mount-proc tests/year/run.sh "$@"
+  exec tests/release/isolated.sh unshare --mount --pid --fork --kill-child --mount-proc tests/campaigns/year/run.sh "$@"
 fi
 
 folder=$(mktemp -d "$work/seed-$1.XXXXXX")
@@ -35,7 +35,7 @@ echo "The logs are in $folder."
 mkdir "$folder/tmp" "$folder/bucket"
 mount -t tmpfs tmpfs "$folder/bucket"
 export TMPDIR=$folder/tmp PATH=$YEAR_BUILD/tools/RaftAkka.Tool:$YEAR_BUILD/tools/RaftAkka.Persistence.Server:$PATH
-. tests/operations/bucket.sh "$folder/bucket"
+. tests/campaigns/operations/bucket.sh "$folder/bucket"
 
 # Up to five instances share this machine, and few of them live long: tests/tests.runsettings explains these.
 export DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=1000

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the releases' own tests of the public API, their samples and their template against today's packages,
-# and runs them. Needs the git history, curl, unzip and what tests/isolated.sh needs.
+# and runs them. Needs the git history, curl, unzip and what tests/release/isolated.sh needs.
 #
 #   tests/compatibility/programs/run.sh [--packages FOLDER] [--only TEXT] [RELEASE...] [PART...]
 #
@@ -64,7 +64,7 @@ run_tests() {
   cp "$1/obj/plan/plan.txt" "$results" || return
 
   # Expected differences fail too, so the judge decides, and not this status.
-  tests/isolated.sh dotnet test "$1"/bin/Release/*/"$2.dll" ${only:+--filter "FullyQualifiedName~$only"} \
+  tests/release/isolated.sh dotnet test "$1"/bin/Release/*/"$2.dll" ${only:+--filter "FullyQualifiedName~$only"} \
     --settings tests/tests.runsettings --logger 'trx;LogFileName=tests.trx' --results-directory "$results" \
     --blame-hang-timeout 5m --blame-hang-dump-type none >"$results/tests.log" 2>&1
 
@@ -75,7 +75,7 @@ run_tests() {
 
 run_program() {
   [ -z "$only" ] || return 0
-  tests/isolated.sh timeout --foreground 10m "$@" >>"$results/programs.log" 2>&1 && return
+  tests/release/isolated.sh timeout --foreground 10m "$@" >>"$results/programs.log" 2>&1 && return
   tail -n 20 "$results/programs.log"
   echo "This program has failed: $*"
   return 1

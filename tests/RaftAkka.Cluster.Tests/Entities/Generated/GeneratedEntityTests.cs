@@ -13,7 +13,7 @@ namespace RaftAkka.Cluster.Tests.Entities.Generated;
 
 /// <summary>
 /// A seed draws entities, their releases, and commands with their faults. The threads decide the rest.
-/// <c>tests/mutation/entities.sh</c> shows that a bug in each rule of entities fails this.
+/// <c>tests/campaigns/mutation/entities.sh</c> shows that a bug in each rule of entities fails this.
 /// </summary>
 public sealed class GeneratedEntityTests
 {

@@ -2,7 +2,7 @@ using System.Reflection;
 
 namespace RaftAkka.Persistence.Benchmarks.Rivals;
 
-/// <summary>A class in <c>tests/rivals/Contenders</c>, in one build of that service.</summary>
+/// <summary>A class in <c>tests/benchmarks/rivals/Contenders</c>, in one build of that service.</summary>
 /// <param name="Title">
 /// As on the command line: <c>NAME</c>, <c>NAME+secret</c> for TLS, or <c>NAME=FOLDER</c> for another build.
 /// </param>

@@ -7,7 +7,9 @@ using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Persistence.Benchmarks.Rivals;
 
-/// <summary>Three instances of the service in <c>tests/rivals</c>, and their database if any.</summary>
+/// <summary>
+/// Three instances of the service in <c>tests/benchmarks/rivals</c>, and their database if any.
+/// </summary>
 internal sealed class CounterService : IDisposable
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(3);

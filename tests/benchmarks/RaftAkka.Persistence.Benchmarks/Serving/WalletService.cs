@@ -4,7 +4,7 @@ using RaftAkka.Testing.Harness;
 
 namespace RaftAkka.Persistence.Benchmarks.Serving;
 
-/// <summary>The running copies of the service in <c>tests/wallets</c>, and calls to them.</summary>
+/// <summary>The running copies of the service in <c>tests/campaigns/wallets</c>, and calls to them.</summary>
 internal sealed class WalletService : IDisposable
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(25);

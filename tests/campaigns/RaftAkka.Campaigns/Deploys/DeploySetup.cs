@@ -11,7 +11,7 @@ namespace RaftAkka.Campaigns.Deploys;
 /// <param name="Prefix">The words before its command, which enter its network.</param>
 internal sealed record CopyHost(string Http, string Cluster, string[] Prefix);
 
-/// <summary>How the copies of the service in <c>tests/wallets</c> are started.</summary>
+/// <summary>How the copies of the service in <c>tests/campaigns/wallets</c> are started.</summary>
 /// <param name="Folder">The folder for their data and logs.</param>
 /// <param name="Hosts">The first three are the servers, or the seed nodes.</param>
 internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)

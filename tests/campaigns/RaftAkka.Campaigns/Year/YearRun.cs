@@ -20,7 +20,8 @@ internal sealed class YearRun(ShopSite site, int seed)
     {
         if (NetworkInterface.GetAllNetworkInterfaces().Any(IsOutward))
         {
-            Console.Error.WriteLine("This machine has a network. Start the year with tests/year/run.sh.");
+            Console.Error.WriteLine(
+                "This machine has a network. Start the year with tests/campaigns/year/run.sh.");
             return 2;
         }
 
@@ -33,7 +34,7 @@ internal sealed class YearRun(ShopSite site, int seed)
         }
 
         Directory.SetCurrentDirectory(folder);
-        Say($"tests/year/run.sh {seed} {string.Join(' ', plan.Steps.Select(step => step.Name))}");
+        Say($"tests/campaigns/year/run.sh {seed} {string.Join(' ', plan.Steps.Select(step => step.Name))}");
         await using var site = new ShopSite(build, plan.FirstRelease, seed);
         return await new YearRun(site, seed).RunAsync(plan) ? 0 : 1;
     }

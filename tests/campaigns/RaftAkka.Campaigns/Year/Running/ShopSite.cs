@@ -8,7 +8,7 @@ namespace RaftAkka.Campaigns.Year.Running;
 /// <summary>The machines, their load balancer and their users, and what an operator does with them.</summary>
 internal sealed class ShopSite : IAsyncDisposable
 {
-    /// <summary>In the bucket that tests/year/run.sh has made.</summary>
+    /// <summary>In the bucket that tests/campaigns/year/run.sh has made.</summary>
     public const string Target = "s3://backups/shop";
 
     /// <summary>The release with the present template's code, which has a private port.</summary>
@@ -22,7 +22,7 @@ internal sealed class ShopSite : IAsyncDisposable
     private readonly string _build;
     private readonly ReadinessBalancer _balancer;
 
-    /// <param name="build">The folder that tests/year/build.sh has filled.</param>
+    /// <param name="build">The folder that tests/campaigns/year/build.sh has filled.</param>
     /// <param name="release">The release of the first start.</param>
     /// <param name="seed">For the orders.</param>
     public ShopSite(string build, int release, int seed)

@@ -4,7 +4,9 @@ using static RaftAkka.Campaigns.Year.Running.Transcript;
 
 namespace RaftAkka.Campaigns.Year.Steps;
 
-/// <summary>Deploys the releases of tests/year/build.sh. Each rolling deploy is also rolled back.</summary>
+/// <summary>
+/// Deploys the releases of tests/campaigns/year/build.sh. Each rolling deploy is also rolled back.
+/// </summary>
 internal static class ReleaseSteps
 {
     /// <summary>The first release that has customers and the routes that erase.</summary>
