@@ -6,6 +6,8 @@ using RaftAkka.Coordination.Tests.Nodes;
 using RaftAkka.KeyValue;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
+using RaftAkka.Testing.Network;
+using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Coordination.Tests;
 
@@ -17,7 +19,7 @@ public sealed class ProcessLeaseTests
     [Fact]
     public Task The_contract_holds() => Task.Run(async () =>
     {
-        using var network = new ProxyNetwork();
+        using var network = new ProxyNetwork(() => FreePorts.Find(1)[0]);
         using var servers = new ExternalServers(network, count: 1);
         await servers.WaitUntilReadyAsync();
         var settings = Patience.ForClient(new RaftClientSettings

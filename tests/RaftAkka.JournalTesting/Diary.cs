@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Persistence;
 
-namespace RaftAkka.Persistence.Tests.Plugins;
+namespace RaftAkka.JournalTesting;
 
 /// <summary>
 /// Persists every message, and answers with its sequence number or the reason why it has none.

@@ -6,9 +6,10 @@ using Akka.Persistence.Query;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using RaftAkka.Client;
+using RaftAkka.Persistence;
 using RaftAkka.Testing;
 
-namespace RaftAkka.Persistence.Tests.Plugins;
+namespace RaftAkka.JournalTesting;
 
 /// <summary>An actor system with diaries.</summary>
 internal sealed class DiaryApplication(ActorSystem system) : IAsyncDisposable

@@ -8,7 +8,7 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
 using RaftAkka.TestKit.Disks;
 
-namespace RaftAkka.Persistence.Tests.Machine;
+namespace RaftAkka.JournalTesting;
 
 /// <summary>A machine that answers a client's calls at once, without a server.</summary>
 internal sealed class DirectJournal : IRaftClient, IDisposable

@@ -8,7 +8,7 @@ using RaftAkka.Persistence.State;
 using RaftAkka.Persistence.Views;
 using RaftAkka.Protocol.Engines;
 
-namespace RaftAkka.Persistence.Tests.Machine;
+namespace RaftAkka.JournalTesting;
 
 /// <summary>
 /// What holds in the journal's state between any two commands. The check reads every key.

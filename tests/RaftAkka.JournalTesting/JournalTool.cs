@@ -3,7 +3,7 @@ using RaftAkka.Persistence.Server;
 using RaftAkka.Tool;
 using RaftAkka.Tool.Output;
 
-namespace RaftAkka.Persistence.Tests.Tool;
+namespace RaftAkka.JournalTesting;
 
 /// <summary>Runs raftakka-journal in this process.</summary>
 /// <param name="target">The options that name the journal.</param>

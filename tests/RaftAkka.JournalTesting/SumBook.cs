@@ -4,7 +4,7 @@ using Akka.Persistence.Query;
 using Microsoft.EntityFrameworkCore;
 using RaftAkka.Views;
 
-namespace RaftAkka.Persistence.Tests.Views;
+namespace RaftAkka.JournalTesting;
 
 internal sealed record Booked(int Amount);
 

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Reflection;
 using System.Text.RegularExpressions;
 using RaftAkka.Processes.Support;
-using RaftAkka.Repository.Tests;
 using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Processes;
@@ -75,7 +74,7 @@ public sealed partial class DocumentedCommandsTests : IDisposable
 
         // The build of these tests stands in for the reader's, which would take a minute.
         var built = typeof(FreePorts).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()!.Configuration;
-        var script = Repository.Tests.Repository.PathOf(readme.Commands().First());
+        var script = Checkout.PathOf(readme.Commands().First());
         var commands = File.ReadAllText(script)
             .Replace("dotnet build ", "true ", StringComparison.Ordinal)
             .Replace("Release", built, StringComparison.Ordinal);

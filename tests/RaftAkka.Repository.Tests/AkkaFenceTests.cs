@@ -7,7 +7,7 @@ public sealed class AkkaFenceTests
 {
     private const string Advice = "Internal to Akka: use an adapter in AkkaInternals.";
 
-    private static readonly string BanFile = Repository.PathOf("src", "BannedSymbols.Akka.txt");
+    private static readonly string BanFile = Checkout.PathOf("src", "BannedSymbols.Akka.txt");
     private static readonly HashSet<string> Banned = BannedIn(BanFile);
     private static readonly TypeDefinition[] Types = ReadProduct();
 
@@ -34,7 +34,7 @@ public sealed class AkkaFenceTests
     [Fact]
     public void An_adapter_keeps_the_other_bans_of_its_project() => AssertNone(
         from type in Types.Where(IsAdapter)
-        let file = Repository.PathOf("src", type.Module.Assembly.Name.Name, "BannedSymbols.txt")
+        let file = Checkout.PathOf("src", type.Module.Assembly.Name.Name, "BannedSymbols.txt")
         where File.Exists(file)
         from id in UsedSymbols.Of(type, assemblies: "").Intersect(BannedIn(file))
         select $"{type} uses {id}, which {file} bans.");
@@ -71,7 +71,7 @@ public sealed class AkkaFenceTests
         var resolver = new DefaultAssemblyResolver();
         return
         [
-            .. Repository.ProjectsWithCode.SelectMany(project =>
+            .. Checkout.ProjectsWithCode.SelectMany(project =>
                 resolver.Resolve(AssemblyNameReference.Parse(project)).MainModule.Types),
         ];
     }

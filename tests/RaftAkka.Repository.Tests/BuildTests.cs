@@ -13,7 +13,7 @@ public sealed class BuildTests
         var assembly = typeof(RaftNode).Assembly;
         var isRelease = assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()!.Configuration == "Release";
 
-        var namesFolder = File.ReadAllBytes(assembly.Location).AsSpan().IndexOf(Encoding.UTF8.GetBytes(Repository.Root)) >= 0;
+        var namesFolder = File.ReadAllBytes(assembly.Location).AsSpan().IndexOf(Encoding.UTF8.GetBytes(Checkout.Root)) >= 0;
 
         Assert.NotEqual(isRelease, namesFolder);
     }
@@ -27,7 +27,7 @@ public sealed class BuildTests
         var project = Path.Combine(sdk.NewFolder("tests/src/Library"), "Library.csproj");
         File.WriteAllText(project, """<Project Sdk="Microsoft.NET.Sdk" />""");
         string[] files = ["Directory.Build.props", "Directory.Packages.props", "src/Directory.Build.props"];
-        foreach (var file in files) File.Copy(Repository.PathOf(file), Path.Combine(clone, file));
+        foreach (var file in files) File.Copy(Checkout.PathOf(file), Path.Combine(clone, file));
 
         var evaluated = sdk.RunDotNet(
             "msbuild", project, "-p:Configuration=Release", "-getItem:PackageReference",

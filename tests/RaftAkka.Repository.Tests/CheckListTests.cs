@@ -51,10 +51,10 @@ public sealed partial class CheckListTests
     public void Every_script_belongs_to_a_command()
     {
         string[] folders = [".ci", "docs", "hocon", "src", "tests"];
-        var scripts = folders.SelectMany(folder => Repository.Files(Repository.PathOf(folder), ""))
-            .Concat(Directory.EnumerateFiles(Repository.Root))
+        var scripts = folders.SelectMany(folder => Checkout.Files(Checkout.PathOf(folder), ""))
+            .Concat(Directory.EnumerateFiles(Checkout.Root))
             .Where(IsScript)
-            .Select(file => Repository.Shown(file).Replace('\\', '/'));
+            .Select(file => Checkout.Shown(file).Replace('\\', '/'));
         var lines = LinesOf([.. Commands, Table, "tests/release/release-functions.sh"]);
 
         AssertAllRun(
@@ -67,15 +67,15 @@ public sealed partial class CheckListTests
         var solution = Read("RaftAkka.sln").Replace('\\', '/');
 
         Assert.All(
-            Repository.Files(Repository.PathOf("tests"), ".csproj"),
+            Checkout.Files(Checkout.PathOf("tests"), ".csproj"),
             project => Assert.Contains(
-                Repository.Shown(project).Replace('\\', '/'), solution, StringComparison.Ordinal));
+                Checkout.Shown(project).Replace('\\', '/'), solution, StringComparison.Ordinal));
     }
 
     [Fact]
     public void Every_python_file_for_etcd_is_called_or_imported()
     {
-        var files = Repository.Files(Repository.PathOf("tests/campaigns/etcd"), ".py").ToList();
+        var files = Checkout.Files(Checkout.PathOf("tests/campaigns/etcd"), ".py").ToList();
         var lines = LinesOf(["tests/campaigns/etcd/run.sh", .. files]);
 
         AssertAllRun(
@@ -89,9 +89,9 @@ public sealed partial class CheckListTests
     [Fact]
     public void Every_program_belongs_to_a_command()
     {
-        var programs = Repository.Files(Repository.PathOf("tests"), ".csproj")
+        var programs = Checkout.Files(Checkout.PathOf("tests"), ".csproj")
             .Where(project => File.ReadAllText(project).Contains("<OutputType>Exe", StringComparison.Ordinal))
-            .Select(project => Repository.Shown(Path.GetDirectoryName(project)!).Replace('\\', '/'));
+            .Select(project => Checkout.Shown(Path.GetDirectoryName(project)!).Replace('\\', '/'));
         var lines = LinesOf([Table, "tests/release/release-functions.sh"]);
 
         AssertAllRun(
@@ -148,7 +148,7 @@ public sealed partial class CheckListTests
 
     private static string[] LinesOf(string[] files) =>
     [
-        .. files.SelectMany(file => File.ReadLines(Repository.PathOf(file)))
+        .. files.SelectMany(file => File.ReadLines(Checkout.PathOf(file)))
             .Where(line => !line.TrimStart().StartsWith('#')),
     ];
 
@@ -164,7 +164,7 @@ public sealed partial class CheckListTests
         return bytes.ReadByte() == '#' && bytes.ReadByte() == '!';
     }
 
-    private static string Read(string file) => File.ReadAllText(Repository.PathOf(file));
+    private static string Read(string file) => File.ReadAllText(Checkout.PathOf(file));
 
     private static IEnumerable<string> NamesIn(string text, Regex name) =>
         name.Matches(text).Select(match => match.Groups["name"].Value);

@@ -24,7 +24,7 @@ public sealed class CommandReferenceTests
             .. journal.Paragraphs(),
         ];
         var fresh = string.Join("\n\n", paragraphs) + "\n";
-        var path = Repository.PathOf(Page);
+        var path = Checkout.PathOf(Page);
         if (File.Exists(path) && File.ReadAllText(path) == fresh) return;
 
         File.WriteAllText(path, fresh);

@@ -15,13 +15,13 @@ public sealed partial class CoreNamesTests
         ("ServerEvents.cs", "public void StateIsFilling("),
     ];
 
-    public static TheoryData<string> Projects => [.. Repository.CoreProjects, "RaftAkka.Protocol"];
+    public static TheoryData<string> Projects => [.. Checkout.CoreProjects, "RaftAkka.Protocol"];
 
     [Theory, MemberData(nameof(Projects))]
     public void The_core_has_only_released_names_of_the_store_and_of_etcd(string project)
     {
         var found =
-            from file in Repository.Files(Repository.PathOf("src", project), ".cs", ".proto", ".conf")
+            from file in Checkout.Files(Checkout.PathOf("src", project), ".cs", ".proto", ".conf")
             where Path.GetFileName(file) != "etcd.conf"   // The released section raft.etcd.
             let folder = Path.GetFileName(Path.GetDirectoryName(file))
             let hasOtherStore = folder is "Snapshots" or "Tls" or "Shapes"   // Files, certificates, IL.
@@ -29,7 +29,7 @@ public sealed partial class CoreNamesTests
             where Named().IsMatch(line) || (!hasOtherStore && TheStore().IsMatch(line))
             where !Released.Any(name => name.File == Path.GetFileName(file)
                 && line.StartsWith(name.Start, StringComparison.Ordinal))
-            select $"{Repository.Shown(file)}: {line}";
+            select $"{Checkout.Shown(file)}: {line}";
 
         Assert.Equal("", string.Join('\n', found));
     }

@@ -110,7 +110,7 @@ public sealed class DeploymentTests
 
         Assert.Contains(
             $"MapHealthChecks(\"{path}\", new() {{ Predicate = {checks} }})",
-            File.ReadAllText(Path.Combine(Repository.Templates, "content/app/Program.cs")),
+            File.ReadAllText(Path.Combine(Checkout.Templates, "content/app/Program.cs")),
             StringComparison.Ordinal);
     }
 
@@ -125,7 +125,7 @@ public sealed class DeploymentTests
         Assert.Empty(named.Except(typeof(RaftClusterOptions).GetProperties().Select(option => option.Name)));
     }
 
-    private static string Read(string file) => File.ReadAllText(Repository.PathOf("docs/deployment", file));
+    private static string Read(string file) => File.ReadAllText(Checkout.PathOf("docs/deployment", file));
 
     private static string Resource(string file, string kind) => Assert.Single(
         Read(file).Split("\n---\n"), part => part.Contains($"\nkind: {kind}\n", StringComparison.Ordinal));

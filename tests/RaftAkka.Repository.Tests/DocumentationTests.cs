@@ -17,7 +17,7 @@ public sealed partial class DocumentationTests : IDisposable
 
     private static readonly Lazy<HashSet<string>> NamesInCode = new(() =>
     [
-        .. Repository.Files(Repository.Root, ".cs", ".csproj", ".props", ".conf", ".proto")
+        .. Checkout.Files(Checkout.Root, ".cs", ".csproj", ".props", ".conf", ".proto")
             .SelectMany(file => Word().Matches(File.ReadAllText(file))).Select(match => match.Value),
     ]);
 
@@ -38,8 +38,8 @@ public sealed partial class DocumentationTests : IDisposable
     [Theory, MemberData(nameof(PagesButTheTutorials))]
     public void A_program_is_compiled_as_an_example(string page)
     {
-        var samples = Repository.Files(Repository.PathOf("docs/samples"), ".cs")
-            .Concat(Repository.Files(Repository.Templates, ".cs")).Select(File.ReadAllText).ToList();
+        var samples = Checkout.Files(Checkout.PathOf("docs/samples"), ".cs")
+            .Concat(Checkout.Files(Checkout.Templates, ".cs")).Select(File.ReadAllText).ToList();
 
         Assert.All(MarkdownPage.Read(page).Blocks("csharp"), program => Assert.True(
             samples.Exists(sample => HasUsingsOf(sample, program) && Shows(sample, Usings().Replace(program, ""))),
@@ -49,7 +49,7 @@ public sealed partial class DocumentationTests : IDisposable
     [Theory, MemberData(nameof(Pages))]
     public void A_configuration_is_accepted(string page)
     {
-        foreach (var sample in Directory.EnumerateFiles(Repository.PathOf("hocon"), "*.conf"))
+        foreach (var sample in Directory.EnumerateFiles(Checkout.PathOf("hocon"), "*.conf"))
             File.Copy(sample, Path.Combine(_folder, Path.GetFileName(sample)));
         var file = Path.Combine(_folder, "shown.conf");
 
@@ -144,8 +144,8 @@ public sealed partial class DocumentationTests : IDisposable
     {
         var shown = MarkdownPage.Read("docs/internals/architecture.md").Blocks("mermaid").First().Split('\n')
             .Where(line => line.Contains("-->", StringComparison.Ordinal)).Select(line => line.Trim());
-        var references = Repository.Files(Repository.PathOf("src"), ".csproj")
-            .Where(project => !Repository.IsOfTemplate(project))
+        var references = Checkout.Files(Checkout.PathOf("src"), ".csproj")
+            .Where(project => !Checkout.IsOfTemplate(project))
             .SelectMany(project => ProjectReference().Matches(File.ReadAllText(project))
                 .Select(found => $"{Path.GetFileNameWithoutExtension(project)} --> {found.Groups[1].Value}"));
 
@@ -154,9 +154,9 @@ public sealed partial class DocumentationTests : IDisposable
 
     [Fact]
     public void The_table_of_test_projects_has_every_project() => Assert.Equal(
-        Repository.Files(Repository.PathOf("tests"), ".csproj")
+        Checkout.Files(Checkout.PathOf("tests"), ".csproj")
             .Where(project => File.ReadAllText(project).Contains("\"Microsoft.NET.Test.Sdk\"", StringComparison.Ordinal))
-            .Select(project => Repository.Shown(Path.GetDirectoryName(project)!)).Order(StringComparer.Ordinal),
+            .Select(project => Checkout.Shown(Path.GetDirectoryName(project)!)).Order(StringComparer.Ordinal),
         MarkdownPage.Read("tests/README.md").Rows("project", "what it tests")
             .Select(row => row[0].Trim('`')).Order(StringComparer.Ordinal));
 
@@ -164,7 +164,7 @@ public sealed partial class DocumentationTests : IDisposable
     public void The_table_of_dependencies_has_every_package()
     {
         var shown = MarkdownPage.Read("docs/internals/contributing.md").Rows("package", "why").SelectMany(row => row[0].Split(", "));
-        var referenced = Repository.Files(Repository.Root, ".csproj", ".props").Where(project => !Repository.IsOfTemplate(project))
+        var referenced = Checkout.Files(Checkout.Root, ".csproj", ".props").Where(project => !Checkout.IsOfTemplate(project))
             .SelectMany(project => Package().Matches(File.ReadAllText(project))).Select(found => found.Groups[1].Value).Distinct();
 
         Assert.Equal(referenced.Order(StringComparer.Ordinal), shown.Order(StringComparer.Ordinal));
@@ -195,14 +195,14 @@ public sealed partial class DocumentationTests : IDisposable
 
     private static void AssertExists(string path)
     {
-        if (Path.Exists(Repository.PathOf(path))) return;
+        if (Path.Exists(Checkout.PathOf(path))) return;
 
-        var moved = Repository.Files(Repository.Root, Path.GetFileName(path)).Select(Repository.Shown);
+        var moved = Checkout.Files(Checkout.Root, Path.GetFileName(path)).Select(Checkout.Shown);
         Assert.Fail($"{path} does not exist. Files of that name: {string.Join(", ", moved.DefaultIfEmpty("none"))}");
     }
 
     private static string BenchmarkUsage() =>
-        Regex.Replace(File.ReadAllText(Repository.PathOf("tests/benchmarks/RaftAkka.Benchmarks/Usage.cs")), @"\n +", "\n  ");
+        Regex.Replace(File.ReadAllText(Checkout.PathOf("tests/benchmarks/RaftAkka.Benchmarks/Usage.cs")), @"\n +", "\n  ");
 
     // As GitHub makes them: lower case, no punctuation, dashes for spaces.
     private static string Anchor(Match heading) =>

@@ -139,10 +139,10 @@ public sealed partial class FolderTests
 
     private static Source[] Sources(string project) => SourcesByPath.GetOrAdd(
         PathOf(project),
-        path => [.. Repository.Files(path, ".cs").Select(file => new Source(file, NamespaceOf(project, file)))]);
+        path => [.. Checkout.Files(path, ".cs").Select(file => new Source(file, NamespaceOf(project, file)))]);
 
     private static string PathOf(string project) =>
-        Parents.Select(parent => Repository.PathOf(parent, project))
+        Parents.Select(parent => Checkout.PathOf(parent, project))
             .Single(folder => File.Exists(Path.Combine(folder, $"{project}.csproj")));
 
     [GeneratedRegex("(?<=^RaftAkka/)(Applications|Remoting)/|(?<=^RaftAkka.Hosting/)Node/")]

@@ -58,11 +58,11 @@ public sealed partial class LogIdTests
     [Fact]
     public void The_page_of_events_is_generated_from_the_code()
     {
-        var source = File.ReadAllText(Repository.PathOf("src", "RaftAkka.Runtime", "Telemetry", "LogId.cs"));
+        var source = File.ReadAllText(Checkout.PathOf("src", "RaftAkka.Runtime", "Telemetry", "LogId.cs"));
         var generated = Introduction + string.Concat(
             Member().Matches(source).Select(member => member.Result("| ${id} | `${name}` | ${meaning} |\n")));
         if (Environment.GetEnvironmentVariable("GENERATE") == "1")
-            File.WriteAllText(Repository.PathOf(Page), generated);
+            File.WriteAllText(Checkout.PathOf(Page), generated);
 
         Assert.True(MarkdownPage.Read(Page).Text == generated, $"{Page} is out of date. Run: {Generate}");
     }
@@ -80,13 +80,13 @@ public sealed partial class LogIdTests
 
     [Fact]
     public void Every_line_above_the_level_debug_has_an_event_id() => Assert.Empty(
-        Repository.CoreSources
-            .Where(file => LineWithoutId().IsMatch(File.ReadAllText(file))).Select(Repository.Shown));
+        Checkout.CoreSources
+            .Where(file => LineWithoutId().IsMatch(File.ReadAllText(file))).Select(Checkout.Shown));
 
     [Fact]
     public void Every_warning_and_error_of_every_package_has_an_event_id() => Assert.Empty(
-        Repository.Files(Repository.PathOf("src"), ".cs")
-            .Where(file => WarningWithoutId().IsMatch(File.ReadAllText(file))).Select(Repository.Shown));
+        Checkout.Files(Checkout.PathOf("src"), ".cs")
+            .Where(file => WarningWithoutId().IsMatch(File.ReadAllText(file))).Select(Checkout.Shown));
 
     [GeneratedRegex(@"([lL]og|GetLogger\(.*\))\s*\.(Warning|Error)\((?!\s*(LogId\.|id,))")]
     private static partial Regex WarningWithoutId();

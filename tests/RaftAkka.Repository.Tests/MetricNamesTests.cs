@@ -13,11 +13,11 @@ public sealed partial class MetricNamesTests
 
     private static readonly Lazy<List<string>> Quoted = new(() =>
     [
-        .. Repository.CoreSources
-            .Concat(Repository.Files(Repository.PathOf("src", "RaftAkka.Cluster", "Projections"), ".cs"))
-            .Concat(Repository.Files(Repository.PathOf("src", "RaftAkka.Cluster", "Reminders"), ".cs"))
-            .Concat(Repository.Files(Repository.PathOf("src", "RaftAkka.Cluster", "Aggregates"), ".cs"))
-            .Concat(Repository.Files(Repository.PathOf("src", "RaftAkka.Views"), ".cs"))
+        .. Checkout.CoreSources
+            .Concat(Checkout.Files(Checkout.PathOf("src", "RaftAkka.Cluster", "Projections"), ".cs"))
+            .Concat(Checkout.Files(Checkout.PathOf("src", "RaftAkka.Cluster", "Reminders"), ".cs"))
+            .Concat(Checkout.Files(Checkout.PathOf("src", "RaftAkka.Cluster", "Aggregates"), ".cs"))
+            .Concat(Checkout.Files(Checkout.PathOf("src", "RaftAkka.Views"), ".cs"))
             .SelectMany(file => QuotedName().Matches(File.ReadAllText(file))).Select(name => name.Groups[1].Value),
     ]);
 
@@ -64,7 +64,7 @@ public sealed partial class MetricNamesTests
             .Concat(Rows.SelectMany(row => row[3].Split(", ")).Concat(CommonAttributes).Select(name => name.Trim('`').Replace('.', '_')))
             .Concat(NamesOfApplications()).Concat(NamesOfAggregates())
             .ToHashSet();
-        using var dashboard = JsonDocument.Parse(File.ReadAllText(Repository.PathOf("docs", "deployment", "grafana.json")));
+        using var dashboard = JsonDocument.Parse(File.ReadAllText(Checkout.PathOf("docs", "deployment", "grafana.json")));
         var expressions = dashboard.RootElement.GetProperty("panels").EnumerateArray()
             .SelectMany(panel => panel.GetProperty("targets").EnumerateArray())
             .SelectMany(target => new[] { target.GetProperty("expr").GetString()!, target.GetProperty("legendFormat").GetString()! })

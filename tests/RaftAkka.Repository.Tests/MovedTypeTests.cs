@@ -19,20 +19,20 @@ public sealed partial class MovedTypeTests
 
     [Fact]
     public void Each_type_that_the_settings_of_a_release_name_is_found() =>
-        AssertLoad(File.ReadLines(Repository.PathOf("tests/compatibility/type-names.txt")));
+        AssertLoad(File.ReadLines(Checkout.PathOf("tests/compatibility/type-names.txt")));
 
     [Theory, InlineData("src"), InlineData("docs")]
     public void Each_type_that_a_text_of_today_names_is_found(string folder) => AssertLoad(
-        from file in Repository.Files(Repository.PathOf(folder), ".cs", ".conf", ".md")
+        from file in Checkout.Files(Checkout.PathOf(folder), ".cs", ".conf", ".md")
         from name in QuotedType().Matches(File.ReadAllText(file))
         select name.Value);
 
     private static IEnumerable<(Type Type, string OldAssembly)> FindMoved()
     {
-        var byName = Repository.ProjectsWithCode.SelectMany(project => Assembly.Load(project).GetTypes())
+        var byName = Checkout.ProjectsWithCode.SelectMany(project => Assembly.Load(project).GetTypes())
             .Where(type => type is { IsNested: false, Namespace: not null })
             .ToLookup(type => type.FullName);
-        using var release = ZipFile.OpenRead(Repository.PathOf("tests/compatibility/api.zip"));
+        using var release = ZipFile.OpenRead(Checkout.PathOf("tests/compatibility/api.zip"));
         foreach (var file in release.Entries.Where(entry => Path.GetExtension(entry.Name) == ".dll"))
         {
             using var bytes = new MemoryStream();

@@ -10,7 +10,7 @@ namespace RaftAkka.Repository.Tests;
 [Needs(Need.RealTime | Need.Sockets | Need.Processes | Need.LongRun)]
 public sealed partial class PackageTests(PackedFeed feed)
 {
-    public static TheoryData<string> Projects => [.. Repository.ProjectsWithCode];
+    public static TheoryData<string> Projects => [.. Checkout.ProjectsWithCode];
 
     [Theory, MemberData(nameof(Projects))]
     public void A_package_has_a_description_a_readme_an_icon_and_symbols(string project)
@@ -45,7 +45,7 @@ public sealed partial class PackageTests(PackedFeed feed)
         var package = Assert.Single(Directory.EnumerateFiles(feed.Packages, $"{project}.*.nupkg"), IsOf(project));
         var needed = Specification(package).Descendants().Where(element => element.Name.LocalName == "dependency")
             .Select(element => element.Attribute("id")!.Value);
-        var file = XDocument.Load(Repository.PathOf("src", project, $"{project}.csproj"));
+        var file = XDocument.Load(Checkout.PathOf("src", project, $"{project}.csproj"));
         var referenced = file.Descendants("PackageReference").Where(reference => reference.Attribute("PrivateAssets") is null)
             .Select(reference => reference.Attribute("Include")!.Value)
             .Concat(file.Descendants("ProjectReference").Where(reference => reference.Attribute("PrivateAssets") is null)
@@ -72,12 +72,12 @@ public sealed partial class PackageTests(PackedFeed feed)
     public void An_application_of_release_aed9852_compiles_unchanged_and_passes_its_tests()
     {
         var folder = feed.NewFolder("aed9852");
-        foreach (var file in Directory.EnumerateFiles(Repository.PathOf("tests/compatibility/aed9852")))
+        foreach (var file in Directory.EnumerateFiles(Checkout.PathOf("tests/compatibility/aed9852")))
             File.Copy(file, Path.Combine(folder, Path.GetFileName(file).Replace(".xml", ".csproj")));
 
         feed.RunDotNet(
             "test", folder, $"-p:RaftAkkaVersion={VersionOf("RaftAkka")}",
-            $"-p:DirectoryPackagesPropsPath={Repository.PathOf("Directory.Packages.props")}", "--logger",
+            $"-p:DirectoryPackagesPropsPath={Checkout.PathOf("Directory.Packages.props")}", "--logger",
             "trx;LogFileName=all.trx");
 
         Assert.Matches(@" passed=""[1-9]", File.ReadAllText(Path.Combine(folder, "TestResults", "all.trx")));
@@ -124,7 +124,7 @@ public sealed partial class PackageTests(PackedFeed feed)
         <Project>
           <ItemGroup Condition="'$(MSBuildProjectName)' == 'web'">
             <PackageReference Include="Akka.Cluster" Version="{PinnedVersionOf("Akka.Cluster")}" />
-            <Compile Include="{Repository.PathOf("tests/RaftAkka.Repository.Tests/Examples/ShopCluster.cs")}" />
+            <Compile Include="{Checkout.PathOf("tests/RaftAkka.Repository.Tests/Examples/ShopCluster.cs")}" />
           </ItemGroup>
         </Project>
         """);
@@ -136,7 +136,7 @@ public sealed partial class PackageTests(PackedFeed feed)
         .Match(Path.GetFileName(Directory.EnumerateFiles(feed.Packages, $"{project}.*.nupkg").Single(file => IsOf(project)(file))))
         .Groups[2].Value;
 
-    private static string PinnedVersionOf(string name) => XDocument.Load(Repository.PathOf("Directory.Packages.props"))
+    private static string PinnedVersionOf(string name) => XDocument.Load(Checkout.PathOf("Directory.Packages.props"))
         .Descendants("PackageVersion").Single(package => package.Attribute("Include")?.Value == name).Attribute("Version")!.Value;
 
     private static XDocument Specification(string package)

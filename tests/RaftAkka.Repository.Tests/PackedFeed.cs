@@ -23,7 +23,7 @@ public sealed class PackedFeed : SdkFolder
         var projects = Path.Combine(Root, "pack.proj");
         File.WriteAllText(projects, $"""
             <Project>
-              <ItemGroup><Packed Include="{Repository.PathOf("src")}/*/*.csproj" /></ItemGroup>
+              <ItemGroup><Packed Include="{Checkout.PathOf("src")}/*/*.csproj" /></ItemGroup>
               <Target Name="Pack">
                 <MSBuild Projects="@(Packed)" Targets="Pack"
                          Properties="NoBuild=true;Configuration={Configuration};PackageOutputPath={Packages}" />

@@ -6,7 +6,7 @@ public sealed class PooledBufferTests
     [Fact]
     public void Only_BufferPool_uses_the_pool_of_arrays()
     {
-        var users = Repository.Files(Repository.PathOf("src"), ".cs")
+        var users = Checkout.Files(Checkout.PathOf("src"), ".cs")
             .Where(file => File.ReadAllText(file).Contains("ArrayPool<", StringComparison.Ordinal));
 
         Assert.Equal(["BufferPool.cs"], users.Select(Path.GetFileName));

@@ -30,8 +30,8 @@ public sealed class PublicApiTests
     [InlineData("RaftAkka.Journal")]
     public void The_public_api_is_approved(string assembly)
     {
-        var approvedFile = Repository.PathOf(Folder, $"{assembly}.approved.txt");
-        var receivedFile = Repository.PathOf(Folder, $"{assembly}.received.txt");
+        var approvedFile = Checkout.PathOf(Folder, $"{assembly}.approved.txt");
+        var receivedFile = Checkout.PathOf(Folder, $"{assembly}.received.txt");
         var approved = File.Exists(approvedFile) ? Lines(File.ReadAllText(approvedFile)) : [];
         var received = ApiOf(assembly);
 
@@ -46,7 +46,7 @@ public sealed class PublicApiTests
             $"""
             The public API of {assembly} is not the approved one:
             {string.Join('\n', Difference(approved, received))}
-            What it is now lies in {Repository.Shown(receivedFile)}.
+            What it is now lies in {Checkout.Shown(receivedFile)}.
             If the change is meant, accept it, here for all projects, from
             the repository's root:
               for f in {Folder}/*.received.txt; do mv "$f" "$(echo "$f" | sed s/received/approved/)"; done

@@ -143,7 +143,7 @@ public sealed class ReleaseScriptTests : IDisposable
     [SkippableFact]
     public void The_real_table_has_a_gate_that_begins_with_CI()
     {
-        Commit(File.ReadAllText(Repository.PathOf("tests/release/release-steps.txt")));
+        Commit(File.ReadAllText(Checkout.PathOf("tests/release/release-steps.txt")));
 
         Assert.StartsWith("ci\n", Release(status: 0, "--gate --list"), StringComparison.Ordinal);
     }
@@ -179,7 +179,7 @@ public sealed class ReleaseScriptTests : IDisposable
             ".gitignore", "tests/release.sh", "tests/release/release-functions.sh", "tests/release/tools.sh",
             "tests/compatibility/add-release.sh",
         ];
-        foreach (var file in files) File.Copy(Repository.PathOf(file), PathOf(file), overwrite: true);
+        foreach (var file in files) File.Copy(Checkout.PathOf(file), PathOf(file), overwrite: true);
         File.WriteAllText(PathOf("tests/release/release-steps.txt"), table);
 
         Run(status: 0, "git init && git add . && git -c user.name=T -c user.email=t@example.org commit -m T");

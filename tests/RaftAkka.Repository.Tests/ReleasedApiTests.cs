@@ -15,7 +15,7 @@ public sealed partial class ReleasedApiTests : IDisposable
     public ReleasedApiTests()
     {
         _released = _sdk.NewFolder("released");
-        ZipFile.ExtractToDirectory(Repository.PathOf("tests/compatibility/api.zip"), _released);
+        ZipFile.ExtractToDirectory(Checkout.PathOf("tests/compatibility/api.zip"), _released);
     }
 
     public void Dispose() => _sdk.Dispose();
@@ -27,7 +27,7 @@ public sealed partial class ReleasedApiTests : IDisposable
         Assert.NotEmpty(Directory.EnumerateFiles(_released, "*.dll"));
 
         Assert.Empty(_sdk.RunDotNet(
-            "msbuild", Repository.PathOf("tests/compatibility/ApiCompat.proj"), "-t:Compare", "-nologo",
+            "msbuild", Checkout.PathOf("tests/compatibility/ApiCompat.proj"), "-t:Compare", "-nologo",
             "-v:q", "-tl:off", $"-p:Released={_released}", $"-p:Current={FolderOf<RaftNode>()}",
             $"-p:Runtime={FolderOf<object>()}", $"-p:AspNet={FolderOf<HttpContext>()}").Trim());
     }
@@ -40,7 +40,7 @@ public sealed partial class ReleasedApiTests : IDisposable
         var released = Declarations(files.SelectMany(File.ReadLines)).ToList();
 
         // A type may have moved. ApiCompat checks that its old assembly forwards it.
-        var current = Declarations(Repository.ProjectsWithCode.SelectMany(PublicApiTests.ApiOf)).ToList();
+        var current = Declarations(Checkout.ProjectsWithCode.SelectMany(PublicApiTests.ApiOf)).ToList();
         var owners = released.Select(line => $"{line.Owner}{line.Text} / ").ToHashSet();
 
         var breaks = released.Except(current).Select(line => $"lost: {line.Owner}{line.Text}")

@@ -44,7 +44,7 @@ public sealed class ReleasedProgramsTests
 
     [Fact]
     public void Each_list_of_differences_can_be_read() => Assert.All(
-        Directory.GetFiles(Repository.PathOf("tests", "compatibility", "programs", "expected")),
+        Directory.GetFiles(Checkout.PathOf("tests", "compatibility", "programs", "expected")),
         file => Assert.NotEmpty(Difference.Read(file).ToList()));
 
     private static IReadOnlyList<string> Problems(

@@ -15,7 +15,7 @@ public sealed class SettingsReferenceTests
         using var folder = new SdkFolder();
         var fresh = Path.Combine(folder.NewFolder("docs"), "fresh.md");
 
-        folder.Run("bash", Repository.PathOf(".ci/settings-reference"), fresh);
+        folder.Run("bash", Checkout.PathOf(".ci/settings-reference"), fresh);
 
         Assert.True(
             File.ReadAllText(fresh) == Page.Text,
@@ -28,7 +28,7 @@ public sealed class SettingsReferenceTests
     {
         var shown = Page.Text.Split('\n').Where(line => line.Contains("`** = `", StringComparison.Ordinal))
             .Select(line => line.Split('`')).SelectMany(parts => Settings($"{parts[1]} = {parts[3]}"));
-        var defined = Repository.Files(Repository.PathOf("src"), ".conf")
+        var defined = Checkout.Files(Checkout.PathOf("src"), ".conf")
             .SelectMany(file => Settings(File.ReadAllText(file)));
 
         Assert.Equal(defined.Order(StringComparer.Ordinal), shown.Order(StringComparer.Ordinal));

@@ -10,7 +10,7 @@ public sealed class TemplateFilesTests
     [Fact]
     public void The_template_names_the_versions_that_we_test()
     {
-        var (ours, named) = (VersionsIn(Repository.Root), VersionsIn($"{Repository.Templates}/content"));
+        var (ours, named) = (VersionsIn(Checkout.Root), VersionsIn($"{Checkout.Templates}/content"));
         var shared = named.Where(package => ours.ContainsKey(package.Key)).ToList();
 
         Assert.NotEmpty(shared);
@@ -21,8 +21,8 @@ public sealed class TemplateFilesTests
     [InlineData("RaftAkka.Tool"), InlineData("RaftAkka.Persistence.Server")]
     public void A_tool_contains_the_versions_that_we_test(string project)
     {
-        var ours = VersionsIn(Repository.Root);
-        var file = JsonNode.Parse(File.ReadAllText(Repository.PathOf("src", project, "packages.lock.json")))!;
+        var ours = VersionsIn(Checkout.Root);
+        var file = JsonNode.Parse(File.ReadAllText(Checkout.PathOf("src", project, "packages.lock.json")))!;
         var locked = file["dependencies"]!["net10.0"]!.AsObject().Where(one => ours.ContainsKey(one.Key));
 
         Assert.Contains(locked, package => package.Key == "Akka");
@@ -33,7 +33,7 @@ public sealed class TemplateFilesTests
     [Fact]
     public void The_template_trims_each_setting_that_the_library_reads_too()
     {
-        var program = File.ReadAllText($"{Repository.Templates}/content/app/Program.cs");
+        var program = File.ReadAllText($"{Checkout.Templates}/content/app/Program.cs");
         var reads = Regex.Matches(program, """Configuration\["RaftCluster:\w+"\]\S*""");
 
         Assert.NotEmpty(reads);

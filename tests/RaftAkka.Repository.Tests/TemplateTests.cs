@@ -61,7 +61,7 @@ public sealed class TemplateTests(PackedFeed feed)
             """[{"id":"books","amount":50,"status":"Expired"},{"id":"apples","amount":30,"status":"Paid"}]""",
             await again.GetStringAsync("orders"));
         await UntilAsync(() => Task.FromResult(
-            Repository.Files(Path.Combine(folder, "backups"), ".backup").Any()));
+            Checkout.Files(Path.Combine(folder, "backups"), ".backup").Any()));
         await UntilAsync(() => Task.FromResult(collector.Has("traces", "PUT /orders/{id}")));
         await UntilAsync(() => Task.FromResult(collector.Has("traces", "order Place")));
         await UntilAsync(() => Task.FromResult(collector.Has("metrics", "raft.aggregate")));

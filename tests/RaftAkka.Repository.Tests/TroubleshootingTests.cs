@@ -9,7 +9,7 @@ public sealed partial class TroubleshootingTests
     public void Every_quoted_message_is_in_the_code()
     {
         var code = Concatenation().Replace(
-            string.Concat(Repository.Files(Repository.PathOf("src"), ".cs").SelectMany(File.ReadLines)
+            string.Concat(Checkout.Files(Checkout.PathOf("src"), ".cs").SelectMany(File.ReadLines)
                 .Where(line => !line.TrimStart().StartsWith("//", StringComparison.Ordinal))), "");
         var quoted = MarkdownPage.Read("docs/operating/troubleshooting.md").Rows("message", "what to do")
             .SelectMany(row => row[0].Trim('"').Split("\", \"")).ToList();

@@ -1,7 +1,7 @@
-namespace RaftAkka.Repository.Tests;
+namespace RaftAkka.Testing;
 
 /// <summary>The files of the repository that these tests were built from.</summary>
-internal static class Repository
+internal static class Checkout
 {
     private static readonly string[] NotOurs = ["bin", "obj", ".git", "TestResults", "node_modules"];
 

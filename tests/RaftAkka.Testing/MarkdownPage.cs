@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace RaftAkka.Repository.Tests;
+namespace RaftAkka.Testing;
 
 /// <summary>A page of the documentation.</summary>
 /// <param name="File">Its path from the repository's root.</param>
@@ -10,7 +10,7 @@ internal sealed partial record MarkdownPage(string File, string Text)
     /// <summary>Every page of the repository but the changelog, which also names what no longer exists.</summary>
     public static IReadOnlyList<MarkdownPage> All { get; } =
     [
-        .. Repository.Files(Repository.Root, ".md").Select(Repository.Shown).Where(file => file != "CHANGELOG.md").Select(Read),
+        .. Checkout.Files(Checkout.Root, ".md").Select(Checkout.Shown).Where(file => file != "CHANGELOG.md").Select(Read),
     ];
 
     /// <summary>The text without code blocks.</summary>
@@ -19,7 +19,7 @@ internal sealed partial record MarkdownPage(string File, string Text)
     /// <summary>What stands between single backticks, outside code blocks.</summary>
     public IEnumerable<string> InlineCode => Backticks().Matches(Prose).Select(match => match.Groups[1].Value);
 
-    public static MarkdownPage Read(string file) => new(file, System.IO.File.ReadAllText(Repository.PathOf(file)));
+    public static MarkdownPage Read(string file) => new(file, System.IO.File.ReadAllText(Checkout.PathOf(file)));
 
     /// <summary>The code blocks of a language.</summary>
     public IEnumerable<string> Blocks(string language) =>

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using RaftAkka.Cluster.Tests.Guarantees;
+using RaftAkka.JournalTesting;
 using RaftAkka.KeyValue;
-using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Telemetry;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;

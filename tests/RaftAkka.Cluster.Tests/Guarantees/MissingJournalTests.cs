@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
 using Akka.Hosting;
 using RaftAkka.Backups;
+using RaftAkka.JournalTesting;
 using RaftAkka.KeyValue;
-using RaftAkka.Persistence.Tests.Tool;
 using RaftAkka.Targets;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;

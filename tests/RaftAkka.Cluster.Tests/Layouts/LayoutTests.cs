@@ -1,9 +1,8 @@
 using Akka.Actor;
 using Akka.Configuration;
 using RaftAkka.Cluster.Groups;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence;
-using RaftAkka.Persistence.Tests.Plugins;
-using RaftAkka.Persistence.Tests.Tool;
 using RaftAkka.Settings;
 using RaftAkka.Testing;
 using RaftAkka.Tool.Up;

@@ -1,6 +1,6 @@
 using Akka.Hosting;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence;
-using RaftAkka.Persistence.Tests.Tool;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Tests.Layouts;

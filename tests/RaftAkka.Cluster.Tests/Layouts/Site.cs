@@ -3,9 +3,8 @@ using Akka.Configuration;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence;
-using RaftAkka.Persistence.Tests.Plugins;
-using RaftAkka.Persistence.Tests.Tool;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool;
 

@@ -1,8 +1,7 @@
 using Akka.Hosting;
 using RaftAkka.Client;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence;
-using RaftAkka.Persistence.Tests.Plugins;
-using RaftAkka.Persistence.Tests.Tool;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
 using RaftAkka.Testing;

@@ -1,5 +1,4 @@
-using RaftAkka.Persistence.Tests.Plugins;
-using RaftAkka.Persistence.Tests.Tool;
+using RaftAkka.JournalTesting;
 using RaftAkka.Testing;
 
 namespace RaftAkka.Cluster.Tests.Operating;

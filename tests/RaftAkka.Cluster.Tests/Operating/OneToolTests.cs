@@ -1,11 +1,11 @@
 using System.Net.ServerSentEvents;
 using System.Text;
 using System.Text.Json.Nodes;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
-using RaftAkka.Persistence.Tests.Tool;
 using RaftAkka.Testing;
 
 namespace RaftAkka.Cluster.Tests.Operating;

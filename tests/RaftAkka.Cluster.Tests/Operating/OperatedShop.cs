@@ -1,7 +1,6 @@
 using Akka.Hosting;
 using RaftAkka.Cluster.Tests.Guarantees;
-using RaftAkka.Persistence.Tests.Plugins;
-using RaftAkka.Persistence.Tests.Tool;
+using RaftAkka.JournalTesting;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Up;

@@ -1,8 +1,6 @@
 using System.Text.Json.Nodes;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
-using RaftAkka.Persistence.Tests.Plugins;
-using RaftAkka.Persistence.Tests.Tool;
-using RaftAkka.Persistence.Tests.Views;
 using RaftAkka.Persistence.Views;
 using RaftAkka.Testing;
 using RaftAkka.Tool.Certificates;

@@ -1,7 +1,7 @@
 using RaftAkka.Backups;
 using RaftAkka.Cluster.Tests.Layouts;
+using RaftAkka.JournalTesting;
 using RaftAkka.Operations;
-using RaftAkka.Persistence.Tests.Tool;
 using RaftAkka.Targets;
 using RaftAkka.Testing;
 

@@ -1,9 +1,8 @@
 using Microsoft.Extensions.Configuration;
 using RaftAkka.Cluster.Tests.Guarantees;
 using RaftAkka.Cluster.Tests.Operating;
+using RaftAkka.JournalTesting;
 using RaftAkka.KeyValue;
-using RaftAkka.Persistence.Tests.Plugins;
-using RaftAkka.Persistence.Tests.Tool;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Certificates;

@@ -4,7 +4,7 @@ using Akka.Persistence;
 using Microsoft.Extensions.Configuration;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Cluster.Tests.Guarantees;
-using RaftAkka.Persistence.Tests.Plugins;
+using RaftAkka.JournalTesting;
 using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Cluster.Tests.Plans;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
@@ -8,7 +9,6 @@ using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Persistence.State;
-using RaftAkka.Persistence.Tests.Machine;
 using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Cluster.Tests.Together;

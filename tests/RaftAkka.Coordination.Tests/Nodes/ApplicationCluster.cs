@@ -3,6 +3,8 @@ using System.Diagnostics;
 using System.Text.Json;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Testing.Harness;
+using RaftAkka.Testing.Network;
+using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Coordination.Tests.Nodes;
 
@@ -10,7 +12,7 @@ namespace RaftAkka.Coordination.Tests.Nodes;
 internal sealed class ApplicationCluster : IDisposable
 {
     private readonly TempFolder _folder = new();
-    private readonly ProxyNetwork _network = new();
+    private readonly ProxyNetwork _network = new(() => FreePorts.Find(1)[0]);
     private readonly ConcurrentQueue<SideEffect> _effects = new();
     private readonly NodeGroup _nodes = new();
     private readonly string[] _hosts;

@@ -11,6 +11,7 @@ using Microsoft.Extensions.Logging;
 using RaftAkka.Client;
 using RaftAkka.Hosting;
 using RaftAkka.KeyValue;
+using RaftAkka.Testing.Network;
 using MemberStatus = Akka.Cluster.MemberStatus;
 
 namespace RaftAkka.Coordination.Tests.Nodes;

@@ -1,5 +1,6 @@
 using RaftAkka.Testing.Disks;
 using RaftAkka.Testing.Harness;
+using RaftAkka.Testing.Network;
 
 namespace RaftAkka.Coordination.Tests.Nodes;
 

@@ -1,4 +1,5 @@
 using RaftAkka.Client;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
@@ -7,7 +8,7 @@ using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Tests.Machine;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
-using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
+using static RaftAkka.JournalTesting.DirectJournal;
 
 namespace RaftAkka.Persistence.Tests.CommandIds;
 

@@ -1,4 +1,5 @@
 using RaftAkka.Client;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;

@@ -7,7 +7,7 @@ using Akka.Persistence.Sql.Query;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using Microsoft.Data.Sqlite;
-using RaftAkka.Persistence.Tests.Plugins;
+using RaftAkka.JournalTesting;
 
 namespace RaftAkka.Persistence.Tests.Contract;
 

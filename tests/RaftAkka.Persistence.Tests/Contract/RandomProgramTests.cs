@@ -5,7 +5,7 @@ using Akka.Persistence.Query;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using Microsoft.Data.Sqlite;
-using RaftAkka.Persistence.Tests.Plugins;
+using RaftAkka.JournalTesting;
 using RaftAkka.Testing;
 using RaftAkka.Tool.Up;
 

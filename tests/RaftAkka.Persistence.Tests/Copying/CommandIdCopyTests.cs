@@ -2,9 +2,9 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
 using Akka.Persistence.Query;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
-using RaftAkka.Persistence.Tests.Plugins;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Copying;
 

@@ -2,13 +2,12 @@ using System.Security.Cryptography;
 using System.Text;
 using Akka.Persistence.Query;
 using RaftAkka.Client;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Moving;
-using RaftAkka.Persistence.Tests.Plugins;
-using RaftAkka.Persistence.Tests.Tool;
 
 namespace RaftAkka.Persistence.Tests.Copying;
 

@@ -1,7 +1,7 @@
 using RaftAkka.Client;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Moving;
-using RaftAkka.Persistence.Tests.Machine;
 
 namespace RaftAkka.Persistence.Tests.Copying;
 

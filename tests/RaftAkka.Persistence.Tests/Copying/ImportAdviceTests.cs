@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence.Journal;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Moving;
-using RaftAkka.Persistence.Tests.Plugins;
 
 namespace RaftAkka.Persistence.Tests.Copying;
 

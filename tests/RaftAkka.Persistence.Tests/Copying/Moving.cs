@@ -6,10 +6,11 @@ using Akka.Persistence.Query;
 using Akka.Persistence.Sql;
 using Akka.Persistence.Sql.Query;
 using Microsoft.Data.Sqlite;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Copying;
 

@@ -1,8 +1,8 @@
 using Akka;
 using Akka.Persistence.Query;
 using Akka.Streams.Dsl;
-using RaftAkka.Persistence.Tests.Plugins;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+using RaftAkka.JournalTesting;
+using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Copying;
 

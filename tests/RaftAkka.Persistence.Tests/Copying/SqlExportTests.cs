@@ -1,7 +1,7 @@
 using Akka.Persistence.Query;
 using Akka.Streams.Dsl;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Moving;
-using RaftAkka.Persistence.Tests.Plugins;
 
 namespace RaftAkka.Persistence.Tests.Copying;
 

@@ -1,6 +1,7 @@
 using Akka.Persistence.Query;
 using Akka.Persistence.Sql.Config;
 using Akka.Persistence.Sql.Query;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Tests.Plugins;
 
 namespace RaftAkka.Persistence.Tests.Copying;

@@ -10,7 +10,7 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
-using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
+using static RaftAkka.JournalTesting.DirectJournal;
 
 namespace RaftAkka.Persistence.Tests.Machine;
 

@@ -1,6 +1,7 @@
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Wire;
-using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
+using static RaftAkka.JournalTesting.DirectJournal;
 
 namespace RaftAkka.Persistence.Tests.Machine;
 

@@ -1,3 +1,4 @@
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
@@ -5,7 +6,7 @@ using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Persistence.Wire;
-using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
+using static RaftAkka.JournalTesting.DirectJournal;
 
 namespace RaftAkka.Persistence.Tests.Machine;
 

@@ -1,9 +1,10 @@
 using RaftAkka.Client;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Protocol;
-using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
+using static RaftAkka.JournalTesting.DirectJournal;
 using static RaftAkka.Persistence.Tests.Machine.ReminderStateTests;
 
 namespace RaftAkka.Persistence.Tests.Machine;

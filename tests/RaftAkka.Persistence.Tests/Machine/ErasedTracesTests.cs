@@ -1,5 +1,6 @@
 using System.Text;
 using RaftAkka.Client;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
@@ -8,7 +9,7 @@ using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Snapshots;
-using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
+using static RaftAkka.JournalTesting.DirectJournal;
 using static RaftAkka.Persistence.Tests.Machine.ReminderStateTests;
 
 namespace RaftAkka.Persistence.Tests.Machine;

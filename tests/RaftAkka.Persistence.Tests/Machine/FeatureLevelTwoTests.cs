@@ -1,4 +1,5 @@
 using RaftAkka.Client;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
@@ -7,7 +8,7 @@ using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
-using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
+using static RaftAkka.JournalTesting.DirectJournal;
 using static RaftAkka.Persistence.Tests.Machine.ReminderStateTests;
 
 namespace RaftAkka.Persistence.Tests.Machine;

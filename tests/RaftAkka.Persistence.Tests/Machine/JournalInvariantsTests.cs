@@ -1,9 +1,10 @@
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Protocol;
 using RaftAkka.Testing;
-using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
+using static RaftAkka.JournalTesting.DirectJournal;
 using static RaftAkka.Persistence.Tests.Machine.ReminderStateTests;
 
 namespace RaftAkka.Persistence.Tests.Machine;

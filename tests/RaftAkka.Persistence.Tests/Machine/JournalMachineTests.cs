@@ -1,3 +1,4 @@
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
@@ -6,7 +7,7 @@ using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
 using RaftAkka.Testing;
-using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
+using static RaftAkka.JournalTesting.DirectJournal;
 
 namespace RaftAkka.Persistence.Tests.Machine;
 

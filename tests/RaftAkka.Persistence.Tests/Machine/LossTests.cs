@@ -1,4 +1,5 @@
 using Akka.Persistence;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
@@ -6,7 +7,7 @@ using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Snapshots;
-using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
+using static RaftAkka.JournalTesting.DirectJournal;
 using Reader = System.Collections.Generic.IAsyncEnumerator<(long Position, System.ReadOnlyMemory<byte>)>;
 
 namespace RaftAkka.Persistence.Tests.Machine;

@@ -1,3 +1,4 @@
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
@@ -7,7 +8,7 @@ using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
-using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
+using static RaftAkka.JournalTesting.DirectJournal;
 
 namespace RaftAkka.Persistence.Tests.Machine;
 

@@ -1,12 +1,12 @@
 using Akka.Actor;
 using Akka.Persistence;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Snapshots;
-using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Persistence.Wire;
-using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
+using static RaftAkka.JournalTesting.DirectJournal;
 
 namespace RaftAkka.Persistence.Tests.Machine;
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using RaftAkka.JournalTesting;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
 

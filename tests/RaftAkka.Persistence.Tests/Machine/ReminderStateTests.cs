@@ -1,3 +1,4 @@
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Erasing;
@@ -8,7 +9,7 @@ using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol.Engines;
 using RaftAkka.Testing;
-using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
+using static RaftAkka.JournalTesting.DirectJournal;
 
 namespace RaftAkka.Persistence.Tests.Machine;
 

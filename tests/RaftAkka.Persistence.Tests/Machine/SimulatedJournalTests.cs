@@ -5,7 +5,7 @@ using RaftAkka.Persistence.Storage;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
 using RaftAkka.TestKit;
-using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
+using static RaftAkka.JournalTesting.DirectJournal;
 
 namespace RaftAkka.Persistence.Tests.Machine;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using RaftAkka.Client;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Erasing;
@@ -9,7 +10,7 @@ using RaftAkka.Persistence.Views;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
-using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
+using static RaftAkka.JournalTesting.DirectJournal;
 
 namespace RaftAkka.Persistence.Tests.Machine;
 

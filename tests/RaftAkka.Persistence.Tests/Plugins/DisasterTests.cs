@@ -4,14 +4,14 @@ using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
 using Akka.Streams.Dsl;
+using RaftAkka.JournalTesting;
 using RaftAkka.Operations;
 using RaftAkka.Persistence.Calls;
-using RaftAkka.Persistence.Tests.Tool;
 using RaftAkka.Snapshots;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Output;
 using RaftAkka.Tool.Up;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Plugins;
 

@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Testing.Harness;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Plugins;
 

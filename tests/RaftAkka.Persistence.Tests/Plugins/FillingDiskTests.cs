@@ -2,14 +2,15 @@ using Akka.Actor;
 using Akka.Persistence;
 using RaftAkka.Client;
 using RaftAkka.Hosting.Systems;
+using RaftAkka.JournalTesting;
 using RaftAkka.Log;
 using RaftAkka.Persistence.Moving;
 using RaftAkka.Protocol;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Up;
+using static RaftAkka.JournalTesting.DiaryApplication;
 using static RaftAkka.Persistence.Tests.Engines.Pairs;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Plugins;
 

@@ -1,7 +1,7 @@
 using RaftAkka.Client;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Testing.Disks;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Plugins;
 

@@ -6,10 +6,11 @@ using Akka.Persistence.Query;
 using Akka.Serialization;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Settings;
 using RaftAkka.Testing.Disks;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Plugins;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Formats;
@@ -7,7 +8,7 @@ using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Testing.Disks;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Plugins;
 
@@ -97,7 +98,7 @@ public sealed class SnapshotAheadTests : IAsyncLifetime, IDisposable
 
         // Only the old rules store an event at the number of a snapshot.
         await _application.Client.ExecuteAsync(new StoreSnapshot(Id, 4, 0, default).Encode());
-        var write = Machine.DirectJournal.WriteOf("a", 3, (4, 1, []));
+        var write = DirectJournal.WriteOf("a", 3, (4, 1, []));
 
         Assert.IsType<Done>(await Journal.ExecuteAsync(write, default));
     }

@@ -7,7 +7,7 @@ using Akka.Streams;
 using Akka.Streams.Supervision;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Testing.Disks;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Plugins;
 

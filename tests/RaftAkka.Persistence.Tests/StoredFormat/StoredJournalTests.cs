@@ -5,8 +5,7 @@ using Akka.Persistence.Journal;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Hosting;
-using RaftAkka.Persistence.Tests.Plugins;
-using RaftAkka.Persistence.Tests.Tool;
+using RaftAkka.JournalTesting;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Typed;
 

@@ -1,3 +1,5 @@
+using RaftAkka.JournalTesting;
+
 namespace RaftAkka.Persistence.Tests.Tool;
 
 [Exempt(Need.RealTime | Need.Sockets, "The verb 'check' only reads a file.")]

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
-using RaftAkka.Persistence.Tests.Plugins;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Wire;
 using static RaftAkka.Persistence.Tests.Machine.ReminderStateTests;
 
@@ -14,7 +14,7 @@ public sealed class EraseVerbTests : Copying.Moving
         "The erase of 'wallet-ann' drops 1 pending message: '$from/wallet-ann/1' to 'wallet/bob'.";
 
     private static readonly byte[] WriteWithMessage = With(
-        Machine.DirectJournal.WriteOf("wallet-ann", 0, (1, 0, [])),
+        DirectJournal.WriteOf("wallet-ann", 0, (1, 0, [])),
         Due("wallet/bob", "$from/wallet-ann/1", DateTimeOffset.UnixEpoch)).Encode();
 
     [Fact]

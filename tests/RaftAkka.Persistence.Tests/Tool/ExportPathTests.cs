@@ -2,10 +2,10 @@ using System.IO.Pipes;
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using System.Text;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Moving;
-using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Testing.Disks;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Tool;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Akka.Persistence.Journal;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Moving;
-using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool;
@@ -11,7 +11,7 @@ using RaftAkka.Tool.Node;
 using RaftAkka.Tool.Output;
 using RaftAkka.Tool.Up;
 using RaftAkka.Tool.Verbs;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Tool;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Akka.Persistence.Journal;
-using RaftAkka.Persistence.Tests.Plugins;
+using RaftAkka.JournalTesting;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Up;
 

@@ -1,6 +1,6 @@
 using Akka.Persistence.Journal;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Projections;
-using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Up;

@@ -3,13 +3,13 @@ using System.Text;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 using RaftAkka.Client;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Rocks;
-using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Up;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Tool;
 

@@ -1,3 +1,4 @@
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Wire;
 using static RaftAkka.Persistence.Tests.Machine.ReminderStateTests;
 

@@ -7,13 +7,13 @@ using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Mending;
-using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Persistence.Tests.Views;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Views;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Unreadable;
 

@@ -1,10 +1,10 @@
 using System.Runtime.Serialization;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
-using RaftAkka.Persistence.Tests.Plugins;
+using RaftAkka.JournalTesting;
 using RaftAkka.Settings;
 using RaftAkka.Testing.Disks;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Unreadable;
 

@@ -1,10 +1,11 @@
 using Akka.Actor;
 using Akka.Persistence.Query;
 using Microsoft.EntityFrameworkCore;
+using RaftAkka.JournalTesting;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Views;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Views;
 

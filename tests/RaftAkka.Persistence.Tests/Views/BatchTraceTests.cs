@@ -1,4 +1,5 @@
 using Microsoft.EntityFrameworkCore;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Views;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Views.Files;

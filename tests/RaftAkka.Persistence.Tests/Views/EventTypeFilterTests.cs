@@ -5,6 +5,7 @@ using Akka.Configuration;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Akka.Serialization;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
@@ -37,8 +38,8 @@ public sealed class EventTypeFilterTests : IDisposable
     [Fact]
     public void A_class_of_a_newer_release_is_passed_over_unless_it_may_be_a_named_one()
     {
-        var unknown = Replace(RecordOf(new Booked(1)), "Views.Booked", "Views.Future");
-        var moved = Replace(RecordOf(new Booked(1)), "Views.Booked", "Other.Booked");
+        var unknown = Replace(RecordOf(new Booked(1)), ".Booked", ".Future");
+        var moved = Replace(RecordOf(new Booked(1)), "Testing.Booked", "Changed.Booked");
 
         Assert.Null(Read(Filter(typeof(Booked)), unknown));
         Assert.Throws<SerializationException>(() => Read(Filter(typeof(Base)), unknown));
@@ -93,7 +94,7 @@ public sealed class EventTypeFilterTests : IDisposable
         Assert.Equal(new Derived(), Read(filter, Replace(Future(123), "I123", "Imen")));
         Assert.Throws<SerializationException>(() => Read(filter, Replace(Future(123), "I123", "Ibug")));
 
-        byte[] Future(int amount) => Replace(RecordOf(new Booked(amount)), "Views.Booked", "Views.Future");
+        byte[] Future(int amount) => Replace(RecordOf(new Booked(amount)), ".Booked", ".Future");
 
         static object Mend(UnreadableEvent unreadable) =>
             unreadable.Bytes.Span.IndexOf("Imen"u8) >= 0 ? new Derived()
@@ -117,7 +118,7 @@ public sealed class EventTypeFilterTests : IDisposable
         Assert.Throws<SerializationException>(() => Read(filter, Replace(Former(123), "I123", "Ixyz")));
         Assert.Equal(new Reserved(1), Read(filter, Former(1)));
 
-        byte[] Former(int amount) => Replace(RecordOf(new Booked(amount)), "Views.Booked", "Views.Former");
+        byte[] Former(int amount) => Replace(RecordOf(new Booked(amount)), ".Booked", ".Former");
     }
 
     public void Dispose() => _system.Dispose();

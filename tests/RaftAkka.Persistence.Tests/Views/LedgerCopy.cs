@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using RaftAkka.Persistence.Tests.Plugins;
+using RaftAkka.JournalTesting;
 using RaftAkka.Testing;
 using RaftAkka.Views;
 

@@ -2,7 +2,7 @@ using Microsoft.Data.Sqlite;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Views.Files;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Views;
 

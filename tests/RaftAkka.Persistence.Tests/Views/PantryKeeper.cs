@@ -4,6 +4,7 @@ using Dapper;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
+using RaftAkka.JournalTesting;
 using RaftAkka.Views;
 
 namespace RaftAkka.Persistence.Tests.Views;

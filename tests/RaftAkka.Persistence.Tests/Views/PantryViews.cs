@@ -1,5 +1,5 @@
 using Akka.Persistence.Journal;
-using RaftAkka.Persistence.Tests.Plugins;
+using RaftAkka.JournalTesting;
 using RaftAkka.Testing.Disks;
 using RaftAkka.TestKit;
 using RaftAkka.Views;
@@ -16,7 +16,7 @@ public sealed class PantryViews : IAsyncLifetime, IDisposable
         $$"""
         {{DiaryApplication.At(_folder["journal"])}}
         event-adapters.money = "{{typeof(MoneyTagger).AssemblyQualifiedName}}"
-        event-adapter-bindings { "{{typeof(Booked).FullName}}, RaftAkka.Persistence.Tests" = money }
+        event-adapter-bindings { "{{typeof(Booked).AssemblyQualifiedName}}" = money }
         """);
 
     internal DiaryApplication Application { get; }

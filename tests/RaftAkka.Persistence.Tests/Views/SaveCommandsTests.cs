@@ -3,6 +3,7 @@ using System.Data.Common;
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Views;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Views.Files;

@@ -7,6 +7,7 @@ using System.Text.Json.Serialization;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Metadata.Builders;
 using Newtonsoft.Json.Converters;
+using RaftAkka.JournalTesting;
 using RaftAkka.Views.Models;
 using JsonSerializerSettings = Newtonsoft.Json.JsonSerializerSettings;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence.Query;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Headers;
 using RaftAkka.TestKit;
 using RaftAkka.Views;

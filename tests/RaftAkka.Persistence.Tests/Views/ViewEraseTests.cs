@@ -2,7 +2,7 @@ using Akka.Persistence.Query;
 using Microsoft.EntityFrameworkCore;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Views;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Views;
 

@@ -3,11 +3,11 @@ using Akka.Persistence.Journal;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using RaftAkka.Client;
-using RaftAkka.Persistence.Tests.Plugins;
+using RaftAkka.JournalTesting;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Up;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Views;
 

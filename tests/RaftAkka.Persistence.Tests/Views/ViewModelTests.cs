@@ -7,6 +7,7 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata.Builders;
 using Microsoft.EntityFrameworkCore.ValueGeneration;
+using RaftAkka.JournalTesting;
 using RaftAkka.Views.Models;
 
 namespace RaftAkka.Persistence.Tests.Views;

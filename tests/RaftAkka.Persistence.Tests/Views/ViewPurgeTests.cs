@@ -1,12 +1,12 @@
 using System.Text;
 using Microsoft.EntityFrameworkCore;
+using RaftAkka.JournalTesting;
 using RaftAkka.Operations;
 using RaftAkka.Persistence.Calls;
-using RaftAkka.Persistence.Tests.Tool;
 using RaftAkka.Persistence.Views;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Views;
 

@@ -2,10 +2,11 @@ using System.Data.Common;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using RaftAkka.JournalTesting;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Views.Files;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Views;
 

@@ -5,16 +5,15 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Client;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
-using RaftAkka.Persistence.Tests.Plugins;
-using RaftAkka.Persistence.Tests.Tool;
 using RaftAkka.Settings;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.TestKit;
 using RaftAkka.Tool.Up;
 using RaftAkka.Views;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Views;
 

@@ -4,11 +4,12 @@ using Akka.Event;
 using Akka.Persistence.Query;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using RaftAkka.JournalTesting;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Views;
 using RaftAkka.Views.Checking;
 using RaftAkka.Views.Following;
-using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Views;
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Persistence.Query;
 using Microsoft.EntityFrameworkCore;
+using RaftAkka.JournalTesting;
 using RaftAkka.Testing;
 using RaftAkka.Views;
 

@@ -2,8 +2,8 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Pattern;
 using Akka.Persistence;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
-using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Persistence.Tests.Writes;

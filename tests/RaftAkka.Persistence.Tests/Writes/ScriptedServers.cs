@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using RaftAkka.Client;
-using RaftAkka.Persistence.Tests.Machine;
+using RaftAkka.JournalTesting;
 using RaftAkka.Protocol;
 
 namespace RaftAkka.Persistence.Tests.Writes;

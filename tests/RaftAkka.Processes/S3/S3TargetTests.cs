@@ -1,6 +1,5 @@
 using RaftAkka.S3;
 using RaftAkka.Targets;
-using RaftAkka.Tests.Targets;
 
 namespace RaftAkka.Processes.S3;
 

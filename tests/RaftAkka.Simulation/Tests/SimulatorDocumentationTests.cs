@@ -1,4 +1,3 @@
-using RaftAkka.Repository.Tests;
 using RaftAkka.Simulation.Breaks;
 using RaftAkka.Simulation.Cli;
 using RaftAkka.Testing.Judging;

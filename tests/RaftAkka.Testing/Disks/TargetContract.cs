@@ -1,6 +1,7 @@
 using RaftAkka.Targets;
+using Xunit;
 
-namespace RaftAkka.Tests.Targets;
+namespace RaftAkka.Testing.Disks;
 
 /// <summary>What every kind of backup target promises.</summary>
 public abstract class TargetContract

@@ -4,9 +4,8 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
-using RaftAkka.Tool.Up;
 
-namespace RaftAkka.Coordination.Tests.Nodes;
+namespace RaftAkka.Testing.Network;
 
 /// <summary>A port behind a proxy. A process listens on the private port, and announces the public one.</summary>
 internal sealed record ProxiedPort(string Host, int Public, int Private)
@@ -20,7 +19,7 @@ internal sealed record ProxiedPort(string Host, int Public, int Private)
 /// Partitions real TCP connections without privileges. Each host has its own loopback address, which a proxy reads from Akka's handshake.
 /// Across a cut, connections stay open and silent until it heals.
 /// </summary>
-internal sealed partial class ProxyNetwork : IDisposable
+internal sealed partial class ProxyNetwork(Func<int> findFreePort) : IDisposable
 {
     /// <summary>The host of all Raft clients without a server. They announce a random name, and no address.</summary>
     public const string ClientHost = "127.0.0.1";
@@ -36,7 +35,7 @@ internal sealed partial class ProxyNetwork : IDisposable
         var listener = new TcpListener(IPAddress.Parse(host), 0);
         listener.Start();
         _stop.Token.Register(listener.Dispose);
-        var port = new ProxiedPort(host, ((IPEndPoint)listener.LocalEndpoint).Port, FreePorts.Find(1)[0]);
+        var port = new ProxiedPort(host, ((IPEndPoint)listener.LocalEndpoint).Port, findFreePort());
         _ = AcceptAsync(listener, port, _stop.Token);
         return port;
     }

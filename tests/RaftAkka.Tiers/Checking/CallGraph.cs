@@ -15,7 +15,10 @@ internal static class CallGraph
 
     // The libraries of fixtures, and the samples that tests start.
     private static readonly string[] SharedWithTests =
-        ["RaftAkka.Tiers", "RaftAkka.Testing", "RaftAkka.Campaigns", "Actors", "Shop"];
+    [
+        "RaftAkka.Tiers", "RaftAkka.Testing", "RaftAkka.JournalTesting", "RaftAkka.Campaigns", "Actors",
+        "Shop",
+    ];
 
     private static readonly ConcurrentDictionary<Assembly, bool> TestCode = new();
     private static readonly ConcurrentDictionary<MethodBase, MethodBase[]> Callees = new();

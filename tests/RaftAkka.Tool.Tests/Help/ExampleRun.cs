@@ -7,7 +7,7 @@ using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Cluster;
 using RaftAkka.Tool.Shell;
 using RaftAkka.Tool.Up;
-using static RaftAkka.Repository.Tests.Repository;
+using static RaftAkka.Testing.Checkout;
 
 namespace RaftAkka.Tool.Tests.Help;
 

@@ -9,7 +9,7 @@ using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Output;
 using RaftAkka.Tool.Shell;
 using RaftAkka.Tool.Verbs;
-using static RaftAkka.Repository.Tests.Repository;
+using static RaftAkka.Testing.Checkout;
 
 namespace RaftAkka.Tool.Tests.Released;
 

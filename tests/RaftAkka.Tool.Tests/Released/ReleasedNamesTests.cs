@@ -8,7 +8,7 @@ using RaftAkka.Tool.Live;
 using RaftAkka.Tool.Tests.Live;
 using RaftAkka.Tool.Up;
 
-using static RaftAkka.Repository.Tests.Repository;
+using static RaftAkka.Testing.Checkout;
 
 namespace RaftAkka.Tool.Tests.Released;
 

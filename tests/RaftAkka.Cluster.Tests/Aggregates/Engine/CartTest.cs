@@ -5,9 +5,9 @@ using RaftAkka.Cluster.Aggregates.Calling;
 using RaftAkka.Cluster.Aggregates.Deciding;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Tests.Formation;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Headers;
 using RaftAkka.Persistence.Reminders;
-using RaftAkka.Persistence.Tests.Machine;
 using RaftAkka.TestKit.Engine;
 using RaftAkka.Typed;
 

@@ -1,3 +1,4 @@
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Erasing;
@@ -5,7 +6,6 @@ using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Snapshots;
-using RaftAkka.Persistence.Tests.Machine;
 using RaftAkka.Protocol;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Engine;

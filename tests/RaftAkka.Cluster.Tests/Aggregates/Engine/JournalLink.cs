@@ -1,7 +1,7 @@
 using RaftAkka.Client;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Formats;
-using RaftAkka.Persistence.Tests.Machine;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Cluster.Aggregates;
-using RaftAkka.Persistence.Tests.Tool;
+using RaftAkka.JournalTesting;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Up;
 using Wallets;

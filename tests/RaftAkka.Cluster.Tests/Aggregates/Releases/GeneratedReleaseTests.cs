@@ -2,8 +2,8 @@ using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Calling;
 using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Erasing;
-using RaftAkka.Persistence.Tests.Machine;
 using RaftAkka.Telemetry;
 using RaftAkka.TestKit.Engine;
 

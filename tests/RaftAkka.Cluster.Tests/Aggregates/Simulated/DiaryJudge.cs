@@ -1,13 +1,13 @@
 using System.Collections.Immutable;
 using System.Text;
 using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.State;
-using RaftAkka.Persistence.Tests.Machine;
 using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Simulated;

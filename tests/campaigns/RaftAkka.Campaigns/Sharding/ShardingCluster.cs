@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
-using RaftAkka.Coordination.Tests.Nodes;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Harness;
+using RaftAkka.Testing.Network;
+using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Campaigns.Sharding;
 
@@ -11,7 +12,7 @@ internal sealed class ShardingCluster : IDisposable
 {
     public static readonly int[] All = [0, 1, 2];
 
-    private readonly ProxyNetwork _network = new();
+    private readonly ProxyNetwork _network = new(() => FreePorts.Find(1)[0]);
     private readonly ProxiedPort[] _akkaPorts, _raftPorts;
     private readonly NodeGroup _nodes = new();
     private readonly ConcurrentDictionary<int, bool> _seeAll = [];

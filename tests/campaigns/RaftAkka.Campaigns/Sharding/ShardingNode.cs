@@ -8,8 +8,8 @@ using Akka.Remote.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using RaftAkka.Coordination.Tests.Nodes;
 using RaftAkka.Persistence;
+using RaftAkka.Testing.Network;
 
 namespace RaftAkka.Campaigns.Sharding;
 
