@@ -91,7 +91,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
     private Failed? FindOverload(string id, object input) =>
         calls.Budget.IsFull ? Refuse() : _full.FindRefusal(id, input.GetType());
 
-    private async ValueTask<TAnswer> AskAsync<TAnswer>(
+    private async ValueTask<CallResult<TAnswer>> AskAsync<TAnswer>(
         InputKind kind, string id, object input, string? key, ActivityContext trace, CancellationToken token)
     {
         var timeout = Type.Options.CallTimeout;
@@ -105,7 +105,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
             // After a timeout or a cancellation, the attempt below ends at once, and words the failure.
             await ((Task)query.Ended.WaitAsync(timeout, services.Scheduler.Clock, token))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (TakeOutcome(query, id, input) is { } local) return AnswerOf<TAnswer>(local, failures);
+            if (TakeOutcome(query, id, input) is { } local) return ResultOf<TAnswer>(local, failures);
         }
 
         var firstId = calls.NextId();
@@ -128,11 +128,11 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
 
             // A command that surely is not stored can begin again with a later expiry.
             if (outcome is not KeyExpired || call.MayCount)
-                return AnswerOf<TAnswer>(outcome, call, failures, token);
+                return ResultOf<TAnswer>(outcome, call, failures, token);
         }
     }
 
-    private async ValueTask<TAnswer> AskAtAsync<TAnswer>(
+    private async ValueTask<CallResult<TAnswer>> AskAtAsync<TAnswer>(
         string id, long version, object input, ActivityContext trace, CancellationToken token)
     {
         var failures = new CallFailures(Type, InputKind.Query, id, input, hasKey: false);
@@ -140,7 +140,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         var query = new EarlierQuery(services, id, version, new LocalQuery(body, trace, services));
         var outcome = await RunAsync(query, token).ConfigureAwait(false);
         if (token.IsCancellationRequested) throw failures.OfCancellation(mayCount: false, token);
-        return AnswerOf<TAnswer>(outcome, failures);
+        return ResultOf<TAnswer>(outcome, failures);
     }
 
     private (TypedBytes Body, byte[] Fingerprint) Encode(
@@ -278,24 +278,25 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         return TooManyCalls;
     }
 
-    private TAnswer AnswerOf<TAnswer>(
+    private CallResult<TAnswer> ResultOf<TAnswer>(
         Outcome? outcome, OpenCall call, CallFailures failures, CancellationToken token)
     {
-        if (typeof(TAnswer) == typeof(NoAnswer) && outcome is Answered or AnswerExpired) return default!;
+        if (typeof(TAnswer) == typeof(NoAnswer) && outcome is Answered or AnswerExpired) return default;
         if (outcome is null && token.IsCancellationRequested)
             throw failures.OfCancellation(call.MayCount, token);
         return outcome is Answered
-            ? AnswerOf<TAnswer>(outcome, failures)
-            : throw failures.Of(outcome, call, calls.IsClosed);
+            ? ResultOf<TAnswer>(outcome, failures)
+            : CallResult<TAnswer>.Of(failures.Of(outcome, call, calls.IsClosed));
     }
 
-    private TAnswer AnswerOf<TAnswer>(Outcome outcome, CallFailures failures)
+    private CallResult<TAnswer> ResultOf<TAnswer>(Outcome outcome, CallFailures failures)
     {
-        if (outcome is Failed failed) throw failures.Of(failed.Failure, failed.Reason);
+        if (outcome is Failed failed)
+            return CallResult<TAnswer>.Of(failures.Of(failed.Failure, failed.Reason));
 
         try
         {
-            return ((Answered)outcome).Answer.ToAnswer<TAnswer>(Values.Serializer);
+            return new(((Answered)outcome).Answer.ToAnswer<TAnswer>(Values.Serializer));
         }
         catch (SerializationException e)
         {

@@ -14,20 +14,22 @@ internal sealed class CallMeter(EngineServices services)
     /// <param name="input">Its type names the span.</param>
     /// <param name="call">Gets the context of the span, to pass it on.</param>
     public async Task<TAnswer> MeasureAsync<TAnswer>(
-        InputKind kind, object input, Func<ActivityContext, ValueTask<TAnswer>> call)
+        InputKind kind, object input, Func<ActivityContext, ValueTask<CallResult<TAnswer>>> call)
     {
         var (start, span) = (services.Scheduler.Now, StartSpan(kind, input));
+        CallResult<TAnswer> result;
         try
         {
-            var answer = await call(Spans.ContextOf(span)).ConfigureAwait(false);
-            Record(kind, thrown: null, start, span);
-            return answer;
+            result = await call(Spans.ContextOf(span)).ConfigureAwait(false);
         }
         catch (Exception e)
         {
             Record(kind, e, start, span);
             throw;
         }
+
+        Record(kind, result.Failure, start, span);
+        return result.Failure is null ? result.Answer : throw result.Failure;
     }
 
     /// <summary>Records a call that was refused before it began.</summary>
