@@ -1,4 +1,5 @@
-using Microsoft.Extensions.DependencyInjection;
+using System.Text;
+using Microsoft.Extensions.Hosting.Internal;
 using RaftAkka.Cluster.Aggregates;
 
 namespace RaftAkka.Repository.Tests;
@@ -13,13 +14,34 @@ public sealed class TemplateErrorsTests
     public async Task Only_what_may_pass_asks_for_a_retry(
         AggregateFailure failure, bool isTransient, int status)
     {
-        await using var services = new ServiceCollection().AddLogging().BuildServiceProvider();
-        var http = new DefaultHttpContext { RequestServices = services };
-
-        await Shop.HttpErrors.AnswerErrorsAsync(
-            http, _ => throw new AggregateCallException(failure, "No.") { IsTransient = isTransient });
+        var http = await AnswerAsync(new(failure, "No.") { IsTransient = isTransient }, "Production");
 
         Assert.Equal(
             (status, status == 503), (http.Response.StatusCode, http.Response.Headers.RetryAfter == "1"));
+    }
+
+    [Theory]
+    [InlineData(AggregateFailure.Faulted, "Production", false)]
+    [InlineData(AggregateFailure.Unavailable, "Production", false)]
+    [InlineData(AggregateFailure.Invalid, "Production", true)]
+    [InlineData(AggregateFailure.Faulted, "Development", true)]
+    public async Task The_public_gets_no_reason_of_a_failure_in_the_server(
+        AggregateFailure failure, string environment, bool hasReason)
+    {
+        var http = await AnswerAsync(new(failure, "ann@example.com"), environment);
+
+        var body = Encoding.UTF8.GetString(((MemoryStream)http.Response.Body).ToArray());
+        Assert.Equal(hasReason, body.Contains("ann@example.com", StringComparison.Ordinal));
+    }
+
+    private static async Task<HttpContext> AnswerAsync(AggregateCallException failure, string environment)
+    {
+        await using var services = new ServiceCollection().AddLogging()
+            .AddSingleton<IHostEnvironment>(new HostingEnvironment { EnvironmentName = environment })
+            .BuildServiceProvider();
+        var http = new DefaultHttpContext { RequestServices = services };
+        http.Response.Body = new MemoryStream();
+        await Shop.HttpErrors.AnswerErrorsAsync(http, _ => throw failure);
+        return http;
     }
 }

@@ -13,7 +13,6 @@ public static class HttpErrors
         if (!holds) throw new BadHttpRequestException(reason, status);
     }
 
-    // The reasons quote exceptions. For public callers, replace those of the statuses above 409.
     public static async Task AnswerErrorsAsync(HttpContext http, RequestDelegate next)
     {
         try
@@ -22,7 +21,10 @@ public static class HttpErrors
         }
         catch (Exception e) when (StatusOf(e) is { } status && !http.Response.HasStarted)
         {
-            var reason = e.InnerException is JsonException json ? json.Message : e.Message;
+            // The reasons of these statuses can quote exceptions, and other customers' data.
+            var isSecret = status >= 500
+                && !http.RequestServices.GetRequiredService<IHostEnvironment>().IsDevelopment();
+            var reason = isSecret ? null : e.InnerException is JsonException json ? json.Message : e.Message;
             if (status == 503) http.Response.Headers.RetryAfter = "1";   // Seconds.
             await Results.Problem(reason, statusCode: status).ExecuteAsync(http);
         }
