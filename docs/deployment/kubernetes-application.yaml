@@ -162,6 +162,8 @@ spec:
           labelSelector:
             matchLabels:
               app: shop
+            matchExpressions:   # Only the servers count.
+              - { key: apps.kubernetes.io/pod-index, operator: In, values: ["0", "1", "2"] }
       containers:
         - name: shop
           image: shop:1.0.0
