@@ -44,13 +44,12 @@ internal sealed class ReleaseCheck(ActorSystem system, HeaderGate gate)
             var members = Members;
             if (members is [] || (--ticksLeft > 0 && members.SequenceEqual(checkedMembers))) continue;
 
-            try
+            // A new member stays unchecked after a failure, so the end of an outage finds it at once.
+            if (await TryCheckAsync(members).ConfigureAwait(false) is { } failure)
             {
-                await CheckAsync(members).ConfigureAwait(false);
-            }
-            catch (Exception e)
-            {
-                gate.OnCheckFailed(Outcome.ReasonOf(e));
+                gate.OnCheckFailed(failure);
+                ticksLeft = 10;
+                continue;
             }
 
             (checkedMembers, ticksLeft) = (members, gate.Obstacle is null ? 50 : 10);
@@ -59,22 +58,36 @@ internal sealed class ReleaseCheck(ActorSystem system, HeaderGate gate)
         while (await timer.WaitForNextTickAsync().ConfigureAwait(false) && !_cluster.IsTerminated);
     }
 
-    private async Task CheckAsync(List<UniqueAddress> members)
+    /// <returns>Why the check has no result; null if the gate has got one.</returns>
+    private async Task<string?> TryCheckAsync(List<UniqueAddress> members)
     {
-        if (!gate.AreHeadersInUse && await HasHeadersAsync().ConfigureAwait(false)) gate.OnHeadersInUse();
+        try
+        {
+            if (!gate.AreHeadersInUse && await HasHeadersAsync().ConfigureAwait(false)) gate.OnHeadersInUse();
 
+            var instances = await AskInstancesAsync(members).ConfigureAwait(false);
+            var servers = gate.AreHeadersInUse ? [] : await AskServersAsync().ConfigureAwait(false);
+            if (servers is [] && !gate.AreHeadersInUse)
+                return "No server of the journal has told its status.";
+
+            gate.OnChecked([.. servers, .. instances]);
+            return null;
+        }
+        catch (Exception e)
+        {
+            return Outcome.ReasonOf(e);
+        }
+    }
+
+    private async Task<PeerRelease[]> AskInstancesAsync(List<UniqueAddress> members)
+    {
         // A member keeps its release until it restarts, and is then another member.
         _newer.IntersectWith(members);
         var asked = members.Except(_newer).ToList();
         var areNew = await Task.WhenAll(asked.Select(one => HasAsync(one, InterestActor.Name)))
             .ConfigureAwait(false);
         _newer.UnionWith(asked.Where((_, at) => areNew[at] is true));
-        var instances = await Task.WhenAll(asked.Zip(areNew, ReleaseOfAsync)).ConfigureAwait(false);
-
-        if (gate.AreHeadersInUse) gate.OnChecked(instances);
-        else if (await AskServersAsync().ConfigureAwait(false) is [_, ..] servers)
-            gate.OnChecked([.. servers, .. instances]);
-        else gate.OnCheckFailed("No server of the journal has told its status.");
+        return await Task.WhenAll(asked.Zip(areNew, ReleaseOfAsync)).ConfigureAwait(false);
     }
 
     private async Task<bool> HasHeadersAsync()
