@@ -1,7 +1,7 @@
 # Three instances of the application Shop, as 'dotnet new raftakka' makes it. Push its image, and name that below:
 #   dotnet publish app -t:PublishContainer -p:ContainerRegistry=REGISTRY -p:ContainerRepository=shop -p:ContainerImageTag=1.0.0
 # Before you apply this file, create the secret, which turns on TLS between the instances:
-#   raftakka secret | kubectl create secret generic shop-secret --from-file=secret=/dev/stdin
+#   raftakka-journal secret | kubectl create secret generic shop-secret --from-file=secret=/dev/stdin
 # The private port is only on each pod's loopback: kubectl port-forward shop-0 5100
 
 apiVersion: v1
