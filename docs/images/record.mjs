@@ -15,7 +15,7 @@ import { fileURLToPath } from 'node:url';
 import { startChromium } from '../../tests/campaigns/operations/chromium.mjs';
 
 const beside = name => fileURLToPath(new URL(name, import.meta.url));
-const [shellWidth, pageWidth, height] = [400, 440, 490];
+const [shellWidth, pageWidth, height] = [400, 440, 620];
 const work = mkdtempSync(join(tmpdir(), 'recording-'));
 const command = process.argv.length > 2 ? process.argv.slice(2) : [beside('../../up.sh')];
 
