@@ -14,7 +14,7 @@ public sealed class DurableLogTests() : TimerlessTestKit(Config)
             akka.actor.guardian-supervisor-strategy = "Akka.Actor.StoppingSupervisorStrategy"
             akka.loglevel = WARNING
             """)
-        .WithFallback(ConfigurationFactory.FromResource<DurableLog>("RaftAkka.reference.conf"));
+        .WithFallback(ConfigurationFactory.FromResource<RaftNode>("RaftAkka.reference.conf"));
 
     private readonly MemoryDisk _disk = new();
 
