@@ -8,7 +8,7 @@ namespace RaftAkka.Dispatch;
 /// The work that servers, clients and views give to .NET's thread pool. While an application's thread blocks
 /// for their answer, the pool's queue may be full of calls that will block too, and the answer would come
 /// behind them all. So for that time, relief threads also take this work, and the first thread runs an item.
-/// They can do the same during a <see cref="PoolBacklog"/>. At all other times, only the pool runs it.
+/// They can do the same during an <see cref="IPoolBacklog"/>. At all other times, only the pool runs it.
 /// </summary>
 /// <param name="queue">Queues an item on the pool, perhaps for the calling thread.</param>
 internal sealed class PoolWork(Action<IThreadPoolWorkItem, bool> queue) : IThreadPoolWorkItem
@@ -21,7 +21,7 @@ internal sealed class PoolWork(Action<IThreadPoolWorkItem, bool> queue) : IThrea
     private readonly LinkedList<Waiting> _waiting = [];
     private int _blocked;
     private int _tickets;
-    private PoolBacklog? _backlog;
+    private IPoolBacklog? _backlog;
 
     public static PoolWork Shared { get; } =
         new(static (work, preferLocal) => ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal));
@@ -32,7 +32,7 @@ internal sealed class PoolWork(Action<IThreadPoolWorkItem, bool> queue) : IThrea
     private bool NeedsRelief => _blocked > 0 || _backlog is { Exists: true };
 
     /// <summary>From now on, heartbeats and commits do not wait behind a flood of requests.</summary>
-    public void RelieveDuring(PoolBacklog backlog)
+    public void RelieveDuring(IPoolBacklog backlog)
     {
         lock (_lock) _backlog ??= backlog;
     }

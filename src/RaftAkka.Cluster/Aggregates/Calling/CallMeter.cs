@@ -53,7 +53,7 @@ internal sealed class CallMeter(EngineServices services)
 
         // A caller with a thread of its own does not flood the pool.
         if (failure == AggregateFailure.Overloaded && Thread.CurrentThread.IsThreadPoolThread)
-            services.Scheduler.Floods?.OnRefusal();
+            services.Instance.Floods?.OnRefusal();
         var outcome = thrown is CallCanceledException ? "canceled" : AggregateMetrics.NameOf(failure);
         services.Metrics.OnCall(kind, outcome, services.Scheduler.Now - start);
         if (span is null) return;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using RaftAkka.Cluster.Aggregates.Overload;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Persistence.Decisions;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Cluster.Aggregates.Overload;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Persistence.Calls;

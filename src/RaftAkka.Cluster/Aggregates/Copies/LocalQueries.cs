@@ -1,4 +1,5 @@
 using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Cluster.Aggregates.Overload;
 using RaftAkka.Cluster.Aggregates.Requests;
 
 namespace RaftAkka.Cluster.Aggregates.Copies;
@@ -80,10 +81,10 @@ internal sealed class LocalQueries(EngineServices services, CopyTable table, Rea
         refusal = null;
         var loop = _busy.GetValueOrDefault(id);
         if (loop is { TakesQueries: false }) return false;
-        if (loop?.Count >= RequestQueue.WaitingMax)
+        if (loop?.Count >= QueueLimits.WaitingMax)
         {
             refusal = services.RefuseAsOverload(
-                $"{RequestQueue.WaitingMax} requests wait at the {services.Type.Describe(id)}.");
+                $"{QueueLimits.WaitingMax} requests wait at the {services.Type.Describe(id)}.");
             return false;
         }
 

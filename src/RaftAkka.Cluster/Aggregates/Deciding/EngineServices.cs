@@ -2,6 +2,7 @@ using Akka.Configuration;
 using Akka.Event;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Aggregates.Diagnosis;
+using RaftAkka.Cluster.Aggregates.Overload;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Cluster.Aggregates.Values;
@@ -20,6 +21,9 @@ internal sealed record InstanceServices(
     public RequestBudget Waiting { get; } = new(RequestBudget.WaitingMax);
 
     public RequestBudget Followers { get; } = new(RequestBudget.FollowersMax);
+
+    /// <summary>Null without real threads.</summary>
+    public FloodControl? Floods { get; init; }
 
     public DoubtfulEvents DoubtfulEvents { get; } = new(Log);
 

@@ -1,4 +1,5 @@
 using RaftAkka.Cluster.Aggregates.Diagnosis;
+using RaftAkka.Cluster.Aggregates.Overload;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Telemetry;
@@ -11,11 +12,6 @@ namespace RaftAkka.Cluster.Aggregates.Deciding;
 /// </summary>
 internal sealed class RequestQueue(string id, EngineServices services)
 {
-    public const int WaitingMax = 1_000;
-
-    /// <summary>Each command whose handler awaits needs a write of its own, so fewer may wait.</summary>
-    public const int AwaitingMax = 100;
-
     private static readonly Postponed TooLate = new("It has waited at its aggregate past its caller's time.");
 
     private readonly List<WaitingRequest> _all = new(1);
@@ -120,10 +116,10 @@ internal sealed class RequestQueue(string id, EngineServices services)
 
     private string? FindOwnLimit(WaitingRequest added, bool joins)
     {
-        if (_callers >= WaitingMax) return $"{WaitingMax} requests";
+        if (_callers >= QueueLimits.WaitingMax) return $"{QueueLimits.WaitingMax} requests";
 
-        return !joins && added.IsAsync && _all.Count(one => one.IsAsync) >= AwaitingMax
-            ? $"{AwaitingMax} commands with asynchronous handlers"
+        return !joins && added.IsAsync && _all.Count(one => one.IsAsync) >= QueueLimits.AwaitingMax
+            ? $"{QueueLimits.AwaitingMax} commands with asynchronous handlers"
             : null;
     }
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using RaftAkka.Cluster.Aggregates.Diagnosis;
+using RaftAkka.Cluster.Aggregates.Overload;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Persistence.Decisions;

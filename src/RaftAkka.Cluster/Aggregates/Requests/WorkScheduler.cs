@@ -8,12 +8,6 @@ namespace RaftAkka.Cluster.Aggregates.Requests;
 /// <param name="random">Makes the ids of calls, and generated keys.</param>
 internal sealed class WorkScheduler(TimeProvider clock, Action<Action> post, Random random)
 {
-    public static readonly WorkScheduler OfThreadPool =
-        new(TimeProvider.System, FloodControl.Shared.Post, Random.Shared) { Floods = FloodControl.Shared };
-
-    /// <summary>Null without real threads.</summary>
-    public FloodControl? Floods { get; private init; }
-
     public TimeProvider Clock => clock;
 
     public Random Random => random;

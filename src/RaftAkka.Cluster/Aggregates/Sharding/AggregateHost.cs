@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging;
 using RaftAkka.Cluster.Aggregates.Calling;
 using RaftAkka.Cluster.Aggregates.Copies;
 using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Cluster.Aggregates.Overload;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Cluster.Aggregates.Values;
@@ -45,7 +46,7 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         var headers = services.GetService<HeaderRegistration>()?.Start(system, services);
         var (stages, closed) = (new StartStages(system), new ClosedConnections(system));
         var akkaRegions = StartRegions(system, stages, closed);
-        var heap = new HeapWatch(() => WorkScheduler.OfThreadPool.Post(DropIdleAggregates));
+        var heap = new HeapWatch(() => FloodControl.Scheduler.Post(DropIdleAggregates));
         var instance = ServicesOf(system, heap, headers);
         var types = instance.Types.Values.ToList();
         types.ForEach(instance.Values.RequireTypesOf);
@@ -65,7 +66,8 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
             type => type.Class,
             type => new AggregateRegion(network, akkaRegions[type.Name], new(type, instance), calls));
         StartCopies(system, instance.Scheduler, regions.Values);
-        PoolWork.Shared.RelieveDuring(new(TimeProvider.System, () => ThreadPool.CompletedWorkItemCount));
+        PoolWork.Shared.RelieveDuring(
+            new PoolBacklog(TimeProvider.System, () => ThreadPool.CompletedWorkItemCount));
         _regions.SetResult(regions);
         stages.OnLoaded(services.GetService<IHostApplicationLifetime>());
         _ = TickAsync([.. regions.Values], calls, heap, instance.Loads);
@@ -149,7 +151,7 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
     private InstanceServices ServicesOf(ExtendedActorSystem system, HeapWatch heap, HeaderSource? headers)
     {
         var (reminders, shutdown) = (RaftReminders.Get(system), CoordinatedShutdown.Get(system));
-        var (plugin, scheduler) = (reminders.Settings.Journal, WorkScheduler.OfThreadPool);
+        var (plugin, scheduler) = (reminders.Settings.Journal, FloodControl.Scheduler);
         var connection = JournalConnection.Of(system, plugin);
         var section = system.Settings.Config.GetConfig(plugin);
         var events = new EventCodec(
@@ -159,6 +161,7 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
             system.Name, connection.Client, new InputValues(system), events, scheduler,
             Logging.GetLogger(system, typeof(Aggregate)))
         {
+            Floods = FloodControl.Shared,
             Loads = new LoadLimiter(scheduler, LoadLimiter.LoadsMaxFor(HeapWatch.Limit), heap.Check),
             Types = added.ToDictionary(
                 one => one.Class, one => new AggregateType(one.Class, one.Name, one.Options, services)),

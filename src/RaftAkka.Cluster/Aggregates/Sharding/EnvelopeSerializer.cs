@@ -2,6 +2,7 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
 using RaftAkka.Cluster.Aggregates.Diagnosis;
+using RaftAkka.Cluster.Aggregates.Overload;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Persistence.Decisions;
@@ -27,7 +28,7 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
 
     public override int Identifier => Id;
 
-    private static TimeSpan Now => WorkScheduler.OfThreadPool.Now;
+    private static TimeSpan Now => FloodControl.Scheduler.Now;
 
     public override string Manifest(object o) => o switch
     {

@@ -1,4 +1,5 @@
 using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Cluster.Aggregates.Overload;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Sharding;
 using RaftAkka.Cluster.Aggregates.Values;
@@ -71,7 +72,7 @@ public sealed class EnvelopeBytesTests
         Assert.Equal("Q", _serializer.Manifest(new ShardProbe(7)));
         Assert.Equal(new ShardProbe(7), _serializer.FromBinary(bytes, "Q"));
         Assert.Equal(("7", 7, InputKind.Query), (shard, request.CallId, request.Kind));
-        Assert.True(request is { Body: not null } && request.Deadline <= WorkScheduler.OfThreadPool.Now);
+        Assert.True(request is { Body: not null } && request.Deadline <= FloodControl.Scheduler.Now);
     }
 
     [Theory]

@@ -1,5 +1,6 @@
 using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Cluster.Aggregates.Overload;
 using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Telemetry;
@@ -131,7 +132,7 @@ public sealed class CopyLimitTests : CopyTest
     {
         AddEach("a");
         Lags = true;
-        var reads = Enumerable.Range(0, RequestQueue.WaitingMax)
+        var reads = Enumerable.Range(0, QueueLimits.WaitingMax)
             .Select(_ => AskHere(new GetItems())).ToList();
 
         Fails(AskHere(new GetItems()), AggregateFailure.Overloaded, "1000 requests wait at the cart \"ann\"");

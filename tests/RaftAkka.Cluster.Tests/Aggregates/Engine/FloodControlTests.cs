@@ -1,4 +1,4 @@
-using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Overload;
 using RaftAkka.Dispatch;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Engine;

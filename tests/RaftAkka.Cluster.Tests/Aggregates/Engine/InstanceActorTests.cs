@@ -1,6 +1,6 @@
 using Akka.Actor;
 using RaftAkka.Cluster.Aggregates.Calling;
-using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Overload;
 using RaftAkka.Cluster.Aggregates.Sharding;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Engine;
@@ -11,7 +11,7 @@ public sealed class InstanceActorTests() : TimerlessTestKit("akka.loglevel = OFF
     [Fact]
     public async Task A_restart_keeps_the_calls_open_and_a_stop_closes_them()
     {
-        var calls = new CallTable(WorkScheduler.OfThreadPool);
+        var calls = new CallTable(FloodControl.Scheduler);
         var shards = new Dictionary<string, int> { ["cart"] = 30 };
         var instance = ((ExtendedActorSystem)Sys).SystemActorOf(
             Props.Create<InstanceActor>(calls, shards), InstanceActor.Name);

@@ -1,5 +1,6 @@
 using RaftAkka.Client;
 using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Cluster.Aggregates.Overload;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Events;

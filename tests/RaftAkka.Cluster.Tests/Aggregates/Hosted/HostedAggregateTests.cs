@@ -6,7 +6,7 @@ using Akka.Persistence.Query;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Cluster.Aggregates;
-using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Overload;
 using RaftAkka.Cluster.Aggregates.Sharding;
 using RaftAkka.Cluster.Entities;
 using RaftAkka.Cluster.Reminders;

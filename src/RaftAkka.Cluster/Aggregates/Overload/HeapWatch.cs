@@ -1,4 +1,4 @@
-namespace RaftAkka.Cluster.Aggregates.Sharding;
+namespace RaftAkka.Cluster.Aggregates.Overload;
 
 /// <summary>Tells whether memory is short, and when to drop idle aggregates for that. Thread-safe.</summary>
 /// <param name="dropIdle">Drops the older half of the idle aggregates. It must return at once.</param>

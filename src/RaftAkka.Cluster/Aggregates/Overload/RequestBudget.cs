@@ -1,4 +1,4 @@
-namespace RaftAkka.Cluster.Aggregates.Requests;
+namespace RaftAkka.Cluster.Aggregates.Overload;
 
 /// <summary>Limits the requests that wait at one instance, for all aggregates. Thread-safe.</summary>
 internal sealed class RequestBudget(int countMax)

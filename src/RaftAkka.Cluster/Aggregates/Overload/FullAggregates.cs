@@ -1,7 +1,7 @@
 using Akka.Util;
 using RaftAkka.Cluster.Aggregates.Requests;
 
-namespace RaftAkka.Cluster.Aggregates.Calling;
+namespace RaftAkka.Cluster.Aggregates.Overload;
 
 /// <summary>
 /// Refuses calls at their caller while their aggregate refuses others as overload. Otherwise the instance of

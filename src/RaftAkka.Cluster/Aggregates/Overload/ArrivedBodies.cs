@@ -1,6 +1,6 @@
 using RaftAkka.Cluster.Aggregates.Requests;
 
-namespace RaftAkka.Cluster.Aggregates.Sharding;
+namespace RaftAkka.Cluster.Aggregates.Overload;
 
 /// <summary>
 /// Limits the bytes that other instances leave in this one's buffers. While a shard waits for its lease, Akka

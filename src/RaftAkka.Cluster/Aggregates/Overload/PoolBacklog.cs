@@ -1,7 +1,6 @@
-// It measures the queue of real threads, which the simulator does not have.
-#pragma warning disable RS0030
+using RaftAkka.Dispatch;
 
-namespace RaftAkka.Dispatch;
+namespace RaftAkka.Cluster.Aggregates.Overload;
 
 /// <summary>
 /// Tells whether .NET's pool works, but has a long queue, as in a flood of requests. A pool that completes
@@ -9,7 +8,7 @@ namespace RaftAkka.Dispatch;
 /// </summary>
 /// <param name="clock">The monotonic time.</param>
 /// <param name="completed">Counts the work items that the pool has completed.</param>
-internal sealed class PoolBacklog(TimeProvider clock, Func<long> completed)
+internal sealed class PoolBacklog(TimeProvider clock, Func<long> completed) : IPoolBacklog
 {
     /// <summary>A heartbeat and its answer can wait this long several times, and cause no election.</summary>
     public static readonly TimeSpan WaitMax = TimeSpan.FromMilliseconds(40);
@@ -25,7 +24,6 @@ internal sealed class PoolBacklog(TimeProvider clock, Func<long> completed)
 
     public bool Exists => Now < _end;
 
-    /// <summary>Call it for an item that is still in the pool's queue, or leaves it now.</summary>
     public void OnWait(TimeSpan since)
     {
         // The count visits each thread of the pool, so it is not read for each item.

@@ -1,6 +1,7 @@
+using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Dispatch;
 
-namespace RaftAkka.Cluster.Aggregates.Requests;
+namespace RaftAkka.Cluster.Aggregates.Overload;
 
 /// <summary>
 /// Keeps accepted calls going while a process refuses a flood of others. An aggregate and the journal's
@@ -39,6 +40,9 @@ internal sealed class FloodControl(PoolWork ahead, Action pause, Action restThre
     public static FloodControl Shared { get; } = new(
         new PoolWork(static (work, preferLocal) => ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal)),
         static () => Thread.Sleep(250), SpareThreads.Rest, SpareThreads.Wake);
+
+    /// <summary>Runs the work of aggregates on .NET's pool, and ahead of a flood.</summary>
+    public static WorkScheduler Scheduler { get; } = new(TimeProvider.System, Shared.Post, Random.Shared);
 
     public void OnRefusal()
     {
