@@ -6,7 +6,6 @@ using RaftAkka.KeyValue;
 using RaftAkka.Targets;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
-using RaftAkka.Tool;
 using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Cluster.Tests.Guarantees;
@@ -33,15 +32,11 @@ public sealed partial class MissingJournalTests : IDisposable
             refusal = refused.Log.First(IsRefusal);
         }
 
-        var raftakka = new JournalTool
-        {
-            Program = (console, _) => new CommandLine(console, new(null!, null!, null!, null!)),
-        };
-        await raftakka.LinesAsync(CommandIn(refusal, "raftakka"));
+        await new JournalTool().LinesAsync(CommandIn(refusal, "restore"));
         Assert.Contains("turn backup.restore off", refusal);
         await using var node = await StartAsync("new", restore: null);
         await new JournalTool().LinesAsync(
-            [.. CommandIn(refusal, "raftakka-journal"), "--timeout", PatientApplication.ToolTimeout]);
+            [.. CommandIn(refusal, "init"), "--timeout", PatientApplication.ToolTimeout]);
 
         Assert.NotNull(await StoreOf(node).GetAsync("good"));
         Assert.Null(await StoreOf(node).GetAsync("bad"));
@@ -54,9 +49,11 @@ public sealed partial class MissingJournalTests : IDisposable
     private static KeyValueClient StoreOf(HostedNode node) => new(RaftCluster.Get(node.System).StoreClient);
 
     // The arguments, as a shell splits them.
-    private static string[] CommandIn(string text, string program) =>
+    private static string[] CommandIn(string text, string verb) =>
     [
-        .. Word().Matches(text.Split($"'{program} ")[1].Split('\'')[0]).Select(word => word.Value.Trim('"')),
+        verb,
+        .. Word().Matches(text.Split($"'raftakka-journal {verb} ")[1].Split('\'')[0])
+            .Select(word => word.Value.Trim('"')),
     ];
 
     [GeneratedRegex("\"[^\"]*\"|[^ ]+")]
