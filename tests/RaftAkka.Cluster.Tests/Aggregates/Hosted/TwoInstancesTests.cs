@@ -52,8 +52,8 @@ public sealed class TwoInstancesTests : IDisposable
         meters.RecordObservableInstruments();
         string[] metrics =
         [
-            "call.duration studio seminar command done", "live studio seminar", "loads studio seminar",
-            "messages studio seminar done", "wait.duration studio seminar command",
+            "call.duration studio seminar command done", "count studio seminar", "live studio seminar",
+            "loads studio seminar", "messages studio seminar done", "wait.duration studio seminar command",
             "wait.duration studio seminar message",
         ];
         Assert.Equal(metrics, _measured.Distinct().Order(StringComparer.Ordinal));
