@@ -14,7 +14,7 @@ internal sealed record HeaderRegistration(Func<IServiceProvider, EventHeaders> R
     {
         var gate = new HeaderGate(Logging.GetLogger(system, typeof(Aggregate)));
         NodeRuntime.Of(system).Health.Add(() => gate.Problem is { } problem ? [problem] : []);
-        _ = new ReleaseCheck(system, gate).RunAsync();
+        _ = new ReleaseCheck(new PeerReleases(system), gate).RunAsync(Akka.Cluster.Cluster.Get(system));
         return new HeaderSource(() => Read(services), () => gate.Obstacle);
     }
 }

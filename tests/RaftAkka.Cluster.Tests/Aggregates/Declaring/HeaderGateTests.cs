@@ -78,7 +78,7 @@ public sealed class HeaderGateTests
     [InlineData("", false), InlineData("0.7.0", false), InlineData("0.8.0-rc.1", true)]
     [InlineData("0.8.0", true), InlineData("0.10.0", true), InlineData("1.0.0", true)]
     public void A_server_reads_headers_from_0_8_0_on(string version, bool reads) =>
-        Assert.Equal(reads, ReleaseCheck.ReadsHeaders(version));
+        Assert.Equal(reads, PeerReleases.ReadsHeaders(version));
 
     private ProblemSeverity? After(params bool?[] peers)
     {
