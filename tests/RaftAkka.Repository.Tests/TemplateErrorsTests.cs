@@ -12,7 +12,7 @@ public sealed class TemplateErrorsTests
     [InlineData(AggregateFailure.Faulted, false, 500), InlineData(AggregateFailure.Faulted, true, 503)]
     [InlineData(AggregateFailure.KeyReused, false, 422), InlineData(AggregateFailure.Unavailable, false, 503)]
     [InlineData(AggregateFailure.EventsDeleted, false, 410)]
-    [InlineData(AggregateFailure.HistoryReplaced, false, 410)]
+    [InlineData(AggregateFailure.HistoryReplaced, false, 503)]
     public async Task Only_what_may_pass_asks_for_a_retry(
         AggregateFailure failure, bool isTransient, int status)
     {

@@ -37,8 +37,7 @@ public static class HttpErrors
         AggregateCallException { Failure: AggregateFailure.Invalid } => 400,
         AggregateCallException { Code: "not-found" } => 404,
         AggregateCallException { Failure: AggregateFailure.Refused } => 409,
-        AggregateCallException { Failure: AggregateFailure.EventsDeleted or AggregateFailure.HistoryReplaced }
-            => 410,
+        AggregateCallException { Failure: AggregateFailure.EventsDeleted } => 410,
         AggregateCallException { Failure: AggregateFailure.KeyReused } => 422,
         AggregateCallException { Failure: AggregateFailure.Faulted } or NotPermittedException => 500,
 
