@@ -7,6 +7,8 @@ namespace RaftAkka.Repository.Tests;
 /// <summary>The statuses that the template gives to the failures of aggregates.</summary>
 public sealed class TemplateErrorsTests
 {
+    private readonly List<string> _log = [];
+
     [Theory]
     [InlineData(AggregateFailure.Invalid, false, 400), InlineData(AggregateFailure.Invalid, true, 503)]
     [InlineData(AggregateFailure.Faulted, false, 500), InlineData(AggregateFailure.Faulted, true, 503)]
@@ -36,14 +38,45 @@ public sealed class TemplateErrorsTests
         Assert.Equal(hasReason, body.Contains("ann@example.com", StringComparison.Ordinal));
     }
 
-    private static async Task<HttpContext> AnswerAsync(AggregateCallException failure, string environment)
+    [Theory]
+    [InlineData(AggregateFailure.Unavailable, 1), InlineData(AggregateFailure.Overloaded, 0)]
+    public async Task The_log_gets_a_hidden_reason_except_in_an_overload(AggregateFailure failure, int lines)
     {
-        await using var services = new ServiceCollection().AddLogging()
+        await AnswerAsync(new(failure, "The disk is full."), "Production");
+
+        Assert.Equal(lines, _log.Count(line => line.EndsWith("The disk is full.", StringComparison.Ordinal)));
+    }
+
+    private async Task<HttpContext> AnswerAsync(AggregateCallException failure, string environment)
+    {
+        await using var services = new ServiceCollection()
+            .AddLogging(logging => logging.AddProvider(new WarningRecorder(_log)))
             .AddSingleton<IHostEnvironment>(new HostingEnvironment { EnvironmentName = environment })
             .BuildServiceProvider();
         var http = new DefaultHttpContext { RequestServices = services };
         http.Response.Body = new MemoryStream();
         await Shop.HttpErrors.AnswerErrorsAsync(http, _ => throw failure);
         return http;
+    }
+
+    private sealed class WarningRecorder(List<string> lines) : ILoggerProvider, ILogger
+    {
+        public ILogger CreateLogger(string categoryName) => this;
+
+        public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => logLevel == LogLevel.Warning;
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception,
+            Func<TState, Exception?, string> formatter)
+        {
+            if (IsEnabled(logLevel)) lines.Add(formatter(state, exception));
+        }
+
+        public void Dispose()
+        {
+            // It holds nothing to release.
+        }
     }
 }

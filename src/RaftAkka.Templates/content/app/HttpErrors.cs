@@ -21,9 +21,14 @@ public static class HttpErrors
         }
         catch (Exception e) when (StatusOf(e) is { } status && !http.Response.HasStarted)
         {
-            // The reasons of these statuses can quote exceptions, and other customers' data.
+            // The reasons of these statuses can quote exceptions, and other customers' data. So only the
+            // log gets them, except in an overload, of which RaftAkka warns itself.
             var isSecret = status >= 500
                 && !http.RequestServices.GetRequiredService<IHostEnvironment>().IsDevelopment();
+            if (isSecret && e is not AggregateCallException { Failure: AggregateFailure.Overloaded })
+                http.RequestServices.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(HttpErrors))
+                    .LogWarning("Answered with status {Status}: {Reason}", status, e.Message);
+
             var reason = isSecret ? null : e.InnerException is JsonException json ? json.Message : e.Message;
             if (status == 503) http.Response.Headers.RetryAfter = "1";   // Seconds.
             await Results.Problem(reason, statusCode: status).ExecuteAsync(http);
