@@ -162,7 +162,7 @@ spec:
           labelSelector:
             matchLabels:
               app: shop
-            matchExpressions:   # Only the servers count.
+            matchExpressions:   # Only the servers count. Extend the list when you add servers.
               - { key: apps.kubernetes.io/pod-index, operator: In, values: ["0", "1", "2"] }
       containers:
         - name: shop
