@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Hosting.Internal;
+using Microsoft.Extensions.Logging;
 using RaftAkka.Cluster.Aggregates;
 
 namespace RaftAkka.Repository.Tests;

@@ -1,5 +1,4 @@
 using RaftAkka.Dispatch;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Tests.Dispatch;
 
