@@ -9,7 +9,7 @@ using RaftAkka.Persistence.Decisions;
 
 namespace RaftAkka.Cluster.Aggregates.Sharding;
 
-/// <summary>The questions that a <see cref="ReleaseCheck"/> asks. One caller at a time.</summary>
+/// <summary>The questions that a <see cref="ReleaseCheck"/> asks, each one at a time.</summary>
 internal interface IPeerReleases
 {
     Task<IReadOnlyList<PeerRelease>> AskInstancesAsync(IReadOnlyList<UniqueAddress> members);

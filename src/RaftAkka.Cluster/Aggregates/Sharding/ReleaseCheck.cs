@@ -12,12 +12,14 @@ internal sealed class ReleaseCheck(IPeerReleases peers, HeaderGate gate)
     /// <summary>The pause after a check that has failed, or has left the gate closed.</summary>
     public const int RetryTicks = 10;
 
-    private const int RepeatTicks = 50;
+    /// <summary>The pause after any other check, unless a member joins or leaves.</summary>
+    public const int RepeatTicks = 50;
 
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan TickAfterFirstUse = TimeSpan.FromSeconds(2);
 
     private IReadOnlyList<UniqueAddress> _asked = [];
+    private Task<bool>? _hasHeaders;
     private int _ticksLeft;
 
     public async Task RunAsync(Akka.Cluster.Cluster cluster)
@@ -34,24 +36,43 @@ internal sealed class ReleaseCheck(IPeerReleases peers, HeaderGate gate)
 
     public async Task OnTickAsync(IReadOnlyList<UniqueAddress> members)
     {
-        // Before its join, an instance knows no others. Afterwards, each new member is asked at once.
-        if (members is [] || (--_ticksLeft > 0 && members.SequenceEqual(_asked))) return;
+        // Before its join, an instance knows no others.
+        if (members is []) return;
 
-        var failure = await TryCheckAsync(members).ConfigureAwait(false);
+        if (_hasHeaders is null)
+        {
+            if (--_ticksLeft > 0 && members.SequenceEqual(_asked)) return;
+
+            // The journal gets a tick to answer. If it has headers, an older instance then closes no gate.
+            _hasHeaders = gate.AreHeadersInUse ? Task.FromResult(true) : peers.HasHeadersAsync();
+            if (!_hasHeaders.IsCompleted) return;
+        }
+
+        var hasEnded = _hasHeaders.IsCompleted;
+        var failure = await TryCheckAsync(members, hasEnded ? _hasHeaders : null).ConfigureAwait(false);
         if (failure is not null) gate.OnCheckFailed(failure);
+        if (!hasEnded) return;
 
-        _asked = members;
+        (_asked, _hasHeaders) = (members, null);
         _ticksLeft = gate.AreHeadersInUse ? 0
             : failure is null && gate.Obstacle is null ? RepeatTicks
             : RetryTicks;
     }
 
-    /// <returns>Why the check has no result; null if the gate has got one.</returns>
-    private async Task<string?> TryCheckAsync(IReadOnlyList<UniqueAddress> members)
+    /// <param name="members">The instances to ask.</param>
+    /// <param name="hasHeaders">The journal's answer or its failure; null while the question is open.</param>
+    /// <returns>Why the check has failed; null if it has not.</returns>
+    private async Task<string?> TryCheckAsync(IReadOnlyList<UniqueAddress> members, Task<bool>? hasHeaders)
     {
         try
         {
-            if (!gate.AreHeadersInUse) await LookForFirstUseAsync(members).ConfigureAwait(false);
+            // If an older instance joins during an outage of the journal, the gate must close before the
+            // outage ends. The instances answer without the journal, but they alone cannot open the gate.
+            if (hasHeaders is not { IsCompletedSuccessfully: true } && gate.Obstacle is null)
+                gate.OnChecked(await peers.AskInstancesAsync(members).ConfigureAwait(false));
+            if (hasHeaders is null) return null;
+
+            if (await hasHeaders.ConfigureAwait(false) && !gate.AreHeadersInUse) gate.OnHeadersInUse();
 
             var instances = await peers.AskInstancesAsync(members).ConfigureAwait(false);
             var servers = gate.AreHeadersInUse ? [] : await peers.AskServersAsync().ConfigureAwait(false);
@@ -65,15 +86,5 @@ internal sealed class ReleaseCheck(IPeerReleases peers, HeaderGate gate)
         {
             return Outcome.ReasonOf(e);
         }
-    }
-
-    private async Task LookForFirstUseAsync(IReadOnlyList<UniqueAddress> members)
-    {
-        // If an older instance joins during an outage of the journal, the gate must close before the outage
-        // ends. The instances answer without the journal, so they are asked first.
-        if (gate.Obstacle is null)
-            gate.OnChecked(await peers.AskInstancesAsync(members).ConfigureAwait(false));
-
-        if (await peers.HasHeadersAsync().ConfigureAwait(false)) gate.OnHeadersInUse();
     }
 }

@@ -17,19 +17,24 @@ public sealed class ReleaseCheckTests
 
     public ReleaseCheckTests() => _check = new(_peers, _gate);
 
-    [Fact]
-    public async Task An_older_instance_that_joins_during_an_outage_closes_the_gate_before_its_end()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(ReleaseCheck.RepeatTicks + 1)]
+    public async Task An_older_instance_that_joins_during_an_outage_closes_the_gate_before_its_end(
+        int ticksBeforeJoin)
     {
         await _check.OnTickAsync([Newer]);
-        Assert.Null(_gate.Obstacle);
         var outage = new TaskCompletionSource<bool>();
         _peers.HasHeaders = outage.Task;
+        for (var tick = 0; tick < ticksBeforeJoin; tick++) await _check.OnTickAsync([Newer]);
+        Assert.Null(_gate.Obstacle);
 
-        var tick = _check.OnTickAsync([Newer, Older]);
+        await _check.OnTickAsync([Newer, Older]);
+        await _check.OnTickAsync([Newer, Older]);
 
         Assert.Equal(ProblemSeverity.NotReady, _gate.Problem?.Severity);
         outage.SetException(new TimeoutException());
-        await tick;
+        await _check.OnTickAsync([Newer, Older]);
         Assert.Equal(ProblemSeverity.NotReady, _gate.Problem?.Severity);
     }
 
@@ -37,8 +42,12 @@ public sealed class ReleaseCheckTests
     public async Task An_older_instance_that_joins_after_the_first_use_elsewhere_leaves_the_gate_open()
     {
         await _check.OnTickAsync([Newer]);
-        _peers.HasHeaders = Task.FromResult(true);
+        var answer = new TaskCompletionSource<bool>();
+        _peers.HasHeaders = answer.Task;
 
+        await _check.OnTickAsync([Newer, Older]);
+        Assert.Null(_gate.Problem);
+        answer.SetResult(true);
         await _check.OnTickAsync([Newer, Older]);
 
         Assert.Equal(ProblemSeverity.Degraded, _gate.Problem?.Severity);
