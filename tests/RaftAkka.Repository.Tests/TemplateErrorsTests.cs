@@ -1,6 +1,5 @@
 using System.Text;
 using Microsoft.Extensions.Hosting.Internal;
-using Microsoft.Extensions.Logging;
 using RaftAkka.Cluster.Aggregates;
 
 namespace RaftAkka.Repository.Tests;
