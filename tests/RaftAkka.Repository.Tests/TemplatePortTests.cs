@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using RaftAkka.Tool.Up;
 using Shop;
 
