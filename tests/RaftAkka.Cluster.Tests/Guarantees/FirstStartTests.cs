@@ -21,7 +21,7 @@ public sealed class FirstStartTests : IDisposable
 
     [Theory]
     [InlineData(true, "the application then bootstraps it", LogLevel.InfoLevel)]
-    [InlineData(false, "run 'raftakka init'", LogLevel.WarningLevel)]
+    [InlineData(false, "run 'raftakka-journal init'", LogLevel.WarningLevel)]
     public async Task A_server_that_waits_for_the_others_only_warns_and_advises_init_if_that_is_needed(
         bool autoInitialize, string expected, LogLevel level)
     {
