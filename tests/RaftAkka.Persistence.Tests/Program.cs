@@ -13,7 +13,9 @@ switch (args)
         Console.WriteLine(ViewModelTests.FingerprintOfAllFeatures());
         return 0;
     case ["burst"]:
-        return BlockedThreadsTests.RunBurst();
+        return BlockedThreadsTests.RunBurst(gap: TimeSpan.Zero);
+    case ["staggered"]:
+        return BlockedThreadsTests.RunBurst(gap: TimeSpan.FromMilliseconds(100));
     case ["few"]:
         return BlockedThreadsTests.RunFew();
     case ["relay"]:

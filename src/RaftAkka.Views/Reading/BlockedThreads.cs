@@ -126,6 +126,9 @@ internal static class BlockedThreads
 
             // The next one that is slow must already count this thread as free.
             Waiters.Remove(waiter);
+
+            // Without a slow one, the next query would take this thread, and all would be blocked again.
+            if (Slow == 0 && Waiters is [var oldest, ..]) oldest.IsSlow = true;
             throw new LastThreadException(Waiters.Count, limit.Cause);
         }
     }

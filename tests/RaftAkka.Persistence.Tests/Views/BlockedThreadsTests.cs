@@ -41,13 +41,15 @@ public sealed class BlockedThreadsTests : IDisposable
     }
 
     /// <summary>A child process. The answer needs the pool, and is in its queue behind all queries.</summary>
-    public static int RunBurst()
+    /// <param name="gap">The time between the first queries, so that they turn slow one by one.</param>
+    public static int RunBurst(TimeSpan gap)
     {
         var answer = new TaskCompletionSource<int>();
-        var queries = Enumerable.Range(0, Queries).Select(_ => Task.Run(() =>
+        var queries = Enumerable.Range(0, Queries).Select(number => Task.Run(() =>
         {
             try
             {
+                if (number < Threads && gap > TimeSpan.Zero) Thread.Sleep(number * gap);
                 return BlockedThreads.Wait(answer.Task, Patience.Limit);
             }
             catch (LastThreadException)
@@ -92,6 +94,10 @@ public sealed class BlockedThreadsTests : IDisposable
     [InlineData(FixedMinimum), InlineData(FixedMaximum)]
     public async Task Slow_queries_leave_a_thread_to_the_rest_of_the_process(string limit) =>
         Assert.Equal("some", await RunChildAsync(limit, "burst"));
+
+    [Fact]
+    public async Task Queries_that_turn_slow_one_by_one_leave_a_thread_too() =>
+        Assert.Equal("some", await RunChildAsync(FixedMaximum, "staggered"));
 
     [Fact]
     public async Task A_fixed_minimum_refuses_no_query_while_the_pool_keeps_up_by_itself() =>
