@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -45,7 +46,9 @@ public static class RaftPageEndpoints
         if (port is { } own) ServerPorts.WarnIfMissing(services, own);
 
         var page = new ApplicationPage(services);
-        var group = endpoints.MapGroup(path);
+
+        // An output cache ignores Cache-Control, and would repeat an answer to those whom the page refuses.
+        var group = endpoints.MapGroup(path).WithMetadata(new OutputCacheAttribute { NoStore = true });
         Map("/", SendIndexAsync);
         Map("/page/{file}", context => SendFileAsync(context, $"/page/{context.GetRouteValue("file")}"));
         Map("/events", page.SendEventsAsync);
@@ -53,9 +56,12 @@ public static class RaftPageEndpoints
         Map("/aggregate/{list}", page.SendLookupAsync);
         return group;
 
-        void Map(string pattern, RequestDelegate answer) => group.MapMethods(
-            pattern, Reading,
-            context => access.Refuse(context) is { } refusal ? refusal.SendAsync(context) : answer(context));
+        void Map(string pattern, RequestDelegate answer) => group.MapMethods(pattern, Reading, context =>
+        {
+            // A cache that precedes the routing has not seen the attribute.
+            context.Features.Get<IOutputCacheFeature>()?.Context.AllowCacheStorage = false;
+            return access.Refuse(context) is { } refusal ? refusal.SendAsync(context) : answer(context);
+        });
     }
 
     // The page's links are relative, so its address must end with a slash. A proxy may have changed the rest.

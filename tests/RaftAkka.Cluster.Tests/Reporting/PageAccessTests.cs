@@ -209,6 +209,25 @@ public sealed class PageAccessTests : IAsyncLifetime, IDisposable
         Assert.Contains("no authorization policy", await ExpectAsync(403, Public, ""));
     }
 
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public async Task An_output_cache_does_not_pass_the_page_to_the_public_port(bool precedesRouting)
+    {
+        await StartAsync(
+            app =>
+            {
+                app.UseOutputCache();
+                if (precedesRouting) app.UseRouting();
+                app.MapRaftPage(port: Private);
+            },
+            Production);
+        var host = ("Host", $"127.0.0.1:{Private}");
+
+        await ExpectAsync(200, Private, "", host);
+
+        await ExpectAsync(404, Public, "", host);
+    }
+
     [Fact]
     public async Task The_page_only_reads_and_has_only_its_own_files()
     {
@@ -237,6 +256,7 @@ public sealed class PageAccessTests : IAsyncLifetime, IDisposable
         builder.WebHost.UseKestrelCore().UseUrls([.. _ports.Select(port => $"http://127.0.0.1:{port}")]);
         builder.Services.AddRouting().AddAuthentication().AddCookie();
         builder.Services.AddAuthorizationBuilder().AddPolicy("operators", who => who.RequireRole("operator"));
+        builder.Services.AddOutputCache(cache => cache.AddBasePolicy(it => it.Expire(TimeSpan.FromDays(1))));
         _application = builder.Build();
 
         // Tests have only loopback, so headers stand for other addresses, and for a login.
