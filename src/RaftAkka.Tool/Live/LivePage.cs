@@ -20,6 +20,7 @@ internal sealed class LivePage(params IReadOnlyList<LiveFeed> feeds)
         ["/page/page.js"] = ("page.js", "text/javascript; charset=utf-8"),
         ["/page/picture.js"] = ("picture.js", "text/javascript; charset=utf-8"),
         ["/page/table.js"] = ("table.js", "text/javascript; charset=utf-8"),
+        ["/page/ask.js"] = ("ask.js", "text/javascript; charset=utf-8"),
         ["/page/chart.js"] = ("chart.js", "text/javascript; charset=utf-8"),
         ["/page/findings.js"] = ("findings.js", "text/javascript; charset=utf-8"),
         ["/page/lookup.js"] = ("lookup.js", "text/javascript; charset=utf-8"),

@@ -87,6 +87,7 @@ public sealed partial class LivePageTests : IDisposable
     [InlineData("page.js")]
     [InlineData("picture.js")]
     [InlineData("table.js")]
+    [InlineData("ask.js")]
     [InlineData("chart.js")]
     [InlineData("findings.js")]
     [InlineData("overview.js")]

@@ -107,6 +107,12 @@ try {
   await expect('user: <img src=x onerror=alert(1)></script>', '"Order": "<img src=x');
   await look('application-markup');
 
+  // An expired login redirects each request.
+  await tab.evaluate("{ const real = fetch; fetch = (_, options) => real(location.pathname.slice(0, -1), options); }");
+  await lookUp('order', '1042');
+  await expect('If you need to sign in again, reload the page. What you see may be outdated.');
+  assert.match((await textsOf('#lookup-state p'))[0], /sign in again/);
+
   // The tool has no login.
   await openPageOf(journalTool, 'page', '--seed', seed);
   await expect("The projection 'sales' is failing", "for 'customer' ", 'journal (group raft)');

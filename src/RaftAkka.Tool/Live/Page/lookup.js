@@ -1,3 +1,4 @@
+import { ask } from './ask.js';
 import { create, setText } from './text.js';
 
 const ONE_LINE_MAX = 160;
@@ -121,7 +122,7 @@ class List {
 // The server explains its own failures in JSON. A refusal or a proxy does not.
 async function read(address, signal) {
   try {
-    const answer = await fetch(address, { signal });
+    const answer = await ask(address, signal);
     if (answer.headers.get('Content-Type')?.startsWith('application/json')) return await answer.json();
     throw new Error(`it has answered with status ${answer.status}`);
   } catch (error) {

@@ -1,3 +1,4 @@
+import { ask } from './ask.js';
 import { Lookup } from './lookup.js';
 import { Table } from './table.js';
 import { create, duration, setText, whole } from './text.js';
@@ -67,7 +68,7 @@ export class Overview {
   async #poll() {
     let exists = true;
     try {
-      const answer = await fetch('overview', { signal: AbortSignal.timeout(TIMEOUT) });
+      const answer = await ask('overview', AbortSignal.timeout(TIMEOUT));
       if (!answer.ok) throw new Error(`it has answered with status ${answer.status}`);
 
       exists = answer.status !== 204;
