@@ -98,7 +98,7 @@ internal sealed class ProjectionVerbs(ToolConsole console)
         var all = await new ProjectionClient(() => run.Journal).ListAsync(run.Stop);
         await WriteAsync(
             run, all.Select(LineOf).ToAsyncEnumerable(),
-            "PROJECTION", "TAG", "STATE", "WORKERS", "OFFSET", "LAG (s)", "SKIPPED", "DELETED", "FAILURES");
+            "NAME", "TAG", "STATE", "WORKERS", "OFFSET", "LAG (s)", "SKIPPED", "DELETED", "FAILURES");
         return ExitCode.Done;
 
         string LineOf(ProjectionStatus status)

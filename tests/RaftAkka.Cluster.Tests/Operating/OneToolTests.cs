@@ -73,7 +73,7 @@ public sealed class OneToolTests : IAsyncLifetime, IDisposable
 
         Assert.Equal(keys, await KeysAsync("--json", "--after", "1"));
         Assert.Equal(keys, await KeysAsync("--plain-json", "keyed"));
-        Assert.EndsWith($"  key: {keys[^1]}", (await terminal.LinesAsync("events"))[^1]);
+        Assert.Equal($"key: {keys[^1]}", (await terminal.LinesAsync("events"))[^1].Split('\t')[7]);
         Assert.Equal(7, (await _shop.Tool.LinesAsync("events"))[^1].Split('\t').Length);
     }
 

@@ -26,8 +26,8 @@ public sealed class ProjectionVerbsTests
         Assert.Matches("^1\ta\t1\t0001[^\t]+\tbad\\\\n$", await LineAsync("skipped", "sales"));
         var terminal = new JournalTool("--seed", address) { IsPatient = true, IsTerminal = true };
         var table = await terminal.LinesAsync("projections", "list");
-        Assert.StartsWith("PROJECTION  TAG  STATE    WORKERS", table[0]);
-        Assert.StartsWith("sales       t    failing  1", table[1]);
+        Assert.StartsWith("NAME    TAG     STATE   WORKERS", table[0]);
+        Assert.StartsWith("sales\tt\tfailing\t1", table[1]);
         Assert.StartsWith("{", Assert.Single(await terminal.LinesAsync("projections", "list", "--json")));
         var status = await tool.LinesAsync("status");
         Assert.StartsWith("The projection 'sales' is failing. It is at offset 1 of 2", status[^1]);

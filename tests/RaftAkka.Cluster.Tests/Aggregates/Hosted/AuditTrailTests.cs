@@ -68,8 +68,8 @@ public sealed class AuditTrailTests : IDisposable
         Assert.Equal(["u-1", null], UsersIn(await Tool.LinesAsync("events", "course-yoga", "--plain-json")));
         Assert.Equal(["u-3"], UsersIn(await Tool.LinesAsync("reminders", "--json")));
         Assert.Matches(
-            "  headers: {\"user\":\"u-1\"}", (await terminal.RunAsync("events", "course-yoga")).Out);
-        Assert.Matches("  headers: {\"user\":\"u-3\"}", (await terminal.RunAsync("reminders")).Out);
+            "\theaders: {\"user\":\"u-1\"}", (await terminal.RunAsync("events", "course-yoga")).Out);
+        Assert.Matches("\theaders: {\"user\":\"u-3\"}", (await terminal.RunAsync("reminders")).Out);
         Assert.DoesNotMatch("u-1", (await Tool.RunAsync("events", "course-yoga")).Out);
         Assert.Matches("\"di\"}\n$", (await Tool.RunAsync("reminders")).Out);
     }
