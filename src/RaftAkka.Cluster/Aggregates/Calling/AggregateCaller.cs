@@ -21,10 +21,6 @@ internal abstract class NoAnswer;
 /// <param name="send">Sends an attempt at most once, and never throws.</param>
 internal sealed class AggregateCaller(EngineServices services, CallTable calls, Action<AggregateRequest> send)
 {
-    // Otherwise a full queue would make each call send its request twice, and the attempts for a frozen
-    // instance would soon fill the connection's buffer.
-    private static readonly TimeSpan QueueTimeMax = TimeSpan.FromSeconds(4);
-
     private static readonly Failed TooManyCalls = new(
         AggregateFailure.Overloaded,
         $"This instance has {RequestBudget.LimitsOf(RequestBudget.CallsMax)} open to aggregates.");
@@ -118,7 +114,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
             using var call = new OpenCall(
                 request, body is CommandWithHeaders ? SendWithHeaders : send, services.Scheduler)
             {
-                QueueTime = calls.Budget.Share * QueueTimeMax,
+                QueueTime = OverloadTimes.QueueTimeOf(calls.Budget),
             };
             var outcome = await RunAsync(call, request, body, token).ConfigureAwait(false);
             if (outcome is not null && !ReferenceEquals(outcome, TooManyCalls))

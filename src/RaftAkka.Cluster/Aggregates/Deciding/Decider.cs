@@ -1,5 +1,6 @@
 using RaftAkka.Client;
 using RaftAkka.Cluster.Aggregates.Diagnosis;
+using RaftAkka.Cluster.Aggregates.Overload;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Cluster.Reminders;
@@ -17,9 +18,6 @@ namespace RaftAkka.Cluster.Aggregates.Deciding;
 /// </summary>
 internal sealed class Decider(StateCache cache, Progress progress, EngineServices services)
 {
-    private static readonly TimeSpan ShortRound = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan LongRound = TimeSpan.FromSeconds(1);
-
     private bool _hasMetUsedKey;
 
     /// <summary>So many further rounds have one command or message each.</summary>
@@ -67,16 +65,11 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
     private static Failed OfFullDisk(Exception refusal) =>
         new(AggregateFailure.Unavailable, Outcome.ReasonOf(refusal));
 
-    // Slow handlers must not hold back the answers of those before them. But in an overload, this thread gets
-    // little of a core, and short rounds would only add writes. So a round may take half as long as its first
-    // command has waited, if that leaves time for the write. Messages must leave turns to the commands.
-    private static TimeSpan DecidingTimeOf(Work first, TimeSpan now)
-    {
-        if (first is not WaitingRequest { WaitsSince: { } since } command) return ShortRound;
-
-        var half = Math.Min((now - since).Ticks, (command.Deadline - now).Ticks) / 2;
-        return new TimeSpan(Math.Clamp(half, ShortRound.Ticks, LongRound.Ticks));
-    }
+    // A round of messages stays short, because it must leave turns to the commands.
+    private static TimeSpan DecidingTimeOf(Work first, TimeSpan now) =>
+        first is WaitingRequest { WaitsSince: { } since } command
+            ? OverloadTimes.DecidingTimeOf(waited: now - since, left: command.Deadline - now)
+            : OverloadTimes.ShortRound;
 
     // Returns null if the state was outdated.
     private async Task<CommittedState?> PrepareAsync(List<Work> works, bool looksUp, RoundOutcomes outcomes)
