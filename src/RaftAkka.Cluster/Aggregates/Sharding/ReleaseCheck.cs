@@ -32,6 +32,9 @@ internal sealed class ReleaseCheck(IPeerReleases peers, HeaderGate gate)
             if (gate.AreHeadersInUse) timer.Period = TickAfterFirstUse;
         }
         while (await timer.WaitForNextTickAsync().ConfigureAwait(false) && !cluster.IsTerminated);
+
+        // An open question fails at the stop, and .NET would report that as an unobserved exception.
+        if (_hasHeaders is Task open) await open.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     public async Task OnTickAsync(IReadOnlyList<UniqueAddress> members)
