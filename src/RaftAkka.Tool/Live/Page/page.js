@@ -47,7 +47,7 @@ function connect() {
   source.addEventListener('history', showHistory);
   source.addEventListener('picture', showPicture);
   source.addEventListener('error', () => disconnected(source.readyState === EventSource.CLOSED
-    ? 'This server refuses the page: it has too many viewers, or a proxy does not reach it. Trying again…'
+    ? 'This server refuses the page: it has too many viewers, you need to sign in again, or a proxy does not reach it. Trying again…'
     : 'This server does not answer. What you see is its last report.'));
   watch();
 }
