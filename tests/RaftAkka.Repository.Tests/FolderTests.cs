@@ -24,7 +24,7 @@ public sealed partial class FolderTests
             . Sessions Actors Typed Client Tcp Server Server.Admission Server.Handlers Server.Archiving
             Client.Connections Inbound Server.Roles Server.Healing Server.Startup Server.Leadership
             Server.StateMachine Server.Reads Server.Membership Server.State Server.Messages Machine Digests
-            Snapshots Peers Hosts Tls Access Settings Wire
+            Snapshots Peers Hosts Tls Access Wire Settings
             """,
         ["RaftAkka.KeyValue"] = "Actors Recipes Etcd . Wire Storage Data",
         ["RaftAkka.Cluster"] = """

@@ -5,7 +5,6 @@ using System.Text.RegularExpressions;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Membership;
-using RaftAkka.Wire;
 
 namespace RaftAkka.Settings;
 
@@ -15,6 +14,9 @@ namespace RaftAkka.Settings;
 /// </summary>
 internal sealed partial class ServerList(IReadOnlyList<string> entries)
 {
+    /// <summary>The maximum number of servers in a cluster, and so in one view.</summary>
+    public const int MembersMax = 64;
+
     private const string DnsPrefix = "dns:";
 
     // Leaves space for the suffix of a generation.
@@ -41,9 +43,9 @@ internal sealed partial class ServerList(IReadOnlyList<string> entries)
             .Where(one => one.Mistake is not null).ToList();
         if (wrong.Count > 0) return wrong.Select(one => $"{name}: \"{one.Entry}\" {one.Mistake}");
 
-        var all = entries.SelectMany(Expand).Take(WireLimits.MembersMax + 1).ToList();
-        return all.Count > WireLimits.MembersMax
-            ? [$"{name} has more than {WireLimits.MembersMax} servers. Clusters usually have 3 or 5."]
+        var all = entries.SelectMany(Expand).Take(MembersMax + 1).ToList();
+        return all.Count > MembersMax
+            ? [$"{name} has more than {MembersMax} servers. Clusters usually have 3 or 5."]
             : all.Count > 0 ? SettingRules.Seeds(all, name) : [];
     }
 
@@ -100,7 +102,7 @@ internal sealed partial class ServerList(IReadOnlyList<string> entries)
     private static string? MistakeOf(string entry) =>
         Range().Replace(entry, "", 1).AsSpan().ContainsAny('{', '}') || !Expand(entry).Any()
             ? "has an invalid range. Write one range from a lower to a higher number, like \"n{1..3}:4051\"."
-            : Expand(entry).Take(WireLimits.MembersMax).Select(address => AddressRules.Mistake(address)
+            : Expand(entry).Take(MembersMax).Select(address => AddressRules.Mistake(address)
                     ?? (Addresses.IsAddress(address) ? null : "has a host with characters outside ASCII."))
                 .FirstOrDefault(mistake => mistake is not null);
 

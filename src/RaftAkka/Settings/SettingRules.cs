@@ -1,7 +1,6 @@
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Targets;
-using RaftAkka.Wire;
 
 namespace RaftAkka.Settings;
 
@@ -78,8 +77,8 @@ internal static class SettingRules
 
     public static IEnumerable<string> Members(IReadOnlyList<MemberAddress> members, string name)
     {
-        if (members.Count > WireLimits.MembersMax)
-            yield return $"{name} has {members.Count} servers; the maximum is {WireLimits.MembersMax}. "
+        if (members.Count > ServerList.MembersMax)
+            yield return $"{name} has {members.Count} servers; the maximum is {ServerList.MembersMax}. "
                 + "Clusters usually have 3 or 5.";
         foreach (var member in members)
             if (AddressRules.Mistake(member.Address) is { } mistake)

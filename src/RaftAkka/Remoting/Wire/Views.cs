@@ -1,4 +1,5 @@
 using RaftAkka.Protocol.Membership;
+using RaftAkka.Settings;
 
 namespace RaftAkka.Wire;
 
@@ -28,9 +29,9 @@ internal static class Views
     {
         proto = Fields.Present(manifest, "the view", proto);
         var count = proto.Members.Count + proto.Withheld.Count;
-        if (count > WireLimits.MembersMax)
+        if (count > ServerList.MembersMax)
             throw new WireFormatException(
-                manifest, $"its view has {count} members; the maximum is {WireLimits.MembersMax}");
+                manifest, $"its view has {count} members; the maximum is {ServerList.MembersMax}");
 
         var members = new MemberAddress[proto.Members.Count];
         for (var i = 0; i < members.Length; i++)

@@ -41,9 +41,6 @@ internal static class WireLimits
     /// </summary>
     public const int CausesMax = 2048;
 
-    /// <summary>The maximum number of servers in one view.</summary>
-    public const int MembersMax = 64;
-
     /// <summary>The maximum number of removed servers in a message to a client, which take up to 16 KiB.</summary>
     public const int RemovedMax = 256;
 
