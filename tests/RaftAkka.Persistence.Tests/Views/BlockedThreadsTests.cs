@@ -41,7 +41,10 @@ public sealed class BlockedThreadsTests : IDisposable
     }
 
     /// <summary>A child process. The answer needs the pool, and is in its queue behind all queries.</summary>
-    /// <param name="gap">The time between the first queries, so that they turn slow one by one.</param>
+    /// <param name="gap">
+    /// Unless it is zero, each thread begins with a query that times out this much later than the one before.
+    /// The next queries then turn slow one by one.
+    /// </param>
     public static int RunBurst(TimeSpan gap)
     {
         var answer = new TaskCompletionSource<int>();
@@ -49,7 +52,8 @@ public sealed class BlockedThreadsTests : IDisposable
         {
             try
             {
-                if (number < Threads && gap > TimeSpan.Zero) Thread.Sleep(number * gap);
+                if (number < Threads && gap > TimeSpan.Zero)
+                    Assert.Throws<TimeoutException>(() => BlockedThreads.Wait(answer.Task, number * gap));
                 return BlockedThreads.Wait(answer.Task, Patience.Limit);
             }
             catch (LastThreadException)
