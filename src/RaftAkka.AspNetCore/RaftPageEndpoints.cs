@@ -47,7 +47,7 @@ public static class RaftPageEndpoints
 
         var page = new ApplicationPage(services);
 
-        // An output cache ignores Cache-Control, and would repeat an answer to those whom the page refuses.
+        // An output cache ignores Cache-Control, and would repeat an answer to callers that the page refuses.
         var group = endpoints.MapGroup(path).WithMetadata(new OutputCacheAttribute { NoStore = true });
         Map("/", SendIndexAsync);
         Map("/page/{file}", context => SendFileAsync(context, $"/page/{context.GetRouteValue("file")}"));
