@@ -107,11 +107,9 @@ public sealed class ErasedEntityTests(ShardingSystem node) : IClassFixture<Shard
 
         var recovery = new Gate();
         StartRegion($"slow{_id}", id => WordBook.Props(id, recovery));
-        _user.Send(_region, new ShardingEnvelope(_id, new Identify(null)));
-        var entity = _user.ExpectMsg<ActorIdentity>().Subject;
+        _user.Send(_region, new ShardingEnvelope(_id, new Read()));
+        var entity = await recovery.Reached;
         _user.Watch(entity);
-        _user.Send(entity, new Read());
-        await recovery.Reached;
 
         await EraseWithoutWaitingAsync();
         recovery.Open();

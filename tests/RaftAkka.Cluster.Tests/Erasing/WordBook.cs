@@ -15,23 +15,23 @@ internal sealed class WordBook : ReceivePersistentActor
         PersistenceId = id;
         Recover<string>(word =>
         {
-            recovery?.Pass();
+            recovery?.Pass(Self);
             _words += word;
         });
         Recover<SnapshotOffer>(offer =>
         {
-            recovery?.Pass();
+            recovery?.Pass(Self);
             _words = (string)offer.Snapshot;
         });
         Command<Save>(_ => SaveSnapshot(_words));
         Command<SaveSnapshotSuccess>(Context.System.EventStream.Publish);
         Command<Read>(_ => Sender.Tell(_words));
         Command<Write>(write => Persist(write.Word, word => Sender.Tell(_words += word)));
-        Command<Gate>(gate => gate.Pass());
-        Command<WriteAtGate>(write => Persist("old", _ => write.Gate.Pass()));
+        Command<Gate>(gate => gate.Pass(Self));
+        Command<WriteAtGate>(write => Persist("old", _ => write.Gate.Pass(Self)));
         Command<GateThenWrite>(write =>
         {
-            write.Gate.Pass();
+            write.Gate.Pass(Self);
             Persist("late", word => Sender.Tell(_words += word));
         });
         Command<Postpone>(_ => _words != "", _ => Stash.Stash());
@@ -75,17 +75,18 @@ internal sealed class WordBook : ReceivePersistentActor
     /// <summary>Blocks the entity's thread until the test opens it.</summary>
     public sealed class Gate
     {
-        private readonly TaskCompletionSource _reached =
+        private readonly TaskCompletionSource<IActorRef> _reached =
             new(TaskCreationOptions.RunContinuationsAsynchronously);
         private readonly TaskCompletionSource _opened = new();
 
-        public Task Reached => _reached.Task;
+        /// <summary>Completes with the entity that waits at the gate.</summary>
+        public Task<IActorRef> Reached => _reached.Task;
 
         public void Open() => _opened.SetResult();
 
-        public void Pass()
+        public void Pass(IActorRef entity)
         {
-            _reached.TrySetResult();
+            _reached.TrySetResult(entity);
             _opened.Task.Wait(Patience.Limit);
         }
     }
