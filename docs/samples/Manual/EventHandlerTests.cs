@@ -72,7 +72,8 @@ public sealed class EventHandlerTests : IDisposable
     }
 
     [Fact]
-    public Task The_first_view_lists_the_orders() => CheckOrderListAsync<Shop.SingleEvents.OrderRows>();
+    public Task The_first_view_lists_the_orders_until_they_are_erased() =>
+        CheckOrderListAsync<Shop.SingleEvents.OrderRows>();
 
     [Fact]
     public Task The_view_with_batches_lists_the_same() => CheckOrderListAsync<Shop.OrderRows>();
@@ -118,6 +119,11 @@ public sealed class EventHandlerTests : IDisposable
 
         Assert.Equal([30, 10], (await list.NewestAsync("open", 0, 10)).Select(row => row.Amount));
         Assert.Equal("order-books", Assert.Single(await list.NewestAsync("paid", 0, 10)).Id);
+
+        await host.EraseAsync("cups");
+        await host.Kit.RunViewAsync("orders");
+
+        Assert.Equal("order-apples", Assert.Single(await list.NewestAsync("open", 0, 10)).Id);
     }
 
     [StoredName("Viewed")]

@@ -46,6 +46,8 @@ internal sealed class SampleHost(IHost host) : IAsyncDisposable
     public Task StoreAsync(string id, object newEvent) =>
         Get<IAggregateClient<AnyOrder>>().ExecuteAsync(id, new AnyOrder.Keep(newEvent));
 
+    public Task EraseAsync(string id) => Get<IAggregateClient<AnyOrder>>().EraseAsync(id);
+
     public async ValueTask DisposeAsync()
     {
         await host.StopAsync();
