@@ -35,6 +35,15 @@ public sealed class CompletionTests
     public async Task The_journals_tool_completes_its_own_words(string line, string expected) =>
         Assert.Equal(expected, await CompleteAsync(BothTools.Journal, line.Split(' ')));
 
+    [Fact]
+    public async Task Another_shell_is_refused_with_the_names_of_the_known_ones()
+    {
+        var called = await BothTools.RunAsync([BothTools.Journal, "completion", "fish"]);
+
+        Assert.Equal(2, called.Status);
+        Assert.Contains("'fish': expected one of bash, zsh.", called.Error, StringComparison.Ordinal);
+    }
+
     // With the scripts of both tools, as in an operator's startup file.
     private static async Task<string> CompleteAsync(string program, params string[] words)
     {

@@ -14,8 +14,11 @@ internal static class CompletionVerb
 {
     public static Verb Make(ToolConsole console, RootCommand root)
     {
-        var shell = new Argument<string>("SHELL") { Description = "bash or zsh." };
-        shell.AcceptOnlyFromAmong("bash", "zsh");
+        var shell = new Argument<string>("SHELL")
+        {
+            Description = "bash or zsh.",
+            CustomParser = result => Parse.OneOf(result, ("bash", "bash"), ("zsh", "zsh")),
+        };
         var verb = new Verb(
             "completion",
             "Prints a shell script for tab completion of commands and options. Load the script in your "
