@@ -9,6 +9,7 @@ public static class Ids
 {
     public static async Task<string> OpenAsync(IAggregateClient<Wallet> wallets, string user, string key)
     {
+        ArgumentException.ThrowIfNullOrEmpty(key);   // Otherwise all requests of a user get the same id.
         var id = Hash($"{user.Length}:{user}{key}");
         await wallets.ExecuteAsync(id, new Deposit(10), key);
         return id;

@@ -28,6 +28,7 @@ public sealed class RecipeTests : IDisposable
         Assert.Equal(10, await wallets.QueryAsync(first, new GetBalance()));
         Assert.NotEqual(first, await Ids.OpenAsync(wallets, "ann", "a2"));
         Assert.NotEqual(first, await Ids.OpenAsync(wallets, "anna", "1"));
+        await Assert.ThrowsAsync<ArgumentNullException>(() => Ids.OpenAsync(wallets, "ann", null!));
     }
 
     [Theory, InlineData(true), InlineData(false)]
@@ -63,6 +64,25 @@ public sealed class RecipeTests : IDisposable
 
         Assert.Equal("taken", refusal.Code);
         Assert.Equal(new(null), await users.QueryAsync("bea", new GetProfile()));
+    }
+
+    [Fact]
+    public async Task A_users_second_address_is_refused_and_becomes_free_again()
+    {
+        await using var host = await StartAsync(AddUsers);
+        var addresses = host.Get<IAggregateClient<EmailAddress>>();
+        var users = host.Get<IAggregateClient<User>>();
+        await EmailAddress.SignUpAsync(addresses, users, "ann", "ann@example.com");
+        await EmailAddress.SignUpAsync(addresses, users, "ann", "Ann@example.com");
+
+        var refusal = await Assert.ThrowsAsync<AggregateCallException>(
+            () => EmailAddress.SignUpAsync(addresses, users, "ann", "b@example.com"));
+        await host.Kit.RunRemindersAsync();
+        await EmailAddress.SignUpAsync(addresses, users, "bea", "b@example.com");
+
+        Assert.Equal("registered", refusal.Code);
+        Assert.Equal(new("ann@example.com"), await users.QueryAsync("ann", new GetProfile()));
+        Assert.Equal(new("b@example.com"), await users.QueryAsync("bea", new GetProfile()));
     }
 
     [Fact]
