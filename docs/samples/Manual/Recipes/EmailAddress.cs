@@ -5,12 +5,13 @@ namespace Wallets;
 
 public sealed record Claim(string User, string Address) : ICommand;
 public sealed record Claimed(string User);
-public sealed record Release(string User);
+public sealed record Release(string User) : ICommand;
+public sealed record AddressDeclined(string User);
 public sealed record Released;
 public sealed record Owner(string? User);
 
 public sealed record Register(string Address) : ICommand;
-public sealed record AddressGranted(string Address);
+public sealed record AddressGranted(string Address, string From);
 public sealed record GetProfile : IQuery<Profile>;
 public sealed record Registered(string Address);
 public sealed record Profile(string? Address);
@@ -20,11 +21,12 @@ public sealed class EmailAddress : Aggregate<Owner>
 {
     public EmailAddress() : base(new Owner(User: null))
     {
-        Handle<Claim>((owner, claim) => owner.User == claim.User ? NoChanges
+        Handle<Claim>((owner, claim, context) => owner.User == claim.User ? NoChanges
             : owner.User is not null ? Refuse("taken", "This address belongs to another user.")
-            : Store(new Claimed(claim.User)).Send<User>(claim.User, new AddressGranted(claim.Address)));
-        HandleMessage<Release>((owner, release) =>
-            owner.User == release.User ? Store(new Released()) : NoChanges);
+            : Store(new Claimed(claim.User))
+                .Send<User>(claim.User, new AddressGranted(claim.Address, From: context.Id)));
+        Handle<Release>((owner, release) => Free(owner, release.User));
+        HandleMessage<AddressDeclined>((owner, declined) => Free(owner, declined.User));
     }
 
     public static string IdOf(string address) => Ids.Hash(address.Trim().ToLowerInvariant());
@@ -37,6 +39,8 @@ public sealed class EmailAddress : Aggregate<Owner>
     }
 
     protected override Owner Apply(Owner state, object stored) => new((stored as Claimed)?.User);
+
+    private Changes Free(Owner owner, string user) => owner.User == user ? Store(new Released()) : NoChanges;
 }
 
 public sealed class User : Aggregate<Profile>
@@ -47,7 +51,7 @@ public sealed class User : Aggregate<Profile>
             ? Refuse("registered", "This user already has another address.")
             : RegisterOnce(profile, register.Address));
         HandleMessage<AddressGranted>((profile, granted, context) => HasAnother(profile, granted.Address)
-            ? Send<EmailAddress>(EmailAddress.IdOf(granted.Address), new Release(context.Id))
+            ? Send<EmailAddress>(granted.From, new AddressDeclined(context.Id))
             : RegisterOnce(profile, granted.Address));
         HandleQuery<GetProfile, Profile>((profile, _) => profile);
     }

@@ -86,6 +86,19 @@ public sealed class RecipeTests : IDisposable
     }
 
     [Fact]
+    public async Task A_repeated_release_leaves_the_next_owners_claim()
+    {
+        var address = new AggregateTest<Owner>(() => new EmailAddress());
+        await address.ExecuteAsync(new Claim("ann", "a@example.com"));
+        await address.ExecuteAsync(new Release("ann"));
+        await address.ExecuteAsync(new Claim("bea", "a@example.com"));
+
+        await address.ExecuteAsync(new Release("ann"));
+
+        Assert.Equal(new("bea"), address.State);
+    }
+
+    [Fact]
     public async Task A_sign_up_that_ends_after_its_claim_still_registers_the_user()
     {
         await using var host = await StartAsync(AddUsers);
