@@ -44,6 +44,18 @@ public sealed class SeedTests
         Assert.Contains("--workload counters --break stale-read", output.ToString(), StringComparison.Ordinal);
     }
 
+    // Retention deletes the backup that a status has named, and keeps one of an older history.
+    [Fact]
+    public void A_position_that_expires_after_its_status_is_no_violation()
+    {
+        var output = new StringWriter();
+
+        var exit = SimulateCommand.Run(
+            ["--seeds", "1799153042381..1799153042381", "--workload", "backups"], output, output);
+
+        Assert.True(exit == SimulateCommand.Held, output.ToString());
+    }
+
     [Fact]
     public void An_exception_outside_of_actors_is_reported_with_its_seed()
     {

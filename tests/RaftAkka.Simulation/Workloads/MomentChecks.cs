@@ -39,6 +39,7 @@ internal sealed partial class MomentChecks(
 
     private readonly List<(LogEntry Entry, TimeSpan At)> _committed = [];
     private readonly Dictionary<BackupName, TimeSpan> _stored = [];
+    private readonly List<VerifiedName> _deleted = [];
     private readonly List<ServerStatus> _statuses = [];
     private bool _isOver;
 
@@ -79,6 +80,7 @@ internal sealed partial class MomentChecks(
     {
         if (BackupName.Parse(path) is not VerifiedName name || !target.Names.Contains(path)) return;
 
+        _deleted.Add(name);
         var (age, node) = (SimulatedClock.Epoch + Now - name.Time, world.Settings.Node);
         var left = target.Names.Count(other => other != path && BackupName.Parse(other) is VerifiedName);
         var isOld = calendar.TimesWrong > 0 || age >= node.BackupRetention - (2 * node.BackupInterval);
@@ -117,7 +119,7 @@ internal sealed partial class MomentChecks(
         {
             var position = BackupPosition.Parse(status.BackupPosition)!;
             var time = status.LastRestorable!.Value;
-            if (position.Index > ranges[0].First.Index) CheckPosition(catalogue, position, "status");
+            if (!HasExpired(position)) CheckPosition(catalogue, position, "status");
             if (calendar.TimesWrong == 0 && time >= ranges[0].From) CheckTime(catalogue, time);
         }
 
@@ -131,6 +133,16 @@ internal sealed partial class MomentChecks(
             var atWrite = dice.Pick(_committed).Entry.Time?.AddMilliseconds(dice.Between(-1, 1));
             CheckTime(catalogue, range.From <= atWrite && atWrite <= range.Until ? atWrite.Value : anywhere);
         }
+    }
+
+    // Only its own history counts. An older one can outlast it, if a wrong clock has dated that one later.
+    private bool HasExpired(BackupPosition position)
+    {
+        bool Precedes(VerifiedName name) =>
+            name.History == position.History && name.Last.Index <= position.Index;
+
+        return _deleted.Exists(Precedes)
+            && !target.Names.Select(BackupName.Parse).OfType<VerifiedName>().Any(Precedes);
     }
 
     private void CheckPosition(BackupCatalogue catalogue, BackupPosition position, string source)
