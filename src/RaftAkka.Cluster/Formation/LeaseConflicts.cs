@@ -66,12 +66,15 @@ internal sealed class LeaseConflicts(
     }
 
     // Akka names the lease after the path of the singleton's manager.
-    private static bool HasManager(ExtendedActorSystem system, string lease)
+    internal static bool HasManager(ExtendedActorSystem system, string lease)
     {
         if (lease.Split('/') is not [_, _, _, var root, .. var names]) return false;
 
         var actor = root == "user" ? ActorTree.UserGuardianOf(system) : ActorTree.SystemGuardianOf(system);
-        return names.Aggregate<string, IActorRef?>(actor, ActorTree.ChildOf) is not null;
+
+        // A parent still lists a stopped child, until it has handled that stop.
+        return names.Aggregate<string, IActorRef?>(actor, ActorTree.ChildOf) is { } manager
+            && !ActorTree.HasStopped(manager);
     }
 
     private static string Listed(IEnumerable<string> roles) =>
