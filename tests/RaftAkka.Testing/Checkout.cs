@@ -7,6 +7,9 @@ internal static class Checkout
 
     public static string Root { get; } = FindRoot();
 
+    /// <summary>Where the scripts leave their results. The site among them has a copy of every page.</summary>
+    private static string ScriptOutput { get; } = PathOf("out");
+
     /// <summary>The template's project. The projects inside it only build as a new application.</summary>
     public static string Templates { get; } = PathOf("src", "RaftAkka.Templates");
 
@@ -31,7 +34,7 @@ internal static class Checkout
         Directory.EnumerateFiles(folder)
             .Where(file => endings.Any(ending => file.EndsWith(ending, StringComparison.Ordinal)))
             .Concat(Directory.EnumerateDirectories(folder)
-                .Where(inner => !NotOurs.Contains(Path.GetFileName(inner)))
+                .Where(inner => !NotOurs.Contains(Path.GetFileName(inner)) && inner != ScriptOutput)
                 .SelectMany(inner => Files(inner, endings)))
             .Order(StringComparer.Ordinal);
 
