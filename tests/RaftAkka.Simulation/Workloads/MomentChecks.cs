@@ -135,14 +135,16 @@ internal sealed partial class MomentChecks(
         }
     }
 
-    // Only its own history counts. An older one can outlast it, if a wrong clock has dated that one later.
+    // Retention has deleted the position's backups, and has kept a later one. An older history does not
+    // count: it can outlast the position, if a wrong clock has dated it later.
     private bool HasExpired(BackupPosition position)
     {
+        var kept = target.Names.Select(BackupName.Parse).OfType<VerifiedName>().ToList();
+        return _deleted.Exists(Precedes) && !kept.Exists(Precedes)
+            && kept.Exists(name => name.History.Number >= position.History.Number);
+
         bool Precedes(VerifiedName name) =>
             name.History == position.History && name.Last.Index <= position.Index;
-
-        return _deleted.Exists(Precedes)
-            && !target.Names.Select(BackupName.Parse).OfType<VerifiedName>().Any(Precedes);
     }
 
     private void CheckPosition(BackupCatalogue catalogue, BackupPosition position, string source)
