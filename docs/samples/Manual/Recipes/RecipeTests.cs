@@ -86,6 +86,23 @@ public sealed class RecipeTests : IDisposable
     }
 
     [Fact]
+    public async Task A_declined_address_becomes_free_under_a_tenants_id()
+    {
+        await using var host = await StartAsync(AddUsers);
+        var addresses = host.Get<IAggregateClient<EmailAddress>>();
+        var users = host.Get<IAggregateClient<User>>();
+        var id = Tenants.IdOf(Guid.NewGuid(), EmailAddress.IdOf("b@example.com"));
+        await users.ExecuteAsync("ann", new Register("ann@example.com"));
+
+        await addresses.ExecuteAsync(id, new Claim("ann", "b@example.com"));
+        await host.Kit.RunRemindersAsync();
+        await addresses.ExecuteAsync(id, new Claim("bea", "b@example.com"));
+        await host.Kit.RunRemindersAsync();
+
+        Assert.Equal(new("b@example.com"), await users.QueryAsync("bea", new GetProfile()));
+    }
+
+    [Fact]
     public async Task A_repeated_release_leaves_the_next_owners_claim()
     {
         var address = new AggregateTest<Owner>(() => new EmailAddress());
