@@ -158,7 +158,7 @@ spec:
               app: raftakka
       containers:
         - name: raftakka
-          image: raftakka:0.8.0
+          image: raftakka:0.9.0
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }

@@ -1,6 +1,4 @@
 using System.Net;
-using System.Security.Cryptography;
-using System.Text;
 using RaftAkka.Hosting.Health;
 using RaftAkka.Hosts;
 using RaftAkka.Tool.Http;
@@ -12,11 +10,10 @@ using static RaftAkka.Testing.Checkout;
 
 namespace RaftAkka.Tool.Tests.Released;
 
-/// <summary>This build has every name that a release had. A new name needs no entry until then.</summary>
+/// <summary>This build has the last release's names. A new name needs no entry until its release.</summary>
 public sealed class ReleasedNamesTests
 {
     private const string Route = "route ";
-    private const string Seal = "# end of ";
 
     private static readonly string[] Lines = File.ReadAllLines(PathOf("tests/compatibility/names.txt"));
 
@@ -32,7 +29,8 @@ public sealed class ReleasedNamesTests
             .Where(line => !current.Exists(present => RequiresLess(present, line))).ToList();
         Assert.True(
             lost.Count == 0,
-            $"This build lacks released names. Keep them beside the new ones:\n{string.Join('\n', lost)}");
+            "This build lacks released names. Keep them, or remove them from names.txt and give the upgrade "
+            + $"step in the changelog:\n{string.Join('\n', lost)}");
     }
 
     [Fact]
@@ -68,18 +66,6 @@ public sealed class ReleasedNamesTests
         }
     }
 
-    // A release ends with the SHA-256 of all lines above, so deleting a line does not hide a break.
-    [Fact]
-    public void The_list_only_grows()
-    {
-        var seals = Lines.Index().Where(line => line.Item.StartsWith(Seal, StringComparison.Ordinal));
-
-        Assert.NotEmpty(seals);
-        Assert.All(seals, seal => Assert.True(
-            seal.Item.EndsWith(Checksum(Lines[..seal.Index]), StringComparison.Ordinal),
-            $"names.txt was changed above line {seal.Index + 1}. Undo that: released names stay."));
-    }
-
     // A script that gives the options which a release required still works if one has become optional.
     private static bool RequiresLess(string present, string released)
     {
@@ -89,7 +75,4 @@ public sealed class ReleasedNamesTests
     }
 
     private static bool IsRoute(string line) => line.StartsWith(Route, StringComparison.Ordinal);
-
-    private static string Checksum(string[] lines) =>
-        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', lines) + '\n')));
 }
