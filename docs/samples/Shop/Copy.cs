@@ -1,8 +1,7 @@
 using Akka.Actor;
-using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using RaftAkka.Cluster.Entities;
+using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Views;
 using Samples;
@@ -12,7 +11,7 @@ namespace Shop;
 /// <summary>One copy of the shop. It answers each line of its input, as a web server would.</summary>
 internal sealed class Copy(ActorSystem system, IServiceProvider services)
 {
-    private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(2);
+    private readonly IAggregateClient<Order> _orders = services.GetRequiredService<IAggregateClient<Order>>();
 
     public static async Task<int> RunAsync(Action<IServiceCollection> setUp)
     {
@@ -36,29 +35,29 @@ internal sealed class Copy(ActorSystem system, IServiceProvider services)
     private Task<string> AnswerAsync(string[] request) => request switch
     {
         ["place", var id, var amount, var seconds] =>
-            AskAsync(new Place(id, int.Parse(amount), TimeSpan.FromSeconds(int.Parse(seconds)))),
-        ["pay", var id] => AskAsync(new Pay(id)),
-        ["status", var id] => AskAsync(new GetState(id)),
+            ExecuteAsync(id, new Place(int.Parse(amount), TimeSpan.FromSeconds(int.Parse(seconds)))),
+        ["pay", var id] => ExecuteAsync(id, new Pay()),
+        ["status", var id] => StatusAfterAsync(() => _orders.QueryAsync(id, new GetState())),
         ["list", var status, var page] => ListAsync(status, int.Parse(page)),
         ["revenue"] => RevenueAsync(),
         _ => throw new ArgumentException($"unknown request: {string.Join(' ', request)}"),
     };
 
-    // A message to a node that has died is lost, so the sender repeats it.
-    private async Task<string> AskAsync(OrderCommand command)
+    private Task<string> ExecuteAsync(string id, ICommand<OrderState> command) =>
+        StatusAfterAsync(() => _orders.ExecuteAsync(id, command));
+
+    // The client retries for 30 seconds by itself. An order's commands are safe to repeat after that, too.
+    private static async Task<string> StatusAfterAsync(Func<Task<OrderState>> call)
     {
-        var orders = ActorRegistry.For(system).Get<Order>();
         while (true)
         {
             try
             {
-                var state = await orders.AskEntityAsync<OrderState>(command, AttemptTimeout);
-                return $"{state.Status}".ToLowerInvariant();
+                return $"{(await call()).Status}".ToLowerInvariant();
             }
-            catch (EntityException e)
-                when (e.Failure is EntityFailure.Unavailable or EntityFailure.OutcomeUnknown)
+            catch (AggregateCallException e) when (e.IsTransient)
             {
-                Console.WriteLine($"repeating {command}");
+                Console.WriteLine($"retrying: {e.Message}");
             }
         }
     }

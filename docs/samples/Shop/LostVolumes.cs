@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using Akka.Cluster.Hosting;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Cluster;
 using RaftAkka.Cluster.Projections;
+using RaftAkka.Hosting;
 using Samples;
 
 namespace Shop;
@@ -33,8 +33,9 @@ internal sealed class LostVolumes(string target)
                 options.BackupTarget = target;
                 options.BackupRestore = "latest";
             })
-            .WithShardRegion<Order>("orders", Order.Create, Order.Extractor, new ShardOptions())
+            .WithTypedValues(typeof(Order).Assembly)
             .WithProjection<Sales>("sales"));
+        services.AddAggregate<Order>(Order.Name);
     }
 
     public async Task<int> RunAsync()

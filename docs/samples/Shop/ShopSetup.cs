@@ -1,8 +1,8 @@
-using Akka.Cluster.Hosting;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Cluster;
 using RaftAkka.Cluster.Projections;
+using RaftAkka.Hosting;
 using RaftAkka.Views;
 
 namespace Shop;
@@ -14,11 +14,12 @@ public static class ShopSetup
     {
         services.AddAkka("shop", akka => akka
             .WithRaftCluster(dataDirectory, servers, address)
-            .WithShardRegion<Order>("orders", Order.Create, Order.Extractor, new ShardOptions())
+            .WithTypedValues(typeof(Order).Assembly)
             .WithProjection<Sales>("sales"));
+        services.AddAggregate<Order>(Order.Name);
         services.AddView<OrderList, OrderRows>("orders", Path.Combine(dataDirectory, "views"), view =>
         {
-            view.IdPrefixes = ["order-"];
+            view.IdPrefixes = [Order.IdPrefix];
             view.EventTypes = [typeof(Placed), typeof(Paid), typeof(Expired)];
         });
     }

@@ -1,16 +1,21 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Cluster;
-using Akka.Hosting;
+using Akka.Cluster.Sharding;
 using Akka.Persistence;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RaftAkka.Cluster.Aggregates;
 using Shop;
 
 namespace RaftAkka.Campaigns.Shopping;
 
-/// <summary>A copy of the sample's shop, with a customer that pays every second order.</summary>
-internal sealed class CampaignNode(ActorSystem system, string stopFile)
+/// <summary>
+/// A copy of the sample's shop, with a customer that pays every second order. It places each order twice:
+/// at the shop's aggregate, and at an <see cref="OrderActor"/>.
+/// </summary>
+internal sealed class CampaignNode(
+    ActorSystem system, IAggregateClient<Order> aggregates, IActorRef actors, string stopFile)
 {
     /// <summary>The fourth node is not in the list, so it is a client.</summary>
     public const string Servers = "192.0.2.{1..3}:4051";
@@ -33,22 +38,28 @@ internal sealed class CampaignNode(ActorSystem system, string stopFile)
         using var host = builder.Build();
         await host.StartAsync();
 
+        var system = host.Services.GetRequiredService<ActorSystem>();
         var node = new CampaignNode(
-            host.Services.GetRequiredService<ActorSystem>(), StopFileIn(Path.GetDirectoryName(directory)!));
+            system, host.Services.GetRequiredService<IAggregateClient<Order>>(),
+            await OrderActor.StartRegionAsync(system), StopFileIn(Path.GetDirectoryName(directory)!));
         _ = node.RunCustomerAsync();
         await host.WaitForShutdownAsync();
     }
 
     private async Task RunCustomerAsync()
     {
-        var (run, orders) = (Guid.NewGuid().ToString("N")[..8], ActorRegistry.For(system).Get<Order>());
+        var run = Guid.NewGuid().ToString("N")[..8];
         var (beats, writer) = (Task.CompletedTask, ActorRefs.Nobody as IActorRef);
         for (var number = 1; !File.Exists(stopFile); number++)
         {
             await Task.Delay(Interval);
             if (_cluster.SelfMember.Status != MemberStatus.Up) continue;
 
-            _ = OrderAsync(orders, $"{run}-{number}", number);
+            var id = $"{run}-{number}";
+            _ = OrderAsync(Order.IdPrefix + id, number, command => aggregates.ExecuteAsync(id, command));
+            _ = OrderAsync(
+                OrderActor.PersistenceIdOf(id), number,
+                command => actors.Ask<OrderState>(new ShardingEnvelope(id, command), AskTimeout));
             if (!beats.IsCompleted) continue;
 
             // A write that fails stops its actor.
@@ -67,16 +78,17 @@ internal sealed class CampaignNode(ActorSystem system, string stopFile)
         (long)Stopwatch.GetElapsedTime(0).TotalMilliseconds);
 
     // Some payments race with the deadline. A request that times out has no acknowledgement to check.
-    private static async Task OrderAsync(IActorRef orders, string id, int number)
+    private static async Task OrderAsync(
+        string persistenceId, int number, Func<ICommand<OrderState>, Task<OrderState>> execute)
     {
         var payWithin = TimeSpan.FromSeconds(1 + (number % 7));
-        await orders.Ask<OrderState>(new Place(id, number, payWithin), AskTimeout);
-        Console.WriteLine($"{Acknowledged}order-{id} placed");
+        await execute(new Place(number, payWithin));
+        Console.WriteLine($"{Acknowledged}{persistenceId} placed");
         if (number % 2 == 1) return;
 
         if (number % 6 == 0) await Task.Delay(payWithin);
-        var state = await orders.Ask<OrderState>(new Pay(id), AskTimeout);
-        Console.WriteLine($"{Acknowledged}order-{id} {state.Status}");
+        var state = await execute(new Pay());
+        Console.WriteLine($"{Acknowledged}{persistenceId} {state.Status}");
     }
 
     private sealed class BeatWriter(string id) : UntypedPersistentActor

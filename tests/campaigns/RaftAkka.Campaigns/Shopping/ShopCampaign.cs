@@ -8,6 +8,8 @@ using Akka.Streams.Dsl;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Persistence;
 using RaftAkka.Testing.Harness;
+using RaftAkka.Typed;
+using Shop;
 
 namespace RaftAkka.Campaigns.Shopping;
 
@@ -124,11 +126,16 @@ internal sealed class ShopCampaign(NodeNetwork network, int seed) : IDisposable
         return true;
     }
 
+    // Aggregates answer while Akka still moves the shards of the actors, so each kind has its own count.
     private async Task AwaitWorkAsync()
     {
-        var (began, wanted) = (_time.Elapsed, _acknowledged.Count + 60);
-        await AwaitAsync("The shop takes no orders.", () => Task.FromResult(_acknowledged.Count >= wanted));
-        Say($"  60 more answers after {(_time.Elapsed - began).TotalSeconds:0} s");
+        var (began, earlier) = (_time.Elapsed, _acknowledged.Count);
+        await AwaitAsync("The shop takes no orders.", () => Task.FromResult(
+            _acknowledged.Skip(earlier)
+                .CountBy(answer => answer.StartsWith(Order.IdPrefix, StringComparison.Ordinal))
+                .Count(kind => kind.Value >= 60) == 2));
+        Say("  60 more answers from aggregates and from actors after "
+            + $"{(_time.Elapsed - began).TotalSeconds:0} s");
     }
 
     private async Task AwaitAsync(string failure, Func<Task<bool>> holds)
@@ -142,10 +149,12 @@ internal sealed class ShopCampaign(NodeNetwork network, int seed) : IDisposable
         await File.WriteAllTextAsync(CampaignNode.StopFileIn(_folder), "");
         for (var second = 0; second < 12; second++) await SuperviseAsync();   // The last orders end.
 
-        using var system = ActorSystem.Create("judge", ConfigurationFactory.ParseString($$"""
+        var config = ConfigurationFactory.ParseString($$"""
             akka.loglevel = ERROR
             akka.persistence.journal.raft { cluster-id = shop, servers = "{{CampaignNode.Servers}}" }
-            """).WithFallback(RaftPersistence.DefaultConfiguration()));
+            """).WithFallback(RaftPersistence.DefaultConfiguration());
+        var typed = new TypedValueOptions(typeof(Order).Assembly).ToSetup();
+        using var system = ActorSystem.Create("judge", typed.And(BootstrapSetup.Create().WithConfig(config)));
         var queries = system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier);
         var (verdict, projected) = (new CampaignVerdict([]), 0m);
         try
