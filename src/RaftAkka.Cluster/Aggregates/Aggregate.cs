@@ -139,7 +139,7 @@ public abstract class Aggregate<TState> : Aggregate
     protected Changes Send<TAggregate>(string id, object message)
         where TAggregate : Aggregate => NoChanges.Send<TAggregate>(id, message);
 
-    /// <summary>Sends a message to a <c>PersistentEntity</c>, or to another recipient of reminders.</summary>
+    /// <summary>Sends a message to an actor that receives reminders.</summary>
     [Pure]
     protected Changes Send(Recipient recipient, object message) => NoChanges.Send(recipient, message);
 
@@ -226,9 +226,7 @@ public abstract class Aggregate<TState> : Aggregate
             return With(new SendToAggregateStep(typeof(TAggregate), id, message));
         }
 
-        /// <summary>
-        /// Sends a message to a <c>PersistentEntity</c>, or to another recipient of reminders.
-        /// </summary>
+        /// <summary>Sends a message to an actor that receives reminders.</summary>
         [Pure]
         public Changes Send(Recipient recipient, object message)
         {

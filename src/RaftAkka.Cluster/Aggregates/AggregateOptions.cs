@@ -7,13 +7,14 @@ public sealed class AggregateOptions
 
     /// <summary>
     /// Precedes an id to make its persistence id, by which views and tools know it. Default: the name and a
-    /// dash. The events are stored under it, so never change it.
+    /// dash. The events are stored under it, so never change it. If another class has a longer prefix that
+    /// begins with this one, this class refuses the ids under that prefix.
     /// </summary>
     public string IdPrefix { get; set; }
 
     /// <summary>
-    /// The type name in the <c>Recipient</c> of its messages and reminders. Default: the name. To take over a
-    /// <c>PersistentEntity</c>, set the name of its shard region.
+    /// The type name in the <c>Recipient</c> of its messages and reminders. Default: the name. To take over
+    /// the reminders of sharded actors, set the name of their shard region.
     /// </summary>
     public string Region { get; set; }
 
@@ -39,4 +40,10 @@ public sealed class AggregateOptions
     /// remove nothing, and false lets it drop them and log an error. Default false.
     /// </summary>
     public bool FailEraseIfMessagesPending { get; set; }
+
+    /// <summary>
+    /// Gets an id whose events contradict a snapshot that an actor or an import has left, and chooses between
+    /// them. The journal records the choice for good. By default, the calls of such an id fail.
+    /// </summary>
+    public Func<string, SnapshotChoice> OnSnapshotConflict { get; set; } = _ => SnapshotChoice.Fail;
 }

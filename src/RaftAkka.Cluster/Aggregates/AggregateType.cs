@@ -38,9 +38,17 @@ internal sealed class AggregateType
     private readonly IServiceProvider _services;
 
     /// <summary>Creates one object, so that a mistake in the class fails the application's start.</summary>
-    public AggregateType(Type type, string name, AggregateOptions options, IServiceProvider services)
+    /// <param name="type">The class.</param>
+    /// <param name="name">The name under which it is added.</param>
+    /// <param name="options">Its options.</param>
+    /// <param name="services">The application's services.</param>
+    /// <param name="prefixes">Those of all classes of the application.</param>
+    public AggregateType(
+        Type type, string name, AggregateOptions options, IServiceProvider services,
+        IEnumerable<string>? prefixes = null)
     {
         (Class, Name, Options, _services) = (type, name, options, services);
+        Naming = new AggregateNaming(options.IdPrefix, options.Region).Among(prefixes ?? []);
         _factory = ActivatorUtilities.CreateFactory(type, []);
         HasServices = type.GetConstructors().Any(constructor => constructor.GetParameters() is not []);
 
@@ -71,11 +79,17 @@ internal sealed class AggregateType
     /// <summary>Has an entry for each handler.</summary>
     public FrozenDictionary<(InputKind Kind, Type Input), bool> IsAsyncByInput { get; }
 
-    /// <exception cref="ArgumentException">The id is empty, too long, or no valid Unicode.</exception>
-    public static void RequireId(string id)
+    public AggregateNaming Naming { get; }
+
+    /// <exception cref="ArgumentException">No aggregate of this class can have the id.</exception>
+    public void RequireId(string id)
     {
         if (Packer.Name(id, "id", IdBytesMax) is [])
             throw new ArgumentException("The id is empty. Give it a text.");
+        if (Naming.FindLongerPrefix(id) is { } longer)
+            throw new ArgumentException(
+                $"Its persistence id \"{MessageText.Line(PersistenceIdOf(id))}\" belongs to the class of "
+                + $"aggregates with the longer prefix '{longer}'. Call that class, or choose another id.");
     }
 
     public string PersistenceIdOf(string id) => Options.IdPrefix + id;

@@ -39,7 +39,7 @@ internal sealed class AggregateLookup(
         var region = LocalRegions.Of(system).FirstOrDefault(one => one.Services.Type.Name == name)
             ?? throw new ArgumentException(
                 $"This instance has no class of aggregates with the name '{MessageText.Line(name)}'.");
-        AggregateType.RequireId(id);
+        region.Services.Type.RequireId(id);
         return new(region.Services, id, AggregateRoute.AllOf(system), new(system.Serialization));
     }
 

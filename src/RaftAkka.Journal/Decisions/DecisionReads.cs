@@ -22,8 +22,17 @@ internal static class DecisionReads
             bytes += keys[^1]?.Outcome?.Length ?? 0;
         }
 
-        var revision = OutcomeTable.ReadRevision(view, id.Number);
-        return new DecisionStatus(revision, id.ReadHighest(view), expired, keys, gaps);
+        var (revision, highest) = (OutcomeTable.ReadRevision(view, id.Number), id.ReadHighest(view));
+        return new DecisionStatus(revision, highest, expired, keys, gaps)
+        {
+            HasOnlySnapshots = highest == 0 && query.Keys.Count == 0 && HasSnapshot(view, id),
+        };
+    }
+
+    private static bool HasSnapshot(IStateReader view, IdRecord id)
+    {
+        using var snapshots = id.ScanSnapshots(view, 0, long.MaxValue, descending: false);
+        return snapshots.MoveNext();
     }
 
     private static UsedKey? Find(IStateReader view, long owner, CommandKey wanted, ExpiryClocks clocks)

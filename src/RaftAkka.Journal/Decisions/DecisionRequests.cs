@@ -52,7 +52,11 @@ internal sealed record ReadOutcomes(ReadOnlyMemory<byte> Id, IReadOnlyList<Comma
 /// <param name="Keys">The first keys of the query, as many as fit; null for an unused one.</param>
 /// <param name="Gaps">The journal's gaps, with the id's last erase.</param>
 internal sealed record DecisionStatus(
-    long Revision, long Highest, long ExpiredThrough, IReadOnlyList<UsedKey?> Keys, Gaps Gaps);
+    long Revision, long Highest, long ExpiredThrough, IReadOnlyList<UsedKey?> Keys, Gaps Gaps)
+{
+    /// <summary>Whether the id has a snapshot, but no event. Only a query without keys learns it.</summary>
+    public bool HasOnlySnapshots { get; init; }
+}
 
 /// <summary>What the journal has of a used key.</summary>
 /// <param name="Fingerprint">Null if an entity has used the key.</param>

@@ -8,6 +8,10 @@ namespace RaftAkka.Persistence.Wire;
 /// <summary>Converts the answers to the aggregates' queries to and from their frozen bytes.</summary>
 internal static class DecisionAnswers
 {
+    // The gaps end a status, so it can get no further field. An id without events has no key of an entity,
+    // which leaves this list free as a flag. A client of 0.8.0 that has asked for no keys ignores it.
+    private static readonly UsedKey?[] OnlySnapshotsMark = [new(Fingerprint: null, Outcome: null)];
+
     private enum KeyCode
     {
         Unused = 0,
@@ -20,8 +24,9 @@ internal static class DecisionAnswers
     {
         using var fields = new Packer();
         fields.Number(status.Revision).Number(status.Highest).Number(status.ExpiredThrough);
-        fields.Number(status.Keys.Count);
-        foreach (var key in status.Keys) Write(fields, key);
+        var keys = status.HasOnlySnapshots ? OnlySnapshotsMark : status.Keys;
+        fields.Number(keys.Count);
+        foreach (var key in keys) Write(fields, key);
         return fields.Raw(AnswerCodec.Encode(status.Gaps)).ToArray();
     }
 
@@ -31,7 +36,11 @@ internal static class DecisionAnswers
         var (revision, highest, expired) = (fields.Number(), fields.Number(), fields.Number());
         var keys = new UsedKey?[fields.Number(JournalLimits.DecisionsMax)];
         for (var at = 0; at < keys.Length; at++) keys[at] = ReadKey(ref fields);
-        return new DecisionStatus(revision, highest, expired, keys, AnswerCodec.DecodeGaps(fields.Rest));
+        var gaps = AnswerCodec.DecodeGaps(fields.Rest);
+        var status = new DecisionStatus(revision, highest, expired, keys, gaps);
+        return highest == 0 && keys.SequenceEqual(OnlySnapshotsMark)
+            ? status with { Keys = [], HasOnlySnapshots = true }
+            : status;
     }
 
     public static byte[] Encode(List<StoredReminder> messages)

@@ -6,9 +6,25 @@ internal sealed record AggregateNaming(string IdPrefix, string Region)
     /// <summary>Makes the wait of an erase for the aggregate with an id; null for no wait.</summary>
     public Func<string, IEraseWait>? NewEraseWait { get; init; }
 
+    private string[] LongerPrefixes { get; init; } = [];
+
+    /// <summary>The same beside other classes. Where prefixes are nested, the longest has an id.</summary>
+    public AggregateNaming Among(IEnumerable<string> prefixes) => this with
+    {
+        LongerPrefixes = [.. prefixes.Where(one => IsUnder(one, IdPrefix)).OrderBy(one => -one.Length)],
+    };
+
+    /// <summary>The prefix of another class that has this id's persistence id; null if none has.</summary>
+    public string? FindLongerPrefix(string id) =>
+        Array.Find(LongerPrefixes, prefix => IsUnder(IdPrefix + id, prefix));
+
     /// <summary>The aggregate that has a persistence id; null if none of this class has it.</summary>
     public EntityRecipient? OwnerOf(string persistenceId) =>
-        persistenceId.Length > IdPrefix.Length && persistenceId.StartsWith(IdPrefix, StringComparison.Ordinal)
-            ? new EntityRecipient(Region, persistenceId[IdPrefix.Length..])
+        IsUnder(persistenceId, IdPrefix) && persistenceId[IdPrefix.Length..] is var id
+        && FindLongerPrefix(id) is null
+            ? new EntityRecipient(Region, id)
             : null;
+
+    private static bool IsUnder(string text, string prefix) =>
+        text.Length > prefix.Length && text.StartsWith(prefix, StringComparison.Ordinal);
 }

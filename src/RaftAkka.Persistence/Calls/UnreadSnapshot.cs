@@ -30,6 +30,14 @@ internal sealed class UnreadSnapshot(SnapshotLabel label, ReadOnlyMemory<byte> c
         return payloads.Read(new Unpacker(content.Span), ref manifest);
     }
 
+    /// <summary>Deserializes a typed value or Akka's JSON as a class with any name.</summary>
+    public object ReadAs(Type type)
+    {
+        var fields = new Unpacker(content.Span);
+        var stored = StoredType.Of((int)fields.SignedNumber(), fields.Text(), fields.Rest);
+        return payloads.OldClasses.Read(type, stored.Serializer, stored.Name, fields.Rest.ToArray());
+    }
+
     /// <summary>Writes and reads another state with this snapshot's serializer.</summary>
     public (Serializer Serializer, byte[] Bytes, object Copy) RoundTrip(object state) =>
         payloads.RoundTrip(state, (int)new Unpacker(content.Span).SignedNumber());

@@ -146,7 +146,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         var headers = kind == InputKind.Command ? ReadHeaders(failures) : null;
         try
         {
-            AggregateType.RequireId(id);
+            Type.RequireId(id);
             if (key is not null && Packer.Name(key, "idempotency key", JournalLimits.CommandIdBytesMax) is [])
                 throw new ArgumentException("The idempotency key is empty. Give it a text, or pass null.");
             Type.RequireHandler(kind, input.GetType());

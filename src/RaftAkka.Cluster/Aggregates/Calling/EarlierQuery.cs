@@ -92,29 +92,13 @@ internal sealed class EarlierQuery(
 
     private async Task<Outcome> AnswerAsync(History history)
     {
-        var (value, after, deletedTo) = await FindStartAsync(history).ConfigureAwait(false);
+        var ((value, after), deletedTo) =
+            await services.Loader.FindStartAsync(history, version).ConfigureAwait(false);
         if (after < Math.Min(version, deletedTo))
             return HistoryFailures.OfDeleted(deletedTo, "Only the states from a snapshot on remain.");
 
         value = await history.ReplayAsync(value, after, version).ConfigureAwait(false);
         var state = history.StateOf(value, mark: default) with { Highest = version };
         return await answer(state).ConfigureAwait(false);
-    }
-
-    // As in a load, another build's snapshot counts only if the events before it are deleted.
-    private async Task<(object Value, long After, long DeletedTo)> FindStartAsync(History history)
-    {
-        var found = await history.FindSnapshotAsync(to: version).ConfigureAwait(false);
-        var page = found.Events ?? await history.ReadPageAsync(after: version).ConfigureAwait(false);
-        if (found.Header is { } header)
-        {
-            var snapshot = await history.ReadSnapshotAsync(header, found.LastBytes).ConfigureAwait(false);
-            var isNeeded = page.DeletedTo > 0;
-            if ((isNeeded || snapshot.Stamp == services.Storing.Stamp)
-                && services.Loader.ReadState(id, snapshot, isNeeded) is { } value)
-                return (value, header.SequenceNr, page.DeletedTo);
-        }
-
-        return (await history.NewInitialStateAsync().ConfigureAwait(false), 0, page.DeletedTo);
     }
 }

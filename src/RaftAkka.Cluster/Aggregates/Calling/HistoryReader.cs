@@ -89,7 +89,7 @@ internal sealed class HistoryReader(EngineServices services, string id, bool fol
     {
         try
         {
-            AggregateType.RequireId(id);
+            services.Type.RequireId(id);
             return Encoding.UTF8.GetBytes(services.Type.PersistenceIdOf(id));
         }
         catch (ArgumentException e)

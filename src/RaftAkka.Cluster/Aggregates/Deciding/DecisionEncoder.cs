@@ -173,7 +173,7 @@ internal readonly struct DecisionEncoder(
             ?? throw new InvalidOperationException(
                 $"It sends a message to {send.Aggregate.Display()}, which this instance lacks. Call "
                 + $"AddAggregate<{send.Aggregate.Display()}>.");
-        AggregateType.RequireId(send.Id);
+        target.RequireId(send.Id);
         target.RequireHandler(InputKind.Message, send.Message.GetType());
         return target.RecipientOf(send.Id);
     }

@@ -57,7 +57,7 @@ internal sealed class AggregateClient<TAggregate>(AggregateHost host, TimeSpan t
         var subject = $"The erase of the {type.Describe(id)}";
         try
         {
-            AggregateType.RequireId(id);
+            type.RequireId(id);
             var guard = new ForeignIdGuard(region.System, type);
             await region.Caller.CountAsync(subject, () => guard.RequireOwnAsync(id, cancellationToken))
                 .ConfigureAwait(false);

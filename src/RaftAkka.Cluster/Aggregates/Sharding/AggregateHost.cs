@@ -163,8 +163,8 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         {
             Floods = FloodControl.Shared,
             Loads = new LoadLimiter(scheduler, LoadLimiter.LoadsMaxFor(HeapWatch.Limit), heap.Check),
-            Types = added.ToDictionary(
-                one => one.Class, one => new AggregateType(one.Class, one.Name, one.Options, services)),
+            Types = added.ToDictionary(one => one.Class, one => new AggregateType(
+                one.Class, one.Name, one.Options, services, added.Select(any => any.Options.IdPrefix))),
             Code = new ApplicationCode(events.Payloads, section, Assembly.GetEntryAssembly()),
             Now = () => reminders.Store.Now,
             EncodeReminders = reminders.Encode,

@@ -34,7 +34,7 @@ internal sealed class AggregateRegion : IShardRoute
             _ = StandInShard.RunAsync(
                 instance.System, services.Type.Name, _shards, instance.Stages.SelfReady);
 
-        var (reminders, options) = (RaftReminders.Get(System), services.Type.Options);
+        var reminders = RaftReminders.Get(System);
         var delivery = new AggregateDelivery(services, route: this, reminders.Store, reminders.Settings);
         var network = new ShardNetwork(instance, services.Type, region);
         _router = new ShardRouter(services, calls, network);
@@ -48,7 +48,7 @@ internal sealed class AggregateRegion : IShardRoute
         // one.
         reminders.Recipients.Add(delivery, region.Collision is null ? region.Actor : instance.Replies);
         JournalConnection.Of(System, reminders.Settings.Journal).Aggregates.Add(
-            new(options.IdPrefix, options.Region)
+            services.Type.Naming with
             {
                 NewEraseWait = id =>
                     new EraseWait(id, services, reminders.Store, reminders.Recipients.FindDelivery),

@@ -29,6 +29,8 @@ internal sealed record AggregateRegistration(Type Class, string Name, AggregateO
             yield return $"IdPrefix is '{Options.IdPrefix}'; expected up to 64 bytes.";
         if (Options.Shards is < 1 or > 1000)
             yield return $"Shards is {Options.Shards}; expected 1 to 1000.";
+        if (Options.OnSnapshotConflict is null)
+            yield return "OnSnapshotConflict is null; expected a function.";
         if (Options.CallTimeout < TimeoutMin || Options.CallTimeout > TimeoutMax)
             yield return $"CallTimeout is {Options.CallTimeout}; expected 1 ms to 10 minutes.";
         if (Options.HandlerTimeout < TimeoutMin || Options.HandlerTimeout > TimeoutMax)
@@ -42,15 +44,12 @@ internal sealed record AggregateRegistration(Type Class, string Name, AggregateO
 
     private IEnumerable<string> FindClashes(AggregateRegistration other)
     {
-        var (mine, theirs) = (Options.IdPrefix, other.Options.IdPrefix);
         if (other.Class == Class)
             yield return $"The class is already added, as '{other.Name}'. Add it once.";
         else if (other.Name == Name || other.Options.Region == Options.Region)
             yield return $"{other.Class.Display()} has the same name or Region. Choose another.";
-        else if (mine.StartsWith(theirs, StringComparison.Ordinal)
-            || theirs.StartsWith(mine, StringComparison.Ordinal))
-            yield return $"Its ids begin with '{mine}', and those of {other.Class.Display()} with "
-                + $"'{theirs}', so two aggregates could share their events. Give the newer class another "
-                + "name or IdPrefix.";
+        else if (other.Options.IdPrefix == Options.IdPrefix)
+            yield return $"{other.Class.Display()} has the IdPrefix '{Options.IdPrefix}', too, so two "
+                + "aggregates could share their events. Give the newer class another name or IdPrefix.";
     }
 }

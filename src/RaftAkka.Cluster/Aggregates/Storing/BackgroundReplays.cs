@@ -150,8 +150,8 @@ internal sealed class BackgroundReplays(
         var number = snapshot.SequenceNr;
         try
         {
-            var value = await history.NewInitialStateAsync().ConfigureAwait(false);
-            value = await history.ReplayAsync(value, after: 0, to: number).ConfigureAwait(false);
+            var (value, after) = await history.FindStartAsync().ConfigureAwait(false);
+            value = await history.ReplayAsync(value, after, to: number).ConfigureAwait(false);
             await services.Scheduler.Switch();
             var stored = snapshot.ReadState(services);
             var member = services.Codec.Payloads.TypedValues!.DifferenceOf(value, stored);

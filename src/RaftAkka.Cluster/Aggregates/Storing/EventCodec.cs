@@ -1,4 +1,5 @@
 using System.Runtime.Serialization;
+using System.Text;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 using RaftAkka.Persistence.AkkaInternals;
@@ -17,6 +18,9 @@ internal sealed class EventCodec(Payloads payloads, EventAdapters adapters, Time
     private readonly EventEncoder _encoder = new(payloads, clock.GetUtcNow);
 
     public Payloads Payloads => payloads;
+
+    public static bool IsOfAggregate(ReadOnlySpan<byte> record) =>
+        Ascii.Equals(EventContent.Of(EventFields.OfRecord(record, out _).Content).Writer, Writer);
 
     /// <summary>Encodes new events, and applies them as a replay will.</summary>
     public (byte[] Bytes, object State) EncodeAndApply(

@@ -22,6 +22,11 @@ internal sealed class UnusableHistoryException(string fact, string cure, Excepti
     public bool IsOfConstructor { get; init; }
 }
 
+/// <summary>A state from which a replay continues.</summary>
+/// <param name="Value">The application's state.</param>
+/// <param name="After">The number of the last event that it covers.</param>
+internal readonly record struct ReplayStart(object Value, long After);
+
 /// <summary>Reads and applies the events that one aggregate had at one moment, a page at a time.</summary>
 internal sealed class History
 {
@@ -41,6 +46,9 @@ internal sealed class History
 
     /// <summary>The sequence number of the last event.</summary>
     public long Highest => _status.Highest;
+
+    /// <summary>Whether the id has neither an event nor a snapshot.</summary>
+    public bool IsEmpty => Highest == 0 && !_status.HasOnlySnapshots;
 
     public Gaps Gaps => _status.Gaps;
 
@@ -80,6 +88,50 @@ internal sealed class History
 
     public Task<Page> ReadPageAsync(long after) =>
         Journal.QueryAsync(new ReadPage(Source.Id, _name, after, long.MaxValue), default);
+
+    /// <summary>Whether an aggregate, and no actor, has written the event with a number.</summary>
+    public async Task<bool> HasAggregateWrittenAsync(long number)
+    {
+        if (number == 0) return false;
+
+        var page = await Journal.QueryAsync(new ReadPage(Source.Id, _name, number - 1, number), default)
+            .ConfigureAwait(false);
+        foreach (var (_, record) in page.ReadItems()) return EventCodec.IsOfAggregate(record.Span);
+        return false;
+    }
+
+    /// <summary>
+    /// Where a replay without a usable snapshot begins: at one that a takeover has kept, or else at the first
+    /// event.
+    /// </summary>
+    /// <param name="to">A later snapshot does not count.</param>
+    /// <exception cref="UnusableHistoryException">The constructor or the serializer has thrown.</exception>
+    public async Task<ReplayStart> FindStartAsync(long to = long.MaxValue)
+    {
+        const long Kept = (long)SnapshotVerdict.Kept;
+        var found = await Journal.QueryAsync(new FindSnapshot(_name, new(0, to, Kept, Kept)), default)
+            .ConfigureAwait(false);
+        return found.Header is { } header
+            ? StartAtKept(await ReadSnapshotAsync(header, found.LastBytes).ConfigureAwait(false))
+            : new ReplayStart(await NewInitialStateAsync().ConfigureAwait(false), After: 0);
+    }
+
+    /// <summary>Call it where the application's code may run.</summary>
+    /// <exception cref="UnusableHistoryException">The snapshot is unreadable.</exception>
+    public ReplayStart StartAtKept(StoredSnapshot snapshot)
+    {
+        try
+        {
+            return new ReplayStart(snapshot.ReadActorsState(_services), snapshot.SequenceNr);
+        }
+        catch (Exception e) when (!MemoryLack.HasCaused(e))
+        {
+            throw new UnusableHistoryException(
+                $"It keeps the state of snapshot {snapshot.SequenceNr}, and cannot read it: "
+                + Outcome.ReasonOf(e),
+                "Deploy a state that reads it.", e);
+        }
+    }
 
     /// <summary>Takes the initial state from a new object of the class, so that ids share nothing.</summary>
     /// <exception cref="UnusableHistoryException">The constructor has thrown.</exception>
@@ -137,7 +189,7 @@ internal sealed class History
 
     /// <summary>
     /// A load takes several reads, which must not mix the events before an erase with those after it. And a
-    /// snapshot beyond the last event only fits if no event has come since: an entity leaves such a one.
+    /// snapshot beyond the last event only fits if no event has come since: an actor can leave such a one.
     /// </summary>
     /// <param name="snapshotNr">The number of the snapshot that was used; 0 for none.</param>
     public async Task RequireUnchangedAsync(long snapshotNr)

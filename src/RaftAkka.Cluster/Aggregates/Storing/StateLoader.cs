@@ -24,7 +24,8 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
         CommittedState state;
         try
         {
-            if (history.Highest == 0) return await ReplayAllAsync(history, default).ConfigureAwait(false);
+            RequireId(id);
+            if (history.IsEmpty) return await ReplayAllAsync(history).ConfigureAwait(false);
 
             using (ticket)
             {
@@ -58,42 +59,94 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
         string id, LoadLimiter.Ticket ticket, long snapshotBytesMax)
     {
         var history = await History.OpenAsync(services, id, ticket.ContinueAsync).ConfigureAwait(false);
-        if (history.Highest == 0) return await ReplayAllAsync(history, default).ConfigureAwait(false);
+        if (history.IsEmpty) return await ReplayAllAsync(history).ConfigureAwait(false);
 
         using (ticket)
         {
             var found = await FindSnapshotAsync(history, ticket).ConfigureAwait(false);
-            if (found.Header is { } header && header.SequenceNr <= history.Highest)
-            {
-                if (header.Chunks * JournalLimits.ChunkBytesMax > snapshotBytesMax) return null;
+            if (await FindStartAsync(found).ConfigureAwait(false) is not var (start, after)
+                || after > history.Highest)
+                return null;
 
-                var snapshot = await history.ReadSnapshotAsync(header, found.LastBytes).ConfigureAwait(false);
-                if (snapshot.Stamp == services.Stamp)
-                    return await TryReplayAsync(snapshot.ReadState(services), header.SequenceNr, found.Events)
-                        .ConfigureAwait(false);
-            }
-
-            if (!services.IsShort(history.Highest)) return null;
-
-            var initial = await history.NewInitialStateAsync().ConfigureAwait(false);
-            return await TryReplayAsync(initial, after: 0, found.Header is null ? found.Events : null)
-                .ConfigureAwait(false);
-        }
-
-        async Task<CommittedState?> TryReplayAsync(object start, long after, Page? first) =>
-            await history.TryReplayAsync(
+            var first = after == (found.Header?.SequenceNr ?? 0) ? found.Events : null;
+            return await history.TryReplayAsync(
                     start, after, history.Highest, first, StoringServices.ShortHistoryBytesMax)
                 .ConfigureAwait(false) is { } value
                 ? history.StateOf(value, mark: default)
                 : null;
+        }
+
+        async Task<ReplayStart?> FindStartAsync(FoundSnapshot found)
+        {
+            var isShort = services.IsShort(history.Highest);
+            if (found.Header is not { } header)
+                return isShort ? new(await history.NewInitialStateAsync().ConfigureAwait(false), 0) : null;
+            if (header.Chunks * JournalLimits.ChunkBytesMax > snapshotBytesMax) return null;
+
+            var snapshot = await history.ReadSnapshotAsync(header, found.LastBytes).ConfigureAwait(false);
+            if (snapshot.Stamp == services.Stamp && header.SequenceNr <= history.Highest)
+                return new(snapshot.ReadState(services), header.SequenceNr);
+
+            // Only the home judges a snapshot that an actor has left.
+            return isShort && !snapshot.AwaitsVerdict
+                ? await history.FindStartAsync().ConfigureAwait(false)
+                : null;
+        }
     }
 
-    private static async Task<CommittedState> ReplayAllAsync(
-        History history, SnapshotMark mark, Page? first = null)
+    /// <summary>Where the replay to an earlier version begins.</summary>
+    /// <returns>That state, and the number up to which events are deleted.</returns>
+    public async Task<(ReplayStart Start, long DeletedTo)> FindStartAsync(History history, long version)
+    {
+        var found = await history.FindSnapshotAsync(to: version).ConfigureAwait(false);
+        var page = found.Events ?? await history.ReadPageAsync(after: version).ConfigureAwait(false);
+        if (found.Header is not { } header)
+            return (new(await history.NewInitialStateAsync().ConfigureAwait(false), 0), page.DeletedTo);
+
+        // As in a load, another build's snapshot counts only if the events before it are deleted.
+        var snapshot = await history.ReadSnapshotAsync(header, found.LastBytes).ConfigureAwait(false);
+        var isNeeded = page.DeletedTo > 0;
+        if ((isNeeded || snapshot.Stamp == services.Stamp)
+            && ReadState(history.Id, snapshot, isNeeded) is { } value)
+            return (new(value, header.SequenceNr), page.DeletedTo);
+
+        var isUnjudged = snapshot.AwaitsVerdict
+            && (await history.FindSnapshotAsync().ConfigureAwait(false)).Header == header;
+        var start = isUnjudged
+            ? new SnapshotTakeover(services, history, snapshot).RunAsync()
+            : history.FindStartAsync(to: version);
+        return (await start.ConfigureAwait(false), page.DeletedTo);
+    }
+
+    // Calls are checked earlier, but an actor or another release can leave a message for any id.
+    private void RequireId(string id)
+    {
+        try
+        {
+            Type.RequireId(id);
+        }
+        catch (ArgumentException e)
+        {
+            throw new UnusableHistoryException(e.Message, "Its messages stay pending.", cause: null);
+        }
+    }
+
+    // The id has no snapshot.
+    private static async Task<CommittedState> ReplayAllAsync(History history, Page? first = null)
     {
         var initial = await history.NewInitialStateAsync().ConfigureAwait(false);
         var value = await history.ReplayAsync(initial, 0, history.Highest, first).ConfigureAwait(false);
-        return history.StateOf(value, mark);
+        return history.StateOf(value, mark: default);
+    }
+
+    private static async Task<CommittedState> ReplayFromAsync(
+        History history, Task<ReplayStart> finding, SnapshotMark mark)
+    {
+        var (start, after) = await finding.ConfigureAwait(false);
+        var value = await history.ReplayAsync(start, after, history.Highest).ConfigureAwait(false);
+
+        // The load must confirm that no event has come under a snapshot that is ahead of the last one.
+        return history.StateOf(value, after > history.Highest ? mark with { SequenceNr = after } : mark);
     }
 
     // Only the first answer shows whether a load is long. Thousands of long ones may wait, so such a load
@@ -126,7 +179,7 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
         var page = found.Events
             ?? await history.ReadPageAsync(found.Header?.SequenceNr ?? 0).ConfigureAwait(false);
         if (found.Header is not { SequenceNr: var number } header)
-            return await ReplayAllAsync(history, default, page).ConfigureAwait(false);
+            return await ReplayAllAsync(history, page).ConfigureAwait(false);
 
         var snapshot = await history.ReadSnapshotAsync(header, found.LastBytes).ConfigureAwait(false);
         var (label, isNeeded) = (snapshot.Stamp.Label, page.DeletedTo > 0);
@@ -136,7 +189,12 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
         var isReplaceable = label == Type.Label || (label != SnapshotLabel.None && !isNeeded);
         var mark = new SnapshotMark(0, isReplaceable ? number : number + 1, NextSave: default);
         if ((label != Type.Label && !isNeeded) || ReadState(history.Id, snapshot, isNeeded) is not { } value)
-            return await ReplayAllAsync(history, mark).ConfigureAwait(false);
+        {
+            var start = snapshot.AwaitsVerdict
+                ? new SnapshotTakeover(services, history, snapshot).RunAsync()
+                : history.FindStartAsync();
+            return await ReplayFromAsync(history, start, mark).ConfigureAwait(false);
+        }
 
         if (label != Type.Label)
             services.Warnings.Add(
@@ -160,7 +218,7 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
                 own.Snapshot with { ReplaceableFrom = number });
 
         // A snapshot beyond the last event is usually a rival's new one, which is no reason for a replay. If
-        // an entity has left it, nothing can replace it before the next write, so the replay runs here.
+        // an actor has left it, nothing can replace it before the next write, so the replay runs here.
         var isAhead = number > history.Highest;
         if (isAhead) await history.RequireUnchangedAsync(number).ConfigureAwait(false);
 
@@ -171,8 +229,8 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
             try
             {
                 var bytesMax = isAhead ? long.MaxValue : StoringServices.ShortHistoryBytesMax;
-                var initial = await history.NewInitialStateAsync().ConfigureAwait(false);
-                var replayed = await history.TryReplayAsync(initial, 0, history.Highest, page: null, bytesMax)
+                var (start, after) = await history.FindStartAsync().ConfigureAwait(false);
+                var replayed = await history.TryReplayAsync(start, after, history.Highest, null, bytesMax)
                     .ConfigureAwait(false);
                 if (replayed is not null) return history.StateOf(replayed, mark);
             }
@@ -186,7 +244,7 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
 
         if (ReadState(history.Id, snapshot, isNeeded: false) is not { } value)
             return failure is null
-                ? await ReplayAllAsync(history, mark).ConfigureAwait(false)
+                ? await ReplayFromAsync(history, history.FindStartAsync(), mark).ConfigureAwait(false)
                 : throw failure;
 
         value = await history.ReplayAsync(value, number, history.Highest, page).ConfigureAwait(false);
@@ -207,7 +265,7 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
     }
 
     /// <returns>Null if the snapshot is unreadable, and the events can take its place.</returns>
-    public object? ReadState(string id, StoredSnapshot snapshot, bool isNeeded)
+    private object? ReadState(string id, StoredSnapshot snapshot, bool isNeeded)
     {
         try
         {

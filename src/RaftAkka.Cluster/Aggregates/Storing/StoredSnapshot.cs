@@ -12,17 +12,43 @@ internal sealed record StoredSnapshot(SnapshotHeader Header, ReadOnlyMemory<byte
 
     public SnapshotStamp Stamp => SnapshotStamp.Of(Bytes.Span);
 
-    /// <summary>Runs the application's serializer, and throws whatever that throws.</summary>
-    public object ReadState(StoringServices services)
+    /// <summary>Whether an actor or an import has left it, and no takeover has judged it yet.</summary>
+    public bool AwaitsVerdict =>
+        Stamp.Label == SnapshotLabel.None && !Enum.IsDefined((SnapshotVerdict)Header.Ticks);
+
+    /// <exception cref="SerializationException">It has a later format.</exception>
+    public UnreadSnapshot Open(StoringServices services)
     {
         var fields = new Unpacker(Bytes.Span);
         if (fields.Number() != SnapshotCalls.Format)
             throw new SerializationException("It has a later format: upgrade RaftAkka.Cluster.");
 
         var label = SnapshotLabel.Unpack(fields.Number()).Label;
-        var value = new UnreadSnapshot(label, fields.RestOf(Bytes), services.Codec.Payloads).Read();
+        return new UnreadSnapshot(label, fields.RestOf(Bytes), services.Codec.Payloads);
+    }
+
+    /// <summary>Runs the application's serializer, and throws whatever that throws.</summary>
+    public object ReadState(StoringServices services)
+    {
+        var value = Open(services).Read();
         return services.Type.State.IsInstanceOfType(value)
             ? value
             : throw new SerializationException($"It has a {value?.GetType()}, and no {services.Type.State}.");
+    }
+
+    /// <summary>
+    /// As <see cref="ReadState"/>, but the actor's class may have had another name, if the aggregate's state
+    /// has all its members.
+    /// </summary>
+    public object ReadActorsState(StoringServices services)
+    {
+        try
+        {
+            return ReadState(services);
+        }
+        catch (Exception e) when (!MemoryLack.HasCaused(e))
+        {
+            return Open(services).ReadAs(services.Type.State);
+        }
     }
 }

@@ -48,7 +48,6 @@ public sealed class DeclarationTests
 
     [Theory]
     [InlineData("user", 30, "the same name")]
-    [InlineData("user-email", 30, "could share their events")]
     [InlineData("a/b", 30, "The name is 'a/b'")]
     [InlineData("email", 0, "Shards is 0")]
     public void Mistakes_in_the_options_are_named(string name, int shards, string mistake)
@@ -59,6 +58,17 @@ public sealed class DeclarationTests
             () => services.AddAggregate<Invitation>(name, options => options.Shards = shards));
 
         Assert.Contains(mistake, refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Two_classes_cannot_have_one_prefix()
+    {
+        var services = new ServiceCollection().AddAggregate<Holding<int>>("user");
+
+        var refusal = Assert.Throws<RaftConfigurationException>(
+            () => services.AddAggregate<Invitation>("email", options => options.IdPrefix = "user-"));
+
+        Assert.Contains("could share their events", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -93,7 +93,7 @@ public sealed class CopyFallbackTests : CopyTest
 
         var requests = RequestsOf(() => Assert.Equal(["A", "B", "C", "D"], FromCopy()));
 
-        Assert.Equal("ReadOutcomes FindSnapshot ReadPage", requests);
+        Assert.Equal("ReadOutcomes FindSnapshot FindSnapshot ReadPage", requests);
     }
 
     [Theory]

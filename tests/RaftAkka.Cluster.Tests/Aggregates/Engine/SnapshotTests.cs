@@ -95,14 +95,11 @@ public sealed class SnapshotTests : CartTest
         Assert.Contains(nameof(StoreSnapshot), RequestsOf(() => ItemsOf()), StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(false), InlineData(true)]
-    public void A_snapshot_without_a_label_or_of_a_later_format_is_neither_used_nor_replaced(bool isLater)
+    [Fact]
+    public void A_snapshot_of_a_later_format_is_neither_used_nor_replaced()
     {
         AddEach("a", "b", "c");
-        var planted = isLater
-            ? Plant(new Contents(["x"]), Services.Type.Label, SnapshotCalls.Format + 1)
-            : Plant(new Contents(["x"]), SnapshotLabel.None);
+        var planted = Plant(new Contents(["x"]), Services.Type.Label, SnapshotCalls.Format + 1);
 
         AddEach("d");
 

@@ -1,0 +1,20 @@
+namespace RaftAkka.Cluster.Aggregates;
+
+/// <summary>
+/// What an aggregate does if an actor or an import has left a snapshot that contradicts the replay of its
+/// events. No choice deletes that snapshot or an event.
+/// </summary>
+public enum SnapshotChoice
+{
+    /// <summary>Each call of that id fails, and its messages stay pending.</summary>
+    Fail,
+
+    /// <summary>
+    /// The snapshot takes the place of the events before it, also after a change of <c>Apply</c>. All later
+    /// versions of the state must be able to read it.
+    /// </summary>
+    KeepSnapshot,
+
+    /// <summary>The state comes from the events, and the snapshot is ignored.</summary>
+    TakeReplay,
+}

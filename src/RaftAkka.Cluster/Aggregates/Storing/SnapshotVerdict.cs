@@ -1,0 +1,18 @@
+namespace RaftAkka.Cluster.Aggregates.Storing;
+
+/// <summary>
+/// What a takeover has decided about a snapshot without a label. The numbers are a stored format: they
+/// replace the snapshot's timestamp, as ticks of a time in the year 1.
+/// </summary>
+/// <remarks>
+/// The journal can search by timestamp, and an export keeps timestamps but drops labels. The snapshot's bytes
+/// stay as they are, so an actor can still read them, and no aggregate of 0.8.0 replaces them.
+/// </remarks>
+internal enum SnapshotVerdict : long
+{
+    /// <summary>Each replay begins with this snapshot.</summary>
+    Kept = 0x4B455054,
+
+    /// <summary>The events confirm it, or the application has chosen them.</summary>
+    Superseded = Kept + 1,
+}
