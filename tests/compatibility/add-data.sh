@@ -17,6 +17,7 @@ fi
 cp -r "$here/writer" "$work"
 mv "$work/writer/Writer.xml" "$work/writer/Writer.csproj"
 dotnet run -c Release --project "$work/writer" -p:RunAnalyzers=false \
-  -p:ReleaseName="$name" -p:ReleaseSources="$(realpath "$sources")" -- "$work/data" "$name"
+  -p:ReleaseName="$name" -p:ReleaseSources="$(realpath "$sources")" \
+  -p:Samples="$(realpath "$here/../../docs/samples")" -- "$work/data" "$name"
 mkdir -p "$here/data"
 mv "$work/data" "$here/data/$name"

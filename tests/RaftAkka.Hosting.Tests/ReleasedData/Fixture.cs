@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text.Json;
 using RaftAkka.Compatibility;
+using RaftAkka.Hosting.Tests.ReleasedData.Entities;
 
 namespace RaftAkka.Hosting.Tests.ReleasedData;
 
@@ -93,7 +94,8 @@ internal sealed class Fixture(string root, ClientView told, Scenario scenario) :
 
     // A scenario that only an earlier release has is one of the store.
     private static Scenario ScenarioOf(string name) =>
-        Release.Scenarios.SingleOrDefault(one => one.Name == name) ?? Scenario.OfEveryRelease[0];
+        Release.Scenarios.Concat(EntityScenarios.All).SingleOrDefault(one => one.Name == name)
+        ?? Scenario.OfEveryRelease[0];
 
     private static IEnumerable<string> NamesOf(string[] paths) =>
         paths.Select(path => Path.GetFileNameWithoutExtension(path)).Order(StringComparer.Ordinal);

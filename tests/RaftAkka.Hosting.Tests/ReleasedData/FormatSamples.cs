@@ -15,8 +15,7 @@ public sealed class FormatSamples : IDisposable
     public static IReadOnlyList<string> OfThisBuild { get; } =
     [
         $"{ThisBuild}/target", $"{ThisBuild}/journal-views", $"{ThisBuild}/typed-fields",
-        $"{ThisBuild}/journal-typed", $"{ThisBuild}/journal-command-ids", $"{ThisBuild}/journal-decisions",
-        $"{ThisBuild}/journal-headers",
+        $"{ThisBuild}/journal-typed", $"{ThisBuild}/journal-decisions", $"{ThisBuild}/journal-headers",
     ];
 
     public static IEnumerable<string> All =>

@@ -1,4 +1,5 @@
 using RaftAkka.Compatibility;
+using RaftAkka.Hosting.Tests.ReleasedData.Entities;
 using RaftAkka.KeyValue;
 using RaftAkka.Log;
 using RaftAkka.Operations;
@@ -12,7 +13,8 @@ namespace RaftAkka.Hosting.Tests.ReleasedData;
 [Needs(Need.RealTime | Need.Sockets)]
 public sealed class ReleasedDataTests
 {
-    public static TheoryData<string, string> Fixtures => FixturesWhere(_ => true);
+    public static TheoryData<string, string> Fixtures =>
+        FixturesWhere(name => !EntityScenarios.NeedsAggregates(name));
 
     // Only a server opens the state of a machine on disk.
     public static TheoryData<string, string> FixturesInMemory =>
@@ -22,7 +24,10 @@ public sealed class ReleasedDataTests
     public void Each_release_has_its_fixtures()
     {
         HashSet<string> releases =
-            ["aed9852", "70fefb1", "0fb5db39", "d949f0fb", "460a43d6", "16e8e4ab", "1783075d", "4fad736b"];
+        [
+            "aed9852", "70fefb1", "0fb5db39", "d949f0fb", "460a43d6", "16e8e4ab", "1783075d", "4fad736b",
+            "513d23fc",
+        ];
 
         Assert.Superset(releases, Fixture.Releases.ToHashSet());
         Assert.All(Fixture.Releases, release => Assert.Superset(
@@ -106,7 +111,7 @@ public sealed class ReleasedDataTests
         Assert.Equal(fixture.Told[Library.Rows], view[Library.Rows]);
     }
 
-    [Theory, InlineData("1783075d"), InlineData("4fad736b")]
+    [Theory, InlineData("1783075d"), InlineData("4fad736b"), InlineData("513d23fc")]
     public async Task A_view_of_0_6_0_or_later_keeps_its_file(string release)
     {
         using var fixture = new Fixture(release, "journal-views");

@@ -11,6 +11,7 @@ public sealed class ReleasedExportTests
     [InlineData("d949f0fb", "journal-import"), InlineData("460a43d6", "journal-shop")]
     [InlineData("460a43d6", "journal-views"), InlineData("16e8e4ab", "journal-views")]
     [InlineData("1783075d", "journal-command-ids"), InlineData("4fad736b", "journal-decisions")]
+    [InlineData("513d23fc", "journal-headers")]
     public async Task An_old_export_imports_to_the_state_that_the_old_log_replays_to(
         string release, string name)
     {

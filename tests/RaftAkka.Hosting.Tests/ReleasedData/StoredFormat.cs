@@ -20,7 +20,7 @@ internal sealed record StoredFormat(
     private const string TypedJournal = "16e8e4ab/journal-typed";
     private const string CommandIds = "1783075d/journal-command-ids";
     private const string Decisions = "4fad736b/journal-decisions";
-    private const string Headers = $"{FormatSamples.ThisBuild}/journal-headers";
+    private const string Headers = "513d23fc/journal-headers";
     private const string Typed = "70fefb1/typed";
     private const string Etcd = "0fb5db39/etcd";
     private const string EtcdUsers = "d949f0fb/etcd-users";

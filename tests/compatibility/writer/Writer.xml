@@ -15,6 +15,7 @@
     <DefineConstants Condition="'$(ReleaseName)' == '16e8e4ab'">RELEASE_16E8E4AB</DefineConstants>
     <DefineConstants Condition="'$(ReleaseName)' == '1783075d'">RELEASE_1783075D</DefineConstants>
     <DefineConstants Condition="'$(ReleaseName)' == '4fad736b'">RELEASE_4FAD736B</DefineConstants>
+    <DefineConstants Condition="'$(ReleaseName)' == '513d23fc'">RELEASE_513D23FC</DefineConstants>
     <IsEarly Condition="'$(ReleaseName)' == 'aed9852' Or '$(ReleaseName)' == '70fefb1'">true</IsEarly>
     <HasViews Condition="'$(IsEarly)' != 'true' And '$(ReleaseName)' != '0fb5db39' And '$(ReleaseName)' != 'd949f0fb'">true</HasViews>
   </PropertyGroup>
@@ -26,12 +27,18 @@
     <Compile Remove="SinceD949f0fb/**" Condition="'$(IsEarly)' == 'true' Or '$(ReleaseName)' == '0fb5db39'" />
     <Compile Remove="Since460a43d6/**" Condition="'$(HasViews)' != 'true'" />
     <Compile Remove="Since16e8e4ab/**" Condition="'$(HasViews)' != 'true' Or '$(ReleaseName)' == '460a43d6'" />
-    <Compile Remove="Since1783075d/**"
-             Condition="'$(HasViews)' != 'true' Or '$(ReleaseName)' == '460a43d6' Or '$(ReleaseName)' == '16e8e4ab'" />
+    <!-- Only these releases compile the entities. The tests read their data with aggregates. -->
+    <Compile Remove="Entities/**" />
+    <Compile Include="Entities/Baskets.cs;Entities/CommandsOnce.cs"
+             Condition="'$(ReleaseName)' == '1783075d' Or '$(ReleaseName)' == '4fad736b'" />
+    <Compile Include="Entities/*.cs;$(Samples)/Upgrade/WalletEntity.cs" Condition="'$(ReleaseName)' == '513d23fc'" />
     <Compile Remove="Since4fad736b/**"
              Condition="!Exists('$(ReleaseSources)/src/RaftAkka.Persistence/Decisions')
                         And !Exists('$(ReleaseSources)/src/RaftAkka.Journal')" />
-    <Compile Remove="SinceHeaders/**" Condition="!Exists('$(ReleaseSources)/src/RaftAkka.Persistence/Headers')" />
+    <Compile Remove="Since513d23fc/**" Condition="!Exists('$(ReleaseSources)/src/RaftAkka.Persistence/Headers')" />
+    <!-- For the host of aggregates. -->
+    <FrameworkReference Include="Microsoft.AspNetCore.App"
+                        Condition="Exists('$(ReleaseSources)/src/RaftAkka.Persistence/Headers')" />
     <ProjectReference Include="$(ReleaseSources)/src/RaftAkka.Views/RaftAkka.Views.csproj"
                       Condition="'$(HasViews)' == 'true'" />
   </ItemGroup>

@@ -30,13 +30,19 @@ internal static class LaterScenarios
 #if !RELEASE_0FB5DB39 && !RELEASE_D949F0FB && !RELEASE_460A43D6
         TypedShop.Scenario,
 #endif
-#if !RELEASE_0FB5DB39 && !RELEASE_D949F0FB && !RELEASE_460A43D6 && !RELEASE_16E8E4AB
+#if RELEASE_1783075D || RELEASE_4FAD736B || RELEASE_513D23FC
         CommandsOnce.Scenario,
         Baskets.Scenario,
+#endif
+#if RELEASE_513D23FC
+        .. Upgrade.Wallets.Scenarios,
+#endif
+#if !RELEASE_0FB5DB39 && !RELEASE_D949F0FB && !RELEASE_460A43D6 && !RELEASE_16E8E4AB
 #if !RELEASE_1783075D
         Decisions.Scenario,
 #if !RELEASE_4FAD736B
         WithHeaders.Scenario,
+        Meters.Scenario,
 #endif
 #endif
 #endif
